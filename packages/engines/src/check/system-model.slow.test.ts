@@ -2,6 +2,8 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { allowedChannelFaults } from './testing/declared-model.ts'
+import { fixedDeclarations } from './testing/fixed-declarations.ts'
+import { uncoveredValues, unknownExemptions } from './testing/member-coverage.ts'
 import {
   observeCounterexamples,
   observeDeepSearch,
@@ -12,54 +14,80 @@ import {
   observeShrunkRuns,
   observeSimulations,
 } from './testing/observed-simulations.ts'
+import {
+  wrongVerdictsOfDeepSearch,
+  wrongVerdictsOfModelChecker,
+  wrongVerdictsOfSimulations,
+} from './testing/observed-verdicts.ts'
 import { Observer } from './testing/observer.ts'
 import { randomDeclaration } from './testing/random-declaration.ts'
 
 /** Raise this number for a longer test, or set `QUORATE_TEST_SEED` to try other declarations. */
-const declarationCount = 16
+const randomCount = 8
 
-const declarations = fc.sample(randomDeclaration, { numRuns: declarationCount, unbiased: true })
+const declarations = [
+  ...Object.entries(fixedDeclarations).map(([name, declaration]) => ({ name, declaration })),
+  ...fc
+    .sample(randomDeclaration, { numRuns: randomCount, unbiased: true })
+    .map((declaration, i) => ({ name: `random declaration ${i + 1}`, declaration })),
+]
 
-describe.for(declarations.map((declaration, i) => ({ declaration, number: i + 1 })))(
-  'random declaration $number',
-  ({ declaration }) => {
-    const context = JSON.stringify(declaration)
-    const reorders = allowedChannelFaults(declaration).reorder
+describe('the members of defineProtocol', () => {
+  // The random declarations do not count, so that the result does not depend on the seed.
+  test('are declared with each of their values, or are exempt for a reason', () => {
+    expect(uncoveredValues(Object.values(fixedDeclarations))).toEqual([])
+  })
 
-    async function expectNoDeparture<T>(
-      observe: (_: typeof declaration, observer: Observer) => Promise<T>,
-    ): Promise<T> {
-      const observer = new Observer(declaration)
-      const result = await observe(declaration, observer)
-      expect.soft(Object.fromEntries(observer.departures), context).toEqual({})
-      return result
-    }
+  test('include every member that is exempt', () => {
+    expect(unknownExemptions()).toEqual([])
+  })
+})
 
-    test('the simulations try all of it, and nothing else', async () => {
-      expect(await expectNoDeparture(observeSimulations), context).toEqual([])
-    })
+describe.for(declarations)('$name', ({ declaration }) => {
+  const context = JSON.stringify(declaration)
+  const reorders = allowedChannelFaults(declaration).reorder
 
-    test('the model checker tries every size, and stays within the declaration', async () => {
-      expect(await expectNoDeparture(observeModelChecker), context).toEqual([])
-    })
+  async function expectNoDeparture<T>(
+    observe: (_: typeof declaration, observer: Observer) => Promise<T>,
+  ): Promise<T> {
+    const observer = new Observer(declaration)
+    const result = await observe(declaration, observer)
+    expect.soft(Object.fromEntries(observer.departures), context).toEqual({})
+    return result
+  }
 
-    test('the deep search tries all of it, and nothing else', async () => {
-      expect(await expectNoDeparture(observeDeepSearch), context).toEqual([])
-    })
+  test('the simulations try all of it, and nothing else', async () => {
+    expect(await expectNoDeparture(observeSimulations), context).toEqual([])
+  })
 
-    // Without reordering, a declaration may allow no fault that leads to one of the planted violations.
-    test('shrunk simulations stay within it', async () => {
-      const count = await expectNoDeparture(observeShrunkRuns)
-      expect(count, context).toBeGreaterThanOrEqual(reorders ? 1 : 0)
-    })
+  test('the model checker tries every size, and stays within the declaration', async () => {
+    expect(await expectNoDeparture(observeModelChecker), context).toEqual([])
+  })
 
-    test('counterexamples stay within it', async () => {
-      const count = await expectNoDeparture(observeCounterexamples)
-      expect(count, context).toBeGreaterThanOrEqual(reorders ? 1 : 0)
-    })
+  test('the deep search tries all of it, and nothing else', async () => {
+    expect(await expectNoDeparture(observeDeepSearch), context).toEqual([])
+  })
 
-    test("the run that a check reports keeps the user's settings", async () => {
-      expect(await expectNoDeparture(observeReportedRun), context).toBeDefined()
-    })
-  },
-)
+  test.for([
+    ['the simulations refute', wrongVerdictsOfSimulations],
+    ['the model checker refutes', wrongVerdictsOfModelChecker],
+    ['the deep search refutes', wrongVerdictsOfDeepSearch],
+  ] as const)('%s exactly the claims that it makes false', async ([, wrongVerdicts]) => {
+    expect(await expectNoDeparture(wrongVerdicts), context).toEqual([])
+  })
+
+  // Without reordering, a declaration may allow no fault that leads to one of the planted violations.
+  test('shrunk simulations stay within it', async () => {
+    const count = await expectNoDeparture(observeShrunkRuns)
+    expect(count, context).toBeGreaterThanOrEqual(reorders ? 1 : 0)
+  })
+
+  test('counterexamples stay within it', async () => {
+    const count = await expectNoDeparture(observeCounterexamples)
+    expect(count, context).toBeGreaterThanOrEqual(reorders ? 1 : 0)
+  })
+
+  test("the run that a check reports keeps the user's settings", async () => {
+    expect(await expectNoDeparture(observeReportedRun), context).toBeDefined()
+  })
+})

@@ -1,6 +1,6 @@
 // What a declaration means, written from the manual. It must not import the code from which the engines derive their
 // runs, or a mistake in that code would go unnoticed.
-import type { ChannelFaults } from '@quorate/core/model'
+import type { ChannelFaults, Protocol } from '@quorate/core/model'
 import type { Declaration, DeclaredRole, FaultLimit } from './random-declaration.ts'
 
 /** The nodes of one role, in a run of a given size. A protocol without roles has a single group. */
@@ -20,6 +20,13 @@ export function requiredSizes({ nodes, userNodes }: Declaration): readonly numbe
   return [...countsBySize(nodes.roles).keys()]
 }
 
+/** The sizes that a check may try. Without roles, a few sizes stand for all the larger ones. */
+export function possibleSizes(declaration: Declaration): readonly number[] {
+  const { nodes, userNodes } = declaration
+  if (userNodes !== undefined || 'roles' in nodes) return requiredSizes(declaration)
+  return [2, 3, 4, 5, 6].filter((size) => groupsOf(declaration, size))
+}
+
 /** Returns undefined if the declaration does not allow this size. */
 export function groupsOf({ nodes }: Declaration, size: number): readonly Group[] | undefined {
   const range = (first: number, length: number) => Array.from({ length }, (_, i) => first + i)
@@ -33,7 +40,8 @@ export function groupsOf({ nodes }: Declaration, size: number): readonly Group[]
   return counts?.map((count, i) => {
     const role = nodes.roles[i] as DeclaredRole
     const members = range(sum(counts.slice(0, i)), count)
-    return { ...role, members, maxFaulty: limitFor(role.maxFaulty, count) }
+    const maxFaulty = limitFor(role.maxFaulty, count)
+    return { ...role, members, maxFaulty }
   })
 }
 
@@ -41,6 +49,48 @@ export function allowedChannelFaults({ channels }: Declaration): ChannelFaults {
   if (typeof channels !== 'string') return channels
   const isLossy = channels === 'lossy'
   return { lose: isLossy, duplicate: isLossy, reorder: channels !== 'fifo' }
+}
+
+export function allowedClockErrors({ clocks, synchrony }: Declaration): Protocol['clocks'] {
+  if (clocks) return clocks
+  return synchrony === 'synchronous'
+    ? { largestJumpMicros: 0, largestDriftPpm: 0, maxOffsetMicros: 0 }
+    : { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 }
+}
+
+/** The time for which a simulation must wait before it reports that a goal was missed. */
+export function livenessBoundMicros({ recoveryMicros = 0 }: Declaration): number {
+  return Math.max(60_000_000, recoveryMicros)
+}
+
+export function mayStayDown({ crashes, maxFaulty }: Group): boolean {
+  return crashes !== 'never' && maxFaulty > 0
+}
+
+/** The kinds of crash that an engine must try, as far as the declaration allows them. */
+export interface CrashKinds {
+  readonly withRestart: boolean
+  readonly forGood: boolean
+}
+
+export const everyCrash: CrashKinds = { withRestart: true, forGood: true }
+
+/** In lockstep, a node that has crashed has missed rounds, so it counts as faulty and does not restart. */
+export function crashesOfModelChecker({ synchrony }: Declaration): CrashKinds {
+  return { withRestart: synchrony !== 'synchronous', forGood: true }
+}
+
+/** The deep search spends the whole tolerance on Byzantine nodes, which may also fall silent for good. */
+export function crashesOfDeepSearch(declaration: Declaration): CrashKinds {
+  return { ...crashesOfModelChecker(declaration), forGood: declaration.family !== 'byzantine' }
+}
+
+export function mayRestart({ crashes }: Group, kinds: CrashKinds): boolean {
+  return crashes === 'recover' && kinds.withRestart
+}
+
+export function mayCrash(group: Group, kinds: CrashKinds): boolean {
+  return (mayStayDown(group) && kinds.forGood) || mayRestart(group, kinds)
 }
 
 function countsBySize(roles: readonly DeclaredRole[]): Map<number, number[]> {

@@ -1,4 +1,4 @@
-import type { Protocol } from '@quorate/core/model'
+import type { NodeId, Protocol } from '@quorate/core/model'
 import {
   type Counterexample,
   explore,
@@ -7,44 +7,47 @@ import {
 } from '@quorate/core/model-checker'
 import { trialsOf } from '@quorate/core/model-checker/deep/trials'
 import { check, prepareCheck } from '../check.ts'
+import type { CheckReport } from '../check-report.ts'
 import { searchOf, type TrialTask } from '../trial-task.ts'
 import type { Observer, Source } from './observer.ts'
-import {
-  defineProbe,
-  deliveryGoal,
-  deliveryProperty,
-  stallAfterCrash,
-  violationAfterFault,
-} from './probe-protocol.ts'
+import { defineProbe, stallAfterCrash, violationAfterFault } from './probe-protocol.ts'
 import type { Declaration } from './random-declaration.ts'
 import { requiredOfDeepSearch, requiredOfModelChecker } from './required-occurrences.ts'
 import { userSettings } from './user-settings.ts'
 
 const statesPerWorld = 300
+const statesPerQuietWorld = 3_000
 const stepsPerTrial = 600
 const minTrials = 12
 /** The trials go on up to this number while a declared fault has not occurred. */
 const maxTrials = 80
 const trialsPerViolation = 4
 
-const violations = [violationAfterFault(1), stallAfterCrash, deliveryGoal]
+const violations = [violationAfterFault(1), stallAfterCrash]
 
-type Found = Pick<Counterexample, 'property' | 'steps'> & { readonly world: object }
+export type Found = Pick<Counterexample, 'property' | 'steps'> & { readonly world: object }
 
-const searchSource = (name: string): Source => ({
+export const searchSource = (name: string): Source => ({
   name,
   knowsUserSettings: true,
   // In a world, a clock jumps at most once.
   maxJumpsSince: () => 1,
 })
 
-/** Observes the exhaustive search of the derived worlds, and returns the declared sizes that never occurred. */
+/** Observes the exhaustive search of the derived worlds, and returns the declared sizes and faults that never occurred. */
 export async function observeModelChecker(declaration: Declaration, observer: Observer) {
   const source = searchSource('the model checker')
-  const probe = defineProbe(declaration, observer, {})
-  const { subject } = await prepareCheck(probe, exhaustive(declaration), () => {})
-  for (const { data, options } of subject.worlds)
-    await observer.during({ ...source, example: data }, () => explore(options))
+  // Only the search of a quiet probe gets far enough to deliver a duplicate.
+  for (const isQuiet of [false, true]) {
+    const probe = defineProbe(declaration, observer, { isQuiet })
+    const { subject } = await prepareCheck(
+      probe,
+      exhaustive(declaration, isQuiet ? statesPerQuietWorld : statesPerWorld),
+      () => {},
+    )
+    for (const { data, options } of subject.worlds)
+      await observer.during({ ...source, example: data }, () => explore(options))
+  }
   const occurred = observer.occurredIn(source.name)
   return requiredOfModelChecker(declaration).filter((one) => !occurred.has(one))
 }
@@ -68,14 +71,10 @@ export async function observeCounterexamples(declaration: Declaration, observer:
   let total = 0
   for (const violation of violations) {
     const probe = defineProbe(declaration, observer, violation)
-    const { worlds } = await check(probe, exhaustive(declaration))
-    const found: Found[] = worlds.flatMap(({ world, counterexample }) =>
-      counterexample ? [{ world, ...counterexample }] : [],
-    )
+    const found = counterexamplesIn(await check(probe, exhaustive(declaration)))
     for (const trial of await trialsFor(declaration, probe, trialsPerViolation)) {
-      const { violation } = resultOf(trial)
-      if (violation)
-        found.push({ world: trial.world, property: violation.property, steps: violation.path })
+      const one = counterexampleOf(trial)
+      if (one) found.push(one)
     }
     for (const one of found) await observeCounterexample(observer, probe, one)
     total += found.length
@@ -83,17 +82,23 @@ export async function observeCounterexamples(declaration: Declaration, observer:
   return total
 }
 
-function exhaustive(declaration: Declaration) {
+/** Options for the model checker alone. With a named `search`, the user's size would leave only one world. */
+export function exhaustive(declaration: Declaration, states = statesPerWorld) {
   const { seed: _, ...settings } = userSettings(declaration)
-  return { ...settings, search: 'breadth-first', states: statesPerWorld } as const
+  return { ...settings, steps: 0, states }
 }
 
-async function trialsFor(declaration: Declaration, probe: Protocol, count: number) {
+export async function trialsFor(
+  declaration: Declaration,
+  probe: Protocol,
+  count: number,
+  steps = stepsPerTrial,
+) {
   const { subject } = await prepareCheck(probe, userSettings(declaration), () => {})
   if (!subject.deep) throw new Error('the probe has no deep search')
   const trials: TrialTask[] = []
   for (const trial of trialsOf({ ...subject.deep.plan, seed: 1 }))
-    if (trials.push({ ...trial, protocol: probe.name, steps: stepsPerTrial }) === count) break
+    if (trials.push({ ...trial, protocol: probe.name, steps }) === count) break
   return trials
 }
 
@@ -103,23 +108,41 @@ function resultOf(trial: TrialTask) {
   return search.result()
 }
 
-function observeCounterexample(observer: Observer, { name }: Protocol, found: Found) {
+export function counterexamplesIn({ worlds }: CheckReport): Found[] {
+  return worlds.flatMap(({ world, counterexample }) =>
+    counterexample ? [{ world, ...counterexample }] : [],
+  )
+}
+
+export function counterexampleOf(trial: TrialTask): Found | undefined {
+  const { violation } = resultOf(trial)
+  return violation && { world: trial.world, property: violation.property, steps: violation.path }
+}
+
+export function observeCounterexample(observer: Observer, { name }: Protocol, found: Found) {
   const { world, property, steps } = found
   const source = { ...searchSource('counterexamples'), example: { world, property, steps } }
   return observer.during(source, () => {
     const replay = replayCounterexample({ ...found, protocol: name } as Counterexample)
     const { nodes: size, twins = [], attackers = [] } = replay.options
     const byzantine = [...twins, ...attackers].map(({ node }) => node)
-    const excused = [
-      ...byzantine,
-      ...steps.flatMap((one) => (one.kind === 'crash' ? [one.node] : [])),
-    ]
-    const isLoss = (step: Step) =>
-      step.kind === 'lose' && !excused.includes(step.from) && !excused.includes(step.to)
-    if (property === deliveryProperty || steps.some(isLoss)) observer.lost()
+    observeLosses(observer, steps, byzantine)
     const up = replay.continuation?.steps.at(-1)?.nodes
     const nodes = Array.from({ length: size }, (_, id) => id)
     const down = nodes.filter((id) => up?.has(id) === false)
     observer.stayedDown({ nodes, byzantine }, down)
   })
+}
+
+function observeLosses(observer: Observer, steps: readonly Step[], byzantine: readonly NodeId[]) {
+  const down = new Set<NodeId>()
+  for (const step of steps) {
+    if (step.kind === 'crash') down.add(step.node)
+    else if (step.kind === 'restart') down.delete(step.node)
+    if (step.kind !== 'lose' || down.has(step.to)) continue
+    if (byzantine.includes(step.from) || byzantine.includes(step.to)) continue
+    if (!step.withSender) observer.lost()
+    else if (down.has(step.from)) observer.lostWithSender()
+    else observer.depart('a message is lost with a sender that is up')
+  }
 }

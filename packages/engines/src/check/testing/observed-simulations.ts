@@ -1,8 +1,10 @@
 import { Experiment, planOf, type Scenario, ScenarioError, shrink } from '@quorate/core/experiments'
 import type { NodeId, Protocol } from '@quorate/core/model'
-import type { Trace } from '@quorate/core/simulator/trace'
+import type { Trace, TraceEvent } from '@quorate/core/simulator/trace'
 import { check } from '../check.ts'
+import { AimedRuns } from '../simulations/aimed-runs.ts'
 import { drawScenario } from '../simulations/scenarios.ts'
+import { SeenFaults } from '../simulations/seen-faults.ts'
 import type { Observer, Source } from './observer.ts'
 import {
   defineProbe,
@@ -12,6 +14,7 @@ import {
   violationAfterFault,
 } from './probe-protocol.ts'
 import type { Declaration } from './random-declaration.ts'
+import { checkReportedAsTried } from './reported-faults.ts'
 import { requiredOfSimulations } from './required-occurrences.ts'
 import { userSettings } from './user-settings.ts'
 
@@ -28,10 +31,12 @@ export async function observeSimulations(declaration: Declaration, observer: Obs
   const probe = defineProbe(declaration, observer, trivialGoal)
   const required = requiredOfSimulations(declaration)
   const missing = () => required.filter((one) => !observer.occurredIn(source.name).has(one))
-  for (let index = 0; index < (missing().length > 0 ? maxRuns : minRuns); index++) {
-    const scenario = drawn(declaration, probe, index)
-    if (scenario) await observeRun(observer, source, scenario, true)
-  }
+  const aimed = new AimedRuns({ protocol: probe.name, ...userSettings(declaration) }).scenarios(0)
+  const seen = new SeenFaults()
+  for (let index = 0; index < (missing().length > 0 ? maxRuns : minRuns); index++)
+    for (const scenario of [drawn(declaration, probe, index), aimed.next().value])
+      if (scenario) await observeRun(observer, source, scenario, true, seen)
+  await checkReportedAsTried(declaration, observer, source, seen.kinds)
   return missing()
 }
 
@@ -80,6 +85,7 @@ function observeRun(
   source: Source,
   scenario: Scenario,
   demandsProgress: boolean,
+  seen?: SeenFaults,
 ): Promise<void> {
   let trace: Trace | undefined
   const eventsSoFar = () =>
@@ -89,19 +95,61 @@ function observeRun(
     eventsSoFar().filter(({ kind, timeMicros }) => kind === 'fault' && timeMicros >= sinceMicros)
       .length
   return observer.during({ ...source, maxJumpsSince, example: scenario }, () => {
-    const experiment = new Experiment(planOf(scenario), { recordTrace: true })
+    const plan = planOf(scenario)
+    const experiment = new Experiment(plan, {
+      recordTrace: true,
+      recordCauses: true,
+      collectEvidence: seen !== undefined,
+      onTaken({ from, leavesMicros, arrivesMicros, lostBecause }) {
+        if (lostBecause === 'not lost' && !plan.byzantine.has(from))
+          observer.delayed(arrivesMicros - leavesMicros, plan.parameters.delayBoundMicros as number)
+      },
+    })
     trace = experiment.world.trace
-    const { plan } = experiment.complete()
+    seen?.watch(experiment)
+    experiment.complete()
+    seen?.add(experiment)
     const events = eventsSoFar()
-    const byzantine = [...plan.byzantine.keys()]
-    const isUp = new Map<NodeId, boolean>()
-    for (const { kind, node } of events)
-      if (kind === 'crash' || kind === 'restart') isUp.set(node, kind === 'restart')
     const nodes = Array.from({ length: plan.nodes }, (_, id) => id)
-    const isStable = (id: NodeId) => nodes.includes(id) && !isUp.has(id) && !byzantine.includes(id)
-    if (events.some(({ kind, node, peer }) => kind === 'lost' && isStable(node) && isStable(peer)))
-      observer.lost()
-    const down = nodes.filter((id) => isUp.get(id) === false)
-    if (demandsProgress) observer.stayedDown({ nodes, byzantine }, down)
+    const byzantine = [...plan.byzantine.keys()]
+    const down = observeLosses(
+      observer,
+      events,
+      nodes.filter((id) => !byzantine.includes(id)),
+    )
+    const { injected } = experiment.faults
+    const hasStalled = experiment
+      .properties()
+      .some(({ kind, witness }) => kind === 'liveness' && witness)
+    // A run may end before a restart that is due. That node has not stayed down, unless the run reports a stall.
+    const isDueToRestart = (id: NodeId) =>
+      injected.findLast(({ action, nodes }) => action.kind === 'crash' && nodes.includes(id))
+        ?.forMicros !== undefined
+    if (demandsProgress)
+      observer.stayedDown(
+        { nodes, byzantine },
+        down.filter((id) => hasStalled || !isDueToRestart(id)),
+      )
+    if (hasStalled) {
+      const crashMicros = events.find(({ kind }) => kind === 'crash')?.timeMicros ?? 0
+      observer.gaveUpAfter(experiment.world.nowMicros - crashMicros)
+    }
   })
+}
+
+/** Tells the observer why messages between correct nodes were lost. Returns the nodes that are down at the end. */
+function observeLosses(
+  observer: Observer,
+  events: readonly TraceEvent[],
+  correct: readonly NodeId[],
+): NodeId[] {
+  const down = new Set<NodeId>()
+  for (const { kind, node, peer } of events) {
+    if (kind === 'crash') down.add(node)
+    else if (kind === 'restart') down.delete(node)
+    else if (kind === 'lost' && correct.includes(node) && correct.includes(peer) && !down.has(node))
+      if (down.has(peer)) observer.lostWithSender()
+      else observer.lost()
+  }
+  return [...down]
 }

@@ -1,6 +1,12 @@
 import type { NodeId } from '@quorate/core/model'
 import type { Monitor, MonitorEvent } from '@quorate/core/model/specification'
-import { allowedChannelFaults, type Group, groupsOf } from './declared-model.ts'
+import {
+  allowedChannelFaults,
+  allowedClockErrors,
+  type Group,
+  groupsOf,
+  livenessBoundMicros,
+} from './declared-model.ts'
 import type { Receipt } from './probe-node.ts'
 import type { Declaration } from './random-declaration.ts'
 
@@ -91,9 +97,34 @@ export class Observer {
     return this.#declaration.readsClock ? [faults, clocks] : [faults]
   }
 
-  /** Notes the loss of a message between two correct nodes that never crash in the run. */
+  /** Notes the loss of a message between two correct nodes that are up. */
   lost(): void {
     this.#note('a lost message', allowedChannelFaults(this.#declaration).lose)
+  }
+
+  /** Notes the loss of a message that was in flight when its sender crashed. */
+  lostWithSender(): void {
+    const { lose } = allowedChannelFaults(this.#declaration)
+    this.#note('a message lost with its sender', lose || !this.#declaration.messagesSurviveSender)
+  }
+
+  /**
+   * Notes how long a message took in a simulation.
+   * @param boundMicros the value that `defaultParameters` got
+   */
+  delayed(micros: number, boundMicros: number): void {
+    const { synchrony, takesDelayBound } = this.#declaration
+    if (!takesDelayBound) return
+    if (micros > boundMicros) this.#note('a delay of more than Δ', synchrony !== 'synchronous')
+    else if (micros === boundMicros) this.#note('a delay of Δ')
+    // A message that takes no time arrives in the next microsecond.
+    else if (micros <= 1) this.#note('a delay of 0')
+  }
+
+  /** Notes how long a simulation waited for a goal before it reported a violation. */
+  gaveUpAfter(micros: number): void {
+    if (micros < livenessBoundMicros(this.#declaration))
+      this.depart('a goal counts as missed before the time bound of liveness')
   }
 
   /** Notes which nodes are down at the end of a run in which progress was demanded. */
@@ -169,7 +200,7 @@ export class Observer {
   }
 
   #received({ crashed, links }: RunState, event: MonitorEvent, receipt: Receipt): void {
-    const { from, sequence } = receipt
+    const { from, sequence, isFirst } = receipt
     this.#checkSettings(event, receipt)
     if (event.byzantine.includes(from)) return
     const { lose, duplicate, reorder } = allowedChannelFaults(this.#declaration)
@@ -181,7 +212,9 @@ export class Observer {
       if (sequence < link.highest && !reorder)
         this.depart('a duplicate arrives after a later message, on a channel that does not reorder')
     } else {
-      const mayHaveGap = lose || reorder || crashed.has(from) || crashed.has(event.node)
+      // A crash loses only the newest messages of an ordered channel, so a gap ends where the sender has restarted.
+      const mayHaveGap =
+        lose || reorder || (crashed.has(from) && isFirst) || crashed.has(event.node)
       if (sequence > link.highest + 1 && !mayHaveGap)
         this.depart('a message is skipped on a channel that neither loses nor reorders')
       for (let skipped = link.highest + 1; skipped < sequence; skipped++) link.missing.add(skipped)
@@ -202,8 +235,15 @@ export class Observer {
     const { node, nowMicros } = event
     const before = readings.get(node)
     readings.set(node, { clockMicros, nowMicros })
+    const { largestDriftPpm, largestJumpMicros, maxOffsetMicros } = allowedClockErrors(
+      this.#declaration,
+    )
+    const offsetMicros = Math.abs(clockMicros - nowMicros)
+    if (maxOffsetMicros !== undefined && offsetMicros > maxOffsetMicros)
+      this.depart('a clock is further from true time than its bound')
+    else if (maxOffsetMicros && offsetMicros > maxOffsetMicros / 2)
+      this.#note('a large clock offset')
     if (!before) return
-    const { largestDriftPpm, largestJumpMicros } = this.#declaration.clocks
     const elapsedMicros = nowMicros - before.nowMicros
     const errorMicros = clockMicros - before.clockMicros - elapsedMicros
     const driftMicros = (elapsedMicros * largestDriftPpm) / 1e6

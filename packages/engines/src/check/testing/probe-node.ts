@@ -1,4 +1,5 @@
 import {
+  bool,
   durable,
   type Infer,
   machine,
@@ -8,16 +9,21 @@ import {
   union,
 } from '@quorate/core'
 
-const Message = union({ ping: { sequence: natural } })
+const Message = union({ ping: { sequence: natural, isFirst: bool } })
 const Record = union({ sent: { sequence: natural } })
 const Command = union({ configure: {}, put: {}, get: {} })
 
 const tickMicros = 200_000
 
+/** Longer than the bound on delays of every simulated network. */
+export const roundMicros = 2_000_000
+
 /** The output of a probe for each message that it receives. */
 export interface Receipt {
   readonly from: NodeId
   readonly sequence: number
+  /** Whether this is the sender's first message since it last started. */
+  readonly isFirst: boolean
   /** The receiver's role according to its host, or the empty string. */
   readonly role: string
   readonly batchSize: number
@@ -34,22 +40,33 @@ export class Probe extends machine({
   parameters: {
     // The probe only reports this value, so a shrinker that may drop the parameter will drop it.
     batchSize: { what: 'size of a batch', unit: 'entries', initial: 64, minimum: 1, maximum: 100 },
+    delayBoundMicros: {
+      what: 'bound on message delay',
+      unit: 'µs',
+      initial: 0,
+      minimum: 0,
+      maximum: roundMicros / 2,
+      valuesToTry: [],
+    },
   },
 }) {
+  get next(): NodeId {
+    return (this.host.self + 1) % this.host.nodes.length
+  }
+
   start() {
-    this.tick()
+    this.tick(true)
   }
 
   timeout() {
-    this.tick()
+    this.tick(false)
   }
 
   /** Two messages leave together, so that even the smallest world can reorder them. */
-  tick() {
-    const next = (this.host.self + 1) % this.host.nodes.length
+  tick(isFirst: boolean) {
     this.record({ kind: 'sent', sequence: this.sequence + 2 })
-    this.host.send(next, { kind: 'ping', sequence: this.sequence - 1 })
-    this.host.send(next, { kind: 'ping', sequence: this.sequence })
+    this.host.send(this.next, { kind: 'ping', sequence: this.sequence - 1, isFirst })
+    this.host.send(this.next, { kind: 'ping', sequence: this.sequence, isFirst: false })
     this.host.setTimer('tick', tickMicros)
   }
 
@@ -57,9 +74,10 @@ export class Probe extends machine({
     this.sequence = sequence
   }
 
-  receive(from: NodeId, { sequence }: Infer<typeof Message>) {
+  receive(from: NodeId, { sequence, isFirst }: Infer<typeof Message>) {
     const role = this.host.roles?.[this.host.self] ?? ''
-    const value = { from, sequence, role, batchSize: this.parameters.batchSize } satisfies Receipt
+    const { batchSize } = this.parameters
+    const value = { from, sequence, isFirst, role, batchSize } satisfies Receipt
     this.host.output({ kind: 'custom', name: 'received', value })
   }
 
@@ -70,8 +88,44 @@ export class Probe extends machine({
 
 /** A probe that also outputs its clock at every tick. */
 export class ClockProbe extends Probe {
-  override tick() {
+  override tick(isFirst: boolean) {
     this.host.output({ kind: 'custom', name: 'clock', value: this.host.now() })
-    super.tick()
+    super.tick(isFirst)
+  }
+}
+
+/** The output of a quiet probe for each message that has left it. */
+export interface Dispatch {
+  readonly to: NodeId
+  readonly sequence: number
+}
+
+/**
+ * A probe in which one node sends two messages each time it starts. Its worlds are small, and a search soon knows that
+ * a goal is out of reach.
+ * @param hasRound whether the receiver ends one round with a timeout, so that time passes
+ */
+export function quietProbe(senderAmong: (size: number) => NodeId, hasRound: boolean): typeof Probe {
+  return class QuietProbe extends Probe {
+    override start() {
+      const { self, nodes } = this.host
+      const sender = senderAmong(nodes.length)
+      if (self === sender) this.record({ kind: 'sent', sequence: this.sequence + 2 })
+      if (hasRound && self === (sender + 1) % nodes.length) this.host.setTimer('tick', roundMicros)
+    }
+
+    /** Every crash may lose a message that waits for the disk, so these messages never wait for it. */
+    override durable() {
+      for (const sequence of [this.sequence - 1, this.sequence]) {
+        const isFirst = sequence < this.sequence
+        this.host.sendEagerly(this.next, { kind: 'ping', sequence, isFirst })
+        const value = { to: this.next, sequence } satisfies Dispatch
+        this.host.output({ kind: 'custom', name: 'sent', value })
+      }
+    }
+
+    override timeout() {
+      this.host.output({ kind: 'custom', name: 'round ended', value: true })
+    }
   }
 }

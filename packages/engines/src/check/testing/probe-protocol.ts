@@ -1,13 +1,16 @@
 import { defineProtocol } from '@quorate/core'
 import type { LivenessGoal, NodeId, Protocol } from '@quorate/core/model'
 import type { Monitor } from '@quorate/core/model/specification'
-import { limitFor } from './declared-model.ts'
+import { declaredMembers } from './declared-members.ts'
+import { everyCrash, groupsOf, mayCrash, mayStayDown } from './declared-model.ts'
 import type { Observer } from './observer.ts'
-import { ClockProbe, Probe, type Receipt } from './probe-node.ts'
+import { ClockProbe, Probe, quietProbe, type Receipt } from './probe-node.ts'
 import type { Declaration } from './random-declaration.ts'
 
 /** Properties that a probe has in addition to the observer's monitors. */
-interface ProbeProperties {
+export interface ProbeProperties {
+  /** Whether the properties need only the few messages of a quiet probe. */
+  readonly isQuiet?: boolean
   readonly monitors?: readonly Monitor[]
   readonly goals?: readonly LivenessGoal[]
 }
@@ -52,6 +55,7 @@ export const lateViolation: ProbeProperties = {
 
 /** A stall that needs a crash but no restart, so a shrinker is tempted to leave the node down. */
 export const stallAfterCrash: ProbeProperties = {
+  isQuiet: true,
   goals: [
     {
       property: 'no node has crashed',
@@ -64,71 +68,34 @@ export const stallAfterCrash: ProbeProperties = {
   ],
 }
 
-export const deliveryProperty = 'the first messages arrive'
-
-/** Only a lost message violates this goal. A monitor cannot tell a lost message from a late one. */
-export const deliveryGoal: ProbeProperties = {
-  goals: [
-    {
-      property: deliveryProperty,
-      initial: { settled: new Set<NodeId>() },
-      crashed({ settled }, { node, nodes }) {
-        settled.add(node).add((node + 1) % nodes.length)
-      },
-      output({ settled }, { node, output }) {
-        if (output.kind !== 'custom' || output.name !== 'received') return
-        if ((output.value as unknown as Receipt).sequence === 1) settled.add(node)
-      },
-      eventually: ({ nodes, state }) =>
-        [...nodes].every(([id, { host }]) => {
-          const sender = (id + host.nodes.length - 1) % host.nodes.length
-          return state.settled.has(id) || !nodes.has(sender)
-        }),
-    },
-  ],
-}
-
 let definedProbes = 0
 
 /** Defines a probe with this declaration, which reports its runs to the observer. */
 export function defineProbe(
   declaration: Declaration,
   observer: Observer,
-  { monitors = [], goals = [] }: ProbeProperties,
+  { isQuiet = false, monitors = [], goals = [] }: ProbeProperties,
 ): Protocol {
-  const { family, channels, clocks, readsClock } = declaration
   return defineProtocol({
+    ...declaredMembers(declaration),
     name: `system-model-probe-${++definedProbes}`,
-    family,
     shape: 'none',
-    node: readsClock ? ClockProbe : Probe,
-    channels,
-    clocks,
-    ...nodeMembers(declaration),
+    node: nodeClass(declaration, isQuiet),
     monitors: [...observer.monitors(), ...monitors],
     goals,
   }) as Protocol
 }
 
-function nodeMembers({ nodes }: Declaration) {
-  if (!('roles' in nodes)) {
-    const { maxFaulty, crashes, defaultNodes, minNodes } = nodes
-    const maximumFaulty = (size: number) => limitFor(maxFaulty, size)
-    return {
-      crashes,
-      ...(defaultNodes !== undefined && { defaultNodes }),
-      ...(minNodes !== undefined && { minNodes }),
-      resilience: { bound: `f ≤ ${maxFaulty}`, maximumFaulty },
-    }
-  }
-  const roles = nodes.roles.map(({ name, counts, crashes, maxFaulty, commands }) => {
-    const role = {
-      count: counts.length === 1 ? (counts[0] as number) : counts,
-      crashes,
-      maxFaulty: maxFaulty === 'minority' ? (n: number) => limitFor(maxFaulty, n) : maxFaulty,
-      ...(commands.length > 0 && { commands }),
-    }
-    return [name, role] as const
-  })
-  return { roles: Object.fromEntries(roles) }
+function nodeClass(declaration: Declaration, isQuiet: boolean): typeof Probe {
+  if (!isQuiet) return declaration.readsClock ? ClockProbe : Probe
+  const senderAmong = (size: number) => senderGroup(declaration, size)?.members[0] ?? 0
+  return quietProbe(senderAmong, declaration.synchrony === 'synchronous')
+}
+
+/** The group whose first node sends in a quiet probe: if possible, one whose nodes crash in every engine. */
+export function senderGroup(declaration: Declaration, size: number) {
+  const groups = groupsOf(declaration, size) ?? []
+  return (
+    groups.find(mayStayDown) ?? groups.find((group) => mayCrash(group, everyCrash)) ?? groups[0]
+  )
 }

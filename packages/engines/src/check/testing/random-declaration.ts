@@ -1,4 +1,4 @@
-import type { ChannelFaults, Channels } from '@quorate/core/model'
+import type { ChannelFaults, Channels, Protocol } from '@quorate/core/model'
 import fc from 'fast-check'
 
 /** The value of `maxFaulty`: a number, or the largest minority of the nodes. */
@@ -25,7 +25,14 @@ export interface Declaration {
   readonly family: 'crash' | 'byzantine'
   readonly nodes: { readonly roles: readonly DeclaredRole[] } | DeclaredCluster
   readonly channels: Channels
-  readonly clocks: { readonly largestJumpMicros: number; readonly largestDriftPpm: number }
+  readonly synchrony: Protocol['synchrony']
+  readonly messagesSurviveSender: boolean
+  readonly clocks: Protocol['clocks'] | undefined
+  /** Whether the probe declares `defaultParameters`, which tell it the bound on delays. */
+  readonly takesDelayBound: boolean
+  readonly recoveryMicros?: number | undefined
+  /** Whether the probe leaves out each member whose value is the manual's default. */
+  readonly omitsDefaults: boolean
   readonly readsClock: boolean
   /** The value of `--nodes`. */
   readonly userNodes: number | undefined
@@ -38,6 +45,21 @@ const optional = <T>(...values: T[]) => fc.constantFrom<T | undefined>(undefined
 const channels = fc.oneof(
   fc.constantFrom<Channels>('lossy', 'reliable', 'fifo'),
   fc.record<ChannelFaults>({ lose: fc.boolean(), duplicate: fc.boolean(), reorder: fc.boolean() }),
+)
+
+const clocks = fc.oneof(
+  {
+    arbitrary: fc.record({
+      largestJumpMicros: fc.constantFrom(0, 500_000),
+      largestDriftPpm: fc.constantFrom(0, 1_000, 200_000),
+    }),
+    weight: 3,
+  },
+  // A clock that drifts or jumps would leave any bound on its offset.
+  {
+    arbitrary: optional({ largestJumpMicros: 0, largestDriftPpm: 0, maxOffsetMicros: 5_000 }),
+    weight: 2,
+  },
 )
 
 function role(
@@ -93,10 +115,12 @@ export const randomDeclaration: fc.Arbitrary<Declaration> = fc
       family: fc.constant(family),
       nodes: fc.oneof({ arbitrary: roles(family), weight: 2 }, { arbitrary: cluster, weight: 1 }),
       channels,
-      clocks: fc.record({
-        largestJumpMicros: fc.constantFrom(0, 500_000),
-        largestDriftPpm: fc.constantFrom(0, 1_000, 200_000),
-      }),
+      synchrony: fc.constantFrom('synchronous', 'partially synchronous', 'asynchronous'),
+      messagesSurviveSender: fc.constantFrom(false, false, true),
+      clocks,
+      takesDelayBound: fc.constantFrom(true, true, false),
+      recoveryMicros: fc.constantFrom(undefined, undefined, undefined, 90_000_000),
+      omitsDefaults: fc.boolean(),
       readsClock: fc.constantFrom(true, true, false),
       setsNodes: fc.constantFrom(false, false, false, true),
       userBatchSize: optional(7),
