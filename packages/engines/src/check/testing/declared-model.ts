@@ -75,9 +75,9 @@ export interface CrashKinds {
 
 export const everyCrash: CrashKinds = { withRestart: true, forGood: true }
 
-/** In lockstep, a node that has crashed has missed rounds, so it counts as faulty and does not restart. */
-export function crashesOfModelChecker({ synchrony }: Declaration): CrashKinds {
-  return { withRestart: synchrony !== 'synchronous', forGood: true }
+/** In lockstep, a node that has crashed has missed rounds, so it stays down unless a role says that it recovers. */
+export function crashesOfModelChecker({ synchrony, nodes }: Declaration): CrashKinds {
+  return { withRestart: synchrony !== 'synchronous' || 'roles' in nodes, forGood: true }
 }
 
 /** The deep search spends the whole tolerance on Byzantine nodes, which may also fall silent for good. */

@@ -24,6 +24,7 @@ const defaults: Declaration = {
 /** Together, these give each member of the system model each of its values, whatever the seed draws. */
 export const fixedDeclarations: { readonly [name: string]: Declaration } = {
   'nothing declared': defaults,
+  'reliable channels': { ...defaults, channels: 'reliable', readsClock: false },
   'synchronous, reliable': {
     ...defaults,
     nodes: { ...cluster, crashes: 'stop' },
