@@ -185,9 +185,9 @@ function leftOutLines(
 }
 
 function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: number): string[] {
-  const index = subject.worlds.findIndex(({ name }) => name === world.name)
+  const planned = subject.worlds.find(({ name }) => name === world.name)
   const what =
-    subject.worlds[index]?.what ??
+    planned?.what ??
     (subject.protocol ? worldText(subject.protocol, world.world as CheckWorld) : '')
   const name = styleText('bold', displayName(subject.protocol, world.name))
   const isSample = world.sampled && world.verdict !== 'violated'
@@ -212,7 +212,7 @@ function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: n
           labelled(
             '',
             2,
-            `large, so only sampled: ${certaintyText(world.certainty) ?? 'breadth-first, up to a fixed amount of work'}; --world ${index + 1} searches it in full`,
+            `large, so only sampled: ${certaintyText(world.certainty) ?? 'breadth-first, up to a fixed amount of work'}; --world ${planned?.number} searches it in full`,
             columns,
           ),
         ]

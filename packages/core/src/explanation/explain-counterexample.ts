@@ -76,7 +76,7 @@ export function explainCounterexample(
       ...faultySteps(found, diagram),
     ],
     diagram: states ? withReadFields(marked, states.fields) : marked,
-    remarks: lossRemarksOnSteps(found.steps),
+    remarks: lossRemarksOnSteps(protocol, found.steps),
     choosesDeliveries: true,
     length: diagram.moments.length,
     waits: isStall ? waitingClients([...observed, ...(continuation?.steps ?? [])]) : undefined,

@@ -138,7 +138,7 @@ export const settings = {
   },
   inexactClocks: {
     kind: 'switch',
-    what: 'let clocks drift and jump even if the protocol is synchronous and declares no clocks, as in the traces of earlier releases',
+    what: 'let clocks drift and jump even if the protocol is synchronous and declares no clocks, as in the files of earlier releases',
   },
   byzantine: {
     kind: 'texts',

@@ -1,5 +1,5 @@
 import { pluralize } from '../base/quantity.ts'
-import type { NodeId, Protocol } from '../model/index.ts'
+import type { NodeId, ParameterValues, Protocol } from '../model/index.ts'
 import type { Role } from '../model/roles.ts'
 import { rolesOfNodes } from './role-assignment.ts'
 
@@ -35,6 +35,23 @@ export function maxFaultyOf({ maxFaulty = 0 }: Role, count: number): number {
 /** Whether the protocol keeps its promises while these nodes stay down or, in its family, are Byzantine. */
 export function tolerates(protocol: Declaration, nodes: number, faulty: Iterable<NodeId>): boolean {
   return isWithinLimits(protocol, nodes, [...new Set(faulty)])
+}
+
+/**
+ * Whether the protocol must reach its goals without these nodes. Its parameters may lower its tolerance, and some node
+ * must be left.
+ */
+export function mustOutlast(
+  protocol: Declaration & Pick<Protocol, 'brokenByFaulty'>,
+  nodes: number,
+  faulty: readonly NodeId[],
+  parameters: ParameterValues,
+): boolean {
+  return (
+    faulty.length < nodes &&
+    tolerates(protocol, nodes, faulty) &&
+    protocol.brokenByFaulty?.(faulty, nodes, parameters) === undefined
+  )
 }
 
 function isWithinLimits(protocol: Declaration, nodes: number, faulty: readonly NodeId[]): boolean {

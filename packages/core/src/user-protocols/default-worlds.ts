@@ -27,6 +27,10 @@ type Declaration = ChainDeclaration &
   FaultDeclaration &
   Pick<Protocol, 'proposedValues'>
 
+type Fault = readonly [words: string, bounds: WorldBounds]
+
+const oneDuplicate: Fault = ['a message duplicated', { duplications: 1 }]
+
 /** A larger cluster with twins has too many states. This size is enough for n > 5f. */
 const maxNodesWithTwins = 6
 /** Enough for f + 1 rounds, with one before and one after. */
@@ -56,7 +60,8 @@ function worldsOfEverySize(declaration: Declaration, sizes: ClusterSizes): Check
     .filter((nodes) => !smallest.some((world) => world.nodes === nodes))
     .flatMap((nodes) => worldsWith(new ClusterSizes(declaration, nodes)).slice(0, 1))
     .map((world) => ({ ...world, name: `${world.name}, ${world.nodes} nodes` }))
-  return [...smallest, ...(sizes.isDeclared ? larger : [])].map((world) => ({
+  const inRounds = withChannelFaultsInRounds(declaration, smallest)
+  return [...smallest, ...(sizes.isDeclared ? larger : []), ...inRounds].map((world) => ({
     ...(needsLockstep(declaration) ? inLockstep(world) : world),
     ...positionsFor(declaration.node),
     capped: true,
@@ -90,27 +95,36 @@ function withFaults(
 ): CheckWorld[] {
   const { restarts, stops, losses, duplications } = worldFaultsOf(declaration, world.nodes)
   const crash: Fault[] = restarts || stops > 0 ? [['a crash', { crashes: 1 }]] : []
-  const duplicate: Fault[] = duplications ? [['a message duplicated', { duplications: 1 }]] : []
+  const duplicate: Fault[] = duplications ? [oneDuplicate] : []
   // With a loss and a duplication, a world would have too many states. The deep search has both.
   const ofChannels: Fault[] = losses ? [['a message lost', { losses: 1 }]] : duplicate
-  // A protocol of several rounds often outlasts one loss, and the rounds leave room for one kind of fault at a time.
-  const inRounds = [crash, losses ? [['lost messages', { losses: 'any' }] as const] : [], duplicate]
-  const combinations =
-    wanted === 'crash'
-      ? [crash]
-      : needsLockstep(declaration)
-        ? inRounds
-        : [[...crash, ...ofChannels]]
-  return combinations
-    .filter((faults) => faults.length > 0)
-    .map((faults) => ({
-      ...world,
-      name: [world.name, ...faults.map(([words]) => words)].join(', '),
-      bounds: Object.assign({}, world.bounds, ...faults.map(([, bounds]) => bounds)),
-    }))
+  // Rounds leave room for one kind of fault at a time, so the channels' faults get worlds of their own.
+  const faults =
+    wanted === 'crash' || needsLockstep(declaration) ? crash : [...crash, ...ofChannels]
+  return faults.length > 0 ? [worldWith(world, faults)] : []
 }
 
-type Fault = readonly [words: string, bounds: WorldBounds]
+/** In lockstep: the first world with competing requests, once with losses and once with a duplicate. */
+function withChannelFaultsInRounds(declaration: Declaration, worlds: readonly CheckWorld[]) {
+  const base =
+    worlds.find(({ commands = [], clients = [] }) => commands.length + clients.length > 1) ??
+    worlds[0]
+  if (!base || !needsLockstep(declaration)) return []
+  const { losses, duplications } = worldFaultsOf(declaration, base.nodes)
+  return [
+    // A protocol of several rounds often outlasts a single loss.
+    ...(losses ? [worldWith(base, [['lost messages', { losses: 'any' }]])] : []),
+    ...(duplications ? [worldWith(base, [oneDuplicate])] : []),
+  ]
+}
+
+function worldWith(world: CheckWorld, faults: readonly Fault[]): CheckWorld {
+  return {
+    ...world,
+    name: [world.name, ...faults.map(([words]) => words)].join(', '),
+    bounds: Object.assign({}, world.bounds, ...faults.map(([, bounds]) => bounds)),
+  }
+}
 
 /** The worlds of a protocol that only timers drive, such as an election. */
 function worldsWithoutRequests(declaration: Declaration, nodes: number): CheckWorld[] {
@@ -202,7 +216,9 @@ function worldsWithCrashes(declaration: Declaration, nodes: number): CheckWorld[
   const bounds = { timeouts: timeoutsOf(declaration) }
   if (!propose && !write) {
     const quiet = { name: 'no requests', nodes, commands: [], bounds }
-    return [quiet, ...withFaults(declaration, quiet)]
+    // The copy keeps the numbers that `--world` has for the later worlds. A check leaves it out.
+    const copy = { ...quiet, name: 'no requests (the same as world 1)' }
+    return [quiet, copy, ...withFaults(declaration, quiet)]
   }
   const commands = [ask(a, first), ask(b, second)]
   const two = { name: 'two requests', nodes, commands, bounds }
@@ -234,8 +250,8 @@ export function worldsWithAllProposals(
 /** Two nodes may suspect the leader at once. */
 function worldsWithTwoTimeouts(declaration: Declaration, nodes: number): CheckWorld[] {
   if (timeoutsOf(declaration) === 0 || needsLockstep(declaration)) return []
-  const [first, second] = worldsWithCrashes(declaration, nodes) as [CheckWorld, CheckWorld?]
-  const largest = second?.commands?.length ? second : first
+  const [first, second] = worldsWithCrashes(declaration, nodes) as [CheckWorld, CheckWorld]
+  const largest = second.commands?.length ? second : first
   return [{ ...largest, name: `${largest.name}, two timeouts`, bounds: { timeouts: 2 } }]
 }
 

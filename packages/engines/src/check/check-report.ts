@@ -275,7 +275,7 @@ function unproved(
   if (worlds.some(({ verdict, sampled }) => verdict === 'held' && !sampled)) return undefined
   const sample = worlds.find(({ sampled }) => sampled)
   if (sample) {
-    const number = planned.findIndex(({ name }) => name === sample.name) + 1
+    const number = planned.find(({ name }) => name === sample.name)?.number
     return `no violation was found, but every world that exercises a property is too large for a quick proof: add --world ${number} to explore the first of them in full, which may take minutes and gigabytes`
   }
   if (properties.every(({ examined }) => !examined?.count)) return undefined

@@ -28,6 +28,8 @@ import { worldText } from './world-text.ts'
 /** One exploration to be done. */
 export interface CheckedWorld {
   readonly name: string
+  /** Its number for `--world`, if it is one of the protocol's list. */
+  readonly number?: number
   /** The world and its bounds, in words. */
   readonly what: string
   /** The same as plain data, as a counterexample file holds it. */
@@ -93,7 +95,7 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
   const { protocol, mutant } = variant
   const isExplicit = wanted !== undefined || choice.isCustom
   const given = worldsOf(variant, choice)
-  const worlds = given.map((world): CheckedWorld => {
+  const worlds = given.map((world, index): CheckedWorld => {
     const checked = change(world)
     // It is built for all worlds before the first is explored, so that an error comes at once.
     const options = withUsageErrors(() => worldOptions(protocol, checked, variant.node))
@@ -101,6 +103,7 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
     const isExempt = checked.liveness === false && !isExplicit
     return {
       name: checked.name,
+      number: index + 1,
       what: worldText(protocol, checked),
       data: checked,
       options,
@@ -129,12 +132,18 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
     change,
     liveness,
   }
-  const useful = worlds.filter(
+  const distinct = worlds.filter(
+    ({ capped, data }, i) => !capped || i === 0 || !isSameWorld(data, worlds[i - 1]?.data),
+  )
+  const useful = distinct.filter(
     ({ options, goal, goals, progress }) =>
       isExplicit || goal || goals?.length || progress || hasSafetyProperty(options),
   )
   return { name: identifier, title, protocol, worlds: useful, deep: { name: identifier, plan } }
 }
+
+const isSameWorld = (left: object, right: object | undefined) =>
+  JSON.stringify({ ...left, name: '' }) === JSON.stringify({ ...right, name: '' })
 
 /** A further world for the subject's protocol. Undefined if the protocol refuses it, such as for its size. */
 export function derivedWorld({ deep }: CheckSubject, world: CheckWorld): CheckedWorld | undefined {
@@ -233,7 +242,10 @@ function worldsOf(
 function worldNamed(own: readonly CheckWorld[], wanted: string, protocol: Protocol): CheckWorld {
   const names = own.map(({ name }) => displayName(protocol, name))
   const found = own.find(({ name }, i) => [name, names[i], String(i + 1)].includes(wanted))
-  if (found) return found
+  // Earlier releases named the worlds without requests after requests.
+  const renamed = wanted.replace(/^(one request|two requests)/, 'no requests')
+  const world = found ?? own.find(({ name, capped }) => capped && name === renamed)
+  if (world) return world
   if (/[./\\]/.test(wanted)) return readDataFile(wanted, shapedWorld)
   const known =
     own.length === 0 ? 'it comes with none' : `--worlds lists its worlds 1 to ${own.length}`

@@ -85,3 +85,30 @@ test('simulations that cannot start are counted, and the check is inconclusive i
   expect(simulations?.runs).toBeGreaterThan(0)
   expect(simulations?.refused?.because).toContain('parameter roundMicros is')
 })
+
+test('on lossy channels, the report does not advise messagesSurviveSender', async () => {
+  const protocol = floodSet('lossy-advice', { rounds: 1 }, { channels: 'lossy' })
+  const world = {
+    name: 'a crash',
+    nodes: 3,
+    parameters: { rounds: 1 },
+    timing: 'lockstep',
+    bounds: { timeouts: 3, crashes: 1 },
+  } as const
+  const { verdict, explanation } = await check(protocol, { ...modelChecker, world })
+  expect([verdict, explanation?.remarks]).toEqual(['violated', []])
+})
+
+test('a protocol without requests has no world twice, and --world keeps its numbers and names', async () => {
+  const protocol = floodSet(
+    'world-names',
+    {},
+    { channels: { lose: false, duplicate: true, reorder: true } },
+  )
+  const namesOf = async (world?: string) =>
+    (await check(protocol, { ...modelChecker, world })).worlds.map(({ name }) => name)
+  const crash = 'no requests, a crash'
+  expect(await namesOf()).toEqual(['no requests', crash, 'no requests, a message duplicated'])
+  expect(await namesOf('3')).toEqual([crash])
+  expect(await namesOf('two requests, a crash')).toEqual([crash])
+})

@@ -6,6 +6,7 @@ import {
   ScenarioError,
   scenarioFrom,
 } from '@quorate/core/experiments'
+import { keepsViolationWithDefaultClocks } from '@quorate/core/experiments/trace-file/earlier-traces'
 import { normalizeSettings, plainName, visibleText } from '@quorate/core/settings'
 import {
   latencyPairs,
@@ -57,7 +58,14 @@ export async function scenarioIn(
   within(location, text, () => {
     if (!complete || !isValid(() => complete(scenario))) planOf(scenario)
   })
-  return scenario
+  return withClocksOfFile(scenario)
+}
+
+function withClocksOfFile(scenario: Scenario): Scenario {
+  if (!keepsViolationWithDefaultClocks(scenario)) return scenario
+  // Only this release knows a pattern of delays.
+  const { inexactClocks = !scenario.synchrony?.startsWith('sync:'), ...exact } = scenario
+  return inexactClocks ? { ...exact, inexactClocks } : exact
 }
 
 function isValid(scenarioOf: () => Scenario): boolean {
@@ -128,7 +136,10 @@ export function readDataFile<T>(path: string, read: (data: unknown) => T): T {
 }
 
 /** A scenario as the content of a file: JSON if the file's name ends with `.json`, else YAML. */
-export function scenarioBytes(scenario: Scenario, path: string): Uint8Array {
+export function scenarioBytes(given: Scenario, path: string): Uint8Array {
+  const scenario = keepsViolationWithDefaultClocks(given)
+    ? { ...given, inexactClocks: given.inexactClocks ?? false }
+    : given
   const isJson = path.endsWith('.json')
   const text = isJson ? `${JSON.stringify(scenario, null, 2)}\n` : stringify(scenario)
   return new TextEncoder().encode(text)

@@ -22,6 +22,14 @@ export function hasDefaultExactClocks({ protocol }: Scenario): boolean {
   return hasExactClocksByDefault(variantNamed(protocol).protocol)
 }
 
+/**
+ * Whether a scenario file keeps a violation of such a protocol. If it does not state its clocks, an earlier release wrote
+ * it, and it may end at an event that only a drifting clock reaches in time.
+ */
+export function keepsViolationWithDefaultClocks(scenario: Scenario): boolean {
+  return scenario.expect?.verdict === 'violated' && hasDefaultExactClocks(scenario)
+}
+
 /** Up to version 0.5, a rate did not change the number of clients. */
 const earlierClients = 5
 

@@ -182,6 +182,10 @@ function excessFaultyNodes(
   const among = `${pluralize(faulty.size, 'faulty node')} (${which.join(', ')}) among ${nodes}`
   const ofRole = exceededRole(protocol, nodes, which)
   if (ofRole) return [`${among}: ${title} assumes that ${ofRole}`]
+  const maxFaulty = resilience.maximumFaulty(nodes)
+  const isCounted = faulty.size > 0 && faulty.size <= maxFaulty
+  const assumption = isCounted ? protocol.brokenByFaulty?.(which, nodes, parameters) : undefined
+  if (assumption !== undefined) return [`${among}: ${title} assumes that ${assumption}`]
   if (family !== 'byzantine') {
     // A silent or late node does nothing that a crashed or slow one does not do.
     const byzantineNodes = [...byzantine].filter(
@@ -192,12 +196,8 @@ function excessFaultyNodes(
         `${node}=${formatStrategy(strategy)}: ${title} assumes that no node is Byzantine`,
     )
   }
-  if (faulty.size === 0) return []
-  const maxFaulty = resilience.maximumFaulty(nodes)
-  if (faulty.size > maxFaulty)
-    return [`${among}: ${title} (${resilience.bound}) tolerates ${maxFaulty}`]
-  const assumption = protocol.brokenByFaulty?.(which, nodes, parameters)
-  return assumption === undefined ? [] : [`${among}: ${title} assumes that ${assumption}`]
+  if (faulty.size === 0 || isCounted) return []
+  return [`${among}: ${title} (${resilience.bound}) tolerates ${maxFaulty}`]
 }
 
 /** The nodes that have crashed, and that by the declaration never restart. */

@@ -13,7 +13,7 @@ import type { SentMessage } from '@quorate/core/simulator/causes'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import { drawExtremeDrifts, extremeClockErrors } from '@quorate/core/system-model/clock-errors'
 import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
-import { crashModelsOf, tolerates } from '@quorate/core/system-model/node-faults'
+import { crashModelsOf, mustOutlast } from '@quorate/core/system-model/node-faults'
 import {
   type AimedCrash,
   crashAfter,
@@ -22,10 +22,23 @@ import {
   type SenderLoss,
 } from './aimed-faults.ts'
 import { type PilotRun, pilotRun } from './pilot-run.ts'
-import { givenSettings, plainSettings, type SimulationSubject, withChaos } from './scenarios.ts'
+import {
+  givenSettings,
+  plainSettings,
+  type SimulationSubject,
+  withChaos,
+  withOtherValues,
+} from './scenarios.ts'
 
 /** The number of runs with aimed faults that share one pilot run. */
 const aimsPerPilot = 6
+/** The events of a pilot run: enough for several rounds of a small cluster. */
+const shortPilotEvents = 600
+/** A protocol may do its real work only after many heartbeats, so some pilot runs are longer. */
+const longPilotEvents = 6_000
+const longPilotShare = 0.15
+/** The first batch has only short ones, so that it finds the shallow bugs. */
+const firstLongPilot = 1_000
 /** After this many pilot runs in a row without a target, the protocol is taken to have none. */
 const maxFruitlessPilots = 6
 /** Most wrong timeouts show with the first pattern. A race needs one of the many orders that only `mixed` gives. */
@@ -41,6 +54,8 @@ interface Base {
   readonly scenario: Scenario & { readonly nodes: number }
   readonly endMicros: Micros
   readonly messages: readonly SentMessage[]
+  /** The limit of its pilot run. */
+  readonly pilotEvents: number
 }
 
 /**
@@ -116,7 +131,7 @@ export class AimedRuns {
     const mayFail =
       channelFaultsOf(protocol).lose ||
       crashModelsOf(protocol, nodes).some((one) => one !== 'never')
-    const scenario = {
+    const plain = {
       ...given,
       ...plainSettings(protocol, given, false),
       nodes,
@@ -126,31 +141,39 @@ export class AimedRuns {
       ...(hasDelayBound(protocol) && extremeTiming(protocol, nodes, index, random)),
       nodeStart: 'after-faults',
     }
-    const { messages, stoppedMicros } = this.#pilot(scenario)
+    const scenario = random.bernoulli(0.5) ? withOtherValues(plain, this.#subject, random) : plain
+    const pilotEvents =
+      index >= firstLongPilot && random.bernoulli(longPilotShare)
+        ? longPilotEvents
+        : shortPilotEvents
+    const { messages, stoppedMicros } = this.#pilot(scenario, pilotEvents)
     if (stoppedMicros === undefined)
-      return { scenario, messages, endMicros: planOf(scenario).endMicros }
+      return { scenario, messages, pilotEvents, endMicros: planOf(scenario).endMicros }
     // The second half leaves time for the effects of a late fault.
     const endMicros = Math.min(2 * stoppedMicros + 1, planOf(scenario).endMicros)
-    return { scenario: { ...scenario, for: formatDuration(endMicros) }, messages, endMicros }
+    const shortened = { ...scenario, for: formatDuration(endMicros) }
+    return { scenario: shortened, messages, pilotEvents, endMicros }
   }
 
   /** One crash after another, of which no more are permanent than the protocol tolerates. Each is aimed in a run with the earlier ones. */
-  #crashes({ scenario, messages: first }: Base, random: Random): string[] {
+  #crashes({ scenario, messages: first, pilotEvents }: Base, random: Random): string[] {
     const protocol = this.#protocol
     const { nodes } = scenario
     const models = crashModelsOf(protocol, nodes)
     const isCascade = !protocol.messagesSurviveSender && random.bernoulli(cascadeShare)
     const faults: string[] = []
     const down: NodeId[] = []
-    const mayStayDown = (node: NodeId) =>
-      down.length + 1 < nodes && tolerates(protocol, nodes, [...down, node])
+    const { parameters } = planOf(scenario)
+    const mayStayDown = (node: NodeId) => mustOutlast(protocol, nodes, [...down, node], parameters)
     const crashed = new Set<NodeId>()
     const mayCrash = (node: NodeId) =>
       !crashed.has(node) &&
       (models[node] === 'recover' || (models[node] === 'stop' && mayStayDown(node)))
     let last: AimedCrash | undefined
     while (models.some((_, node) => mayCrash(node))) {
-      const messages = last ? this.#pilot(withFaults(scenario, faults)).messages : first
+      const messages = last
+        ? this.#pilot(withFaults(scenario, faults), pilotEvents).messages
+        : first
       const candidates = messages.filter(
         ({ from, leavesMicros }) => mayCrash(from) && leavesMicros + 1 >= (last?.atMicros ?? 0),
       )
@@ -173,8 +196,8 @@ export class AimedRuns {
     return faults
   }
 
-  #pilot(scenario: Scenario): PilotRun {
-    const pilot = pilotRun(scenario)
+  #pilot(scenario: Scenario, maxEvents: number): PilotRun {
+    const pilot = pilotRun(scenario, maxEvents)
     this.pilots.runs += 1
     this.pilots.events += pilot.events
     return pilot

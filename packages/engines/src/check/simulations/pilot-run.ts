@@ -2,9 +2,6 @@ import { Experiment, planOf, type Scenario } from '@quorate/core/experiments'
 import type { Micros } from '@quorate/core/model'
 import type { SentMessage } from '@quorate/core/simulator/causes'
 
-/** Enough for several rounds of a small cluster. A protocol that goes on only repeats itself. */
-const maxEvents = 600
-
 /** The beginning of a run, which shows where a fault would hit messages. A fault does not change what comes before it. */
 export interface PilotRun {
   /** The messages between different nodes that the network has accepted, in the order of sending. */
@@ -15,7 +12,7 @@ export interface PilotRun {
 }
 
 /** @throws ScenarioError */
-export function pilotRun(scenario: Scenario): PilotRun {
+export function pilotRun(scenario: Scenario, maxEvents: number): PilotRun {
   const messages: SentMessage[] = []
   const experiment = new Experiment(planOf(scenario), {
     recordCauses: true,

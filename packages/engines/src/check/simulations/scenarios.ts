@@ -45,12 +45,21 @@ const outageEvery = 5
  * @throws ScenarioError if the protocol refuses the drawn size or parameters
  */
 export function drawScenario(subject: SimulationSubject, index: number): Scenario {
-  const { protocol, mutant } = variantNamed(subject.protocol)
+  const { protocol } = variantNamed(subject.protocol)
   const given = givenSettings(subject, index)
   const random = new Random(given.seed).split('check')
   const scenario = withTimeToProcess(withLoadOrFaults(given, protocol, index, random), protocol)
   // Every other run gets small limits, such as a short checkpoint interval, so that it reaches the code behind them.
-  if (index % 2 === 0) return scenario
+  return index % 2 === 0 ? scenario : withOtherValues(scenario, subject, random)
+}
+
+/** The scenario with declared or guessed values for the parameters that the user has not set. */
+export function withOtherValues<Drawn extends Scenario>(
+  scenario: Drawn,
+  subject: SimulationSubject,
+  random: Random,
+): Drawn {
+  const { protocol, mutant } = variantNamed(subject.protocol)
   const fixed = { ...mutant?.parameters, ...subject.parameters }
   const size = planOf(scenario).nodes
   const declared = drawValuesToTry(protocol, size, fixed, random)

@@ -28,6 +28,53 @@ test('f + 1 rounds of exactly Δ are not blamed', () => {
   expect(failing(floodSet('aimed-correct', { maxFaulty: 2 }))).toBeUndefined()
 })
 
+test('a protocol is not blamed for more crashes than brokenByFaulty allows', () => {
+  const brokenByFaulty = (faulty: readonly number[]) =>
+    faulty.length > 1 ? 'at most one node crashes' : undefined
+  const protocol = floodSet('aimed-lowered', { maxFaulty: 2, rounds: 2 }, { brokenByFaulty })
+  const batch = new SimulationBatch({ protocol, parameters: {}, seed: 1, first: 0, work: 15_000 })
+  while (!batch.advance());
+  expect(batch.result().failure).toBeUndefined()
+  const { outside } = run({ protocol, faults: ['crash:0@1us', 'crash:1@1us'] }).report(0)
+  expect(outside?.[0]).toContain('at most one node crashes')
+})
+
+test('the runs with extreme delays also get the values to try, and some go on for longer', () => {
+  const node = class extends machine({
+    state: {},
+    message: union({ beat: {} }),
+    record: union({}),
+    command: union({}),
+    timers: ['beat'],
+    parameters: {
+      size: { what: '', unit: '', initial: 9, minimum: 1, maximum: 9, valuesToTry: [2] },
+    },
+  }) {
+    start(): void {
+      this.timeout()
+    }
+    timeout(): void {
+      this.broadcast({ kind: 'beat' })
+      this.host.setTimer('beat', 1_000)
+    }
+    receive(): void {}
+    propose(): void {}
+    apply(): void {}
+  }
+  const { name: protocol } = defineProtocol({
+    name: 'aimed-beats',
+    family: 'crash',
+    shape: 'none',
+    synchrony: 'synchronous',
+    node,
+  })
+  const scenarios: Scenario[] = []
+  for (const one of new AimedRuns({ protocol, parameters: {}, seed: 1 }).scenarios(1_000))
+    if (scenarios.push(one) === 300) break
+  expect(scenarios.some(({ parameters }) => parameters?.size === 2)).toBe(true)
+  expect(scenarios.some((one) => !one.chaos && planOf(one).endMicros > 500_000)).toBe(true)
+})
+
 test('f rounds are refuted by one crash in each, which cuts a broadcast short', () => {
   const scenario = shrunk(floodSet('aimed-f-rounds', { maxFaulty: 2, rounds: 2 }))
   expect(kindsIn(scenario).filter((kind) => kind === 'crash')).toHaveLength(2)
