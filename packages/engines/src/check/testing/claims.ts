@@ -108,8 +108,8 @@ function enoughNodesReturn(declaration: Declaration): Claim {
       eventually({ nodes }) {
         const [some] = nodes.values()
         const groups = some && groupsOf(declaration, some.host.nodes.length)
-        const isWithinBound = ({ members, maxFaulty }: Group) =>
-          members.filter((id) => !nodes.has(id)).length <= maxFaulty
+        const isWithinBound = ({ members, tolerated }: Group) =>
+          members.filter((id) => !nodes.has(id)).length <= tolerated
         return groups?.every(isWithinBound) ?? false
       },
     },

@@ -4,7 +4,7 @@ import type { Declaration, DeclaredRole } from './random-declaration.ts'
 /** The members with which a probe states its system model in `defineProtocol`. */
 export function declaredMembers(declaration: Declaration) {
   const { family, channels, synchrony, messagesSurviveSender, clocks } = declaration
-  const { takesDelayBound, recoveryMicros, omitsDefaults } = declaration
+  const { takesDelayBound, longestOutageMicros, recoveryMicros, omitsDefaults } = declaration
   return {
     family,
     ...(!(omitsDefaults && channels === 'lossy') && { channels }),
@@ -14,12 +14,13 @@ export function declaredMembers(declaration: Declaration) {
     ...(takesDelayBound && {
       defaultParameters: (_nodes: number, delayBoundMicros: number) => ({ delayBoundMicros }),
     }),
+    ...(longestOutageMicros !== undefined && { longestOutageMicros: () => longestOutageMicros }),
     ...(recoveryMicros !== undefined && { recoveryMicros: () => recoveryMicros }),
     ...nodeMembers(declaration),
   }
 }
 
-function nodeMembers({ family, nodes, omitsDefaults }: Declaration) {
+function nodeMembers({ family, nodes, loweredMaxFaulty, omitsDefaults }: Declaration) {
   if ('roles' in nodes) {
     const roles = nodes.roles.map((role) => [role.name, roleFields(role, omitsDefaults)] as const)
     return { roles: Object.fromEntries(roles) }
@@ -32,6 +33,10 @@ function nodeMembers({ family, nodes, omitsDefaults }: Declaration) {
     ...(minNodes !== undefined && { minNodes }),
     ...(!(omitsDefaults && family === 'crash' && maxFaulty === 'minority') && {
       resilience: { bound: `f ≤ ${maxFaulty}`, maximumFaulty },
+    }),
+    ...(loweredMaxFaulty !== undefined && {
+      brokenByFaulty: ({ length }: readonly number[]) =>
+        length > loweredMaxFaulty ? `at most ${loweredMaxFaulty} nodes are faulty` : undefined,
     }),
   }
 }

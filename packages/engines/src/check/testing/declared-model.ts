@@ -7,6 +7,8 @@ import type { Declaration, DeclaredRole, FaultLimit } from './random-declaration
 export interface Group extends Pick<DeclaredRole, 'name' | 'crashes' | 'commands'> {
   readonly members: readonly number[]
   readonly maxFaulty: number
+  /** How many of the nodes may be faulty while the protocol keeps its promises. `brokenByFaulty` can lower it. */
+  readonly tolerated: number
 }
 
 export function limitFor(limit: FaultLimit, count: number): number {
@@ -28,20 +30,24 @@ export function possibleSizes(declaration: Declaration): readonly number[] {
 }
 
 /** Returns undefined if the declaration does not allow this size. */
-export function groupsOf({ nodes }: Declaration, size: number): readonly Group[] | undefined {
+export function groupsOf(
+  { nodes, loweredMaxFaulty }: Declaration,
+  size: number,
+): readonly Group[] | undefined {
   const range = (first: number, length: number) => Array.from({ length }, (_, i) => first + i)
   if (!('roles' in nodes)) {
     if (size < (nodes.minNodes ?? nodes.defaultNodes ?? 3)) return undefined
     const { crashes } = nodes
     const maxFaulty = limitFor(nodes.maxFaulty, size)
-    return [{ name: 'node', crashes, commands: [], members: range(0, size), maxFaulty }]
+    const tolerated = Math.min(maxFaulty, loweredMaxFaulty ?? maxFaulty)
+    return [{ name: 'node', crashes, commands: [], members: range(0, size), maxFaulty, tolerated }]
   }
   const counts = countsBySize(nodes.roles).get(size)
   return counts?.map((count, i) => {
     const role = nodes.roles[i] as DeclaredRole
     const members = range(sum(counts.slice(0, i)), count)
     const maxFaulty = limitFor(role.maxFaulty, count)
-    return { ...role, members, maxFaulty }
+    return { ...role, members, maxFaulty, tolerated: maxFaulty }
   })
 }
 
@@ -63,8 +69,8 @@ export function livenessBoundMicros({ recoveryMicros = 0 }: Declaration): number
   return Math.max(60_000_000, recoveryMicros)
 }
 
-export function mayStayDown({ crashes, maxFaulty }: Group): boolean {
-  return crashes !== 'never' && maxFaulty > 0
+export function mayStayDown({ crashes, tolerated }: Group): boolean {
+  return crashes !== 'never' && tolerated > 0
 }
 
 /** The kinds of crash that an engine must try, as far as the declaration allows them. */

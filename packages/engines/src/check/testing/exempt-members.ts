@@ -41,10 +41,6 @@ export const exemptMembers: readonly { readonly because: string; readonly member
     members: ['roles: array'],
   },
   {
-    because: 'they restrict faults, but the engines do not yet obey them outside the built-in protocols (issue 94)',
-    members: ['brokenByFaulty', 'longestOutageMicros'],
-  },
-  {
     because: 'only `compare` or a real cluster uses them',
     members: ['tuning', 'realChain', 'mempoolSizeOf', 'statusOf', 'storedLogOf', 'bootstrapRecords'],
   },

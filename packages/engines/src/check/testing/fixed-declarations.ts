@@ -67,8 +67,16 @@ export const fixedDeclarations: { readonly [name: string]: Declaration } = {
     takesDelayBound: true,
     omitsDefaults: false,
   },
-  'ordered channels that lose': {
+  'short outages': {
     ...defaults,
     channels: { lose: true, duplicate: false, reorder: false },
+    longestOutageMicros: 300_000,
+  },
+  'a lowered tolerance': {
+    ...defaults,
+    nodes: { ...cluster, defaultNodes: 5 },
+    loweredMaxFaulty: 1,
+    channels: 'reliable',
+    readsClock: false,
   },
 }

@@ -25,6 +25,8 @@ const maxRuns = 150
 const shrunkRunsPerViolation = 2
 const shrinkEvents = 15_000
 
+const networkFaults = ['partition', 'cut', 'isolate', 'loss', 'delay']
+
 /** Observes the simulations of a check, and returns the declared sizes and faults that never occurred. */
 export async function observeSimulations(declaration: Declaration, observer: Observer) {
   const source = { name: 'simulations', knowsUserSettings: true }
@@ -130,6 +132,9 @@ function observeRun(
         { nodes, byzantine },
         down.filter((id) => hasStalled || !isDueToRestart(id)),
       )
+    for (const { action, atMicros, forMicros } of injected)
+      if (networkFaults.includes(action.kind))
+        observer.outage(forMicros ?? experiment.world.nowMicros - atMicros)
     if (hasStalled) {
       const crashMicros = events.find(({ kind }) => kind === 'crash')?.timeMicros ?? 0
       observer.gaveUpAfter(experiment.world.nowMicros - crashMicros)

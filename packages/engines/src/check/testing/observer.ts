@@ -121,6 +121,13 @@ export class Observer {
     else if (micros <= 1) this.#note('a delay of 0')
   }
 
+  /** Notes how long a fault of the network lasted in a simulation. */
+  outage(micros: number): void {
+    const { longestOutageMicros = Number.POSITIVE_INFINITY } = this.#declaration
+    if (micros > longestOutageMicros) this.depart('an outage is longer than longestOutageMicros')
+    else if (micros === longestOutageMicros) this.#note('the longest outage')
+  }
+
   /** Notes how long a simulation waited for a goal before it reported a violation. */
   gaveUpAfter(micros: number): void {
     if (micros < livenessBoundMicros(this.#declaration))
@@ -132,7 +139,7 @@ export class Observer {
     for (const group of this.#groupsIn(cluster)) {
       const faulty = countIn(group, [...down, ...cluster.byzantine])
       if (faulty > group.maxFaulty) this.depart('more than maxFaulty nodes of a role stay down')
-      else if (faulty === group.maxFaulty && countIn(group, down) === faulty && faulty > 0)
+      else if (faulty === group.tolerated && countIn(group, down) === faulty && faulty > 0)
         this.#note(`${faulty} down for good: ${group.name}`)
     }
   }

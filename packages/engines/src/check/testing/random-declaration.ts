@@ -30,6 +30,9 @@ export interface Declaration {
   readonly clocks: Protocol['clocks'] | undefined
   /** Whether the probe declares `defaultParameters`, which tell it the bound on delays. */
   readonly takesDelayBound: boolean
+  /** With more faulty nodes than this, `brokenByFaulty` names a broken assumption. It is ignored with roles. */
+  readonly loweredMaxFaulty?: number | undefined
+  readonly longestOutageMicros?: number | undefined
   readonly recoveryMicros?: number | undefined
   /** Whether the probe leaves out each member whose value is the manual's default. */
   readonly omitsDefaults: boolean
@@ -124,6 +127,8 @@ export const randomDeclaration: fc.Arbitrary<Declaration> = fc
       readsClock: fc.constantFrom(true, true, false),
       setsNodes: fc.constantFrom(false, false, false, true),
       userBatchSize: optional(7),
+      longestOutageMicros: fc.constantFrom(undefined, undefined, undefined, 300_000),
+      loweredMaxFaulty: fc.constantFrom(undefined, undefined, 0, 1),
     }),
   )
   .map(({ setsNodes, ...drawn }) => ({

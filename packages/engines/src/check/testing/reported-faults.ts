@@ -62,7 +62,7 @@ export function treatedAsTried(
     duplicate && 'duplication',
     reorder && 'reordering',
     declaration.family === 'byzantine' &&
-      groups.some(({ maxFaulty }) => maxFaulty > 0) &&
+      groups.some(({ tolerated }) => tolerated > 0) &&
       'byzantine',
   ]
   return declared

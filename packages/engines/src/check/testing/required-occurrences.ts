@@ -27,7 +27,7 @@ export function requiredOfDeepSearch(declaration: Declaration): string[] {
   const inLockstep = declaration.synchrony === 'synchronous'
   // Every world of a Byzantine protocol has as many twins as it tolerates, and monitors do not see what twins do.
   const correctGroups = requiredGroups(declaration).filter(
-    ({ members, maxFaulty }) => declaration.family !== 'byzantine' || maxFaulty < members.length,
+    ({ members, tolerated }) => declaration.family !== 'byzantine' || tolerated < members.length,
   )
   return distinct([
     ...sizesAndFaults(declaration),
@@ -43,6 +43,7 @@ export function requiredOfSimulations(declaration: Declaration): string[] {
   const crashes = groups.some((group) => mayCrash(group, everyCrash))
   const isSynchronous = synchrony === 'synchronous'
   const delays = isSynchronous ? ['a delay of 0', 'a delay of Δ'] : ['a delay of more than Δ']
+  const hasOutages = lose || !isSynchronous
   return distinct([
     ...sizesAndFaults(declaration),
     ...crashesAndCommands(groups, everyCrash),
@@ -51,9 +52,10 @@ export function requiredOfSimulations(declaration: Declaration): string[] {
     lose && 'a lost message',
     crashes && !lose && !messagesSurviveSender && 'a message lost with its sender',
     ...(takesDelayBound ? delays : []),
+    hasOutages && declaration.longestOutageMicros !== undefined && 'the longest outage',
     ...groups
       .filter(mayStayDown)
-      .map(({ name, maxFaulty }) => `${maxFaulty} down for good: ${name}`),
+      .map(({ name, tolerated }) => `${tolerated} down for good: ${name}`),
   ])
 }
 
@@ -68,8 +70,8 @@ function sizesAndFaults(declaration: Declaration): (string | false)[] {
     duplicate && 'a duplicated message',
     reorder && 'a reordered message',
     ...requiredGroups(declaration).map(
-      ({ name, maxFaulty }) =>
-        declaration.family === 'byzantine' && maxFaulty > 0 && `a Byzantine node: ${name}`,
+      ({ name, tolerated }) =>
+        declaration.family === 'byzantine' && tolerated > 0 && `a Byzantine node: ${name}`,
     ),
   ]
 }
