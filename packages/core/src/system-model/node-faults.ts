@@ -50,8 +50,20 @@ export function mustOutlast(
   return (
     faulty.length < nodes &&
     tolerates(protocol, nodes, faulty) &&
-    protocol.brokenByFaulty?.(faulty, nodes, parameters) === undefined
+    assumptionBrokenBy(protocol, nodes, faulty, parameters) === undefined
   )
+}
+
+/** What `brokenByFaulty` says. It is asked only about as many faulty nodes as `resilience` allows. */
+export function assumptionBrokenBy(
+  protocol: Pick<Protocol, 'brokenByFaulty' | 'resilience'>,
+  nodes: number,
+  faulty: readonly NodeId[],
+  parameters: ParameterValues,
+): string | undefined {
+  if (faulty.length === 0 || faulty.length > protocol.resilience.maximumFaulty(nodes))
+    return undefined
+  return protocol.brokenByFaulty?.(faulty, nodes, parameters)
 }
 
 function isWithinLimits(protocol: Declaration, nodes: number, faulty: readonly NodeId[]): boolean {

@@ -7,7 +7,7 @@ import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { definitionOf } from '../../simulator/faults/fault-table.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import { crashModelsOf, exceededRole } from '../../system-model/node-faults.ts'
+import { assumptionBrokenBy, crashModelsOf, exceededRole } from '../../system-model/node-faults.ts'
 import { rolesOfNodes } from '../../system-model/role-assignment.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -182,9 +182,7 @@ function excessFaultyNodes(
   const among = `${pluralize(faulty.size, 'faulty node')} (${which.join(', ')}) among ${nodes}`
   const ofRole = exceededRole(protocol, nodes, which)
   if (ofRole) return [`${among}: ${title} assumes that ${ofRole}`]
-  const maxFaulty = resilience.maximumFaulty(nodes)
-  const isCounted = faulty.size > 0 && faulty.size <= maxFaulty
-  const assumption = isCounted ? protocol.brokenByFaulty?.(which, nodes, parameters) : undefined
+  const assumption = assumptionBrokenBy(protocol, nodes, which, parameters)
   if (assumption !== undefined) return [`${among}: ${title} assumes that ${assumption}`]
   if (family !== 'byzantine') {
     // A silent or late node does nothing that a crashed or slow one does not do.
@@ -196,7 +194,8 @@ function excessFaultyNodes(
         `${node}=${formatStrategy(strategy)}: ${title} assumes that no node is Byzantine`,
     )
   }
-  if (faulty.size === 0 || isCounted) return []
+  const maxFaulty = resilience.maximumFaulty(nodes)
+  if (faulty.size === 0 || faulty.size <= maxFaulty) return []
   return [`${among}: ${title} (${resilience.bound}) tolerates ${maxFaulty}`]
 }
 

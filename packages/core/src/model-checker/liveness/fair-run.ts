@@ -30,12 +30,10 @@ export interface Situation {
 
 /** The crashed nodes without which a declared goal must be reached from this state. */
 export function stayingDownForGoals<N extends AnyNode>(
-  { world, nodes, roleFaults, toleratedCrashes }: Setting<N>,
+  { roleFaults, toleratedCrashes }: Setting<N>,
   locals: readonly number[],
 ): readonly number[] {
-  if (roleFaults) return roleFaults.stayingDown(locals)
-  const down = world.nodes.filter((node) => !nodes[node]?.isUp(locals[node] as number))
-  return down.length > 0 && toleratedCrashes ? toleratedCrashes(down) : []
+  return (roleFaults ?? toleratedCrashes)?.stayingDown(locals) ?? []
 }
 
 export function situationOf<N extends AnyNode>(

@@ -136,6 +136,8 @@ function checkPreserved<N extends AnyNode>(setting: Setting<N>): void {
     refuse(
       'cannot be used with roles in a world with crashes, where one crash may rule out another',
     )
+  if (setting.toleratedCrashes?.restrictsCrashes && (bounds.crashes ?? 0) > 1)
+    refuse('cannot be used with brokenByFaulty and several crashes, where one may rule out another')
   if (setting.world.links.areOrdered) refuse('cannot be used with channels that keep their order')
   if (symmetry) refuse('cannot be combined with symmetry reduction')
   if (byzantine.anyHearsAtOnce)

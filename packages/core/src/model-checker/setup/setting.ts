@@ -29,7 +29,7 @@ import { type LossWithSender, lossWithSenderIn } from '../world/loss-with-sender
 import { RoleFaults } from '../world/role-faults.ts'
 import type { SpecificationHistory } from '../world/specification-history.ts'
 import { layoutOf } from '../world/state-layout.ts'
-import { toleratedCrashesOf } from '../world/tolerated-crashes.ts'
+import { ToleratedCrashes } from '../world/tolerated-crashes.ts'
 import { Twins } from '../world/twins.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
 import type {
@@ -55,8 +55,8 @@ export interface Setting<N extends AnyNode> {
   readonly liars: ByzantineNodes<N>
   /** @internal Undefined unless the protocol declares roles with counts. */
   readonly roleFaults?: RoleFaults | undefined
-  /** @internal Set for a protocol without roles: those of the crashed nodes that it must reach its goals without. */
-  readonly toleratedCrashes?: ((down: readonly NodeId[]) => NodeId[]) | undefined
+  /** @internal Undefined without a protocol. */
+  readonly toleratedCrashes?: ToleratedCrashes | undefined
   /** @internal Undefined if no crash loses the sender's messages. */
   readonly lossWithSender?: LossWithSender | undefined
   readonly timing: Timing
@@ -138,8 +138,7 @@ export function settingOf<N extends AnyNode>(
     liars: byzantine,
     roleFaults:
       protocol?.nodeRoles && new RoleFaults(protocol, world, nodes, bounds.restarts !== 0),
-    toleratedCrashes:
-      protocol && !protocol.nodeRoles ? toleratedCrashesOf(protocol, world, parameters) : undefined,
+    toleratedCrashes: protocol && new ToleratedCrashes(protocol as never, world, nodes, parameters),
     lossWithSender: lossWithSenderIn(options),
     timing: options.timing ?? 'free',
     globalClock: globalClockOf(options),

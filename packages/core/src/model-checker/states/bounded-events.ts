@@ -11,6 +11,8 @@ const never: Budget = { limit: 0, word: undefined }
 export class BoundedEvents<N extends AnyNode> {
   /** False in a world that has only messages and commands. */
   readonly exist: boolean
+  /** False if `mayCrash` is always true. */
+  readonly restrictsCrashes: boolean
   readonly #setting: Setting<N>
   /** By slot and local state. */
   readonly #events: (readonly LocalEvent[])[][]
@@ -25,6 +27,9 @@ export class BoundedEvents<N extends AnyNode> {
       typeof setting.opening !== 'string' ||
       setting.world.disk !== 'instant' ||
       [...timeouts, crashes, blocks].some(({ limit }) => limit > 0)
+    this.restrictsCrashes = Boolean(
+      setting.roleFaults ?? setting.toleratedCrashes?.restrictsCrashes,
+    )
     this.#events = setting.nodes.map(() => [])
   }
 
@@ -49,6 +54,15 @@ export class BoundedEvents<N extends AnyNode> {
       default:
         return unbounded
     }
+  }
+
+  /** Whether the protocol's declaration lets this node crash, beside those that are down in this state. */
+  mayCrash(slot: number, locals: ArrayLike<number>): boolean {
+    const { roleFaults, toleratedCrashes } = this.#setting
+    return (
+      roleFaults?.mayCrash(slot, locals) !== false &&
+      toleratedCrashes?.mayCrash(slot, locals) !== false
+    )
   }
 
   #possible(slot: number, local: number): LocalEvent[] {

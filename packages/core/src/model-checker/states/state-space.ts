@@ -280,13 +280,12 @@ export class StateSpace<N extends AnyNode> {
 
   /** Takes the internal events of the node in a slot. */
   #happenAt(slot: number): void {
-    const { roleFaults } = this.#setting
     const events = this.#ownEvents.of(slot, this.#words[this.#start + slot] as number)
     for (let i = 0; i < events.length; i += 1) {
       const event = events[i] as LocalEvent
       if (this.#lockstep?.allows(slot, event) === false) continue
-      if (roleFaults && kindOf(event) === 'crash') {
-        if (!roleFaults.mayCrash(slot, this.#words.subarray(this.#start))) continue
+      if (this.#ownEvents.restrictsCrashes && kindOf(event) === 'crash') {
+        if (!this.#ownEvents.mayCrash(slot, this.#words.subarray(this.#start))) continue
       }
       this.#step(slot, event, absent, this.#ownEvents.budgetOf(slot, event), absent)
     }

@@ -1,23 +1,64 @@
 import type { AnyNode, NodeId, ParameterValues, Protocol } from '../../model/index.ts'
-import { mustOutlast } from '../../system-model/node-faults.ts'
+import { assumptionBrokenBy, mustOutlast, nodesThat } from '../../system-model/node-faults.ts'
+import type { ExploredNode } from '../node/explored-node.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 
-/**
- * For a protocol without roles: chooses the crashed nodes that stay down while a declared goal is demanded. They are
- * as many as the protocol tolerates besides its Byzantine nodes. A search also reaches the state after each restart, so
- * it checks the goal in both cases.
- */
-export function toleratedCrashesOf<N extends AnyNode>(
-  protocol: Protocol<N>,
-  { nodes, byzantine, stakes }: SharedWorld,
-  parameters: ParameterValues,
-): (down: readonly NodeId[]) => NodeId[] {
-  return (down) => {
+/** The local state in each slot. A correct node's slot is its id. */
+type Locals = ArrayLike<number>
+
+/** The nodes that may be down for good, according to the protocol's `resilience` and `brokenByFaulty`. */
+export class ToleratedCrashes {
+  readonly #protocol: Protocol
+  readonly #world: SharedWorld
+  readonly #nodes: readonly Pick<ExploredNode<AnyNode>, 'isUp'>[]
+  readonly #parameters: ParameterValues
+  /** The nodes that never restart, if `brokenByFaulty` may rule out their crash. */
+  readonly #restricted: readonly NodeId[]
+
+  constructor(
+    protocol: Protocol,
+    world: SharedWorld,
+    nodes: readonly Pick<ExploredNode<AnyNode>, 'isUp'>[],
+    parameters: ParameterValues,
+  ) {
+    this.#protocol = protocol
+    this.#world = world
+    this.#nodes = nodes
+    this.#parameters = parameters
+    this.#restricted = protocol.brokenByFaulty
+      ? nodesThat('stop', protocol, world.nodes.length)
+      : []
+  }
+
+  get restrictsCrashes(): boolean {
+    return this.#restricted.length > 0
+  }
+
+  mayCrash(node: NodeId, locals: Locals): boolean {
+    if (!this.#restricted.includes(node)) return true
+    const { nodes, byzantine } = this.#world
+    const stopped = this.#down(locals).filter((one) => this.#restricted.includes(one))
+    const faulty = [...byzantine, ...stopped, node]
+    return assumptionBrokenBy(this.#protocol, nodes.length, faulty, this.#parameters) === undefined
+  }
+
+  /**
+   * For a protocol without roles: the crashed nodes that stay down while a declared goal is demanded. They are as many
+   * as the protocol tolerates besides its Byzantine nodes. A search also reaches the state after each restart, so it
+   * checks the goal in both cases.
+   */
+  stayingDown(locals: Locals): NodeId[] {
+    const { nodes, byzantine, stakes } = this.#world
     const stopped: NodeId[] = []
     // The tolerance counts nodes, which says nothing about unequal stakes.
-    for (const node of stakes ? [] : down)
-      if (mustOutlast(protocol, nodes.length, [...byzantine, ...stopped, node], parameters))
-        stopped.push(node)
+    for (const node of stakes ? [] : this.#down(locals)) {
+      const faulty = [...byzantine, ...stopped, node]
+      if (mustOutlast(this.#protocol, nodes.length, faulty, this.#parameters)) stopped.push(node)
+    }
     return stopped
+  }
+
+  #down(locals: Locals): NodeId[] {
+    return this.#world.nodes.filter((node) => !this.#nodes[node]?.isUp(locals[node] as number))
   }
 }

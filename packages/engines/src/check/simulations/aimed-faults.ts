@@ -82,10 +82,12 @@ function drawLost(inFlight: SentMessage[], loss: SenderLoss, random: Random): Se
 export function outageFrom(
   { from, to, name: { sentMicros }, leavesMicros }: SentMessage,
   endMicros: Micros,
+  maxMicros: Micros | undefined,
   random: Random,
 ): string {
   const outage = random.pick([`cut:${from}>${to}`, `cut:${from}>rest`, 'loss:50%'])
   const moreMicros = random.pick([0, Math.max(0, Math.round((endMicros - leavesMicros) / 2))])
-  const forMicros = leavesMicros + 1 - sentMicros + moreMicros
+  const wantedMicros = leavesMicros + 1 - sentMicros + moreMicros
+  const forMicros = Math.min(wantedMicros, Math.floor(maxMicros ?? wantedMicros))
   return `${outage}@${formatDuration(sentMicros)}+${formatDuration(forMicros)}`
 }

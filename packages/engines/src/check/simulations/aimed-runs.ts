@@ -112,10 +112,18 @@ export class AimedRuns {
       yield base.scenario
       yield withChaos(base.scenario, protocol, random)
     }
+    const maxOutageMicros = protocol.longestOutageMicros?.(planOf(base.scenario).parameters)
     for (let aim = 0; aim < aimsPerPilot && base.messages.length > 0; aim++) {
       const faults =
         channelFaultsOf(protocol).lose && aim % 3 === 0
-          ? [outageFrom(drawMessage(base.messages, random), base.endMicros, random)]
+          ? [
+              outageFrom(
+                drawMessage(base.messages, random),
+                base.endMicros,
+                maxOutageMicros,
+                random,
+              ),
+            ]
           : this.#crashes(base, random)
       if (faults.length === 0) continue
       const scenario = withFaults(base.scenario, faults)
@@ -206,7 +214,7 @@ export class AimedRuns {
 
 /** On lossy channels, chaos loses messages anyway, and the standard properties need no crash at a certain moment. */
 function needsAimedRuns(protocol: Protocol): boolean {
-  if (protocol.shape === 'chain' || protocol.longestOutageMicros) return false
+  if (protocol.shape === 'chain') return false
   const mayLoseWithSender = !channelFaultsOf(protocol).lose && !protocol.messagesSurviveSender
   return hasDelayBound(protocol) || goalsOf(protocol).length > 0 || mayLoseWithSender
 }

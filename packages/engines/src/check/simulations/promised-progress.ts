@@ -3,7 +3,11 @@ import { Experiment, type Plan, planOf } from '@quorate/core/experiments'
 import { hasLostWithSender } from '@quorate/core/experiments/verdict/lost-with-sender'
 import type { NodeId, Type } from '@quorate/core/model'
 import { isBuiltIn } from '@quorate/core/model/built-in-parts'
-import { crashModelsOf, tolerates } from '@quorate/core/system-model/node-faults'
+import {
+  assumptionBrokenBy,
+  crashModelsOf,
+  tolerates,
+} from '@quorate/core/system-model/node-faults'
 
 /** Enough to see whether a cluster gets going. */
 const controlEvents = 20_000
@@ -37,6 +41,8 @@ export class PromisedProgress {
     // A node without its values on disk recovers them from the others, so enough of those must keep running.
     if (!recovers && !tolerates(protocol, nodes, faulty)) return false
     const absent = world.hosts.filter(({ node, self }) => !node || byzantine.has(self))
+    const missing = absent.map(({ self }) => self)
+    if (assumptionBrokenBy(protocol, nodes, missing, plan.parameters)) return false
     const { eventually } = protocol
     const models = crashModelsOf(protocol, nodes)
     const isPromised =
@@ -51,10 +57,7 @@ export class PromisedProgress {
         [...world.correct().keys()].some((node) => decided.has(node)) &&
         absent.every(({ self }) => byzantine.has(self) || models[self] === 'stop'))
     if (absent.length === 0 || isPromised) return true
-    return !this.#isNeeded(
-      plan,
-      absent.map(({ self }) => self),
-    )
+    return !this.#isNeeded(plan, missing)
   }
 
   /**
