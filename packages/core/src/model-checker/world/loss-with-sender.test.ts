@@ -68,7 +68,9 @@ function finalLogs(protocol: Protocol<Sender>, changes: Partial<CheckWorld> = {}
     return undefined
   }
   const options = worldOptions(protocol, { ...world, ...changes })
-  expect(explore({ ...options, settled: [{ property: 'noted', broken: note }] }).complete).toBe(true)
+  expect(explore({ ...options, settled: [{ property: 'noted', broken: note }] }).complete).toBe(
+    true,
+  )
   return [...logs].sort()
 }
 
