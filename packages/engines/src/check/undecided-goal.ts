@@ -1,7 +1,15 @@
 import { goalsOf } from '@quorate/core/checkers/specification/goals'
 import { displayName } from '@quorate/core/model'
-import type { CheckOutcome } from './check-report.ts'
 import type { CheckSubject } from './check-subject.ts'
+import type { DeepOutcome } from './random-searches.ts'
+import type { SearchedWorld } from './search-world.ts'
+import type { SimulationsOutcome } from './simulations/simulations-report.ts'
+
+interface Searches {
+  readonly searched: readonly SearchedWorld[]
+  readonly deep?: DeepOutcome | undefined
+  readonly simulations?: SimulationsOutcome | undefined
+}
 
 /**
  * Why the check is inconclusive, if it was to check a declared goal and no engine has decided that goal. A world that
@@ -9,7 +17,7 @@ import type { CheckSubject } from './check-subject.ts'
  */
 export function undecidedGoal(
   { protocol, worlds }: CheckSubject,
-  { searched, deep, simulations }: Pick<CheckOutcome, 'searched' | 'deep' | 'simulations'>,
+  { searched, deep, simulations }: Searches,
 ): string | undefined {
   if (!protocol) return undefined
   for (const { property } of goalsOf(protocol)) {

@@ -25,13 +25,13 @@ import { ExploredClients } from '../world/clients.ts'
 import { CommandList } from '../world/command-list.ts'
 import { GlobalClock } from '../world/global-clock.ts'
 import { Histories } from '../world/history.ts'
-import { type LossWithSender, lossWithSenderIn } from '../world/loss-with-sender.ts'
 import { RoleFaults } from '../world/role-faults.ts'
 import type { SpecificationHistory } from '../world/specification-history.ts'
 import { layoutOf } from '../world/state-layout.ts'
 import { ToleratedCrashes } from '../world/tolerated-crashes.ts'
 import { Twins } from '../world/twins.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
+import { type LossWithSender, lossWithSenderIn } from './loss-with-sender.ts'
 import type {
   ExploreOptions,
   IgnoredMessages,

@@ -17,7 +17,7 @@ import { replayCounterexample } from '../counterexample/counterexample-replay.ts
 import { DeepSearch } from '../deep/deep-search.ts'
 import { DepthFirst } from '../search/depth-first.ts'
 import { explore } from '../search/exploration.ts'
-import { worldOptions } from '../setup/world-options.ts'
+import { worldOptions } from './world-options.ts'
 
 /** Node 0 sends 1, 2 and 1 again when it first starts, and 3 after a restart. Node 1 keeps what arrives. */
 class Sender extends machine({
@@ -131,10 +131,12 @@ describe('the deep search', () => {
     ['a goal', { channels: 'reliable', goals: [allArrive] }],
   ] as const)('finds a loss that breaks %s, and its file replays', (_, members) => {
     const protocol = protocolWith(members)
-    const { path: steps = [], ...violation } = violationOf(protocol) ?? { property: '' }
+    const { path: steps = [], property = '' } = violationOf(protocol) ?? {}
     expect(steps.filter(({ kind }) => kind === 'lose')).toMatchObject([{ withSender: true }])
     const file = encodeCounterexample({
-      ...{ message: '', nodes: [], property: violation.property },
+      property,
+      message: '',
+      nodes: [],
       quorate: '0',
       protocol: protocol.name,
       world: world as never,

@@ -3,7 +3,7 @@ import { promisesResults } from '../../checkers/standard-properties.ts'
 import { channelFaultsOf } from '../../model/channels.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import { hasNodesThat } from '../../system-model/node-faults.ts'
-import type { ExploreOptions } from '../setup/options.ts'
+import type { ExploreOptions } from './options.ts'
 
 /**
  * What it can change in a world that a crash loses the sender's messages in flight. Such a message is lost while its
