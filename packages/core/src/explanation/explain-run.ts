@@ -214,6 +214,9 @@ function duplicatesIn(diagram: MessageDiagram): ExplainedEvent[] {
 }
 
 /** The Byzantine nodes, and the faults that struck until this time. */
+const inexactClocksText =
+  'the clocks drift, as in earlier releases; for exact clocks, set inexactClocks: false in the scenario'
+
 const delayWords: { readonly [Pattern in DelayPattern]: (bound: string) => string } = {
   fast: (bound) => `every message arrives at once, although Δ is ${bound}`,
   slow: (bound) => `every message takes Δ, which is ${bound}`,
@@ -239,5 +242,6 @@ function faultsOf({ plan, faults }: Experiment, untilMicros: number): ExplainedE
   const pattern = delayPatternOf(plan.synchrony)
   const bound = timeSpan(defaultDelayBound(plan.network))
   const delays = pattern ? [{ text: delayWords[pattern](bound) }] : []
-  return [...byzantine, ...delays, ...struck]
+  const drift = plan.scenario.inexactClocks ? [{ text: inexactClocksText }] : []
+  return [...byzantine, ...delays, ...drift, ...struck]
 }

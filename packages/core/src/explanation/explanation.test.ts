@@ -5,6 +5,7 @@ import { bool, type CheckWorld, machine, natural, union } from '../model/index.t
 import { describeReplayedStep } from '../model-checker/counterexample/replay.ts'
 import { type Counterexample, replayCounterexample, type Step } from '../model-checker/index.ts'
 import { defineProtocol } from '../user-protocols/index.ts'
+import { floodSet } from '../user-protocols/testing/flood-set.ts'
 import { explainCounterexample } from './explain-counterexample.ts'
 import { explainRun } from './explain-run.ts'
 import type { Explanation } from './explanation.ts'
@@ -153,4 +154,14 @@ describe('in a stall', () => {
   ])('a node that %s does not keep sending', (_, sends, timeouts) => {
     expect(stall(sends, timeouts).waits.join()).not.toContain('node 0 keeps sending')
   })
+})
+
+test("the faults include a synchronous network's delays, and clocks that only a setting lets drift", () => {
+  const protocol = floodSet('explained-timing', { maxFaulty: 0, bounds: 0.4 })
+  const plan = planOf({ protocol, synchrony: 'sync:slow', inexactClocks: true })
+  const { faults = [] } = explainRun(new Experiment(plan).complete()) ?? {}
+  expect(faults.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/^every message takes Δ, which is \d/),
+    expect.stringContaining('set inexactClocks: false'),
+  ])
 })
