@@ -25,14 +25,18 @@ describe('tab completion', () => {
         `source ${script}; COMP_WORDS=(${words.join(' ')}); COMP_CWORD=${words.length - 1}; _quorate; printf '%s\\n' "\${COMPREPLY[@]}"`,
       )
     expect(after('quorate', 'sw')).toEqual(['sweep'])
-    expect(after('quorate', 'run', 'raft', '--no')).toEqual(['--nodes', '--no-shrink'])
+    expect(after('quorate', 'run', 'raft', '--no')).toEqual([
+      '--nodes',
+      '--node-start',
+      '--no-shrink',
+    ])
     expect(after('quorate', 'run', 'paxos+lo')).toEqual(['paxos+lowest-ballot'])
   })
 
   test.skipIf(!has('fish'))('in fish, with descriptions (needs fish)', async () => {
     const script = await scriptOf('fish')
     const after = (text: string) => lines('fish', `source ${script}; complete -C '${text}'`)
-    expect(after('quorate run raft --node')).toEqual(['--nodes\thow many nodes'])
+    expect(after('quorate run raft --nodes')).toEqual(['--nodes\thow many nodes'])
     expect(after('quorate run paxos+lo')).toEqual(['paxos+lowest-ballot'])
   })
 

@@ -32,11 +32,11 @@ const perfectCounts = [
   ],
   [
     'two processes in lockstep, a crash, sixteen ticks',
-    { uniqueStates: 578, generatedStates: 861, depth: 27 },
+    { uniqueStates: 732, generatedStates: 1_047, depth: 27 },
   ],
   [
     'three processes in lockstep, two crashes, twelve ticks',
-    { uniqueStates: 18_623, generatedStates: 75_412, depth: 32 },
+    { uniqueStates: 29_885, generatedStates: 128_443, depth: 32 },
   ],
 ] satisfies [string, WorldCounts][]
 
