@@ -13,14 +13,7 @@ export default defineChain({
   name: 'bitcoin-rules',
   intervalMs: 600_000,
   parameters: {
-    bip54: {
-      what: '1 to stop the time warp',
-      unit: 'flag',
-      initial: 0,
-      minimum: 0,
-      maximum: 1,
-      valuesToTry: [],
-    },
+    bip54: { what: '1 to stop the time warp', unit: 'flag', initial: 0, minimum: 0, maximum: 1 },
   },
 
   // The 2,016 blocks of a period span only 2,015 intervals. The gap between periods allows a time warp.

@@ -13,14 +13,7 @@ export default defineChain({
   name: 'ethereum',
   intervalMs: 13_000,
   parameters: {
-    eip100: {
-      what: '1 if uncles count',
-      unit: 'flag',
-      initial: 1,
-      minimum: 0,
-      maximum: 1,
-      valuesToTry: [],
-    },
+    eip100: { what: '1 if uncles count', unit: 'flag', initial: 1, minimum: 0, maximum: 1 },
   },
   difficulty(parent, { parameters: { intervalMs, eip100 } }) {
     if (parent.height === 0 || parent.height % 200 !== 0) return parent.difficulty
