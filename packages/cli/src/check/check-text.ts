@@ -79,7 +79,7 @@ type Shown = (identifier: string) => string
 function answerLines(report: CheckReport, subject: CheckSubject, columns: number): string[] {
   const { verdict } = report
   const word = verdictWords[verdict]
-  const doubts = doubtsAbout(report, subject)
+  const doubts = doubtsAbout(report)
   const doubt = doubts.length > 0 ? `, but ${doubts.join(', and ')}` : ''
   const [answer, ...further] = checkAnswer(report, subject)
   const [first = '', ...more] = [`${word}${doubt}: ${answer}`, ...further].flatMap((sentence) =>
@@ -89,17 +89,17 @@ function answerLines(report: CheckReport, subject: CheckSubject, columns: number
 }
 
 /** What the headline must add to the verdict's word. */
-function doubtsAbout(report: CheckReport, { protocol }: CheckSubject): string[] {
+function doubtsAbout(report: CheckReport): string[] {
   const { verdict, remarks, untriedFaults, linesNeverRun = {}, properties, deepSearch } = report
   if (verdict === 'violated') return []
   const neverRun = Object.values(linesNeverRun).flat().length
   const ofLines = neverRun > 0 ? [`${pluralize(neverRun, 'line')} never ran`] : []
   if (verdict !== 'held') return ofLines
   const isLeftOpen = !deepSearch && properties.some(({ undecidedIn }) => undecidedIn)
-  // With `checkParameters`, a protocol refuses some runs on purpose.
-  const refused = protocol?.checkParameters ? undefined : report.simulations?.refused
+  const { runs = 0, onPurpose = 0 } = report.simulations?.refused ?? {}
+  const refused = runs - onPurpose
   return [
-    ...(refused ? [`${pluralize(refused.runs, 'simulation')} could not start`] : []),
+    ...(refused > 0 ? [`${pluralize(refused, 'simulation')} could not start`] : []),
     ...(isLeftOpen ? ['a goal was decided in only some worlds'] : []),
     ...(untriedFaults ? [`no search tried ${listText(untriedFaults, 'or')}`] : []),
     ...(remarks ? ['the specification may be mistaken'] : ofLines),

@@ -17,7 +17,7 @@ export function simulationLines({ simulations }: CheckReport, columns: number): 
           labelled(
             '',
             2,
-            `${pluralize(refused.runs, 'more run')} could not start. The first: ${refused.because}`,
+            `${pluralize(refused.runs, 'more run')} could not start. One reason: ${refused.because}`,
             columns,
           ),
         ]

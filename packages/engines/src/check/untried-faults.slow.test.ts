@@ -86,6 +86,23 @@ test('simulations that cannot start are counted, and the check is inconclusive i
   expect(simulations?.refused?.because).toContain('parameter roundMicros is')
 })
 
+test('a refusal by checkParameters does not hide a default that is out of range', async () => {
+  const options = { steps: 2_000, threads: 1 }
+  const checkParameters = ({ roundMicros = 0 }: { readonly [name: string]: number }) => {
+    if (roundMicros > 100_000) throw new RangeError('the rounds are too long')
+  }
+  const strict = await check(floodSet('strict', {}, { checkParameters }), options)
+  const { runs, onPurpose } = strict.simulations?.refused ?? {}
+  expect(onPurpose).toBeGreaterThan(0)
+  expect(onPurpose).toBe(runs)
+  const defaultParameters = (_: number, boundMicros: number) => ({ roundMicros: 1e4 * boundMicros })
+  const both = floodSet('strict-and-tight', {}, { checkParameters, defaultParameters })
+  const refused = (await check(both, options)).simulations?.refused
+  expect(refused?.onPurpose).toBeGreaterThan(0)
+  expect(refused?.runs).toBeGreaterThan(refused?.onPurpose as number)
+  expect(refused?.because).toContain('parameter roundMicros is')
+})
+
 test('on lossy channels, the report does not advise messagesSurviveSender', async () => {
   const protocol = floodSet('lossy-advice', { rounds: 1 }, { channels: 'lossy' })
   const world = {

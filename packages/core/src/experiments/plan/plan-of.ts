@@ -38,7 +38,13 @@ import { checkFaults, parseByzantine } from '../scenario/byzantine-spec.ts'
 import { parseListedCommand } from '../scenario/command-spec.ts'
 import { drawByzantine } from '../scenario/drawn-byzantine.ts'
 import { commandOf, parseRequest } from '../scenario/request-text.ts'
-import { type Scenario, ScenarioError, scenarioFrom, within } from '../scenario/scenario.ts'
+import {
+  InconsistentParameters,
+  type Scenario,
+  ScenarioError,
+  scenarioFrom,
+  within,
+} from '../scenario/scenario.ts'
 import { isBitcoinLike } from './bitcoin-like.ts'
 import type { Plan, WorkloadName } from './plan.ts'
 import { hasReads } from './plan.ts'
@@ -85,14 +91,13 @@ export function planOf(wanted: Scenario | UserScenario): Plan {
   const { nodes, network } = networkOf(scenario, protocol)
   const parameters = within('', () => {
     const given = { ...mutant?.parameters, ...scenario.parameters }
-    const values = parameterValues(protocol.node.schema.parameters, {
+    return parameterValues(protocol.node.schema.parameters, {
       ...blockParameters(network, protocol),
       ...protocol.defaultParameters?.(nodes, defaultDelayBound(network), given),
       ...given,
     })
-    protocol.checkParameters?.(values, nodes, scenario.allowExcessFaults ?? false)
-    return values
   })
+  checkParameters(protocol, parameters, nodes, scenario.allowExcessFaults ?? false)
   const workload = workloadOf(scenario, protocol)
   const stakes = within('stakes: ', () => plannedStakes(scenario.stakes, nodes, protocol))
   const synchrony = within('synchrony: ', () => synchronyOf(scenario.synchrony, protocol))
@@ -445,4 +450,17 @@ export type GivenPlan = Omit<Plan, LaterField> & Partial<Pick<Plan, LaterField>>
 export function completePlan(given: GivenPlan): Plan {
   const isComplete = Object.keys(laterFields).every((field) => field in given)
   return isComplete ? (given as Plan) : { ...laterFields, ...given }
+}
+
+function checkParameters(
+  protocol: Protocol,
+  values: Plan['parameters'],
+  nodes: number,
+  allowExcessFaults: boolean,
+): void {
+  try {
+    protocol.checkParameters?.(values, nodes, allowExcessFaults)
+  } catch (error) {
+    throw error instanceof RangeError ? new InconsistentParameters(error.message) : error
+  }
 }

@@ -146,6 +146,9 @@ export class ScenarioError extends Error {
   }
 }
 
+/** The protocol's `checkParameters` has refused a scenario. */
+export class InconsistentParameters extends ScenarioError {}
+
 /** The type makes sure that the table of settings has exactly the settings of a scenario. */
 const described: { readonly [name in keyof Scenario]-?: Setting } = settings
 

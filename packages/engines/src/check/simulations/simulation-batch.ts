@@ -20,6 +20,7 @@ import type { DeclaredFault } from '@quorate/core/system-model/declared-faults'
 import { type PropertyBehaviour, SpecificationProbe } from '../remarks/specification-probe.ts'
 import { AimedRuns } from './aimed-runs.ts'
 import { PromisedProgress } from './promised-progress.ts'
+import { addRefusals, type RefusedRuns, refusedRun } from './refused-runs.ts'
 import { drawScenario, type SimulationSubject } from './scenarios.ts'
 import { SeenFaults } from './seen-faults.ts'
 
@@ -46,13 +47,6 @@ export interface MessageStorm {
   readonly events: number
   /** Present if the messages multiplied. */
   readonly backlog?: BacklogSummary
-}
-
-/** The runs that could not start, for example because a parameter was out of range on their network. */
-export interface RefusedRuns {
-  readonly runs: number
-  /** Why the first of them could not. */
-  readonly because: string
 }
 
 export interface SimulationResult {
@@ -205,9 +199,8 @@ export class SimulationBatch {
     }
   }
 
-  #noteRefusal({ message }: ScenarioError): void {
-    const { runs = 0, because = message } = this.#refused ?? {}
-    this.#refused = { runs: runs + 1, because }
+  #noteRefusal(error: ScenarioError): void {
+    this.#refused = addRefusals(this.#refused, refusedRun(error))
   }
 
   #advanceRun(experiment: Experiment): void {

@@ -13,7 +13,8 @@ import { displayedCommand } from '../../output/display-names.ts'
 import { shrinkToEnd } from '../../run/shrink-to-end.ts'
 import type { ShorterRun } from '../shorter-run.ts'
 import type { CheckedProperty } from '../world-report.ts'
-import type { FailedRun, RefusedRuns, SimulationResult } from './simulation-batch.ts'
+import { addRefusals, type RefusedRuns } from './refused-runs.ts'
+import type { FailedRun, SimulationResult } from './simulation-batch.ts'
 
 /** What the simulations of a check have done. They prove nothing. */
 export interface SimulationsReport {
@@ -78,17 +79,16 @@ export function simulationsReport(
   protocol: Protocol,
   { batches, failure }: SimulationsOutcome,
 ): SimulationsReport {
-  const refusals = batches.flatMap(({ refused }) => refused ?? [])
-  const [firstRefusal] = refusals
+  const refused = batches
+    .flatMap((batch) => batch.refused ?? [])
+    .reduce<RefusedRuns | undefined>(addRefusals, undefined)
   const totals = {
     runs: batches.reduce((sum, { runs }) => sum + runs, 0),
     cutShort: batches.reduce((sum, { cutShort }) => sum + cutShort, 0),
     undecided: batches.reduce((sum, { undecided }) => sum + undecided, 0),
     events: batches.reduce((sum, { events }) => sum + events, 0),
     neededNodes: [...new Set(batches.flatMap(({ neededNodes }) => neededNodes))].sort(),
-    ...(firstRefusal && {
-      refused: { ...firstRefusal, runs: refusals.reduce((sum, { runs }) => sum + runs, 0) },
-    }),
+    ...(refused && { refused }),
   }
   if (!failure) return totals
   const { scenario, shrunk, shorter, property } = failure
