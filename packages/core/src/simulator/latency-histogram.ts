@@ -5,8 +5,6 @@ const bucketsPerOctave = 256
 const octaveBits = 8
 const twoTo22 = 4_194_304
 const twoTo31 = 2_147_483_648
-/** Up to 2^53: 512 exact buckets, and 256 for each of the 44 powers of two above. */
-const buckets = 2 * bucketsPerOctave + 44 * bucketsPerOctave
 
 /** The number of values that are at least `fromMicros` and less than `toMicros`. */
 export interface LatencyRange {
@@ -16,7 +14,7 @@ export interface LatencyRange {
 }
 
 /**
- * A histogram of durations in a fixed 96 kB, with buckets that widen with the value, as in HdrHistogram. It
+ * A histogram of durations in at most 96 kB, with buckets that widen with the value, as in HdrHistogram. It
  * is exact up to 511 µs and accurate to 0.4% above, for any integer up to 2^53 − 1.
  */
 export class LatencyHistogram {
@@ -24,7 +22,8 @@ export class LatencyHistogram {
   maxMicros: Micros = 0
   minMicros: Micros = 0
   #sum = 0
-  readonly #counts = new Float64Array(buckets)
+  /** It ends with the highest octave so far, since a check makes thousands of short runs with few values or none. */
+  #counts = new Float64Array(0)
 
   /** @throws RangeError for a duration that is negative or not an integer */
   record(micros: Micros): void {
@@ -32,6 +31,8 @@ export class LatencyHistogram {
       throw new RangeError(`duration ${micros}: must be an integer of microseconds from 0`)
     }
     const bucket = bucketOf(micros)
+    if (bucket >= this.#counts.length)
+      this.#grow(bucket - (bucket % bucketsPerOctave) + bucketsPerOctave)
     this.#counts[bucket] = (this.#counts[bucket] as number) + 1
     if (micros > this.maxMicros) this.maxMicros = micros
     if (micros < this.minMicros || this.count === 0) this.minMicros = micros
@@ -55,7 +56,7 @@ export class LatencyHistogram {
     }
     const rank = Math.max(1, Math.ceil((percent / 100) * this.count))
     let seen = 0
-    for (let bucket = 0; bucket < buckets; bucket++) {
+    for (let bucket = 0; bucket < this.#counts.length; bucket++) {
       seen += this.#counts[bucket] as number
       if (seen >= rank) return Math.min(firstOf(bucket + 1) - 1, this.maxMicros)
     }
@@ -65,7 +66,8 @@ export class LatencyHistogram {
   /** Merges another histogram into this one. */
   add(other: LatencyHistogram): void {
     if (other.count === 0) return
-    for (let bucket = 0; bucket < buckets; bucket++) {
+    if (other.#counts.length > this.#counts.length) this.#grow(other.#counts.length)
+    for (let bucket = 0; bucket < other.#counts.length; bucket++) {
       const sum = (this.#counts[bucket] as number) + (other.#counts[bucket] as number)
       this.#counts[bucket] = sum
     }
@@ -86,7 +88,7 @@ export class LatencyHistogram {
     let bucket = 0
     for (let fromMicros = 0, toMicros = 1, step = 1; fromMicros <= this.maxMicros; step++) {
       let count = 0
-      while (bucket < buckets && firstOf(bucket) < toMicros) {
+      while (bucket < this.#counts.length && firstOf(bucket) < toMicros) {
         count += this.#counts[bucket++] as number
       }
       if (count > 0 || ranges.length > 0) ranges.push({ fromMicros, toMicros, count })
@@ -94,6 +96,12 @@ export class LatencyHistogram {
       toMicros *= step % 3 === 2 ? 2.5 : 2
     }
     return ranges
+  }
+
+  #grow(buckets: number): void {
+    const counts = new Float64Array(buckets)
+    counts.set(this.#counts)
+    this.#counts = counts
   }
 
   /** @deprecated Use `maxMicros`. */

@@ -19,6 +19,8 @@ export class RoleFaults {
   readonly #nodes: readonly Pick<ExploredNode<never>, 'isUp'>[]
   readonly #models: readonly CrashModel[]
   readonly #hasRestarts: boolean
+  /** The results of `#tolerates`, which a search needs in nearly every state. */
+  readonly #tolerated = new Map<string, boolean>()
 
   /** @param hasRestarts false if the world's bounds make every crash permanent */
   constructor(
@@ -69,6 +71,12 @@ export class RoleFaults {
   }
 
   #tolerates(faulty: readonly NodeId[]): boolean {
-    return tolerates(this.#protocol, this.#world.nodes.length, faulty)
+    const key = faulty.join()
+    let isTolerated = this.#tolerated.get(key)
+    if (isTolerated === undefined) {
+      isTolerated = tolerates(this.#protocol, this.#world.nodes.length, faulty)
+      this.#tolerated.set(key, isTolerated)
+    }
+    return isTolerated
   }
 }
