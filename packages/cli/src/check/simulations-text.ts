@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { pluralize } from '@quorate/core/experiments'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import type { CheckReport } from '@quorate/engines/check/check-report'
 import { labelled } from '@quorate/engines/output/text-layout'
 
@@ -7,6 +7,9 @@ import { labelled } from '@quorate/engines/output/text-layout'
 export function simulationLines({ simulations }: CheckReport, columns: number): string[] {
   if (!simulations) return []
   const { runs, cutShort, undecided, events, neededNodes, refused } = simulations
+  const onPurpose = refused?.onPurpose
+    ? `, of which checkParameters refused ${formatInteger(refused.onPurpose)}`
+    : ''
   const exempt = `no progress was demanded while node ${neededNodes.join(', or ')} was down or Byzantine, since the others do not try to take over`
   const unfinished = `${pluralize(cutShort, 'run')} took too much work, so ${cutShort === 1 ? 'it was' : 'they were'} cut short and checked only for safety`
   return [
@@ -17,7 +20,7 @@ export function simulationLines({ simulations }: CheckReport, columns: number): 
           labelled(
             '',
             2,
-            `${pluralize(refused.runs, 'more run')} could not start. One reason: ${refused.because}`,
+            `${pluralize(refused.runs, 'more run')} could not start${onPurpose}. One reason: ${refused.because}`,
             columns,
           ),
         ]
