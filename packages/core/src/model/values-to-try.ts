@@ -1,6 +1,7 @@
 import type { Random } from '../base/random.ts'
-import { type ParameterDeclaration, parameterValues } from './parameters.ts'
+import type { ParameterDeclaration } from './parameters.ts'
 import type { Protocol } from './protocol.ts'
+import { acceptsWithDefaults } from './world-parameters.ts'
 
 type Values = { readonly [name: string]: number }
 
@@ -40,15 +41,9 @@ export function firstAccepted(
   given: Values,
   draw: () => Values,
 ): Values {
-  const { parameters } = protocol.node.schema
   for (let attempt = 0; attempt < attempts; attempt += 1) {
     const drawn = draw()
-    try {
-      protocol.checkParameters?.(parameterValues(parameters, { ...drawn, ...given }), nodes, false)
-      return drawn
-    } catch (error) {
-      if (!(error instanceof RangeError)) throw error
-    }
+    if (acceptsWithDefaults(protocol, nodes, { ...drawn, ...given })) return drawn
   }
   return {}
 }

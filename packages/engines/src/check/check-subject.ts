@@ -4,6 +4,7 @@ import { pluralize } from '@quorate/core/experiments'
 import type { LivenessGoal } from '@quorate/core/model'
 import { displayName, type Goal, type Protocol } from '@quorate/core/model'
 import { isDerived } from '@quorate/core/model/derived-members'
+import { refusesSize, withWorldDefaults } from '@quorate/core/model/world-parameters'
 import {
   type CheckWorld,
   type ExploreOptions,
@@ -30,6 +31,8 @@ export interface CheckedWorld {
   readonly name: string
   /** Its number for `--world`, if it is one of the protocol's list. */
   readonly number?: number
+  /** The values of its parameters without those from `defaultParameters`, which suit only its own size. */
+  readonly givenParameters?: CheckWorld['parameters']
   /** The world and its bounds, in words. */
   readonly what: string
   /** The same as plain data, as a counterexample file holds it. */
@@ -94,26 +97,16 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
   const variant = variantOf(name)
   const { protocol, mutant } = variant
   const isExplicit = wanted !== undefined || choice.isCustom
-  const given = worldsOf(variant, choice)
-  const worlds = given.map((world, index): CheckedWorld => {
-    const checked = change(world)
-    // It is built for all worlds before the first is explored, so that an error comes at once.
-    const options = withUsageErrors(() => worldOptions(protocol, checked, variant.node))
-    // Such a world has more faults than liveness tolerates.
-    const isExempt = checked.liveness === false && !isExplicit
-    return {
-      name: checked.name,
-      number: index + 1,
-      what: worldText(protocol, checked),
-      data: checked,
-      options,
-      ...(checked.large && wanted === undefined
-        ? { sampled: true }
-        : goalOf(protocol, checked, options, liveness && !isExempt)),
-      ...(checked.capped && !isExplicit && { capped: true }),
-      ...(mutant && !checked.capped && { mayShowBug: true }),
-    }
-  })
+  const listed = worldsOf(variant, choice).map((world, index) =>
+    listedWorld(variant, choice, world, index + 1),
+  )
+  const mayBeSkipped = !isExplicit && choice.nodes === undefined
+  const allowed = listed.filter(
+    ({ checked }) =>
+      !(mayBeSkipped && checked.capped && refusesSize(protocol, checked.data as CheckWorld)),
+  )
+  const given = allowed.map(({ unchanged }) => unchanged)
+  const worlds = allowed.map(({ checked }) => checked)
   const title = mutant
     ? `${protocol.title} with ${displayName(protocol, mutant.name)}`
     : protocol.title
@@ -142,13 +135,47 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
   return { name: identifier, title, protocol, worlds: useful, deep: { name: identifier, plan } }
 }
 
+/** A world with the user's settings, and the same world before `change`, from which the deep search starts. */
+function listedWorld(
+  { protocol, mutant, node }: Variant,
+  { world: wanted, isCustom, change, liveness }: WorldChoice,
+  world: CheckWorld,
+  number: number,
+): { readonly checked: CheckedWorld; readonly unchanged: CheckWorld } {
+  const isExplicit = wanted !== undefined || isCustom
+  const changed = change(world)
+  const isFromFlags = isCustom && wanted === undefined && isDerived(protocol, 'worlds')
+  const data = world.capped || isFromFlags ? withWorldDefaults(protocol, changed) : changed
+  // It is built for all worlds before the first is explored, so that an error comes at once.
+  const options = withUsageErrors(() => worldOptions(protocol, data, node))
+  // Such a world has more faults than liveness tolerates.
+  const isExempt = data.liveness === false && !isExplicit
+  const checked: CheckedWorld = {
+    name: data.name,
+    number,
+    givenParameters: changed.parameters,
+    what: worldText(protocol, data),
+    data,
+    options,
+    ...(data.large && wanted === undefined
+      ? { sampled: true }
+      : goalOf(protocol, data, options, liveness && !isExempt)),
+    ...(data.capped && !isExplicit && { capped: true }),
+    ...(mutant && !data.capped && { mayShowBug: true }),
+  }
+  const { parameters } = data
+  return { checked, unchanged: data !== changed && parameters ? { ...world, parameters } : world }
+}
+
 const isSameWorld = (left: object, right: object | undefined) =>
   JSON.stringify({ ...left, name: '' }) === JSON.stringify({ ...right, name: '' })
 
 /** A further world for the subject's protocol. Undefined if the protocol refuses it, such as for its size. */
-export function derivedWorld({ deep }: CheckSubject, world: CheckWorld): CheckedWorld | undefined {
+export function derivedWorld({ deep }: CheckSubject, given: CheckWorld): CheckedWorld | undefined {
   if (!deep) return undefined
   const { protocol, node } = deep.plan
+  if (refusesSize(protocol, given)) return undefined
+  const world = withWorldDefaults(protocol, given)
   try {
     const options = worldOptions(protocol, world, node)
     settingOf(options)

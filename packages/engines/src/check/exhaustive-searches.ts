@@ -61,13 +61,14 @@ export class ExhaustiveSearches {
   /** @throws UsageError if the protocol follows the opening of none of the worlds to be explored in full */
   async explore(): Promise<void> {
     const { worlds, protocol } = this.#subject
-    const tooLarge: CheckWorld[] = []
+    const tooLarge: CheckedWorld[] = []
     this.searched.length = 0
     for (const given of worlds) {
       const world = worldFor(this.#choice, given)
       const brief = this.#brief.get(given)
       const data = world.data as CheckWorld
-      const isTooLarge = world.capped && tooLarge.some((one) => containsWorld(data, one))
+      const isTooLarge =
+        world.capped && tooLarge.some((one) => containsWorld(data, one.data as CheckWorld))
       const isSettled =
         brief && (isDecided(brief) || (isTooLarge && !brief.searched.result.complete))
       const one = isSettled
@@ -79,7 +80,7 @@ export class ExhaustiveSearches {
       this.#add(isSample && !interrupted ? { ...one, world: asSample(world) } : one)
       const mayBeReduced = world.capped && !isTooLarge && !hasLimit(world) && !this.#isOver
       const isReduced = mayBeReduced && (await this.#exploreWithSurvivingMessages(one))
-      if (isSample && !isReduced) tooLarge.push(data)
+      if (isSample && !isReduced) tooLarge.push(world)
       if (this.#isOver) return
     }
     const [first] = this.skipped
@@ -117,11 +118,16 @@ export class ExhaustiveSearches {
   }
 
   /** Looks for a world that is small enough to be explored in full, and in which something still happens. */
-  async #exploreSmaller(protocol: Protocol, tooLarge: CheckWorld): Promise<void> {
+  async #exploreSmaller(
+    protocol: Protocol,
+    { data, givenParameters }: CheckedWorld,
+  ): Promise<void> {
+    const { parameters: _, ...world } = data as CheckWorld
+    const tooLarge = { ...world, ...(givenParameters && { parameters: givenParameters }) }
     const sizes = new ClusterSizes(protocol, this.#subject.deep?.plan.nodes)
     for (const work of [smallerWork, cappedWork])
-      for (const world of smallerWorlds(protocol, sizes, tooLarge))
-        if (this.#isOver || (await this.#addIf(isProof, world, work))) return
+      for (const smaller of smallerWorlds(protocol, sizes, tooLarge))
+        if (this.#isOver || (await this.#addIf(isProof, smaller, work))) return
   }
 
   /** Searches a world that the subject does not list. Returns whether the result was useful, or a violation. */

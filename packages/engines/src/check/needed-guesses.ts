@@ -2,6 +2,7 @@ import { Experiment, planOf, type Scenario, withDrawnSettings } from '@quorate/c
 import type { CheckWorld } from '@quorate/core/model'
 import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
 import { listText } from '@quorate/core/model/caption-text'
+import { worldDefaults } from '@quorate/core/model/world-parameters'
 import { optionsOfSubject } from '@quorate/core/model-checker'
 import { replayViolation } from '@quorate/core/model-checker/counterexample/counterexample-replay'
 import { variantNamed } from '@quorate/core/protocols'
@@ -33,7 +34,11 @@ export function neededGuesses(
   // The guesses for the built-in protocols are known to be allowed, and a user cannot declare their parameters.
   if (!subject.protocol || extendsBuiltIn(subject.protocol.node)) return {}
   const runs = violatingRuns(subject.name, worlds, failure)
-  const chosen = failure ? chosenByProtocol(failure.scenario) : {}
+  const found = violatedWorld(worlds, failure)?.world as CheckWorld | undefined
+  const chosen = {
+    ...(found && worldDefaults(subject.protocol, found.nodes)),
+    ...(failure && chosenByProtocol(failure.scenario)),
+  }
   let needed = Object.entries(runs[0]?.parameters ?? {}).filter(
     ([name, value]) => mayBeGuess(subject, name, value) && chosen[name] !== value,
   )
@@ -71,13 +76,20 @@ export function neededGuessesText(needed: Values): string {
   return `This run needs ${listText(settings)}, which the check guessed from ${itsName}. If the protocol does not allow the guessed ${values}, declare valuesToTry for ${names}: a list of allowed values, or [] to keep the default.`
 }
 
+function violatedWorld(
+  worlds: readonly CheckedWorldReport[],
+  failure: SimulationFailure | undefined,
+) {
+  return failure ? failure.shorter : worlds.find(({ counterexample }) => counterexample)
+}
+
 /** The run that the report shows comes first. */
 function violatingRuns(
   protocol: string,
   worlds: readonly CheckedWorldReport[],
   failure: SimulationFailure | undefined,
 ): ViolatingRun[] {
-  const found = failure ? failure.shorter : worlds.find(({ counterexample }) => counterexample)
+  const found = violatedWorld(worlds, failure)
   const ofWorld = found?.counterexample
     ? [runInWorld(protocol, found.world as CheckWorld, found.counterexample)]
     : []

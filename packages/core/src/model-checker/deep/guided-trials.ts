@@ -1,5 +1,6 @@
 import { Random } from '../../base/random.ts'
 import type { CheckWorld } from '../../model/index.ts'
+import { refusesSize, withWorldDefaults } from '../../model/world-parameters.ts'
 import { ClusterSizes, maxSearchedNodes } from '../../system-model/cluster-sizes.ts'
 import { deepWorld, hasDerivedWorlds, type WorldKind } from './deep-worlds.ts'
 import {
@@ -57,8 +58,13 @@ function worldsLike(plan: TrialPlan, outline: FailureOutline, random: Random): C
   return sizes.flatMap((nodes) => {
     const derived = completed?.(deepWorld(protocol, { ...kind, nodes }, 1, random, parameters))
     if (!derived) return []
+    const changed = change({
+      ...derived,
+      ...(Object.keys(parameters).length > 0 && { parameters }),
+    })
+    if (refusesSize(protocol, changed)) return []
     const world = {
-      ...change({ ...derived, ...(Object.keys(parameters).length > 0 && { parameters }) }),
+      ...withWorldDefaults(protocol, changed),
       ...(property !== undefined && { properties: [property] }),
     }
     const share = {
