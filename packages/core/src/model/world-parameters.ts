@@ -6,12 +6,12 @@ import type { Protocol } from './protocol.ts'
 type Values = { readonly [name: string]: number }
 
 /** A world has no Δ, so it gets the defaults for the first of these bounds that the protocol accepts. */
-const boundsMicros = [10_000, 1_000, 1_000_000]
+const boundsMicros = [10_000, 1_000, 100_000, 1_000_000]
 
 /**
  * The values from `defaultParameters` that a derived world needs besides the given ones, such as a quorum that follows
- * the number of nodes. It gets all of them or none, since a mix of defaults and initial values may be inconsistent. It
- * gets none if only the values that follow Δ would change, and the protocol accepts their initial values.
+ * the number of nodes. It gets none if only the values that follow Δ would change, and the protocol accepts their
+ * initial values. Otherwise it gets all the defaults if possible, since a mix with initial values may be inconsistent.
  */
 export function worldDefaults(protocol: Protocol, nodes: number, given: Values = {}): Values {
   if (!protocol.defaultParameters || choosesOwnValues(protocol)) return {}
@@ -19,16 +19,20 @@ export function worldDefaults(protocol: Protocol, nodes: number, given: Values =
   const candidates = boundsMicros
     .map((bound) => unlessRefused(() => protocol.defaultParameters?.(nodes, bound, given)))
     .filter((defaults) => defaults !== undefined)
-  const chosen = candidates.find((defaults) => accepts(protocol, nodes, { ...defaults, ...given }))
-  if (!chosen) return {}
-  const entries = Object.entries(chosen).filter(([name]) => !Object.hasOwn(given, name))
-  const differsOnEveryNetwork = entries.some(
-    ([name, value]) =>
-      value !== parameters[name]?.initial && candidates.every((other) => other[name] === value),
+    .map((defaults) => only(defaults, (name) => !Object.hasOwn(given, name)))
+  const isInRange = (values: Values) =>
+    unlessRefused(() => parameterValues(parameters, values)) !== undefined
+  const changedOnEveryNetwork = only(
+    candidates[0] ?? {},
+    (name, value) =>
+      value !== parameters[name]?.initial &&
+      candidates.every((other) => other[name] === value) &&
+      isInRange({ [name]: value }),
   )
-  return differsOnEveryNetwork || !accepts(protocol, nodes, given)
-    ? Object.fromEntries(entries)
-    : {}
+  const accepted = candidates.find((one) => accepts(protocol, nodes, { ...one, ...given }))
+  if (Object.keys(changedOnEveryNetwork).length > 0)
+    return accepted ?? candidates.find(isInRange) ?? changedOnEveryNetwork
+  return accepts(protocol, nodes, given) ? {} : (accepted ?? {})
 }
 
 /** A derived world with its `worldDefaults`. A counterexample stores them, so it replays with the same values. */
@@ -47,7 +51,10 @@ export function acceptsWithDefaults(protocol: Protocol, nodes: number, given: Va
  * Whether `checkParameters` rules out this world's number of nodes. If it refuses only the values that the user has
  * set, the world is still searched, since it can show why they are wrong.
  */
-export function refusesSize(protocol: Protocol, { nodes, parameters = {} }: CheckWorld): boolean {
+export function refusesSize(
+  protocol: Protocol,
+  { nodes, parameters = {} }: Pick<CheckWorld, 'nodes' | 'parameters'>,
+): boolean {
   return (
     !choosesOwnValues(protocol) &&
     !acceptsWithDefaults(protocol, nodes, parameters) &&
@@ -65,6 +72,10 @@ function accepts(protocol: Protocol, nodes: number, values: Values): boolean {
     return true
   })
   return isAccepted ?? false
+}
+
+function only(values: Values, isKept: (name: string, value: number) => boolean): Values {
+  return Object.fromEntries(Object.entries(values).filter(([name, value]) => isKept(name, value)))
 }
 
 function unlessRefused<T>(compute: () => T): T | undefined {

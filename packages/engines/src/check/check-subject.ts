@@ -20,6 +20,7 @@ import { settingOf } from '@quorate/core/model-checker/setup/setting'
 import { hasSafetyProperty } from '@quorate/core/model-checker/setup/world-options'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
 import { didYouMean } from '@quorate/core/settings'
+import { ClusterSizes, maxSearchedNodes } from '@quorate/core/system-model/cluster-sizes'
 import { defaultWorlds } from '@quorate/core/user-protocols/default-worlds'
 import { readDataFile } from '../run/scenario-file.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
@@ -91,22 +92,23 @@ export interface WorldChoice {
   readonly liveness: boolean
 }
 
+interface ChosenWorld {
+  readonly world: CheckWorld
+  /** Whether the user wrote the world, or the one from which the flags start. */
+  readonly isWritten: boolean
+}
+
 /** @throws UsageError if the protocol or the world does not exist */
 export function protocolSubject(name: string, choice: WorldChoice): CheckSubject {
   const { world: wanted, change, liveness } = choice
   const variant = variantOf(name)
   const { protocol, mutant } = variant
   const isExplicit = wanted !== undefined || choice.isCustom
-  const listed = worldsOf(variant, choice).map((world, index) =>
-    listedWorld(variant, choice, world, index + 1),
+  const listed = worldsOf(variant, choice).map((one, index) =>
+    listedWorld(variant, choice, one, index + 1),
   )
-  const mayBeSkipped = !isExplicit && choice.nodes === undefined
-  const allowed = listed.filter(
-    ({ checked }) =>
-      !(mayBeSkipped && checked.capped && refusesSize(protocol, checked.data as CheckWorld)),
-  )
-  const given = allowed.map(({ unchanged }) => unchanged)
-  const worlds = allowed.map(({ checked }) => checked)
+  const given = listed.map(({ unchanged }) => unchanged)
+  const worlds = listed.map(({ checked }) => checked)
   const title = mutant
     ? `${protocol.title} with ${displayName(protocol, mutant.name)}`
     : protocol.title
@@ -139,13 +141,13 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
 function listedWorld(
   { protocol, mutant, node }: Variant,
   { world: wanted, isCustom, change, liveness }: WorldChoice,
-  world: CheckWorld,
+  { world, isWritten }: ChosenWorld,
   number: number,
 ): { readonly checked: CheckedWorld; readonly unchanged: CheckWorld } {
   const isExplicit = wanted !== undefined || isCustom
   const changed = change(world)
-  const isFromFlags = isCustom && wanted === undefined && isDerived(protocol, 'worlds')
-  const data = world.capped || isFromFlags ? withWorldDefaults(protocol, changed) : changed
+  const isResized = changed.nodes !== world.nodes
+  const data = !isWritten || isResized ? withWorldDefaults(protocol, changed) : changed
   // It is built for all worlds before the first is explored, so that an error comes at once.
   const options = withUsageErrors(() => worldOptions(protocol, data, node))
   // Such a world has more faults than liveness tolerates.
@@ -228,8 +230,24 @@ export function modelSubject(
 
 /** The worlds that a protocol comes with. For a planted bug, the world that shows it comes first. */
 export function worldsFor({ protocol, mutant }: Variant): readonly CheckWorld[] {
-  const own = protocol.worlds ?? []
+  const own = withAcceptedSizes(protocol, protocol.worlds ?? [])
   return mutant?.world ? [mutant.world, ...own] : own
+}
+
+/** Leaves out the derived worlds of sizes that `checkParameters` refuses, unless it refuses every size. */
+function withAcceptedSizes(
+  protocol: Protocol,
+  worlds: readonly CheckWorld[],
+): readonly CheckWorld[] {
+  const accepted = worlds.filter((world) => !(world.capped && refusesSize(protocol, world)))
+  const [first] = worlds
+  if (!first || accepted[0] === first) return accepted
+  // Most worlds have the size of the first, so the next larger size takes its place.
+  const sizes = new ClusterSizes(protocol)
+  for (let nodes = first.nodes + 1; nodes <= maxSearchedNodes; nodes += 1)
+    if (sizes.allows(nodes) && !refusesSize(protocol, { nodes }))
+      return [...defaultWorlds(protocol, nodes), ...accepted.filter((one) => one.nodes !== nodes)]
+  return accepted.length > 0 ? accepted : worlds
 }
 
 function variantOf(name: string): Variant {
@@ -247,14 +265,16 @@ function worldsOfSize(variant: Variant, nodes: number): readonly CheckWorld[] {
 function worldsOf(
   variant: Variant,
   { world, isCustom, nodes, change }: WorldChoice,
-): readonly CheckWorld[] {
+): readonly ChosenWorld[] {
+  const chosen = (one: CheckWorld) => ({ world: one, isWritten: !one.capped })
   const sized = nodes === undefined ? worldsFor(variant) : worldsOfSize(variant, nodes)
   const own = withClocksIfRead(variant.protocol, variant.node, sized, change)
-  if (typeof world === 'string') return [worldNamed(own, world, variant.protocol)]
-  if (world !== undefined) return [world]
+  if (typeof world === 'string') return [chosen(worldNamed(own, world, variant.protocol))]
+  if (world !== undefined) return [chosen(world)]
   if (!isCustom) {
     // A cluster that is too large for the model checker is still simulated.
-    if (own.length > 0 || nodes !== undefined || isDerived(variant.protocol, 'worlds')) return own
+    if (own.length > 0 || nodes !== undefined || isDerived(variant.protocol, 'worlds'))
+      return own.map(chosen)
     throw new UsageError(
       `${variant.protocol.title} has no default world: describe one with flags such as --nodes 3 --timeouts 1`,
     )
@@ -262,8 +282,8 @@ function worldsOf(
   // Settings that the flags omit come from the protocol's first world, which is its smallest.
   const [smallest] = own
   const plain = { name: 'as asked', nodes: variant.protocol.defaultNodes }
-  const { large: _large, capped: _capped, ...base }: CheckWorld = smallest ?? plain
-  return [{ ...base, name: 'as asked' }]
+  const { large: _large, capped, ...base }: CheckWorld = smallest ?? plain
+  return [{ world: { ...base, name: 'as asked' }, isWritten: smallest !== undefined && !capped }]
 }
 
 function worldNamed(own: readonly CheckWorld[], wanted: string, protocol: Protocol): CheckWorld {

@@ -1,10 +1,12 @@
-import { bool, defineProtocol, machine, union } from '@quorate/core'
-import type { ParameterValues } from '@quorate/core/model'
+import { bool, defineProtocol, machine, natural, union } from '@quorate/core'
+import type { CheckWorld, ParameterValues } from '@quorate/core/model'
 import { expect, test } from 'vitest'
-import { check } from './check.ts'
+import { check, prepareCheck } from './check.ts'
 
 interface Variant {
   readonly isBroken: (parameters: { quorum: number; batch: number }, nodes: number) => boolean
+  readonly waitMsOf?: (boundMicros: number) => number
+  readonly worlds?: readonly CheckWorld[]
   readonly quorumOf?: (nodes: number) => number
   readonly checkParameters?: (parameters: ParameterValues, nodes: number) => void
 }
@@ -20,10 +22,15 @@ function refuseMinority(parameters: ParameterValues, nodes: number): void {
 let defined = 0
 
 /** A protocol of three or five nodes, whose initial quorum is too small for both. */
-function greeters({ isBroken, quorumOf = majority, checkParameters }: Variant) {
+function greeters({
+  isBroken,
+  quorumOf = majority,
+  waitMsOf = (boundMicros) => boundMicros / 1000,
+  ...members
+}: Variant) {
   const range = { what: '', unit: '', minimum: 1, maximum: 100 }
   class Greeter extends machine({
-    state: { hasFailed: bool, isGreeted: bool },
+    state: { hasFailed: bool, greetedMicros: natural },
     message: union({ hello: {} }),
     record: union({}),
     command: union({}),
@@ -38,7 +45,7 @@ function greeters({ isBroken, quorumOf = majority, checkParameters }: Variant) {
       if (this.host.self === 0) this.broadcast({ kind: 'hello' })
     }
     receive() {
-      this.isGreeted = true
+      this.greetedMicros = 1 + (this.parameters.quorum > 1 ? Math.abs(this.host.now()) : 0)
       this.hasFailed = isBroken(this.parameters, this.host.nodes.length)
     }
     propose() {}
@@ -53,9 +60,9 @@ function greeters({ isBroken, quorumOf = majority, checkParameters }: Variant) {
     roles: { peer: { count: [3, 5], crashes: 'stop', maxFaulty: 1 } },
     defaultParameters: (nodes, boundMicros) => ({
       quorum: quorumOf(nodes),
-      waitMs: Math.ceil(boundMicros / 1000),
+      waitMs: Math.ceil(waitMsOf(boundMicros)),
     }),
-    ...(checkParameters && { checkParameters }),
+    ...members,
     invariants: [
       {
         property: 'nobody fails',
@@ -111,4 +118,43 @@ test('no search derives a world of a size that checkParameters refuses', async (
   })
   const { verdict, because } = await check(protocol, { ...options, steps: 2_000_000 })
   expect(verdict, because).toBe('held')
+})
+
+test('a larger size replaces a smallest one that checkParameters refuses', async () => {
+  const protocol = greeters({
+    isBroken: (_, nodes) => nodes === 3,
+    checkParameters(_, nodes) {
+      if (nodes === 3) throw new RangeError('three nodes are not supported')
+    },
+  })
+  const { verdict, worlds } = await check(protocol, { steps: 0 })
+  expect(verdict).toBe('held')
+  expect(worlds.map(({ world }) => world)).toContainEqual(
+    expect.objectContaining({ nodes: 5, bounds: expect.objectContaining({ crashes: 1 }) }),
+  )
+})
+
+test('a world gets a clock if the protocol reads it only with the defaults', async () => {
+  const { worlds } = await check(greeters({ isBroken: () => false }), { steps: 0 })
+  expect(worlds[0]?.world).toMatchObject({ clock: 'global' })
+})
+
+test('a written world gets the defaults only if flags change its size', async () => {
+  const protocol = greeters({ isBroken: isMinority, worlds: [{ name: 'mine', nodes: 3 }] })
+  const quorumAt = async (nodes: number) => {
+    const edit = { isCustom: true, apply: (world: CheckWorld) => world }
+    const { subject } = await prepareCheck(protocol, { nodes }, () => {}, edit)
+    return (subject.worlds[0]?.data as CheckWorld | undefined)?.parameters?.quorum
+  }
+  expect([await quorumAt(3), await quorumAt(5)]).toEqual([undefined, 3])
+})
+
+test('one refused value does not cost a world its other defaults', async () => {
+  const outOfRange = greeters({ isBroken: isMinority, waitMsOf: (bound) => 1e6 + bound })
+  expect((await check(outOfRange, { steps: 0 })).verdict).toBe('held')
+  const checkParameters = ({ batch }: ParameterValues) => {
+    if (batch === 11) throw new RangeError('the batch must not be 11')
+  }
+  const strict = greeters({ isBroken: isMinority, checkParameters })
+  expect((await check(strict, { steps: 0, parameters: { batch: 11 } })).verdict).toBe('held')
 })
