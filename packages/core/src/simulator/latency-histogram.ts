@@ -22,7 +22,7 @@ export class LatencyHistogram {
   maxMicros: Micros = 0
   minMicros: Micros = 0
   #sum = 0
-  /** It ends with the highest octave so far, since a check makes thousands of short runs with few values or none. */
+  /** The array grows to the highest octave in use, because a check makes thousands of short runs with few values or none. */
   #counts = new Float64Array(0)
 
   /** @throws RangeError for a duration that is negative or not an integer */

@@ -137,7 +137,9 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
   return { name: identifier, title, protocol, worlds: useful, deep: { name: identifier, plan } }
 }
 
-/** A world with the user's settings, and the same world before `change`, from which the deep search starts. */
+/**
+ * `checked` has the user's settings and the defaults. `unchanged` is for the deep search, which applies `change` itself.
+ */
 function listedWorld(
   { protocol, mutant, node }: Variant,
   { world: wanted, isCustom, change, liveness }: WorldChoice,

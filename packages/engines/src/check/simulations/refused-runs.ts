@@ -6,7 +6,7 @@ export interface RefusedRuns {
   readonly runs: number
   /** How many of them the protocol's `checkParameters` refused. */
   readonly onPurpose: number
-  /** Why the first of them could not start. A run that was refused on purpose counts only if all were. */
+  /** The first reason that did not come from `checkParameters`, or else the first of all. */
   readonly because: string
 }
 
