@@ -1,6 +1,11 @@
 /**
- * Does plain `quorate test` find ordinary mistakes in Node.js servers? Each of the three servers in `mistakes/` has
- * five mistakes, which were chosen before any run. The search has since been tuned on the torn line, and on no other.
+ * Does plain `quorate test` find ordinary mistakes in Node.js servers? The servers in `mistakes/` form two groups,
+ * and each group has its own total. All mistakes were chosen before any run.
+ *
+ * - `ledger`, `feed` and `jobs` have five mistakes each. The search has since been tuned on the torn line, and on no
+ *   other.
+ * - `events`, `invoices`, `orders` and `flags` have eight mistakes in shutdowns and restarts. All but `events` need
+ *   `redis-server` on the `PATH`.
  *
  * npm run bench -- mistakes [--only SERVER]... [--seed 1] [--cli FILE] [--confirm]
  *
@@ -12,13 +17,22 @@
  */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { catalog, type Mistake, type Server } from './mistakes/catalog.ts'
+import {
+  catalog,
+  type Mistake,
+  ordinaryMistakes,
+  restartMistakes,
+  type Server,
+} from './mistakes/catalog.ts'
 import { confirm } from './mistakes/confirmation/confirm.ts'
 import { type SearchResult, search } from './mistakes/search.ts'
 import { refuse } from './refuse.ts'
 import { sized } from './size.ts'
 
-const target = 'target: 14 of 15, with no correct server blamed'
+const groups = [
+  { title: 'ordinary mistakes', members: ordinaryMistakes, target: '14 of 15' },
+  { title: 'mistakes in shutdowns and restarts', members: restartMistakes, target: '7 of 8' },
+]
 
 const names = Object.keys(catalog)
 const { values } = parseArgs({
@@ -33,17 +47,24 @@ const unknown = values.only.find((name) => !names.includes(name))
 if (unknown !== undefined) refuse(`--only is '${unknown}': choose from ${names.join(', ')}`)
 if (!/^[1-9]\d*$/.test(values.seed))
   refuse(`--seed is '${values.seed}': expected a positive integer`)
-const servers = values.only as Server[]
-const mistakeCount = servers.flatMap(mistakesOf).length
 
-if (values.confirm) await confirmAll()
-else searchAll()
+for (const { title, members, target } of groups) {
+  const servers = values.only.filter((name): name is Server => name in members)
+  if (servers.length === 0) continue
+  console.log(`\n${title}`)
+  if (values.confirm) await confirmAll(servers)
+  else searchAll(servers, target)
+}
 
 function mistakesOf(server: Server): readonly Mistake[] {
   return catalog[server].slice(0, sized(Infinity, 1))
 }
 
-function searchAll(): void {
+function countMistakes(servers: readonly Server[]): number {
+  return servers.flatMap(mistakesOf).length
+}
+
+function searchAll(servers: readonly Server[], target: string): void {
   let [found, blamed] = [0, 0]
   for (const server of servers) {
     const correct = search(values.cli, values.seed, server)
@@ -56,7 +77,7 @@ function searchAll(): void {
     }
   }
   console.log(
-    `\nfound ${found} of ${mistakeCount}, with ${blamed} of ${servers.length} correct servers blamed (${target})`,
+    `\nfound ${found} of ${countMistakes(servers)}, with ${blamed} of ${servers.length} correct servers blamed (target: ${target}, with no correct server blamed)`,
   )
   if (blamed > 0) process.exitCode = 1
 }
@@ -68,7 +89,7 @@ function describe(result: SearchResult, ifViolated: string, ifHeld: string): str
   return `${verdict === 'held' ? ifHeld : verdict} in ${runs.length} ${runs.length === 1 ? 'seed' : 'seeds'}`
 }
 
-async function confirmAll(): Promise<void> {
+async function confirmAll(servers: readonly Server[]): Promise<void> {
   let confirmed = 0
   for (const server of servers)
     for (const mistake of mistakesOf(server)) {
@@ -77,9 +98,9 @@ async function confirmAll(): Promise<void> {
       else process.exitCode = 1
       printRow(server, mistake, `${isConfirmed ? 'confirmed' : 'not confirmed'}: ${detail}`)
     }
-  console.log(`\nconfirmed ${confirmed} of ${mistakeCount} on real Node.js`)
+  console.log(`\nconfirmed ${confirmed} of ${countMistakes(servers)} on real Node.js`)
 }
 
 function printRow(server: Server, variant: string, outcome: string): void {
-  console.log(`${server.padEnd(7)} ${variant.padEnd(20)} ${outcome}`)
+  console.log(`${server.padEnd(8)} ${variant.padEnd(20)} ${outcome}`)
 }

@@ -1,14 +1,14 @@
-import { createServer, type IncomingMessage } from 'node:http'
+import { createServer, type IncomingMessage, type Server } from 'node:http'
 import { hasMistake } from './catalog.ts'
 
 type Routes = Record<string, (body: never) => unknown>
 
 /**
- * Serves `POST /ROUTE` with JSON bodies. A route throws only if the disk fails. That ends the process, because its
- * memory may no longer agree with its files.
+ * Serves `POST /ROUTE` with JSON bodies. A route throws only if its storage fails. That ends the process, because its
+ * memory may no longer agree with what is stored.
  */
-export function serveJson(port: number, routes: Routes): void {
-  createServer((request, response) => {
+export function serveJson(port: number, routes: Routes): Server {
+  return createServer((request, response) => {
     const route = routes[request.url!.slice(1)]
     if (route === undefined) response.writeHead(404).end()
     else

@@ -1,10 +1,22 @@
 import type { Mistake } from '../catalog.ts'
+import { eventsScenarios } from './events-scenarios.ts'
 import { feedScenarios } from './feed-scenarios.ts'
+import { flagsScenarios } from './flags-scenarios.ts'
+import { invoicesScenarios } from './invoices-scenarios.ts'
 import { jobsScenarios } from './jobs-scenarios.ts'
 import { ledgerScenarios } from './ledger-scenarios.ts'
+import { ordersScenarios } from './orders-scenarios.ts'
 import { runScenario } from './scenario.ts'
 
-const scenarios = { ...ledgerScenarios, ...feedScenarios, ...jobsScenarios }
+const scenarios = {
+  ...ledgerScenarios,
+  ...feedScenarios,
+  ...jobsScenarios,
+  ...eventsScenarios,
+  ...invoicesScenarios,
+  ...ordersScenarios,
+  ...flagsScenarios,
+}
 
 /** A mistake is confirmed if real Node.js behaves wrongly with the mistake, and rightly without it. */
 export async function confirm(mistake: Mistake): Promise<{ isConfirmed: boolean; detail: string }> {

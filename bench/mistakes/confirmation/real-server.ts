@@ -14,38 +14,45 @@ export interface RealServer {
   start(): Promise<void>
   signal(name: NodeJS.Signals): void
   kill(): Promise<void>
+  /** Sends SIGTERM, and resolves when the process has exited. */
+  shutDown(): Promise<void>
   /** The error with which the process exited by itself, if it did. */
   crash(): string | undefined
   remove(): Promise<void>
 }
 
-export async function createRealServer(script: string, variables: object): Promise<RealServer> {
+/** `command` returns the executable and its arguments. */
+export async function createRealServer(
+  command: (port: number) => [string, ...string[]],
+  variables: object,
+): Promise<RealServer> {
   const port = await freePort()
   const directory = mkdtempSync(join(tmpdir(), 'quorate-bench-'))
   const env = { ...process.env, ...variables, PORT: `${port}` }
   let child: ChildProcess
   let closed: Promise<unknown>
   let stderr = ''
-  async function kill() {
-    child.kill('SIGKILL')
+  async function stop(signal: NodeJS.Signals) {
+    child.kill(signal)
     await closed
   }
   return {
     port,
     directory,
     async start() {
-      const path = join(import.meta.dirname, '..', script)
-      child = spawn(process.execPath, [path], { cwd: directory, env })
+      const [executable, ...args] = command(port)
+      child = spawn(executable, args, { cwd: directory, env })
       closed = once(child, 'close')
       child.stderr!.on('data', (chunk) => (stderr += chunk))
       while (child.exitCode === null && !(await isListening(port))) await sleep(50)
     },
     signal: (name) => void child.kill(name),
-    kill,
+    kill: () => stop('SIGKILL'),
+    shutDown: () => stop('SIGTERM'),
     crash: () =>
       child.exitCode === null ? undefined : `exits with ${/^\w*Error.*/m.exec(stderr)?.[0]}`,
     async remove() {
-      await kill()
+      await stop('SIGKILL')
       rmSync(directory, { recursive: true })
     },
   }
