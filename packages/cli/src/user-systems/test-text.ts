@@ -6,7 +6,9 @@ import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { logExcerpt } from '@quorate/core/user-systems/results/log-excerpt'
 import { columnsOf, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
+import { exitRows } from '@quorate/engines/user-systems/exit-tally'
 import {
+  exitsOf,
   type Finding,
   figureRows,
   headline,
@@ -42,7 +44,7 @@ function verdictLines(finding: Finding, columns: number): string[] {
   return [
     styledAs(verdict, `${verdictWords[verdict]}: ${headline(finding)}`),
     ...propertyLines(shown, properties, columns),
-    ...warnings(shown).map((sentence) => labelled('  !', 4, sentence, columns)),
+    ...warnings(finding).map((sentence) => labelled('  !', 4, sentence, columns)),
     ...logLines(shown, columns),
     '',
     ...figureRows(finding).map(([label, text]) => row(label, text, columns)),
@@ -58,7 +60,7 @@ function violationLines(finding: Finding, explanation: Explanation, columns: num
   )
   // The explanation already has the half-open connections, and the log of a node that has failed.
   const explained = shown.run.failure ? / logged an exception/ : / half-open connection /
-  const told = warnings(shown).filter((sentence) => !explained.test(sentence))
+  const told = warnings(finding).filter((sentence) => !explained.test(sentence))
   const unfinished = shrunk?.isMinimal ? '' : '; not yet minimal, see --shrink-seconds'
   return [
     explanationText(explanation, { columns }),
@@ -66,6 +68,7 @@ function violationLines(finding: Finding, explanation: Explanation, columns: num
     ...propertyLines(shown, others, columns),
     ...told.map((sentence) => labelled('  !', 4, sentence, columns)),
     ...(finding.services.length > 0 ? [row('services', finding.services.join(' '), columns)] : []),
+    ...exitRows(exitsOf(finding)).map(([label, text]) => row(label, text, columns)),
     ...(seeds.length > 1 ? [row('seeds', seedsText(finding), columns)] : []),
     ...(shrunk
       ? [

@@ -1,5 +1,14 @@
+import { listText } from '@quorate/core/model/caption-text'
+import { type NodeRoles, nodeName } from '@quorate/core/model/roles'
+import {
+  deploymentOf,
+  hostsInRoleOf,
+  isLastingCrash,
+  roleAllows,
+} from '@quorate/core/user-systems/harness/role-faults'
+import { nodeRolesOf, numberOf } from '@quorate/core/user-systems/harness/settings'
 import type { TestFault } from '@quorate/core/user-systems/harness/test-fault'
-import { parseTestFault } from '@quorate/core/user-systems/index'
+import { parseTestFault, type TestSettings } from '@quorate/core/user-systems/index'
 
 /**
  * Parses a fault that the user has written. The simulator's parser sees `kill:n1` as `crash:1`, and its errors say so.
@@ -9,19 +18,13 @@ import { parseTestFault } from '@quorate/core/user-systems/index'
 export function parseGivenFault(
   spec: string,
   nodeIds: readonly string[],
-  roles?: ReadonlyMap<string, string>,
+  roles?: NodeRoles,
 ): TestFault {
   try {
-    return parseTestFault(spec, nodeIds)
+    return parseTestFault(spec, nodeIds, roles)
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
-    const [, target] = spec.split(/[:@]/)
-    const hosts = nodeIds.filter((host) => target !== undefined && roles?.get(host) === target)
-    if (hosts.length > 0)
-      throw new RangeError(
-        `fault '${spec}': name a host instead of its role. The role ${target} has ${hosts.join(', ')}`,
-      )
-    const kind = /^(kill|power-loss|snapshot|transfer|remove|disk-stall)\b/.exec(spec)?.[1]
+    const kind = /^(kill|power-loss|shutdown|snapshot|transfer|remove|disk-stall)\b/.exec(spec)?.[1]
     const why = error.message
       .replace(/^fault '.*?': /s, '')
       .replace(/\b(crash|reset|pause)(?=:TARGET| has no)/g, (name) => kind ?? name)
@@ -43,4 +46,53 @@ export function checkFaultsOfSystem(kinds: readonly string[]): void {
     throw new RangeError(
       `${request} does not apply to a system: make it a request of the system's client`,
     )
+}
+
+/** @throws RangeError for a fault that names a host whose role rules it out */
+export function checkFaultsOfRoles(settings: TestSettings, specs: readonly string[]): void {
+  const roles = nodeRolesOf(settings)
+  const stopped = new Set<string>()
+  for (const spec of specs) {
+    const fault = parseGivenFault(spec, settings.nodeIds, roles)
+    for (const host of hostsNamedBy(fault, settings)) {
+      if (isLastingCrash(fault) && !isDrawn(fault)) stopped.add(host)
+      const why = roleRefusal(settings, fault, host, stopped)
+      if (why !== undefined)
+        throw new RangeError(`fault '${spec}': ${nodeName(roles, numberOf(host))} ${why}`)
+    }
+  }
+}
+
+function isDrawn({ action }: TestFault): boolean {
+  return 'target' in action && action.target.kind !== 'nodes'
+}
+
+function hostsNamedBy({ action }: TestFault, settings: TestSettings): readonly string[] {
+  const target = 'target' in action ? action.target : undefined
+  if (target?.kind === 'nodes') return target.nodes.map((node) => `n${node}`)
+  const role = target?.kind === 'random' ? target.role : undefined
+  const roles = nodeRolesOf(settings)
+  if (role !== undefined) return settings.nodeIds.filter((_, node) => roles?.[node] === role)
+  return action.kind === 'snapshot' ? settings.nodeIds : []
+}
+
+function roleRefusal(
+  settings: TestSettings,
+  fault: TestFault,
+  host: string,
+  stopped: ReadonlySet<string>,
+): string | undefined {
+  const { crashes, maxFaulty, takesSnapshots } = deploymentOf(settings, host)
+  const { kind } = fault.action
+  if (kind === 'snapshot' && !takesSnapshots)
+    return 'takes no snapshots: in a system, name a Redis that has neither an append-only file nor persistence turned off'
+  if (crashes === 'never' && !roleAllows(settings, fault, host))
+    return "has crashes: 'never': choose another target, or change the role"
+  if (crashes !== 'stop') return undefined
+  if (kind === 'restart' || !roleAllows(settings, fault, host))
+    return "has crashes: 'stop', so it never restarts: give a kill or a power loss without a duration"
+  const down = hostsInRoleOf(settings, host).filter((one) => stopped.has(one))
+  return down.length > maxFaulty
+    ? `has maxFaulty ${maxFaulty}, but the faults stop ${listText(down)}`
+    : undefined
 }

@@ -1,4 +1,5 @@
 import { timeSpan } from '@quorate/core/base/quantity'
+import { nodeRolesOf } from '@quorate/core/user-systems/harness/settings'
 import { earliestMicros } from '@quorate/core/user-systems/harness/test-fault'
 import type { TestPlan } from '@quorate/core/user-systems/index'
 import { parseGivenFault } from './given-fault.ts'
@@ -18,7 +19,7 @@ export function optionWarnings(given: TestOptions, { settings, endMicros }: Test
   if (given.consistencyModels !== undefined && !workload.startsWith('txn-'))
     warnings.push('--consistency-models has no effect: only the workloads of transactions use it')
   for (const spec of faults)
-    if (earliestMicros(parseGivenFault(spec, nodeIds)) > endMicros)
+    if (earliestMicros(parseGivenFault(spec, nodeIds, nodeRolesOf(settings))) > endMicros)
       warnings.push(
         `the fault '${spec}' starts after the time limit of ${timeSpan(endMicros)}, so it may never strike: start it earlier, or raise --for`,
       )

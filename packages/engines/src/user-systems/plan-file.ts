@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
 import { delayKinds, parseDelayName } from '@quorate/core/user-systems/harness/delays'
+import { nodeRolesOf } from '@quorate/core/user-systems/harness/settings'
 import { isAimed, needsHolders } from '@quorate/core/user-systems/harness/test-fault'
 import {
   drawPlan,
@@ -15,7 +16,7 @@ import {
 import { oneOf, onOrOff, repeatedText, text, wholeNumber } from '../input/option-types.ts'
 import { readText } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
-import { checkFaultsOfSystem, parseGivenFault } from './given-fault.ts'
+import { checkFaultsOfRoles, checkFaultsOfSystem, parseGivenFault } from './given-fault.ts'
 import { maxNodes } from './test-options.ts'
 import { storedSettingsShape, withDefaultSettings } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
@@ -56,11 +57,18 @@ const planShape: JsonShape = {
 }
 
 /** @throws RangeError for a fault that cannot be parsed, or that names a node which does not exist */
-export function checkGivenFaults({ faults, nodeIds, nemeses, workload }: TestSettings): void {
+export function checkGivenFaults(settings: TestSettings): void {
+  const { faults, nodeIds, nemeses, workload } = settings
   const { system } = workloadNamed(workload)
-  const kinds = faults.map((spec) => parseGivenFault(spec, nodeIds, system?.roles).action.kind)
-  if (system) checkFaultsOfSystem([...kinds, ...nemeses])
-  const aimed = faults.find((spec) => needsHolders(parseGivenFault(spec, nodeIds)))
+  const parse = (spec: string) => parseGivenFault(spec, nodeIds, nodeRolesOf(settings))
+  const kinds = faults.map((spec) => parse(spec).action.kind)
+  if (system) {
+    // A single snapshot can be one of Redis, which depends on its target.
+    checkFaultsOfSystem([...kinds.filter((kind) => kind !== 'snapshot'), ...nemeses])
+    checkFaultsOfRoles(settings, faults)
+  } else if ([...kinds, ...nemeses].includes('shutdown'))
+    throw new RangeError('the fault shutdown applies only to a system: use kill')
+  const aimed = faults.find((spec) => needsHolders(parse(spec)))
   if (aimed !== undefined && !system?.leases)
     throw new RangeError(`fault '${aimed}' needs a system with a lock or an election`)
 }
@@ -86,21 +94,31 @@ export async function readPlan(path: string, system?: string): Promise<TestPlan>
     if (system === undefined) await loadWorkload(settings.workload)
     checkHosts(settings)
     checkGivenFaults(settings)
+    checkFaultsOfPlan(plan)
     checkRequests(plan)
     checkDelays(plan)
-    for (const spec of plan.faults) {
-      const fault = parseGivenFault(spec, settings.nodeIds)
-      const { action } = fault
-      const isDrawn =
-        'target' in action ? action.target.kind !== 'nodes' : 'sides' in action && action.sides
-      if (isDrawn && !isAimed(fault))
-        throw new RangeError(`fault '${spec}': a plan names its nodes by number`)
-    }
     return plan
   } catch (error) {
     if (!(error instanceof RangeError || error instanceof SyntaxError)) throw error
     throw new UsageError(`${path}: ${error.message}`)
   }
+}
+
+function checkFaultsOfPlan({ faults, settings }: TestPlan): void {
+  const isSystem = workloadNamed(settings.workload).system !== undefined
+  for (const spec of faults) {
+    const fault = parseGivenFault(spec, settings.nodeIds)
+    const { action } = fault
+    const isDrawn =
+      'target' in action ? action.target.kind !== 'nodes' : 'sides' in action && action.sides
+    if (isDrawn && !isAimed(fault))
+      throw new RangeError(`fault '${spec}': a plan names its nodes by number`)
+    if (action.kind === 'shutdown' && !isSystem)
+      throw new RangeError(`fault '${spec}': shutdown applies only to a system`)
+  }
+  // After a fix to its config, a Redis may ignore the plan's snapshots, and the plan must still run.
+  const others = faults.filter((spec) => !spec.startsWith('snapshot:'))
+  if (isSystem) checkFaultsOfRoles(settings, others)
 }
 
 function checkNodeIds({ nodeIds }: TestSettings): void {

@@ -1,6 +1,7 @@
 import { firstViolation, type TestReport, type TestRun } from '@quorate/core/user-systems/index'
 import { hungRequestOf } from '@quorate/core/user-systems/results/hung-requests'
 import { worstVerdict } from '@quorate/core/user-systems/results/report'
+import { exitsOfRun, type RoleExits } from './exit-tally.ts'
 
 /** What is kept of each seed. A search has too many for their whole reports. */
 export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'sometimes'> {
@@ -14,6 +15,7 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
   readonly hasHungRequest: boolean
   /** The longest time for which two running hosts have both led one election, if they have. */
   readonly leaderOverlapMs?: number | undefined
+  readonly exits: readonly RoleExits[]
   readonly traceHash: string
   readonly wallSeconds: number
 }
@@ -41,6 +43,7 @@ export function seedResultOf(run: TestRun, report: TestReport, startMs: number):
     lacksOnlyEvidence,
     hasHungRequest: hungRequestOf(run) !== undefined,
     leaderOverlapMs: (run.holders?.maxOverlapMicros ?? 0) / 1_000 || undefined,
+    exits: exitsOfRun(run),
     traceHash: run.trace.hash,
     wallSeconds,
   }

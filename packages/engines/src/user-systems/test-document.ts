@@ -8,7 +8,8 @@ import {
   type TestReport,
   type TestSettings,
 } from '@quorate/core/user-systems/index'
-import type { Finding } from './test-summary.ts'
+import type { RoleExits } from './exit-tally.ts'
+import { exitsOf, type Finding } from './test-summary.ts'
 
 /**
  * What `quorate test --json` prints. It describes the first run that had the worst verdict, and has a short entry for
@@ -57,6 +58,8 @@ export interface TestResult extends TestReport {
     readonly leaderOverlapMs?: number | undefined
     readonly traceHash?: string | undefined
   }[]
+  /** For a system: how the processes of each role have exited and were shut down, over all seeds. */
+  readonly exits?: readonly RoleExits[] | undefined
   /** The share of the seeds that this test tried. Its `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly count: number } | undefined
   readonly settings: TestSettings
@@ -108,6 +111,7 @@ export function testResult(finding: Finding): TestResult {
       leaderOverlapMs: one.leaderOverlapMs,
       traceHash: isVirtual ? one.traceHash : undefined,
     })),
+    exits: shown.run.workload.system && exitsOf(finding),
     shard: finding.shard,
     settings: shown.run.plan.settings,
     store: finding.storePath,

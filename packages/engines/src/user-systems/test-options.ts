@@ -114,7 +114,7 @@ export interface TestOptions {
   /**
    * Searches on all cores until a seed fails, for at most this long, such as `10m`. Each seed draws its own latency,
    * unless `latency` is given. Each seed also draws its own mix of the kinds in `faults`. With a budget, `faults`
-   * defaults to all kinds of fault except `disk-loss`, `clock` and `reset`. For the `echo` workload, it defaults to no faults.
+   * defaults to all kinds of fault except `disk-loss`, `clock`, `reset` and `shutdown`. For the `echo` workload, it defaults to no faults.
    */
   readonly budget?: string
   /** How many seeds a search runs at once (default: one per core). */

@@ -39,7 +39,7 @@ export function testPage(finding: Finding): string {
       title: shrunk ? 'The run before shrinking' : 'Properties',
       text: [
         ...(shrunk ? [`It was shrunk from ${sizeText(shown)} to ${sizeText(shrunk)}`] : []),
-        ...warnings(shown),
+        ...warnings(finding),
       ]
         .map((sentence) => `${sentence}.`)
         .join(' '),

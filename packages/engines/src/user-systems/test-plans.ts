@@ -1,5 +1,7 @@
 import { allFaults } from '@quorate/core/simulator/faults/fault-names'
-import { defaultNemesesOfSystem } from '@quorate/core/user-systems/harness/settings'
+import { withSnapshots } from '@quorate/core/user-systems/harness/planned-snapshots'
+import { deploymentOf } from '@quorate/core/user-systems/harness/role-faults'
+import { defaultNemesesOfSystem, hostsOf } from '@quorate/core/user-systems/harness/settings'
 import { drawSwarmPlan } from '@quorate/core/user-systems/harness/swarm'
 import { parseTestFault } from '@quorate/core/user-systems/harness/test-fault'
 import {
@@ -7,6 +9,7 @@ import {
   nemeses,
   type TestPlan,
   type TestSettings,
+  workloadNamed,
 } from '@quorate/core/user-systems/index'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { checkGivenFaults, readPlan } from './plan-file.ts'
@@ -22,8 +25,11 @@ import {
 import { settingsBesidePlan, settingsOf } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
 
-/** The plan of the run with this index. With `hasLegacyResets`, a search draws its resets as 0.6 did. */
-export type Plans = (index: number, isVirtual: boolean, hasLegacyResets?: boolean) => TestPlan
+/** Version 0.8 had neither shutdowns nor snapshots of Redis, and 0.6 also drew other resets. */
+type EarlierVersion = '0.6' | '0.8'
+
+/** The plan of the run with this index, or the plan that an earlier version drew for it. */
+export type Plans = (index: number, isVirtual: boolean, version?: EarlierVersion) => TestPlan
 
 /** @throws UsageError for a plan or a workload that cannot be read. Bad settings are refused with the first plan. */
 export async function plansOf(written: TestOptions, system?: LoadedSystem): Promise<Plans> {
@@ -44,42 +50,71 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
       'the random fault reset applies only to a system, since other nodes have no connections: use partition, or --fault reset:1@5s to lose the messages in flight',
     )
   if (!system) await loadWorkload(workload)
-  return (index, isVirtual, hasLegacyResets) =>
-    withUsageErrors(() => {
-      const settings = settingsOf(given)
-      checkGivenFaults(settings)
-      const ownSeed = seed + seedOffset(shard, index)
-      if (!isSearch(given) && !hasAllFaults(given)) return drawPlan(settings, ownSeed)
-      const defaults = system
-        ? (system.nemeses ?? defaultNemesesOfSystem)
-        : defaultNemeses(given).filter((name) => isVirtual || worksInRealTime(name))
-      const withFaults = isChosen ? settings : { ...settings, nemeses: defaults }
-      const plan = isSearch(given)
-        ? drawSwarmPlan(
-            withFaults,
-            ownSeed,
-            fixedSettings(given, settings, isVirtual),
-            hasLegacyResets,
-          )
-        : drawPlan(withFaults, ownSeed)
-      return isChosen || system ? plan : { ...plan, skipsUnsupported: true }
-    })
+  const draw = (index: number, isVirtual: boolean, version?: EarlierVersion): TestPlan => {
+    const settings = settingsOf(given)
+    checkGivenFaults(settings)
+    const ownSeed = seed + seedOffset(shard, index)
+    if (!isSearch(given) && !hasAllFaults(given)) return drawPlan(settings, ownSeed)
+    const ofSystem = defaultNemesesOfSystem.filter((name) => !version || name !== 'shutdown')
+    const defaults = system
+      ? (system.nemeses ?? ofSystem)
+      : defaultNemeses(given).filter((name) => isVirtual || worksInRealTime(name))
+    const withFaults = isChosen ? settings : { ...settings, nemeses: defaults }
+    if (isChosen || system?.nemeses) checkCrashesHaveVictims(withFaults)
+    const fixed = fixedSettings(given, settings, isVirtual)
+    const plan = isSearch(given)
+      ? drawSwarmPlan(withFaults, ownSeed, fixed, version === '0.6')
+      : drawPlan(withFaults, ownSeed)
+    return isChosen || system ? plan : { ...plan, skipsUnsupported: true }
+  }
+  return (index, isVirtual, version) => {
+    const plan = withUsageErrors(() => draw(index, isVirtual, version))
+    return version ? plan : withSnapshots(plan)
+  }
+}
+
+/** @throws RangeError if a kind of fault that the user has listed could strike no host, so that `held` would mislead */
+function checkCrashesHaveVictims(settings: TestSettings): void {
+  const { leases } = workloadNamed(settings.workload).system ?? {}
+  const hosts = leases ? settings.nodeIds : hostsOf(settings).servers
+  const crashes = hosts.map((host) => deploymentOf(settings, host).crashes)
+  const kind = settings.nemeses.find((name) => {
+    const needsRestart = name === 'shutdown' || name === 'disk-loss'
+    if (needsRestart) return !crashes.includes('recover')
+    return (name === 'kill' || name === 'power-loss') && crashes.every((one) => one === 'never')
+  })
+  if (kind)
+    throw new RangeError(
+      `the faults include ${kind}, but the member crashes of every role rules it out: remove ${kind}, or change a role`,
+    )
 }
 
 /**
- * In 0.6, the seeds 2, 6, 10 and so on had resets, and tests of only a few seeds rely on exactly those. So a short search
- * runs such a seed once more, with those resets. That run is an addition, because other tests rely on what the same
- * seed draws by itself. A search of the default length already has more resets than it had in 0.6.
+ * A test of only a few seeds relies on exactly what its seeds drew when it was written. So a short test also runs the
+ * earlier plans of its seeds, where those differ: the seeds with shutdowns or snapshots as 0.8 drew them, and the seeds
+ * 2, 6, 10 and so on of a search with the resets of 0.6. A search of the default length has enough seeds without
+ * shutdowns, and more resets than it had in 0.6.
  * @param count the number of seeds that have run
  */
-export function indexesToRunWithResets(planOf: Plans, count: number): number[] {
+export function earlierRuns(
+  planOf: Plans,
+  count: number,
+): { readonly index: number; readonly version: EarlierVersion }[] {
   if (count >= seedsOfSystem) return []
   const hasReset = ({ faults, settings }: TestPlan) =>
     faults.some((spec) => parseTestFault(spec, settings.nodeIds).action.kind === 'reset')
-  return Array.from({ length: count }, (_, index) => index).filter((index) => {
-    const plan = planOf(index, true, true)
-    return plan.seed % 4 === 2 && hasReset(plan)
+  const indexes = Array.from({ length: count }, (_, index) => index)
+  const changed = indexes.filter(
+    (index) => planOf(index, true, '0.8').faults.join() !== planOf(index, true).faults.join(),
+  )
+  const withResets = indexes.filter((index) => {
+    const plan = planOf(index, true, '0.6')
+    return plan.isSwarm && plan.seed % 4 === 2 && hasReset(plan)
   })
+  return [
+    ...changed.map((index) => ({ index, version: '0.8' as const })),
+    ...withResets.map((index) => ({ index, version: '0.6' as const })),
+  ]
 }
 
 /** The settings that the seeds of a search do not draw. */
@@ -98,12 +133,15 @@ function hasAllFaults({ faults }: TestOptions): boolean {
   return faults?.includes(allFaults) ?? false
 }
 
-/** Raft and Paxos tolerate neither an emptied directory nor, if they have leases, a wrong clock. Only a system has resets. */
+/** Raft and Paxos tolerate neither an emptied directory nor, if they have leases, a wrong clock. Only a system has resets and shutdowns. */
 function defaultNemeses(given: TestOptions) {
   // Echo requires a reply to every request, which no correct node can give while it is down.
   return given.workload === 'echo' && !hasAllFaults(given)
     ? []
-    : nemeses.filter((name) => name !== 'disk-loss' && name !== 'clock' && name !== 'reset')
+    : nemeses.filter(
+        (name) =>
+          name !== 'disk-loss' && name !== 'clock' && name !== 'reset' && name !== 'shutdown',
+      )
 }
 
 /** The nemeses that a search leaves out if it has to fall back to real time. */

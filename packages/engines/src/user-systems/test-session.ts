@@ -19,7 +19,7 @@ import { runSeedsInThreads } from './parallel-seeds.ts'
 import type { ProgramRunner } from './program-runner.ts'
 import { type SeedResult, seedResultOf } from './seed-result.ts'
 import type { TestOptions } from './test-options.ts'
-import { indexesToRunWithResets, type Plans } from './test-plans.ts'
+import { earlierRuns, type Plans } from './test-plans.ts'
 
 /** What `quorate test` found. */
 export interface TestOutcome {
@@ -62,7 +62,7 @@ export async function runTests(
 ): Promise<TestOutcome> {
   const { job } = options
   const { signal } = job
-  const searched = await withResetsTried(runner, options, await runSeeds(runner, options))
+  const searched = await withEarlierPlansTried(runner, options, await runSeeds(runner, options))
   const { seeds } = searched
   const shown = searched.shown && unlessAborted(searched.shown, signal)
   const outcome = {
@@ -140,25 +140,25 @@ async function runSeeds(runner: ProgramRunner, options: SessionOptions): Promise
   return { seeds, shown: shown && withProperties(shown, unrepeated ? [failureOf(unrepeated)] : []) }
 }
 
-/** Runs some seeds of a system's short search again, with the resets of 0.6. Such a run counts only if it fails. */
-async function withResetsTried(
+/** Runs some seeds of a system's short test again, as earlier versions drew them. Such a run counts only if it fails. */
+async function withEarlierPlansTried(
   runner: ProgramRunner,
   options: SessionOptions,
   searched: Searched,
 ): Promise<Searched> {
-  const { search, planOf, listeners, job } = options
+  const { search, planOf, isStoredPlan, listeners, job } = options
   const { seeds, shown } = searched
   const isOpen = shown?.report.verdict !== 'violated' && !job.signal.aborted
-  if (search?.options.system === undefined || !isOpen) return searched
-  const withResets = { ...options, planOf: (index: number) => planOf(index, true, true) }
-  for (const index of indexesToRunWithResets(planOf, seeds.length)) {
-    const ran = await runSeed(runner, withResets, index, listeners)
+  if (!shown?.run.workload.system || isStoredPlan || !isOpen) return searched
+  for (const { index, version } of earlierRuns(planOf, seeds.length)) {
+    const earlier = { ...options, planOf: () => planOf(index, true, version) }
+    const ran = await runSeed(runner, earlier, index, listeners)
     if (ran?.report.verdict === 'violated') {
       const { run, report, result } = ran
       announcer(job)(result)
       return { seeds: seeds.with(index, result), shown: { run, report } }
     }
-    if (job.signal.aborted || job.wallSeconds >= search.seconds) break
+    if (job.signal.aborted || job.wallSeconds >= (search?.seconds ?? Infinity)) break
   }
   return searched
 }

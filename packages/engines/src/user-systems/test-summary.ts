@@ -13,6 +13,7 @@ import type {
 } from '@quorate/core/user-systems/index'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { verdictWords } from '../output/verdict-style.ts'
+import { exitRows, type RoleExits, totalExits, uncaughtExceptionSentences } from './exit-tally.ts'
 import type { Shard } from './shard.ts'
 import type { TestOutcome } from './test-session.ts'
 
@@ -68,20 +69,14 @@ export function propertyRow(
 /** The measurements of the shown run, as labels and texts. */
 export function figureRows(finding: Finding): (readonly [label: string, text: string])[] {
   const { run, report } = finding.shown
-  const {
-    operations,
-    messages,
-    stableLatenciesMs: stable,
-    faults,
-    missedFaults,
-    lostWrites,
-  } = report
+  const { operations, messages, stableLatenciesMs: stable, faults, missedFaults } = report
   // A node that fails ends the run at once.
   const unfinished = operations.invoked - operations.ok - operations.fail - operations.info
   const rows: (readonly [string, string] | false | undefined)[] = [
     run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
     finding.services.length > 0 && ['services', finding.services.join(' ')],
     overlapRow(finding),
+    ...exitRows(exitsOf(finding)),
     finding.isStoredPlan &&
       report.verdict === 'held' && [
         'not tried',
@@ -106,14 +101,7 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
       `${run.plan.settings.latencyMs} ms, ${run.plan.settings.latencyDistribution}`,
     ],
     missedFaults.length > 0 && !run.plan.isSwarm && ['did not strike', listed(missedFaults, ' ')],
-    lostWrites.length > 0 && [
-      'lost writes',
-      listed(
-        lostWrites.map(({ node, what }) => `${new HostNames(run).of(node)}: ${what}`),
-        '; ',
-        2,
-      ),
-    ],
+    ...diskRows(finding.shown),
     [
       'time',
       `${secondsText(report.testSeconds * 1e6, { decimals: 1 })} of the test; the command took ${secondsText(finding.wallSeconds * 1e6, { decimals: 1 })}`,
@@ -123,6 +111,23 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
       : ['replay', notReplayable(finding)],
   ]
   return rows.filter((row) => row !== false && row !== undefined)
+}
+
+/** What the power losses have lost, and what each Redis has come back with. */
+function diskRows({ run, report }: CheckedRun): [string, string][] {
+  const names = new HostNames(run)
+  const rows = {
+    'lost writes': report.lostWrites.map(({ node, what }) => `${names.of(node)}: ${what}`),
+    restarts: report.restarts.map(({ node, what }) => `${names.of(node)} ${what}`),
+  }
+  return Object.entries(rows)
+    .filter(([, items]) => items.length > 0)
+    .map(([label, items]) => [label, listed(items, '; ', 2)])
+}
+
+/** Over all seeds. */
+export function exitsOf({ seeds }: Finding): RoleExits[] {
+  return totalExits(seeds.flatMap(({ exits }) => exits))
 }
 
 /** Two leaders for a short time violate nothing, but a user who has no fence must know of them. */
@@ -187,20 +192,26 @@ function listed(items: readonly (string | number)[], separator = ', ', max = max
 const maxWarningsOfKind = 3
 
 /** What the user should know, although it violates nothing. */
-export function warnings({ run, report }: CheckedRun): string[] {
+export function warnings(finding: Finding): string[] {
+  const { run, report } = finding.shown
+  const exits = exitsOf(finding)
+  const isUncaught = (text: string) =>
+    exits.some((role) => role.uncaughtExceptions.some((one) => one.text.startsWith(text)))
   const silent = report.silentNodes.map(
     ({ node, sinceSeconds }) =>
       `${node} has printed no message since a request at ${secondsText(sinceSeconds * 1e6, { decimals: 3 })}: it may hang or spin`,
   )
-  const thrown = report.exceptions.map(
-    ({ node, text, count: times }) =>
-      `${node} logged ${times === 1 ? 'an exception' : `an exception ${times} times`}: ${text}`,
-  )
+  const thrown = report.exceptions
+    .filter(({ text }) => !isUncaught(text))
+    .map(
+      ({ node, text, count: times }) =>
+        `${node} logged ${times === 1 ? 'an exception' : `an exception ${times} times`}: ${text}`,
+    )
   // Many systems have no leader, and their search aims at one unasked.
   const isUnasked = run.connections && run.plan.isSwarm
   const isUnaimed = run.nemesis.hasGuessedLeader && run.facts.leader === undefined && !isUnasked
   const names = new HostNames(run)
-  return [
+  const ofRun = [
     ...joinNodes(report.warnings).slice(0, 2 * maxWarningsOfKind),
     ...silent.slice(0, maxWarningsOfKind),
     ...thrown.slice(0, maxWarningsOfKind),
@@ -208,6 +219,7 @@ export function warnings({ run, report }: CheckedRun): string[] {
       ? ['faults for the leader struck random nodes, since no node logged "[quorate] leader TERM"']
       : []),
   ].map((sentence) => names.inOwnWords(sentence))
+  return [...uncaughtExceptionSentences(exits), ...ofRun]
 }
 
 /** Joins sentences that differ only in their first word, which is a node's name. */

@@ -32,6 +32,7 @@ export const randomFaultNames: { readonly [name: string]: Kinds } = {
   'disk-slow': { simulator: 'disk-slow', harness: 'disk-slow' },
   'disk-loss': { harness: 'disk-loss', cluster: 'disk-loss' },
   reset: { harness: 'reset' },
+  shutdown: { harness: 'shutdown' },
   snapshot: { harness: 'snapshot' },
   transfer: { harness: 'transfer' },
   members: { harness: 'members' },

@@ -73,7 +73,7 @@ export function parseFault(
 }
 
 /** The kinds that a test of a program injects at a given time, and the simulator does not. */
-const kindsOfPrograms = ['snapshot', 'transfer', 'remove', 'disk-stall']
+const kindsOfPrograms = ['snapshot', 'transfer', 'remove', 'disk-stall', 'shutdown']
 
 function whyUnknown(kind: string): string {
   if (kindsOfPrograms.includes(kind))

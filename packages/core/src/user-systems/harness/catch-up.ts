@@ -44,10 +44,11 @@ export class CatchUp {
   }
 
   get lagging(): string[] {
-    const { plan, facts } = this.#run
+    const { plan, facts, nemesis } = this.#run
     const { system } = this.#run.workload
     // In a system, only some roles may be replicas.
-    const isReplica = (node: string) => !system || facts.replicas.hasEverReported(node)
+    const isReplica = (node: string) =>
+      !system || (facts.replicas.hasEverReported(node) && !nemesis.stayingDown.has(node))
     return plan.settings.nodeIds.filter(
       (node) => isReplica(node) && facts.replicas.indexOf(node) < (this.target ?? 0n),
     )

@@ -20,6 +20,18 @@ const minRecoveryMicros = 120 * microsPerSecond
 /** The lease of a dead holder must end, a candidate may wait as long before it tries again, and a new leader must last. */
 const recoveryLeases = 3
 
+/** How long a system may take to recover, from now on. */
+export function recoveryLimitMicros({ timeline, nemesis, holders }: RunParts): Micros {
+  // An exponential backoff can wait about as long again as a fault has lasted.
+  const outages = nemesis.struck
+    .filter(({ action }) => action.kind !== 'snapshot')
+    .map(({ atMicros, forMicros = Number.POSITIVE_INFINITY }) =>
+      Math.min(forMicros, timeline.testMicros - atMicros),
+    )
+  const leaseMicros = holders ? maxLeaseMicros(holders.leases) : 0
+  return minRecoveryMicros + maxOf(outages, 0) + recoveryLeases * leaseMicros
+}
+
 /**
  * Has every client invoke the final requests, again and again until the system has settled or its time is up.
  * A round that a stalled request may have outdated is repeated. Only the last round stays final in the history.
@@ -29,13 +41,8 @@ export function retryFinalRequests(
   invocations: readonly Invocation[],
   done: () => void,
 ): void {
-  const { timeline, clients, nemesis, workload, plan, holders } = run
-  // An exponential backoff can wait about as long again as a fault has lasted.
-  const outages = nemesis.struck.map(({ atMicros, forMicros = Number.POSITIVE_INFINITY }) =>
-    Math.min(forMicros, timeline.testMicros - atMicros),
-  )
-  const leaseMicros = holders ? maxLeaseMicros(holders.leases) : 0
-  const limitMicros = minRecoveryMicros + maxOf(outages, 0) + recoveryLeases * leaseMicros
+  const { timeline, clients, workload, plan, holders } = run
+  const limitMicros = recoveryLimitMicros(run)
   let wasStalled = false
   const roundsUntil = (endMicros: Micros, onSettled: () => void, waitMicros = firstWaitMicros) => {
     const sinceMicros = timeline.nowMicros

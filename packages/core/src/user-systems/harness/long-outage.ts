@@ -1,8 +1,7 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
-import { maxRequests } from './plan.ts'
 import { nodeFault, partitionOf, shuffledVictims } from './planned-faults.ts'
-import { type basicNemeses, type TestSettings, workloadNamed } from './settings.ts'
+import { type basicNemeses, maxRequests, type TestSettings, workloadNamed } from './settings.ts'
 import { between, leader } from './swarm-extras.ts'
 import { earliestMicros, type TestFault } from './test-fault.ts'
 

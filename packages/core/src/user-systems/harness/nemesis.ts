@@ -6,7 +6,16 @@ import type { Facts } from './facts.ts'
 import type { Holders } from './holders/holders.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import type { Operator } from './operator.ts'
+import {
+  allowedNodes,
+  deploymentOf,
+  hostsInRoleOf,
+  isLastingCrash,
+  roleAllows,
+} from './role-faults.ts'
 import { hostsOf, numberOf, type TestSettings } from './settings.ts'
+import type { Shutdowns } from './shutdowns.ts'
+import type { Supervisor } from './supervisor.ts'
 import {
   aimsAtHolder,
   candidatesFor,
@@ -35,6 +44,10 @@ interface Victims {
   /** @internal */
   readonly holders?: Holders | undefined
   readonly operator: Operator
+  /** @internal */
+  readonly supervisor: Supervisor
+  /** @internal */
+  readonly shutdowns: Shutdowns
   readonly random: Random
   emptyDirectory(node: string): void
   /** Returns a phrase for each write that the node has lost. */
@@ -73,6 +86,8 @@ export class Nemesis {
   hasGuessedLeader = false
   /** Of the outages that have ended. */
   longestOutageMicros: Micros = 0
+  /** The hosts that a crash keeps down even after the faults, since their roles allow it. */
+  readonly stayingDown = new Set<string>()
   readonly #victims: Victims
   readonly #waits: TriggerWaits
   readonly #missed = new Set<TestFault>()
@@ -91,15 +106,12 @@ export class Nemesis {
 
   /** Whether a node has crashed, and no fault's end restarts it. */
   get hasLastingCrash(): boolean {
-    return [...this.#active].some(
-      ([{ action, forMicros }, held]) =>
-        isCrash(action) && forMicros === undefined && held.length > 0,
-    )
+    return [...this.#active].some(([fault, held]) => isLastingCrash(fault) && held.length > 0)
   }
 
   schedule(fault: TestFault): void {
     const { timeline, facts, holders, random, settings } = this.#victims
-    const { servers } = hostsOf(settings)
+    const servers = serversFor(fault, settings)
     const { action, chain } = fault
     // Each fault has its own random numbers, so that a shrunk run keeps them.
     const own = random.split(formatTestFault(fault))
@@ -120,10 +132,31 @@ export class Nemesis {
     this.#waits.fire(trigger, node)
   }
 
-  /** Ends all faults, and starts no more. */
+  /** Starts no more faults, and ends all but the shutdowns that are under way and the crashes that the roles let last. */
   stop(): void {
     this.#waits.stop()
-    for (const fault of this.#active.keys()) this.#end(fault)
+    for (const [fault, held] of this.#active) {
+      const staying = isLastingCrash(fault) ? held.filter((one) => this.stayingDown.has(one)) : []
+      if (staying.length > 0) {
+        this.#active.set(fault, staying)
+        this.#apply()
+      } else if (fault.action.kind !== 'shutdown') this.#end(fault)
+    }
+  }
+
+  /** Stops, pauses or starts a node's process, as the faults and the supervisor demand. */
+  refresh(name: string): void {
+    const { nodes, supervisor } = this.#victims
+    const node = nodes.get(name) as NodeUnderTest
+    const actions = [...this.#active]
+      .filter(([, names]) => names.includes(name))
+      .map(([{ action }]) => action)
+    node.setCondition(supervisor.isDown(name) ? 'down' : conditionUnder(actions))
+    node.setSyncMicros(actions.reduce((max, action) => Math.max(max, syncMicrosUnder(action)), 0))
+    node.setClock(
+      actions.reduce((sum, action) => sum + (action.kind === 'clock' ? action.jumpMicros : 0), 0),
+      actions.findLast((action) => action.kind === 'drift')?.ppm ?? 0,
+    )
   }
 
   #strike(planned: TestFault, random: Random, firedBy: string | undefined): void {
@@ -137,30 +170,56 @@ export class Nemesis {
         (it) => this.#strike(planned, random, it),
       )
     }
-    const all = candidatesFor(planned.action, settings)
-    const it = numberOf(firedBy ?? random.pick(hostsOf(settings).servers))
+    const candidates = candidatesFor(planned.action, settings)
+    const all = allowedNodes(settings, planned, candidates).filter(
+      (node) => !this.#exceedsMaxFaulty(planned, `n${node}`),
+    )
+    const it = numberOf(firedBy ?? random.pick(serversFor(planned, settings)))
     const leader = () => {
       this.hasGuessedLeader ||= facts.leader === undefined
       return facts.leader === undefined ? it : numberOf(facts.leader)
     }
     const action = withNodes(planned.action, all, random, { it, leader, holder })
+    const isSpared = action && all.length < candidates.length && namesIn(action).length === 0
     const { chain: _, ...rest } = planned
     const fault = action && { ...rest, action, atMicros: timeline.testMicros }
-    if (fault && this.#begin(fault, random)) this.#missed.delete(planned)
+    if (fault && !isSpared && this.#begin(fault, random)) this.#missed.delete(planned)
     else this.#missed.add(planned)
+  }
+
+  /** Whether a fault would stop one host too many of a role whose hosts never restart. */
+  #exceedsMaxFaulty(fault: TestFault, host: string): boolean {
+    const { crashes } = deploymentOf(this.#victims.settings, host)
+    return crashes === 'stop' && isLastingCrash(fault) && !this.#mayStayDown(host)
+  }
+
+  #mayStayDown(host: string): boolean {
+    const { settings } = this.#victims
+    const down = hostsInRoleOf(settings, host).filter((one) => this.stayingDown.has(one))
+    return down.length < deploymentOf(settings, host).maxFaulty
+  }
+
+  /** @returns the nodes that take the request, or undefined if the fault is no request */
+  #request({ kind }: TestAction, names: readonly string[]): readonly string[] | undefined {
+    const { operator, connections, nodes, shutdowns } = this.#victims
+    if (kind === 'shutdown') return shutdowns.mayBegin(names) ? names : []
+    if (!isOperatorKind(kind)) return undefined
+    if (!connections) return names.filter((name) => operator.request(kind, name))
+    // The only request that a system has is the one for a snapshot of Redis.
+    const running = names.filter((name) => nodes.get(name)?.hasProcess)
+    for (const name of running) nodes.get(name)?.tell('save')
+    return running
   }
 
   /** @returns false if the fault's message is not in flight, or its request cannot be made */
   #begin(fault: TestFault, random: Random): boolean {
-    const { timeline, trace, network, operator } = this.#victims
+    const { timeline, trace, network, shutdowns } = this.#victims
     const { action, forMicros } = fault
-    const names =
-      'target' in action && action.target.kind === 'nodes'
-        ? action.target.nodes.map((node) => `n${node}`)
-        : []
     const { kind } = action
-    const hit = isOperatorKind(kind) ? names.filter((name) => operator.request(kind, name)) : names
-    if (hit.length === 0 && isOperatorKind(kind)) return false
+    const names = namesIn(action)
+    const asked = this.#request(action, names)
+    if (asked?.length === 0) return false
+    const hit = asked ?? names
     const calm = this.calmSpans.at(-1) as { toMicros: Micros }
     calm.toMicros = Math.min(calm.toMicros, timeline.testMicros)
     this.struck.push(fault)
@@ -175,8 +234,13 @@ export class Nemesis {
           held.filter((name) => !names.includes(name)),
         )
     }
+    for (const name of names) {
+      if (kind === 'restart') this.stayingDown.delete(name)
+      if (isLastingCrash(fault) && this.#mayStayDown(name)) this.stayingDown.add(name)
+    }
     if (!hasNoDuration(fault)) this.#active.set(fault, hit)
-    if (forMicros !== undefined) timeline.after(forMicros, () => this.#end(fault))
+    if (kind === 'shutdown') shutdowns.begin(hit, forMicros ?? 0, () => this.#end(fault))
+    else if (forMicros !== undefined) timeline.after(forMicros, () => this.#end(fault))
     this.#apply()
     for (const node of hit) {
       if (fault.losesPower) this.#losePower(node, random)
@@ -222,18 +286,21 @@ export class Nemesis {
     network.faults = active.flatMap(([fault]) =>
       isOnNetwork(fault) ? (fault.action as FaultAction) : [],
     )
-    for (const [name, node] of nodes) {
-      const actions = active
-        .filter(([, names]) => names.includes(name))
-        .map(([{ action }]) => action)
-      node.setCondition(conditionUnder(actions))
-      node.setSyncMicros(actions.reduce((max, action) => Math.max(max, syncMicrosUnder(action)), 0))
-      node.setClock(
-        actions.reduce((sum, action) => sum + (action.kind === 'clock' ? action.jumpMicros : 0), 0),
-        actions.findLast((action) => action.kind === 'drift')?.ppm ?? 0,
-      )
-    }
+    for (const name of nodes.keys()) this.refresh(name)
   }
+}
+
+/** The servers among which a fault finds its victim, unless it names one. */
+function serversFor(fault: TestFault, settings: TestSettings): readonly string[] {
+  const { servers } = hostsOf(settings)
+  const allowed = servers.filter((host) => roleAllows(settings, fault, host))
+  return allowed.length > 0 ? allowed : servers
+}
+
+function namesIn(action: TestAction): string[] {
+  return 'target' in action && action.target.kind === 'nodes'
+    ? action.target.nodes.map((node) => `n${node}`)
+    : []
 }
 
 const isCrash = ({ kind }: TestAction) => kind === 'crash' || kind === 'disk-loss'

@@ -1,4 +1,5 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
+import type { HostOrder } from '../protocol/lockstep.ts'
 import { joinWaitingData, turnsOf } from './connections/waiting-data.ts'
 import type { DelaySchedule } from './delays.ts'
 import { factIn, factMarker } from './fact-lines.ts'
@@ -41,6 +42,11 @@ export interface NodeContext {
   /** The order in which a resumed node reads what has arrived. */
   resumeOrder(node: NodeUnderTest, messages: Message[]): Message[]
   logged?: ((node: string, text: string) => void) | undefined
+  /**
+   * @internal The node's process has ended by itself.
+   * @returns false if that is a violation
+   */
+  exited(node: NodeUnderTest, why: string): boolean
   /** @param why words that follow the node's name */
   failed(node: NodeUnderTest, why: string, isSlowToFind?: boolean): void
 }
@@ -93,9 +99,13 @@ export class NodeUnderTest {
   #latePoll: Timer | undefined
   /** Until the set-up is over, only its client is heard. Other nodes and services are heard from `init` on. */
   #setUp: { readonly client: string; hasInit: boolean } | undefined
+  /** What the harness has told the process, and the process has not heard yet. */
+  readonly #orders: HostOrder[] = []
   #unfinishedLogLine = ''
   #unfinishedLine = ''
   #log = ''
+  /** How much of the log is by the current process. */
+  #ownLogLength = 0
   #isLogCut = false
   #second = { number: 0, messages: 0 }
   /** How many more messages it may send in reply to those that were queued while it was paused. */
@@ -108,6 +118,21 @@ export class NodeUnderTest {
 
   get log(): string {
     return this.#isLogCut ? `(the beginning of this log was dropped)\n${this.#log}` : this.#log
+  }
+
+  /** @internal */
+  get hasProcess(): boolean {
+    return this.#process !== undefined
+  }
+
+  /** @internal Whether it has a process, whose set-up is over. */
+  get isReady(): boolean {
+    return this.hasProcess && this.#setUp === undefined
+  }
+
+  /** @internal The end of what its latest process has logged. */
+  logOfProcess(maxLength: number): string {
+    return this.#log.slice(this.#log.length - Math.min(this.#ownLogLength, maxLength))
   }
 
   /** What it has printed since its last line break. */
@@ -137,6 +162,7 @@ export class NodeUnderTest {
     if (!this.#process) {
       this.starts += 1
       this.hasHeardPeer = false
+      this.#ownLogLength = 0
       context.trace.add({ kind: 'start', who: this.name })
       this.#process = context.spawn(this)
       context.started(this)
@@ -148,6 +174,26 @@ export class NodeUnderTest {
     this.#heldFacts.resumed(context.timeline.nowMicros)
     this.#backlogReplies = maxRepliesPerQueuedMessage * this.#inbox.length
     this.#release(context.resumeOrder(this, this.#inbox.splice(0)))
+    this.#releaseOrders()
+  }
+
+  /** @internal The process hears an order between two steps. Like a signal, it waits while the process cannot run. */
+  tell(order: HostOrder): void {
+    if (this.#process) this.#orders.push(order)
+    this.#releaseOrders()
+  }
+
+  #releaseOrders(): void {
+    if (this.#orders.length === 0) return
+    const { timeline, trace } = this.#context
+    timeline.after(0, () => {
+      const order = this.#isPaused || this.#isBlocked ? undefined : this.#orders.shift()
+      if (order === undefined) return
+      this.step = undefined
+      trace.add({ kind: 'timeout', who: this.name, work: order }, order)
+      this.#process?.write(JSON.stringify({ order }))
+      this.#releaseOrders()
+    })
   }
 
   beginStep(): void {
@@ -167,7 +213,10 @@ export class NodeUnderTest {
     const mayReplaceEntries = hasPendingWork && this.#context.logEndsInOldTerm(this)
     for (const text of this.#heldFacts.endStep({ nowMicros, mayReplaceEntries, waitsForDisk }))
       this.#context.reported(this, text)
-    if (this.#isBlocked) this.#release(this.#inbox.splice(0))
+    if (this.#isBlocked) {
+      this.#release(this.#inbox.splice(0))
+      this.#releaseOrders()
+    }
     this.#isBlocked = false
     if (waitsForDisk) this.runningSinceMicros = undefined
     else if (this.#process && !this.#isPaused) this.runningSinceMicros ??= nowMicros
@@ -221,6 +270,7 @@ export class NodeUnderTest {
     this.#process = undefined
     this.#isPaused = false
     this.#inbox.length = 0
+    this.#orders.length = 0
     this.#context.timeline.cancel(this.#latePoll)
     this.#latePoll = undefined
     this.#unfinishedLine = ''
@@ -300,6 +350,7 @@ export class NodeUnderTest {
     this.#context.logged?.(this.name, text)
     if (!this.#context.isService(this)) this.#context.trace.log(this.name, text)
     this.#log += text
+    this.#ownLogLength += text.length
     this.#noteTimeOfLog(text)
     this.#readFacts(text)
     if (this.#log.length <= 2 * maxLogLength) return
@@ -310,7 +361,8 @@ export class NodeUnderTest {
   /** @param why words that follow its name */
   onFailure(why: string): void {
     // Any other failure is that of a process that spins, blocks or floods.
-    this.#context.failed(this, why, !/^(exited|was ended)/.test(why))
+    const hasEnded = /^(exited|was ended)/.test(why)
+    if (!hasEnded || !this.#context.exited(this, why)) this.#context.failed(this, why, !hasEnded)
   }
 
   #noteTimeOfLog(text: string): void {

@@ -3,7 +3,8 @@ import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Invocation } from '../protocol/workload.ts'
 import { type Delays, drawDelays } from './delays.ts'
 import { nemesisFaults, plannedFaults } from './planned-faults.ts'
-import { type TestSettings, workloadNamed } from './settings.ts'
+import { drawShutdowns } from './planned-shutdowns.ts'
+import { maxRequests, type TestSettings, workloadNamed } from './settings.ts'
 
 export interface PlannedRequest extends Invocation {
   readonly atMicros: Micros
@@ -30,8 +31,6 @@ export interface TestPlan {
   readonly skipsUnsupported?: true
 }
 
-export const maxRequests = 5_000_000
-
 /** @throws RangeError for settings that do not fit together */
 export function drawPlan(settings: TestSettings, seed: number): TestPlan {
   const { rate, timeLimitSeconds, concurrency } = settings
@@ -55,11 +54,15 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
     requests.push({ atMicros: 1_000 * (1 + Math.floor(micros / 1_000)), client, ...next(client) })
   }
   const faultRandom = random.split('faults')
+  const shutdowns = settings.nemeses.includes('shutdown')
+    ? drawShutdowns(settings, 0, endMicros, random.split('shutdown'))
+    : []
+  const drawn = [...nemesisFaults(settings, faultRandom), ...shutdowns]
   return {
     settings,
     seed,
     requests,
-    faults: plannedFaults(settings, nemesisFaults(settings, faultRandom), faultRandom),
+    faults: plannedFaults(settings, drawn, faultRandom),
     endMicros,
     resumesInAnyOrder: true,
     ...(workload.system && { killClosesConnections: true }),

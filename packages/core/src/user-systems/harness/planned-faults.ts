@@ -1,11 +1,13 @@
 import type { Random } from '../../base/random.ts'
-import { type Micros, microsPerSecond, type NodeId } from '../../model/index.ts'
+import { type Micros, membersOf, microsPerSecond, type NodeId } from '../../model/index.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
 import type { Timing } from '../../simulator/triggers/timing.ts'
+import { allowedNodes, mayRestart, withinRoles } from './role-faults.ts'
 import {
   type ExtraNemesis,
   hostsOf,
   isExtraNemesis,
+  nodeRolesOf,
   numberOf,
   type TestSettings,
 } from './settings.ts'
@@ -19,6 +21,7 @@ import {
   type TestAction,
   type TestFault,
   withNodes,
+  withTargets,
 } from './test-fault.ts'
 
 /** The user's faults and the drawn ones, in order. Unless a fault is aimed, node numbers are its only targets. */
@@ -27,17 +30,27 @@ export function plannedFaults(
   drawn: readonly TestFault[],
   random: Random,
 ): string[] {
-  const given = settings.faults.map((spec, index) => {
-    const fault = parseTestFault(spec, settings.nodeIds)
-    const action = isAimed(fault)
-      ? fault.action
-      : withNodes(fault.action, candidatesFor(fault.action, settings), random.split(index))
-    if (!action) throw new RangeError(`fault '${spec}': one of its sides has no node`)
-    return { ...fault, action }
-  })
-  return [...given, ...drawn]
+  const given = settings.faults.map((spec, index) =>
+    givenFault(spec, settings, random.split(index)),
+  )
+  return [...given, ...drawn.flatMap((fault) => withinRoles(settings, fault))]
     .sort((one, other) => earliestMicros(one) - earliestMicros(other))
     .map(formatTestFault)
+}
+
+function givenFault(spec: string, settings: TestSettings, random: Random): TestFault {
+  const roles = nodeRolesOf(settings)
+  const parsed = parseTestFault(spec, settings.nodeIds, roles)
+  const drawFromRole = (target: Target): Target =>
+    target.kind === 'random' && target.role
+      ? { kind: 'nodes', nodes: [random.pick(membersOf({ roles }, target.role))] }
+      : target
+  const fault = { ...parsed, action: withTargets(parsed.action, drawFromRole) }
+  const candidates = allowedNodes(settings, fault, candidatesFor(fault.action, settings))
+  if (candidates.length === 0) throw new RangeError(`fault '${spec}': no role allows it`)
+  const action = isAimed(fault) ? fault.action : withNodes(fault.action, candidates, random)
+  if (!action) throw new RangeError(`fault '${spec}': one of its sides has no node`)
+  return { ...fault, action }
 }
 
 /**
@@ -45,7 +58,8 @@ export function plannedFaults(
  * nemeses share that schedule, so that half of the time stays calm.
  */
 export function nemesisFaults(settings: TestSettings, faultRandom: Random): TestFault[] {
-  const { nemeses } = settings
+  // Shutdowns have a schedule of their own.
+  const nemeses = settings.nemeses.filter((name) => name !== 'shutdown')
   // Time would never advance in the loop below.
   if (settings.nemesisIntervalSeconds === 0 && settings.timeLimitSeconds > 0)
     throw new RangeError('the nemesis interval is 0: it must be more than 0 seconds')
@@ -100,6 +114,8 @@ export function shuffledVictims(nemesis: string, settings: TestSettings, random:
 function eligibleHosts(nemesis: string, settings: TestSettings, random: Random): readonly string[] {
   const { nodeIds, availability } = settings
   const { servers, clients } = hostsOf(settings)
+  if (nemesis === 'kill' || nemesis === 'power-loss' || nemesis === 'disk-loss')
+    return servers.filter((host) => mayRestart(settings, host))
   if (servers.length === nodeIds.length) return servers
   if (nemesis === 'reset') return nodeIds
   if (nemesis === 'partition')
@@ -118,7 +134,7 @@ export function nodeFault(
 }
 
 export function extraFault(
-  nemesis: ExtraNemesis,
+  nemesis: Exclude<ExtraNemesis, 'shutdown'>,
   target: Target,
   atMicros: Micros,
   forMicros: Micros,

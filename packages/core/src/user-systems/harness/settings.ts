@@ -1,3 +1,4 @@
+import type { NodeRoles } from '../../model/roles.ts'
 import { Registry } from '../../user-protocols/registry.ts'
 import { workloads } from '../maelstrom/workloads/workloads.ts'
 import type { SystemHosts, Workload, WorkloadSettings } from '../protocol/workload.ts'
@@ -12,11 +13,13 @@ const extraNemeses = [
   'disk-loss',
   'clock',
   'reset',
+  'shutdown',
 ] as const
 export type ExtraNemesis = (typeof extraNemeses)[number]
 export const nemeses = [...basicNemeses, ...extraNemeses] as const
-export const defaultNemesesOfSystem = [...basicNemeses, 'reset'] as const
+export const defaultNemesesOfSystem = [...basicNemeses, 'reset', 'shutdown'] as const
 export const fileSystems = ['posix', 'ext4'] as const
+export const maxRequests = 5_000_000
 
 export function isExtraNemesis(name: string): name is ExtraNemesis {
   return extraNemeses.some((extra) => extra === name)
@@ -75,4 +78,10 @@ export function numberOf(nodeId: string): number {
 export function hostsOf(settings: TestSettings): Pick<SystemHosts, 'servers' | 'clients'> {
   const { workload, nodeIds } = settings
   return workloadNamed(workload).system ?? { servers: nodeIds, clients: nodeIds }
+}
+
+/** The role of each host, if the test is of a system. */
+export function nodeRolesOf({ workload }: TestSettings): NodeRoles {
+  const roles = workloadNamed(workload).system?.roles
+  return roles && [...roles.values()]
 }

@@ -18,6 +18,9 @@ export function between(random: Random, lowMs: number, highMs: number): Micros {
   return 1_000 * Math.ceil(random.uniform(lowMs, highMs))
 }
 
+/** Shutdowns have a schedule of their own. */
+type Extra = Exclude<ExtraNemesis, 'shutdown'>
+
 interface Swarm {
   readonly nodes: readonly NodeId[]
   readonly nemeses: TestSettings['nemeses']
@@ -27,7 +30,7 @@ interface Swarm {
 }
 
 /** In half of the seeds, the operator reacts to the other faults. Otherwise the two only overlap by chance. */
-export function extraFaults(nemesis: ExtraNemesis, swarm: Swarm, random: Random): TestFault[] {
+export function extraFaults(nemesis: Extra, swarm: Swarm, random: Random): TestFault[] {
   if (nemesis === 'reset') return resets(swarm, random)
   const reacts = random.split('reacts').bernoulli(0.5)
   const outages = swarm.others.filter(({ forMicros = 0 }) => forMicros >= minOutageMicros)
@@ -94,7 +97,7 @@ function repeatedTransfer(outage: TestFault, swarm: Swarm, random: Random): Test
   }
 }
 
-function independentFaults(nemesis: ExtraNemesis, swarm: Swarm, random: Random): TestFault[] {
+function independentFaults(nemesis: Extra, swarm: Swarm, random: Random): TestFault[] {
   const { nodes, others, endMicros } = swarm
   const faults: TestFault[] = []
   // A second emptied node could take the last copy of a write with it.

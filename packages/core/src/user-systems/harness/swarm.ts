@@ -1,10 +1,10 @@
 import { Random } from '../../base/random.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
+import { type Micros, microsPerSecond, type NodeId } from '../../model/index.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
 import { drawLeaseOutages } from './holders/lease-outages.ts'
-import { drawLongOutage, faultsWith } from './long-outage.ts'
+import { drawLongOutage, faultsWith, type LongOutage } from './long-outage.ts'
 import { drawLongPauses } from './long-pauses.ts'
-import { drawPlan, type TestPlan } from './plan.ts'
+import { drawPlan, type PlannedRequest, type TestPlan } from './plan.ts'
 import {
   nodeFault,
   partitionOf,
@@ -13,10 +13,12 @@ import {
   timingOf,
   victimsOf,
 } from './planned-faults.ts'
+import { shutdownsOfSeed } from './planned-shutdowns.ts'
 import { withBursts } from './request-bursts.ts'
+import { drawLastingCrashes, mayRestart } from './role-faults.ts'
 import {
   nemeses as allNemeses,
-  type basicNemeses,
+  basicNemeses,
   hostsOf,
   isExtraNemesis,
   latencyDistributions,
@@ -47,7 +49,7 @@ type FixedSettings = Partial<
 /**
  * A plan for swarm testing (Groce et al., 2012): each seed has its own latency and its own subset of the nemeses.
  * Some seeds also have a long outage. Some seeds of a system have long pauses, outages that outlast its
- * lease, or bursts of requests.
+ * lease, bursts of requests, shutdowns, or hosts that stay down.
  * @param hasLegacyResets draws the resets of 0.6, and leaves out the outages and bursts that 0.6 did not have
  */
 export function drawSwarmPlan(
@@ -57,17 +59,10 @@ export function drawSwarmPlan(
   hasLegacyResets = false,
 ): TestPlan {
   const random = new Random(seed).split('swarm')
-  // The order in which the user has named them must not change the plan.
-  const allowed = allNemeses.filter((name) => settings.nemeses.includes(name))
-  const basic = allowed.filter((name): name is Nemesis => !isExtraNemesis(name))
+  const basic = basicNemesesOf(settings)
   const isSingleKind = basic.length > 0 && random.split('single').bernoulli(singleKindShare)
   const isTimeLimitFixed = given.timeLimitSeconds !== undefined
-  const outage =
-    drawLongOutage({ ...settings, ...given }, basic, seed, isTimeLimitFixed) ??
-    (hasLegacyResets
-      ? undefined
-      : (drawLeaseOutages({ ...settings, ...given }, seed, isTimeLimitFixed) ??
-        drawLongPauses({ ...settings, ...given }, seed, isTimeLimitFixed)))
+  const outage = drawOutage({ ...settings, ...given }, seed, isTimeLimitFixed, hasLegacyResets)
   const own = {
     ...settings,
     latencyMs: random.pick(latenciesMs),
@@ -78,10 +73,16 @@ export function drawSwarmPlan(
       .shuffle([...basic])
       .slice(0, isSingleKind ? 1 : 1 + random.below(Math.max(1, basic.length))),
   }
-  const plan = drawPlan(own, seed)
-  const { endMicros } = plan
+  const endMicros = Math.round(own.timeLimitSeconds * microsPerSecond)
+  const shutdowns = shutdownsOfSeed(settings, seed, {
+    endMicros,
+    hasOutage: outage !== undefined,
+    isTimeLimitFixed,
+  })
+  const timeLimitSeconds = own.timeLimitSeconds + shutdowns.addedMicros / microsPerSecond
+  const plan = drawPlan({ ...own, timeLimitSeconds }, seed)
   const others = swarmFaults(own.nemeses, own, endMicros, given.nemesisIntervalSeconds, random)
-  const extras = allowed.filter(isExtraNemesis).flatMap((nemesis) => {
+  const extras = extraNemesesOf(settings).flatMap((nemesis) => {
     const ofKind = new Random(seed).split(nemesis)
     const nodes = (nemesis === 'reset' ? own.nodeIds : hostsOf(own).servers).map(numberOf)
     if (hasLegacyResets && nemesis === 'reset')
@@ -92,16 +93,67 @@ export function drawSwarmPlan(
       : []
   })
   const drawn = [...others, ...extras]
-  const requests = plan.requests.filter(({ atMicros }) => outage?.keepsRequestAt(atMicros) ?? true)
+  const faults = [
+    ...(outage ? faultsWith(outage, drawn) : drawn),
+    ...shutdowns.faults,
+    ...drawLastingCrashes(settings, endMicros, new Random(seed).split('lasting crashes')),
+  ]
+  const hasBursts = workloadNamed(own.workload).system !== undefined && !hasLegacyResets
   return {
     ...plan,
-    requests:
-      workloadNamed(own.workload).system && !hasLegacyResets
-        ? withBursts(requests, own.concurrency, new Random(seed).split('bursts'))
-        : requests,
-    faults: plannedFaults(own, outage ? faultsWith(outage, drawn) : drawn, random),
+    requests: requestsOf(plan, shutdowns.addedMicros, outage, hasBursts),
+    faults: plannedFaults(own, faults, random),
     isSwarm: true,
   }
+}
+
+function drawOutage(
+  settings: TestSettings,
+  seed: number,
+  isTimeLimitFixed: boolean,
+  hasLegacyResets: boolean,
+): LongOutage | undefined {
+  const long = drawLongOutage(settings, basicNemesesOf(settings), seed, isTimeLimitFixed)
+  if (long || hasLegacyResets) return long
+  return (
+    drawLeaseOutages(settings, seed, isTimeLimitFixed) ??
+    drawLongPauses(settings, seed, isTimeLimitFixed)
+  )
+}
+
+/** The order in which the user has named the kinds must not change the plan. */
+function basicNemesesOf(settings: TestSettings): Nemesis[] {
+  const mayCrash = hostsOf(settings).servers.some((host) => mayRestart(settings, host))
+  return basicNemeses.filter(
+    (name) =>
+      settings.nemeses.includes(name) && (mayCrash || name === 'partition' || name === 'pause'),
+  )
+}
+
+function extraNemesesOf({ nemeses }: TestSettings) {
+  return allNemeses
+    .filter(isExtraNemesis)
+    .filter((name) => name !== 'shutdown')
+    .filter((name) => nemeses.includes(name))
+}
+
+/** @param addedMicros the time for shutdowns at the end of the plan, whose requests leave the earlier ones as they are */
+function requestsOf(
+  { requests, endMicros, seed, settings }: TestPlan,
+  addedMicros: Micros,
+  outage: LongOutage | undefined,
+  hasBursts: boolean,
+): readonly PlannedRequest[] {
+  const isAdded = ({ atMicros }: PlannedRequest) =>
+    addedMicros > 0 && atMicros > endMicros - addedMicros
+  const earlier = requests.filter(
+    (request) => !isAdded(request) && (outage?.keepsRequestAt(request.atMicros) ?? true),
+  )
+  if (!hasBursts) return earlier
+  const random = new Random(seed).split('bursts')
+  return [earlier, requests.filter(isAdded)]
+    .flatMap((part) => withBursts(part, settings.concurrency, random))
+    .sort((one, other) => one.atMicros - other.atMicros)
 }
 
 /**

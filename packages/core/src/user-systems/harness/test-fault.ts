@@ -1,5 +1,6 @@
 import type { Random } from '../../base/random.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
+import { type Micros, membersOf, type NodeId } from '../../model/index.ts'
+import type { NodeRoles } from '../../model/roles.ts'
 import type { Fault, FaultAction, Target } from '../../simulator/faults/fault.ts'
 import { formatFault, parseFault } from '../../simulator/faults/fault-spec.ts'
 import { isMomentary, isNetworkFault } from '../../simulator/faults/fault-table.ts'
@@ -21,6 +22,7 @@ const writtenLike = {
   transfer: 'reset',
   remove: 'pause',
   'disk-stall': 'pause',
+  shutdown: 'crash',
 } as const
 type OwnKind = keyof typeof writtenLike
 type OwnAction = { readonly kind: OwnKind; readonly target: Target }
@@ -66,11 +68,19 @@ export const stepTriggers = ['write', 'sync', 'send', 'ack']
 const holderTriggers = ['acquired', 'acting', 'untested-action'] as const
 export type HolderTrigger = (typeof holderTriggers)[number]
 
+/** These targets keep their meaning, even if a role of a system has the same name. */
+const aimedRoles = ['leader', 'holder']
+
 /**
  * Parses a fault whose nodes are written as `2` or `n2`.
+ * @param nodeRoles the role of each host of a system. With these, `server`, `server-2` and `random-server` are targets
  * @throws RangeError for an invalid fault, or one that only the simulator has
  */
-export function parseTestFault(spec: string, nodeIds: readonly string[]): TestFault {
+export function parseTestFault(
+  spec: string,
+  nodeIds: readonly string[],
+  nodeRoles?: NodeRoles,
+): TestFault {
   const numbers = nodeIds.map(numberOf)
   const [written = ''] = spec.split(/[:@]/)
   const own = Object.hasOwn(writtenLike, written) ? (written as OwnKind) : undefined
@@ -86,9 +96,9 @@ export function parseTestFault(spec: string, nodeIds: readonly string[]): TestFa
     ...holderTriggers,
     ...(spec.match(/event-[a-z][a-z0-9-]*/g) ?? []),
   ]
-  const fault = parseFault(plain, (numbers.at(-1) ?? 0) + 1, ['leader', 'holder'], undefined, {
-    triggers,
-  })
+  const count = (numbers.at(-1) ?? 0) + 1
+  const parsed = parseFault(plain, count, aimedRoles, undefined, { triggers, nodeRoles })
+  const fault = { ...parsed, action: withTargets(parsed.action, (one) => ofRole(one, nodeRoles)) }
   const { action } = fault
   if (!nemesisKinds.includes(action.kind))
     throw new RangeError(
@@ -100,6 +110,20 @@ export function parseTestFault(spec: string, nodeIds: readonly string[]): TestFa
     )
   if (own && 'target' in action) return { ...fault, action: { kind: own, target: action.target } }
   return spec.startsWith('power-loss:') ? { ...fault, losesPower: true } : fault
+}
+
+function ofRole(target: Target, roles: NodeRoles): Target {
+  if (target.kind !== 'role' || aimedRoles.includes(target.role)) return target
+  return { kind: 'nodes', nodes: membersOf({ roles }, target.role) }
+}
+
+export function withTargets<Action extends TestAction>(
+  action: Action,
+  change: (target: Target) => Target,
+): Action {
+  if ('target' in action) return { ...action, target: change(action.target) }
+  if (!('sides' in action && action.sides)) return action
+  return { ...action, sides: action.sides.map((side) => side.map(change)) }
 }
 
 export function formatTestFault(fault: TestFault): string {

@@ -6,6 +6,7 @@ import { errorCodes, RequestFailed } from '../maelstrom/errors.ts'
 import { newServices } from '../maelstrom/services/services.ts'
 import { type HolderReport, holderReportStart } from '../protocol/holder-reports.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
+import type { OwnDisk } from '../protocol/lockstep.ts'
 import type { SocketCall } from '../protocol/sockets.ts'
 import type { Invocation, Service, Workload } from '../protocol/workload.ts'
 import { backoffMicrosOf, probingMicrosOf } from './backoff.ts'
@@ -16,7 +17,7 @@ import { ConflictingCommits } from './conflicting-commits.ts'
 import { Connections } from './connections/connections.ts'
 import { DelaySchedule } from './delays.ts'
 import { Facts } from './facts.ts'
-import { retryFinalRequests } from './final-rounds.ts'
+import { recoveryLimitMicros, retryFinalRequests } from './final-rounds.ts'
 import { Holders } from './holders/holders.ts'
 import { withoutLateReplies } from './late-replies.ts'
 import { isClient, type Message, parseLine, shortened } from './message.ts'
@@ -26,9 +27,13 @@ import { type NodeContext, NodeUnderTest } from './node-under-test.ts'
 import { Operator } from './operator.ts'
 import type { TestPlan } from './plan.ts'
 import { replicasKeepEntries } from './replica-facts.ts'
+import { RestoredData } from './restored-data.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
+import { clientsApartFrom } from './role-faults.ts'
 import { hostsOf, workloadNamed } from './settings.ts'
+import { Shutdowns } from './shutdowns.ts'
 import { awaitStalledRequests, hasStalledRequests } from './stalled-requests.ts'
+import { Supervisor, stopsCrashing } from './supervisor.ts'
 import { parseTestFault, requestsIn } from './test-fault.ts'
 import { TestNetwork } from './test-network.ts'
 import { TestTrace } from './test-trace.ts'
@@ -47,6 +52,8 @@ interface RunOptions extends RunListeners, Pick<NodeContext, 'spawn'> {
   readonly overheadMicros: Micros
   /** By node. Without them, a power loss keeps every write. */
   readonly disks?: ReadonlyMap<string, NodeDisk>
+  /** @internal The disk of a node that is not among `disks`. */
+  readonly ownDiskOf?: ((node: string) => OwnDisk | undefined) | undefined
   /** Removes the files of a node that is down. */
   readonly emptyDirectory?: (node: string) => void
   /** Present if the run follows the real clock. */
@@ -86,6 +93,10 @@ export class TestRun {
   readonly clients: WorkloadClients
   readonly nemesis: Nemesis
   readonly operator: Operator
+  /** @internal */
+  readonly supervisor: Supervisor
+  /** @internal */
+  readonly restored = new RestoredData(this.timeline, this.trace)
   readonly quorums: CommitQuorums
   readonly network: TestNetwork
   /** Only a system has them. */
@@ -110,7 +121,8 @@ export class TestRun {
   readonly #calls: ClientCalls
   readonly #conflicts: ConflictingCommits
   readonly #services: ReadonlyMap<string, Service>
-  #readyNodes = 0
+  readonly #shutdowns: Shutdowns
+  readonly #readyNodes = new Set<string>()
 
   constructor(plan: TestPlan, options: RunOptions) {
     const { settings } = plan
@@ -140,26 +152,51 @@ export class TestRun {
     this.holders = this.#newHolders()
     const malformed = (node: string, why: string) =>
       this.#fail(node, `sent a malformed reply: ${why}`)
-    const { facts, workload, network, nodes } = this
+    const { facts, workload, nodes } = this
     const calls = this.#calls
     this.operator = new Operator({ nodeIds: settings.nodeIds, timeline, calls, facts, malformed })
     this.quorums = new CommitQuorums(this.#quorumContext(majorityStores))
     this.#conflicts = new ConflictingCommits(this.#quorumContext(replicasKeepEntries))
-    this.nemesis = new Nemesis({
-      settings,
-      connections: this.connections,
+    this.supervisor = this.#newSupervisor()
+    const { supervisor } = this
+    // A search stands for deployments, which replace one host of a role at a time.
+    const isOnePerRole = plan.isSwarm === true
+    this.#shutdowns = new Shutdowns({ settings, timeline, nodes, supervisor, isOnePerRole })
+    this.nemesis = this.#newNemesis(random.split('nemesis'))
+    this.clients = new WorkloadClients({ workload, settings, timeline, trace, calls, malformed })
+  }
+
+  #newSupervisor(): Supervisor {
+    const { timeline, trace, nodes, plan } = this
+    return new Supervisor({
+      settings: plan.settings,
+      timeline,
+      trace,
+      nodes,
+      refresh: (host) => this.nemesis.refresh(host),
+      keepsCrashing: (host, why) => this.#fail(host, why, false, stopsCrashing),
+    })
+  }
+
+  #newNemesis(random: Random): Nemesis {
+    const { connections, timeline, trace, network, nodes, facts, holders, operator } = this
+    const diskOf = (node: string) => this.disks.get(node) ?? this.#options.ownDiskOf?.(node)
+    return new Nemesis({
+      settings: this.plan.settings,
+      connections,
       timeline,
       trace,
       network,
       nodes,
       facts,
-      holders: this.holders,
-      operator: this.operator,
-      random: random.split('nemesis'),
-      losePower: (node, own) => this.disks.get(node)?.losePower(own) ?? [],
+      holders,
+      operator,
+      supervisor: this.supervisor,
+      shutdowns: this.#shutdowns,
+      random,
+      losePower: (node, own) => diskOf(node)?.losePower(own) ?? [],
       emptyDirectory: (node) => this.#emptyDirectory(node),
     })
-    this.clients = new WorkloadClients({ workload, settings, timeline, trace, calls, malformed })
   }
 
   #quorumContext(property: string): QuorumContext {
@@ -222,7 +259,9 @@ export class TestRun {
         this.facts.replicas.crashed(name)
         this.holders?.crashed(name)
         this.connections?.killed(name, unreadSockets)
+        this.supervisor.processEnded(name)
       },
+      exited: (node, why) => !this.isOver && this.supervisor.exited(node, why),
       printed: (node, line) => this.#printed(node, line),
       reported: (node, text) => this.#reported(node, text),
       isService: ({ name }) => this.workload.system?.services?.includes(name) ?? false,
@@ -255,9 +294,9 @@ export class TestRun {
       hostsOf(settings).servers,
       settings.nodeIds,
     ]
-    if (this.#readyNodes > 0 && !groups.some(({ length }) => length === this.#readyNodes)) return
-    for (const name of groups.find(({ length }) => length > this.#readyNodes) ?? [])
-      this.nodes.get(name)?.setCondition('up')
+    const { size: ready } = this.#readyNodes
+    if (ready > 0 && !groups.some(({ length }) => length === ready)) return
+    for (const name of groups.find(({ length }) => length > ready) ?? []) this.nemesis.refresh(name)
   }
 
   /** @param words follow the node's name */
@@ -278,15 +317,17 @@ export class TestRun {
     this.connections?.started(name)
     this.clients.restarted(name)
     const client = this.#calls.newClient()
+    // A supervisor may have to start a process several times before the test begins.
+    const isFirst = () => !this.#readyNodes.has(name) && node.starts === starts && node.hasProcess
     const end = () => {
       node.endSetUp(client)
-      if (starts === 1) this.#nodeIsReady()
+      if (isFirst()) this.#nodeIsReady(name)
     }
     const ask = (request: JsonObject | undefined, next: JsonObject | undefined): void => {
       if (!request) return end()
       this.#calls.call(client, name, request, setUpTimeoutMicros, (outcome) => {
         if (!(outcome instanceof Error)) ask(next, undefined)
-        else if (starts === 1)
+        else if (isFirst())
           this.#fail(
             name,
             this.connections
@@ -303,9 +344,9 @@ export class TestRun {
     )
   }
 
-  #nodeIsReady(): void {
-    this.#readyNodes += 1
-    if (this.#readyNodes < this.nodes.size) return this.#startNextGroup()
+  #nodeIsReady(name: string): void {
+    this.#readyNodes.add(name)
+    if (this.#readyNodes.size < this.nodes.size) return this.#startNextGroup()
     const { skipsUnsupported, ...plan } = this.plan
     const parse = (spec: string) => parseTestFault(spec, plan.settings.nodeIds)
     const isSupported = (spec: string) =>
@@ -321,11 +362,27 @@ export class TestRun {
     const { timeline, clients, plan } = this
     const request = plan.requests[index]
     if (!request)
-      return void timeline.at(plan.endMicros, () => clients.drain(() => this.#recover()))
+      return void timeline.at(plan.endMicros, () => clients.drain(() => this.#endFaults()))
     timeline.at(request.atMicros, () => {
       clients.offer(request.client, request)
       this.#scheduleRequest(index + 1)
     })
+  }
+
+  /** The recovery begins only when the shutdowns that are under way have ended. */
+  #endFaults(): void {
+    const { nemesis, supervisor, clients, plan } = this
+    if (this.#shutdowns.isUnderWay || supervisor.supervisedHosts > 0) nemesis.stop()
+    this.#shutdowns.awaitEnd(() => {
+      supervisor.faultsEnded(recoveryLimitMicros(this))
+      if (nemesis.stayingDown.size > 0)
+        clients.keepOnly(clientsApartFrom(plan.settings, nemesis.stayingDown))
+      this.#recover()
+    })
+  }
+
+  #finish(): void {
+    this.supervisor.awaitCalm(() => this.stop())
   }
 
   #recover(): void {
@@ -338,7 +395,7 @@ export class TestRun {
       return this.#afterStalledRequests(() => this.#probeMajority(probes))
     const checksRecovery = invocations || probes || this.facts.replicas.measure
     if (checksRecovery || hasStalledRequests(this)) nemesis.stop()
-    if (!checksRecovery) this.#afterStalledRequests(() => this.stop())
+    if (!checksRecovery) this.#afterStalledRequests(() => this.#finish())
     else if (probes) clients.probe(probes, () => this.#awaitEachNode(probes), probingMicrosOf(this))
     else if (invocations && workload.hasSettled)
       retryFinalRequests(this, invocations, () => this.#awaitEachNode(undefined))
@@ -367,7 +424,7 @@ export class TestRun {
   /** If only a minority is still affected, and the others have not served since, they get the time that a failover may take. */
   #probeMajority(probes: (() => Invocation) | undefined): void {
     const outage = minorityOutagesOf(this).find(({ toMicros }) => !Number.isFinite(toMicros))
-    if (!probes || !outage || outage.hasServed) return this.stop()
+    if (!probes || !outage || outage.hasServed) return this.#finish()
     const leftMicros = Math.max(0, outage.fromMicros + maxFailoverMicros - this.timeline.testMicros)
     this.clients.probe(probes, () => this.stop(), leftMicros + lastProbeMicros)
   }
@@ -378,7 +435,7 @@ export class TestRun {
     const isStalled = probes && !history.some(({ isFinal, type }) => isFinal && type === 'ok')
     if (isStalled) return this.stop()
     this.catchUp = new CatchUp(this, probes !== undefined)
-    this.catchUp.wait(probes, () => this.stop())
+    this.catchUp.wait(probes, () => this.#finish())
   }
 
   #reported({ name: node, hasHeardPeer }: NodeUnderTest, text: string): void {

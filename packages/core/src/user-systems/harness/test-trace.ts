@@ -1,6 +1,6 @@
 import { type Micros, mixText } from '../../model/index.ts'
 import { eventCode, Trace } from '../../simulator/trace.ts'
-import type { WorkKind } from '../protocol/lockstep.ts'
+import type { HostOrder, WorkKind } from '../protocol/lockstep.ts'
 import { withoutColours } from './colours.ts'
 import { type Message, shortened } from './message.ts'
 import type { TestFault } from './test-fault.ts'
@@ -16,8 +16,8 @@ export interface TraceEvent {
   readonly who: string
   readonly message?: TracedMessage
   readonly lostBecause?: LostBecause
-  /** For a `timeout` that was no timer: the asynchronous work that has finished, or the kernel's `handshake`. */
-  readonly work?: WorkKind | 'handshake'
+  /** For a `timeout` that was no timer: the asynchronous work that has finished, or the kernel's `handshake`, or an order of the harness. */
+  readonly work?: WorkKind | 'handshake' | HostOrder
   /** With `work`: the node's asynchronous file operations since its last such event, in the order of their effects. */
   readonly fileCalls?: readonly string[]
   /** The operation that a client begins, with its argument. */
@@ -31,6 +31,8 @@ export interface TraceEvent {
   log?: string
   /** @internal What the host has reported about its locks and elections, in words that follow its name. */
   marks?: string[]
+  /** @internal For a start or a crash: how it came about, in words that follow the host's name. */
+  description?: string
   /** By path: what the node did to its files. Only a run with a simulated disk has this. */
   files?: Map<string, FileUse>
 }
@@ -101,6 +103,12 @@ export class TestTrace {
   mark(host: string, words: string): void {
     const event = this.events[this.latestOf(host)]
     if (event) event.marks = [...(event.marks ?? []), words].slice(-maxMarks)
+  }
+
+  /** @internal */
+  describe(host: string, words: string): void {
+    const event = this.events[this.latestOf(host)]
+    if (event) event.description = words
   }
 
   log(node: string, text: string): void {

@@ -17,6 +17,10 @@ export class Timeline {
     return this.nowMicros - (this.#originMicros ?? this.nowMicros)
   }
 
+  get hasBegun(): boolean {
+    return this.#originMicros !== undefined
+  }
+
   /** Infinity if no action is pending. */
   get nextMicros(): Micros {
     return this.#heap.firstMicros

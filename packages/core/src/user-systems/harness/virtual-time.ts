@@ -43,7 +43,7 @@ export async function runInVirtualTime(
   const hasDisks = plan.faults.some((spec) => needsDisk(parseTestFault(spec, nodeIds)))
   const disks = new Map<string, NodeDisk>()
   for (const name of hasDisks ? nodeIds : [])
-    if (program.filesOf)
+    if (program.filesOf && !program.ownDiskOf?.(name))
       disks.set(name, new NodeDisk(program.filesOf(name), plan.settings.fileSystem))
   const spawn = (node: NodeUnderTest) => {
     const { name, starts } = node
@@ -61,6 +61,7 @@ export async function runInVirtualTime(
     overheadMicros,
     spawn,
     disks,
+    ownDiskOf: (name) => program.ownDiskOf?.(name),
     emptyDirectory,
   })
   try {
@@ -169,6 +170,8 @@ class VirtualProcess implements NodeProcess {
     if (output.escape !== undefined) throw new EscapedAdapter(`${name} ${output.escape}`)
     for (const words of output.warnings ?? []) run.warn(name, words)
     for (const words of output.uncontrolled ?? []) run.uncontrolled.add(`${name} ${words}`)
+    if (output.loaded && this.#node.starts > 1) run.restored.loaded(name, output.loaded)
+    if (output.hasSaved) run.restored.saved(name)
     if (output.wakesFor) run.delays.used.add(delayName(output.wakesFor, name))
     if (output.fileCalls)
       this.#fileCalls = [...this.#fileCalls, ...output.fileCalls].slice(-maxFileCalls)

@@ -116,6 +116,11 @@ export class WorkloadClients {
     this.#give([], onIdle)
   }
 
+  /** @internal From now on, only the clients on these nodes send requests. */
+  keepOnly(nodes: readonly string[]): void {
+    this.#workers = this.#workers.filter(({ node }) => nodes.includes(node))
+  }
+
   /** Has every client invoke all of these. */
   finish(invocations: readonly Invocation[], onIdle: () => void): void {
     this.#isFinal = true

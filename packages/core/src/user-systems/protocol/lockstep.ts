@@ -1,3 +1,4 @@
+import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
 import type { NodeFiles, ReportedOperation } from './files.ts'
 
@@ -7,7 +8,21 @@ export interface LockstepProgram {
   start(seed: number, node?: NodeStart): LockstepNode
   /** A node's working directory. Without it, a crash leaves the node's files as they are. */
   filesOf?(name: string): NodeFiles
+  /** @internal The disk of a node that reports no file operations, because its adapter knows what a power loss does. */
+  ownDiskOf?(name: string): OwnDisk | undefined
 }
+
+/** @internal */
+export interface OwnDisk {
+  /** @returns a phrase for each thing that was lost */
+  losePower(random: Random): string[]
+}
+
+/** What the harness can tell the host of a system, as the line `{"order":"terminate"}`: SIGTERM, or a snapshot of Redis. */
+export type HostOrder = 'terminate' | 'save'
+
+/** What a Redis has found on its disk when it started. */
+export type LoadedData = 'snapshot' | 'append-only file' | 'no snapshot' | 'no persistence'
 
 export interface NodeStart {
   readonly name: string
@@ -71,4 +86,8 @@ export interface StepOutput {
   readonly warnings?: readonly string[]
   /** The same for what it did outside virtual time, if that may hide a bug: `read SQLite's clock`. */
   readonly uncontrolled?: readonly string[]
+  /** For Redis, in its first step. */
+  readonly loaded?: LoadedData | undefined
+  /** For Redis: whether it has written a snapshot in this step. */
+  readonly hasSaved?: boolean | undefined
 }

@@ -90,6 +90,20 @@ export interface SystemHosts {
   readonly services?: readonly string[]
   /** @internal Present if the system has a lock or an election. */
   readonly leases?: Leases | undefined
+  /** @internal By node. */
+  readonly deployments?: ReadonlyMap<string, HostDeployment>
+}
+
+/** @internal What the role of a host says about its crashes and restarts. */
+export interface HostDeployment {
+  readonly crashes: 'recover' | 'stop' | 'never'
+  readonly maxFaulty: number
+  readonly restart: 'always' | 'on-failure' | 'no'
+  readonly gracePeriodMicros: Micros
+  /** Whether it is a Redis that restarts from a snapshot. */
+  readonly takesSnapshots: boolean
+  /** The server to which a client on this host is assigned. */
+  readonly server?: string
 }
 
 /** @internal The lock and the election that a system's file declares. */

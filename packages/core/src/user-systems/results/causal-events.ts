@@ -296,15 +296,16 @@ function keyOf(kind: TraceEvent['kind'], { from, dest, type, fields }: TracedMes
   return [kind, from, dest, type, fields].join()
 }
 
-/** The faults, crashes and restarts, and the last lines that say something new. */
+/** The faults, signals, crashes and restarts, and the last lines that say something new. */
 function faultsAndLogs(events: readonly TraceEvent[]): number[] {
   const first = events.findIndex(({ kind }) => kind === 'propose' || kind === 'fault')
   const logged = new Map<string, number>()
   const faults: number[] = []
   const hasCrashed = new Set<string>()
-  for (const [number, { kind, who, log }] of events.entries()) {
+  for (const [number, { kind, who, log, work }] of events.entries()) {
     if (kind === 'crash') hasCrashed.add(who)
-    if (kind === 'fault' || kind === 'crash' || (kind === 'start' && hasCrashed.has(who)))
+    const isRestart = kind === 'start' && hasCrashed.has(who)
+    if (kind === 'fault' || kind === 'crash' || isRestart || work === 'terminate')
       faults.push(number)
     if (log && !logged.has(`${who} ${log}`)) logged.set(`${who} ${log}`, number)
   }

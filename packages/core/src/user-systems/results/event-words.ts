@@ -12,6 +12,7 @@ const ownWords = {
   transfer: 'transfer the leadership to',
   remove: 'remove',
   'disk-stall': 'stall the disk of',
+  shutdown: 'shut down',
 }
 
 const workPhrases: { readonly [kind in NonNullable<TraceEvent['work']>]: string } = {
@@ -20,6 +21,8 @@ const workPhrases: { readonly [kind in NonNullable<TraceEvent['work']>]: string 
   zlib: 'finishes a call of zlib',
   dns: 'finishes a name lookup',
   handshake: 'gets a connection, which its program has not seen yet',
+  terminate: 'gets SIGTERM',
+  save: 'takes a snapshot',
   immediates: 'runs a callback of setImmediate',
 }
 
@@ -34,7 +37,8 @@ export function workWords({ work, fileCalls = [] }: TraceEvent): string | undefi
 export function faultWords(fault: TestFault, isEnd = false, roles?: NodeRoles): string {
   const { action } = fault
   const nodes = faultNodes(fault)
-  const whom = listText(nodes.map((node) => nodeName(roles, node)))
+  const inTurn = action.kind === 'shutdown' && nodes.length > 1 ? ' in turn' : ''
+  const whom = listText(nodes.map((node) => nodeName(roles, node))) + inTurn
   const plain = isOwnAction(action)
     ? `${ownWords[action.kind]} ${whom}`
     : faultText({ ...fault, action, nodes }, roles)

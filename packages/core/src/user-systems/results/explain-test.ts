@@ -66,7 +66,9 @@ export function explainTest(
   const log = ofHolders ? undefined : run.nodes.get(blamed ?? '')
   const hasJustLogged = run.trace.events[causal.failure ?? -1]?.log !== undefined
   const error =
-    log && hasJustLogged && /^\S+ exited with code \d+$/.test(detail) ? errorIn(log.log) : undefined
+    log && hasJustLogged && /^\S+ exited with code \d+($|, )/.test(detail)
+      ? errorIn(log.log)
+      : undefined
   const shrunk = 'needs' in checked ? checked : undefined
   return explanationOf({
     subject,
@@ -116,8 +118,9 @@ function waitsIn(
   return [...unserved, ...(connections?.halfOpen ?? [])]
 }
 
-/** The faults that struck, and the writes that they lost, up to an event. */
-function faultsOf({ nemesis, trace }: TestRun, names: HostNames, end: number): ExplainedEvent[] {
+/** The faults that struck, the writes that they lost, and how processes have ended and come back, up to an event. */
+function faultsOf(run: TestRun, names: HostNames, end: number): ExplainedEvent[] {
+  const { nemesis, trace, supervisor, restored } = run
   const endMicros =
     trace.length > trace.events.length ? Infinity : (trace.events[end]?.atMicros ?? 0)
   const struck = nemesis.struck.map((fault) => ({
@@ -128,7 +131,17 @@ function faultsOf({ nemesis, trace }: TestRun, names: HostNames, end: number): E
     timeMicros: atMicros,
     text: `${names.of(node)}’s disk: ${what}`,
   }))
-  return [...struck, ...lost]
+  const killed = supervisor.exits
+    .filter(({ shutdown }) => shutdown === 'killed')
+    .map(({ atMicros, node }) => ({
+      timeMicros: atMicros,
+      text: `${names.of(node)} is killed, since its grace period is over`,
+    }))
+  const restarts = restored.restarts.map(({ atMicros, node, what }) => ({
+    timeMicros: atMicros,
+    text: `${names.of(node)} ${what}`,
+  }))
+  return [...struck, ...lost, ...killed, ...restarts]
     .filter(({ timeMicros }) => timeMicros <= endMicros)
     .sort((left, right) => left.timeMicros - right.timeMicros)
 }
@@ -137,6 +150,7 @@ function faultsOf({ nemesis, trace }: TestRun, names: HostNames, end: number): E
 function durationClause(fault: TestFault, events: readonly TraceEvent[]): string {
   const { action, atMicros, forMicros } = fault
   if (forMicros === undefined || 'message' in action) return ''
+  if (action.kind === 'shutdown') return `, with ${timeSpan(forMicros)} from exit to restart`
   const end = events.find((event) => event.isEnd && event.fault === fault)
   const micros = end ? end.atMicros - atMicros : forMicros
   return micros < 1_000 ? ', for an instant' : `, for ${timeSpan(micros)}`

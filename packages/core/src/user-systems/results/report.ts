@@ -4,6 +4,7 @@ import { examined, judge } from '../../model/verdict.ts'
 import { withoutLateReplies } from '../harness/late-replies.ts'
 import { isAnswerAboutState } from '../harness/minority-outages.ts'
 import type { LostWrite } from '../harness/nemesis.ts'
+import type { Restart } from '../harness/restored-data.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyFinding, propertyResult } from '../history/properties.ts'
@@ -12,7 +13,12 @@ import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/w
 import { exceptionsIn, type LoggedException } from './exceptions.ts'
 import { holderProperties } from './holder-properties.ts'
 import { hungRequestOf } from './hung-requests.ts'
-import { followsProtocol, keepsRunning, runProperties } from './run-properties.ts'
+import {
+  followsProtocol,
+  keepsRunning,
+  keepsRunningOrRestarts,
+  runProperties,
+} from './run-properties.ts'
 import type { TestProperty } from './test-property.ts'
 
 interface OperationCounts {
@@ -48,6 +54,8 @@ export interface TestReport extends Omit<WorkloadResult, 'properties'> {
   readonly missedFaults: readonly string[]
   /** The writes that were lost or torn by a power loss. */
   readonly lostWrites: readonly LostWrite[]
+  /** What each Redis came back with after a restart. */
+  readonly restarts: readonly Restart[]
   /** For each `sometimes` assertion of the nodes, whether it held at least once in this run. */
   readonly sometimes: { readonly [name: string]: boolean }
   /** The first few exceptions that each node logged. An exception is not a violation by itself. */
@@ -72,7 +80,8 @@ export function testReportOf(run: TestRun): TestReport {
 
 function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
   const { plan, failure, messageCounts, connections } = run
-  const ofNodes = connections ? keepsRunning : followsProtocol
+  const ofSystem = run.supervisor.supervisedHosts > 0 ? keepsRunningOrRestarts : keepsRunning
+  const ofNodes = connections ? ofSystem : followsProtocol
   // Probes fail until the cluster has recovered, which says nothing about its availability.
   const history = run.clients.history.filter(({ isFinal }) => !(isFinal && run.workload.probes))
   const timely = withoutLateReplies(history)
@@ -119,6 +128,7 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
     faults: plan.faults,
     missedFaults: run.nemesis.missed,
     lostWrites: run.nemesis.lostWrites,
+    restarts: run.restored.restarts,
     sometimes: Object.fromEntries(run.facts.sometimes),
     exceptions: [...run.nodes.values()].flatMap(({ name, log }) =>
       exceptionsIn(name, log).slice(0, maxExceptionsPerNode),

@@ -4,6 +4,7 @@ import { probingMicrosOf } from '../harness/backoff.ts'
 import { majorityStores } from '../harness/commit-quorums.ts'
 import { oneLeaderPerTerm } from '../harness/facts.ts'
 import { withoutLateReplies } from '../harness/late-replies.ts'
+import { stopsCrashing } from '../harness/supervisor.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
@@ -14,11 +15,13 @@ import type { TestProperty } from './test-property.ts'
 export const followsProtocol = 'nodes follow the protocol'
 /** The same for a system, whose programs have no protocol to follow. */
 export const keepsRunning = 'no process exits or hangs'
+export const keepsRunningOrRestarts = 'no process hangs, or exits without being restarted'
 
 /** The properties that a run has with any workload, if no node has ended it. */
 export function runProperties(run: TestRun): TestProperty[] {
   const { always, leader, confirmations } = run.facts
   const { checked } = run.quorums
+  const { supervisor } = run
   const reported = [...(leader === undefined ? [] : [oneLeaderPerTerm]), ...always]
   return [
     ...reported.map((name) =>
@@ -29,6 +32,9 @@ export function runProperties(run: TestRun): TestProperty[] {
       ...(needsOneSeed && { needsOneSeed }),
     })),
     ...(checked > 0 ? [propertyResult(majorityStores, examined(checked, 'commit'))] : []),
+    ...(supervisor.supervisedHosts > 0
+      ? [propertyResult(stopsCrashing, examined(supervisor.supervisedHosts, 'host'))]
+      : []),
     ...majorityProgress(run),
     ...progress(run),
     ...eachNodeRecovers(run),

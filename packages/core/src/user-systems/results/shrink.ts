@@ -17,7 +17,7 @@ import { canonicalText, type Json } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
 import { faultNodes } from './event-words.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
-import { followsProtocol, keepsRunning } from './run-properties.ts'
+import { followsProtocol, keepsRunning, keepsRunningOrRestarts } from './run-properties.ts'
 import { withHalvedOutage } from './shorter-outage.ts'
 
 export interface CheckedRun {
@@ -257,7 +257,7 @@ class Shrinker {
 /** Failures of nodes are all one property, so their first words tell them apart. */
 function signatureOf(report: TestReport): string {
   const { name, detail = '' } = firstViolation(report) ?? {}
-  return name === followsProtocol || name === keepsRunning
+  return name === followsProtocol || name === keepsRunning || name === keepsRunningOrRestarts
     ? detail.split(' ').slice(1, 4).join(' ')
     : `${name}`
 }

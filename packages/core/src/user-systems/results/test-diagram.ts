@@ -117,7 +117,7 @@ class TestDrawing {
   add(number: number): void {
     const { builder } = this
     const event = this.#events[number] as TraceEvent
-    const { atMicros, kind, who, message, fault, isEnd, note } = event
+    const { atMicros, kind, who, message, fault, isEnd, note, description } = event
     if (kind === 'propose' || (message && this.#replies.get(message.sentIn) === number)) return
     builder.begin(number, atMicros)
     this.#places.set(number, builder.now)
@@ -126,8 +126,9 @@ class TestDrawing {
     if (note) builder.note('fault', this.#names.within(note))
     if (kind === 'timeout')
       builder.mark(lane, 'timeout', workWords(event) ?? 'runs an expired timer')
-    if (kind === 'crash') builder.mark(lane, 'crash', 'crashes')
-    if (kind === 'start') builder.mark(lane, 'restart', atMicros > 0 ? 'restarts' : 'starts')
+    if (kind === 'crash') builder.mark(lane, 'crash', description ?? 'crashes')
+    if (kind === 'start')
+      builder.mark(lane, 'restart', description ?? (atMicros > 0 ? 'restarts' : 'starts'))
     if (message) this.#addMessage(event, message)
     const isFailure = number === this.#causal?.failure
     // The files and the log of a ready role say nothing about the user's code.
@@ -167,7 +168,8 @@ class TestDrawing {
     const { witnesses, ofEvidence, causes } = this.#causal
     const isIn = (set: ReadonlySet<number>) => numbers.some((number) => set.has(number))
     // The nodes' own crashes and restarts follow.
-    const isCrash = event.fault?.action.kind === 'crash'
+    const kind = event.fault?.action.kind
+    const isCrash = kind === 'crash' || (kind === 'shutdown' && event.isEnd)
     const hasEffects = numbers.length > 1 || (event.log ?? event.files ?? event.marks) !== undefined
     const isQuiet =
       ((isHandshake(event) || isControl(event, this.#events)) &&

@@ -64,8 +64,25 @@ export interface Role {
    * `redis` is the `redis-server` or `valkey-server` on your `PATH`.
    */
   readonly service?: 'etcd' | 'redis'
-  /** For the service `redis`: directives of `redis.conf`, such as `{ 'notify-keyspace-events': 'Ex' }`. */
+  /**
+   * For the service `redis`: directives of `redis.conf`, such as `{ appendonly: 'yes', appendfsync: 'always' }`. Without
+   * any, Redis restarts from an old snapshot, or empty.
+   */
   readonly config?: { readonly [directive: string]: string | number }
+  /**
+   * With `recover`, which is the default, any number of these hosts may crash and restart. With `stop`, at most
+   * `maxFaulty` of them crash, and they never restart. With `never`, no kill, power loss or shutdown strikes them.
+   */
+  readonly crashes?: 'recover' | 'stop' | 'never'
+  /** How many of these hosts may stay down after the faults (default: 0). It may be a function of the count. */
+  readonly maxFaulty?: number | ((count: number) => number)
+  /**
+   * Whether a supervisor restarts the process when it exits (default: `no`, so an exit is a violation). With
+   * `on-failure`, it does so unless the exit code is 0.
+   */
+  readonly restart?: 'always' | 'on-failure' | 'no'
+  /** How long a process may take to exit after SIGTERM, before it is killed (default: 30,000). */
+  readonly gracePeriodMs?: number
 }
 
 /**
@@ -164,7 +181,10 @@ export interface SystemDefinition<Client extends SystemClient = SystemClient, St
     /** The longest time for which a leader that does nothing is not replaced. */
     readonly leaseMs: number
   }
-  /** The faults that the system must tolerate (default: `partition`, `kill`, `pause`, `power-loss` and `reset`). */
+  /**
+   * The faults that the system must tolerate (default: `partition`, `kill`, `pause`, `power-loss`, `reset` and
+   * `shutdown`). To spare a role, set its `crashes`.
+   */
   readonly faults?: readonly (TestSettings['nemeses'][number] | 'crash')[]
   /** The earlier name of `faults`. In a search, its `partition` also means `reset`. */
   readonly nemeses?: TestSettings['nemeses']

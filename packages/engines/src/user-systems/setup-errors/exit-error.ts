@@ -65,7 +65,7 @@ function confirmationOf(
 ): SetupError['confirmation'] | undefined {
   const lacksService = missing.some(({ kind }) => kind === 'service')
   const isAlone = node.peerMessages === 0 || (lacksService && hasHeardNobody(node))
-  if (!hasBegun(run) && node.starts === 1 && isAlone) return 'start'
+  if (!hasBegun(run) && (node.starts === 1 || !run.timeline.hasBegun) && isAlone) return 'start'
   if (!run.connections) return undefined
   // A library that checks the settings prints a table of them, and exits.
   const lastOutput = error.isUncaught ? error.text : lastLines(node.log).join('\n')

@@ -1,12 +1,20 @@
 import { fileURLToPath } from 'node:url'
 import { siblingModule } from '@quorate/cluster/runtime/sibling-module'
 import type { Host, HostContext, Role, SystemDefinition } from '@quorate/core/system'
+import { persistenceWords } from './redis-persistence.ts'
 
 /** The ports of etcd's own example of a cluster on one machine. A member listens for its peers on the next port. */
 const etcdPorts = [2379, 22_379, 32_379]
 const firstRedisPort = 6379
 
-export const etcdNote = "The service etcd is Quorate's own store, not etcd's code."
+/** What a report must say about a system's ready roles. */
+export function readyRoleNotes({ roles }: SystemDefinition): string[] {
+  return Object.entries(roles).flatMap(([name, { service, config, crashes }]) => {
+    if (service === 'etcd') return ["The service etcd is Quorate's own store, not etcd's code."]
+    if (service !== 'redis') return []
+    return [`The role ${name} ${crashes === 'never' ? 'never crashes' : persistenceWords(config)}.`]
+  })
+}
 
 /** The port on which a host of a ready role serves, or undefined for a host of another role. */
 export function servicePortOf(

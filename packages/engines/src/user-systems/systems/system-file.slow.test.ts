@@ -5,7 +5,7 @@ import { temporaryFolder } from '../../testing/temporary-folder.ts'
 import { UsageError } from '../../usage-error.ts'
 import { test as testProgram } from '../test.ts'
 import { type TestOptions, withDefaults } from '../test-options.ts'
-import { indexesToRunWithResets, plansOf } from '../test-plans.ts'
+import { earlierRuns, plansOf } from '../test-plans.ts'
 import { loadSystem } from './system-file.ts'
 
 /** A valid system, with some of its members replaced. */
@@ -46,7 +46,8 @@ test.for<[string, string, number[]]>([
   async ([members, seeds, indexes]) => {
     const system = systemWith(members)
     const planOf = await plansOf({ system, seeds }, await loadSystem(system))
-    expect(indexesToRunWithResets(planOf, withDefaults({ system, seeds }).runs)).toEqual(indexes)
+    const runs = earlierRuns(planOf, withDefaults({ system, seeds }).runs)
+    expect(runs.flatMap(({ index, version }) => (version === '0.6' ? index : []))).toEqual(indexes)
   },
 )
 

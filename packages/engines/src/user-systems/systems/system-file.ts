@@ -18,8 +18,9 @@ import { nemesesNamed, withImpliedResets } from '../fault-list.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
+import { deploymentOf, deploymentProblem } from './deployments.ts'
 import { importWithoutWrites } from './guarded-import.ts'
-import { etcdCommandOf, etcdNote, readyRoleProblem, servicePortOf } from './ready-roles.ts'
+import { etcdCommandOf, readyRoleNotes, readyRoleProblem, servicePortOf } from './ready-roles.ts'
 import { parseRoleCommand } from './role-command.ts'
 import { linkedFilesOf } from './role-files.ts'
 import { systemWorkload } from './system-workload.ts'
@@ -71,7 +72,11 @@ const systemShape: JsonShape = {
           files: { type: 'array', items: { type: 'string' } },
           service: { enum: ['etcd', 'redis'] },
           config: { type: 'object', additionalProperties: { type: ['string', 'number'] } },
-        },
+          crashes: { enum: ['recover', 'stop', 'never'] },
+          maxFaulty: {},
+          restart: { enum: ['always', 'on-failure', 'no'] },
+          gracePeriodMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
+        } satisfies { [Name in keyof Role]-?: JsonShape },
       },
     },
     clients: { ...count, type: ['integer', 'string'] },
@@ -118,14 +123,15 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     throw new UsageError(`${file} does not describe a system: it needs ${advice}`)
   withUsageErrors(() => checkSystem(file, system))
   const contexts = hostContextsOf(system)
-  const isClient = ({ role }: Host) =>
-    role === (typeof system.clients === 'string' ? system.clients : 'client')
   const hosts = {
     roles: new Map(contexts.map(({ name, role }) => [name, role])),
     servers: contexts[0]?.servers.map(({ name }) => name) ?? [],
-    clients: contexts.filter(isClient).map(({ name }) => name),
+    clients: contexts.filter((host) => isClient(system, host)).map(({ name }) => name),
     services: contexts.filter(({ role }) => system.roles[role]?.service).map(({ name }) => name),
     leases: leasesOf(system),
+    deployments: new Map(
+      contexts.map((host) => [host.name, deploymentOf(system.roles[host.role] ?? {}, host)]),
+    ),
   }
   registerWorkload(file, systemWorkload(file, system, hosts))
   const isRedis = ({ role }: Host) => system.roles[role]?.service === 'redis'
@@ -136,32 +142,44 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     )
   const launches = contexts
     .filter((host) => !isRedis(host))
-    .map((context): [string, HostLaunch] => {
-      const given = system.roles[context.role] ?? {}
-      const role = given.service ? { ...given, command: etcdCommandOf } : given
-      const settings = {
-        context,
-        hosts: contexts.map(({ name }) => name),
-        file: resolve(file),
-        links: guardOf(file)(`files of ${context.role}`, () =>
-          Object.fromEntries(linkedFilesOf(role.files ?? [], dirname(resolve(file)))),
-        ),
-        hasStart: role.start !== undefined,
-        hasScript: role.command !== undefined,
-        isClient: isClient(context),
-        leasesMs: { lock: system.lock?.leaseMs, election: system.election?.leaseMs },
-        readyPort: role.service && context.port,
-      }
-      return [context.name, { launch: launchOf(file, role, context), settings }]
-    })
+    .map((host) => [host.name, hostLaunchOf(file, system, host, contexts)] as const)
   return {
     nemeses: system.faults
       ? nemesesNamed(system.faults, 'faults')
       : system.nemeses && withImpliedResets(system.nemeses),
     hosts: new Map(launches),
     redisHosts: new Map(redisHosts),
-    notes: Object.values(system.roles).some(({ service }) => service === 'etcd') ? [etcdNote] : [],
+    notes: readyRoleNotes(system),
   }
+}
+
+function isClient({ clients }: SystemDefinition, { role }: Host): boolean {
+  return role === (typeof clients === 'string' ? clients : 'client')
+}
+
+function hostLaunchOf(
+  file: string,
+  system: SystemDefinition,
+  context: HostContext,
+  all: readonly Host[],
+): HostLaunch {
+  const given = system.roles[context.role] ?? {}
+  const role = given.service ? { ...given, command: etcdCommandOf } : given
+  const settings = {
+    context,
+    hosts: all.map(({ name }) => name),
+    file: resolve(file),
+    links: guardOf(file)(`files of ${context.role}`, () =>
+      Object.fromEntries(linkedFilesOf(role.files ?? [], dirname(resolve(file)))),
+    ),
+    hasStart: role.start !== undefined,
+    hasScript: role.command !== undefined,
+    isClient: isClient(system, context),
+    isSupervised: (role.restart ?? 'no') !== 'no',
+    leasesMs: { lock: system.lock?.leaseMs, election: system.election?.leaseMs },
+    readyPort: role.service && context.port,
+  }
+  return { launch: launchOf(file, role, context), settings }
 }
 
 function noSuchFile(name: string): UsageError {
@@ -218,7 +236,8 @@ function checkSystem(file: string, system: SystemDefinition): void {
   } = system
   const names = Object.keys(roles)
   const hasLeases = leasesOf(system) !== undefined
-  const problem = clientProblem(system, hasLeases) ?? readyRoleProblem(system)
+  const problem =
+    clientProblem(system, hasLeases) ?? readyRoleProblem(system) ?? deploymentProblem(system)
   if (problem) refuse(problem)
   if (names.length === 0) refuse('roles is empty: say how to start at least one server')
   if (system.faults && system.nemeses)

@@ -45,6 +45,7 @@ export async function systemProgramOf(
     program: {
       ...scripts.program,
       start: (seed, node) => programOf(node?.name).start(seed, node),
+      ownDiskOf: (name) => programOf(name).ownDiskOf?.(name),
     },
     close() {
       redis.close()

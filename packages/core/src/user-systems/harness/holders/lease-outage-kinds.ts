@@ -2,6 +2,7 @@ import type { Random } from '../../../base/random.ts'
 import type { Target } from '../../../simulator/faults/fault.ts'
 import type { Leases } from '../../protocol/workload.ts'
 import { nodeFault } from '../planned-faults.ts'
+import { mayRestart } from '../role-faults.ts'
 import { numberOf, type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'
 
@@ -16,7 +17,7 @@ const maxSends = 3
 
 /** The outages of the holder that the kinds of fault allow. A leader may never act, so some wait for no trigger. */
 export function outagesOfHolder(settings: TestSettings, { lock, election }: Leases): OutageKind[] {
-  const { nemeses, services, crash } = partsOf(settings)
+  const { nemeses, services, crash, mayCrashHolder } = partsOf(settings)
   const atEachMoment = (kind: OutageKind): OutageKind[] => [
     ...(election ? [kind] : []),
     ...(lock ? [{ ...kind, triggers: ['acquired'] }] : []),
@@ -32,7 +33,7 @@ export function outagesOfHolder(settings: TestSettings, { lock, election }: Leas
   const mayPartition = nemeses.includes('partition')
   return [
     nemeses.includes('pause') && atEachMoment(nodeFault('pause', holder)),
-    crash && whileHolding(nodeFault(crash, holder)),
+    mayCrashHolder && crash && whileHolding(nodeFault(crash, holder)),
     mayPartition && services.length > 0 && whileHolding(cutOffFromService),
     mayPartition && atEachMoment(isolate(holder)),
   ].flatMap((kinds) => kinds || [])
@@ -54,20 +55,24 @@ export function outagesOfOthers(
   random: Random,
 ): OutageKind[] {
   const { nemeses, services, crash } = partsOf(settings)
-  const host = named([random.pick(settings.nodeIds.filter((one) => !services.includes(one)))])
+  const name = random.pick(settings.nodeIds.filter((one) => !services.includes(one)))
+  const host = named([name])
   const triggers = lock ? Array<string>(1 + random.below(maxSends)).fill('send') : []
+  const crashing = services.filter((one) => mayRestart(settings, one))
   return [
-    crash && services.length > 0 && nodeFault(crash, named(services)),
-    crash && { ...nodeFault(crash, host), triggers },
+    crash && crashing.length > 0 && nodeFault(crash, named(crashing)),
+    crash && mayRestart(settings, name) && { ...nodeFault(crash, host), triggers },
     nemeses.includes('pause') && nodeFault('pause', host),
     nemeses.includes('partition') && isolate(host),
   ].flatMap((kind) => kind || [])
 }
 
-function partsOf({ nemeses, workload }: TestSettings) {
+function partsOf(settings: TestSettings) {
+  const { nemeses, workload, nodeIds } = settings
   const { services = [] } = workloadNamed(workload).system ?? {}
   const crash = nemeses.find((name) => name === 'kill' || name === 'power-loss')
-  return { nemeses, services, crash }
+  const mayCrashHolder = nodeIds.some((one) => !services.includes(one) && mayRestart(settings, one))
+  return { nemeses, services, crash, mayCrashHolder }
 }
 
 function named(hosts: readonly string[]): Target {

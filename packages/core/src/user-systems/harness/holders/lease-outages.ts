@@ -2,8 +2,7 @@ import { Random } from '../../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../../model/index.ts'
 import type { Leases } from '../../protocol/workload.ts'
 import { hasPassMarks, type LongOutage } from '../long-outage.ts'
-import { maxRequests } from '../plan.ts'
-import { type TestSettings, workloadNamed } from '../settings.ts'
+import { maxRequests, type TestSettings, workloadNamed } from '../settings.ts'
 import { between } from '../swarm-extras.ts'
 import type { TestFault } from '../test-fault.ts'
 import {
@@ -127,7 +126,7 @@ function drawKinds(settings: TestSettings, leases: Leases, seed: number, random:
     return { kinds: Array<OutageKind>(outagesPerSeedForActions).fill(kind), isOfOthers: false }
   }
   // A lock's bugs are mostly those of its holder. In an election, the waiting candidates matter just as much.
-  const isOfOthers = slot > (leases.lock ? 1 : 0)
+  const isOfOthers = slot > (leases.lock ? 1 : 0) && ofOthers.length > 0
   const first = isOfOthers
     ? ofOthers[(leases.lock ? turn : 2 * turn + slot - 1) % ofOthers.length]
     : ofHolder[turn % ofHolder.length]

@@ -1,12 +1,10 @@
 import { realSpawnSync } from '../../../user-files/real-spawn.ts'
 import { callSite, type HarnessLink } from './harness-link.ts'
 import { whenLoaded } from './module-loading.ts'
-import { define, wrapFunction } from './wrapping.ts'
+import { define } from './wrapping.ts'
 
 const workerThreads = process.getBuiltinModule('node:worker_threads')
 const realSetInterval = setInterval
-/** libuv's `UV_ESRCH`. */
-const noSuchProcess = process.platform === 'win32' ? -4040 : -3
 
 /** Stops the program before it does something that virtual time cannot follow. */
 export function reportEscapes(link: HarnessLink): void {
@@ -23,7 +21,6 @@ export function reportEscapes(link: HarnessLink): void {
   whenLoaded('inspector', () =>
     forbid(link, 'opened the inspector', process.getBuiltinModule('node:inspector'), ['open']),
   )
-  answerSignalZero(link)
   refuseAddons(link)
 }
 
@@ -62,25 +59,6 @@ function refuseWorkers(link: HarnessLink): void {
     return Object.assign(new EventEmitter(), { terminate: () => Promise.resolve(0) })
   }
   define(workerThreads, 'Worker', Worker)
-}
-
-/** Lock files ask with the signal 0 whether a process exists. A node is the only process on its machine. */
-function answerSignalZero(link: HarnessLink): void {
-  // `process.kill` checks its arguments and then calls `_kill`. The adapter needs the real `_kill` to end the process.
-  const realKill: unknown = Reflect.get(process, '_kill')
-  const restore = () => define(process, '_kill', realKill)
-  wrapFunction(process, 'kill', (real, args) => {
-    define(process, '_kill', (pid: unknown, signal: number): number => {
-      restore()
-      if (signal !== 0) return link.escape('sent a signal')
-      return Number(pid) === process.pid ? 0 : noSuchProcess
-    })
-    try {
-      return real(...args)
-    } finally {
-      restore()
-    }
-  })
 }
 
 /** Many addons only speed up a library that also works without them, so the refusal is an error that it can catch. */

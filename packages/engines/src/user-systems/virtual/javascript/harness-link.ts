@@ -105,6 +105,12 @@ export class HarnessLink {
     this.reporter.report({})
   }
 
+  /** Ends the process as a signal without a listener does, which runs none of the program's code. */
+  endBySignal(name: string): never {
+    this.reporter.report({ failure: `was ended by ${name}` })
+    return killProcess()
+  }
+
   /** Tells the harness what the program was about to do, and ends the process. */
   escape(action: string): never {
     return this.stop(

@@ -1,9 +1,11 @@
 import type { SystemClient, SystemDefinition } from '@quorate/core/system'
+import type { HostOrder } from '@quorate/core/user-systems/protocol/lockstep'
 import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
 import { defaultExportOf } from '../../../user-files/default-export.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
 import { installHolderAgent } from './holder-agent.ts'
+import { receiveSignal } from './signals.ts'
 import { HostSockets } from './sockets/host-sockets.ts'
 import type { ThreadPool } from './thread-pool/thread-pool.ts'
 import type { Timers } from './time/timers.ts'
@@ -37,6 +39,7 @@ export class SystemHost {
   #hasListened = false
   #onListening: (() => void) | undefined
   #isStarting = true
+  #isTerminating = false
   #hasLoggedMistake = false
   /** How many writes the host has made, and how many of its connections were refused. */
   readonly #counts = { writes: 0, refusals: 0 }
@@ -64,11 +67,17 @@ export class SystemHost {
 
   get keepsProgramAlive(): boolean {
     const { isClient, hasScript } = this.#settings
-    return isClient || (this.#isStarting && !hasScript) || this.sockets.keepProgramAlive
+    // After SIGTERM, the process must be able to run out of work, as it does outside a test.
+    const awaitsHarness = !this.#isTerminating && (isClient || (this.#isStarting && !hasScript))
+    return awaitsHarness || this.sockets.keepProgramAlive
   }
 
   receive(line: string): void {
-    const message = JSON.parse(line) as Call | SocketEvent
+    const message = JSON.parse(line) as Call | SocketEvent | { readonly order: HostOrder }
+    if ('order' in message) {
+      this.#isTerminating = true
+      return receiveSignal(this.#link, 'SIGTERM')
+    }
     if ('body' in message) return void this.#answer(message)
     if (message.type === 'error' && message.code === 'ECONNREFUSED') this.#counts.refusals += 1
     this.sockets.receive(message)
@@ -81,6 +90,8 @@ export class SystemHost {
       const result = request ? await this.#call(type, request) : await this.#start()
       body = { type: `${type}_ok`, result }
     } catch (error) {
+      // Outside a test, nothing would catch the error of a start.
+      if (!request && this.#settings.isSupervised) throw error
       if (request) {
         this.#stopIfUnloadable(error, type)
         this.#stopIfUndefinedName(error, type)
@@ -160,10 +171,11 @@ export class SystemHost {
 
   #call(type: string, request: object): unknown {
     const client = this.#client
+    // A request stands for work from outside, which a load balancer stops sending before SIGTERM.
+    if (this.#isTerminating) throw definiteFailure('the host is shutting down')
     if (typeof client?.[type] !== 'function') {
       // After a restart, `client()` may still be under way, or have failed.
-      if (this.#isStarting)
-        throw Object.assign(new Error('the client is not ready'), { name: 'DefiniteFailure' })
+      if (this.#isStarting) throw definiteFailure('the client is not ready')
       const known = Object.keys(client ?? {}).join(', ') || 'none'
       return this.#link.stop(
         `got a request of the type '${type}', but the functions of its client are ${known}`,
@@ -185,6 +197,10 @@ export class SystemHost {
       )
     })
   }
+}
+
+function definiteFailure(message: string): Error {
+  return Object.assign(new Error(message), { name: 'DefiniteFailure' })
 }
 
 /** `fetch` hides the reason in `cause`. */

@@ -39,6 +39,8 @@ export interface HostSettings {
   readonly hasScript: boolean
   readonly hasStart: boolean
   readonly isClient: boolean
+  /** Whether the process is restarted when it exits. */
+  readonly isSupervised: boolean
   /** The leases that the system declares. */
   readonly leasesMs: { readonly lock?: number | undefined; readonly election?: number | undefined }
   /** The port on which its script must listen before the host is ready. By default, any port will do. */

@@ -67,6 +67,7 @@ class RemoteNode implements LockstepNode {
   #operations: ReportedOperation[] = []
   #warnings: string[] = []
   #uncontrolled: string[] = []
+  #hasSaved = false
   #fileBytes = 0
   #lines = 0
   #secondsInStep = 0
@@ -122,6 +123,7 @@ class RemoteNode implements LockstepNode {
     for (const operation of fileOperations) this.#operations.push(this.#decoded(operation))
     if (report.warnings) this.#warnings = [...this.#warnings, ...report.warnings]
     if (report.uncontrolled) this.#uncontrolled = [...this.#uncontrolled, ...report.uncontrolled]
+    this.#hasSaved ||= report.hasSaved === true
     this.#stdout += stdout
     this.#stderr += stderr
     this.#lines += countLines(stdout) + countLines(stderr)
@@ -177,9 +179,12 @@ class RemoteNode implements LockstepNode {
     hasPendingWork,
     waitingSyncs,
     fileCalls,
+    loaded,
   }: StepReport): StepOutput {
     let output: StepOutput = { stdout: this.#stdout, stderr: this.#stderr, wakeMicros }
     if (fileCalls) output = { ...output, fileCalls }
+    if (loaded) output = { ...output, loaded }
+    if (this.#hasSaved) output = { ...output, hasSaved: true }
     if (hasPendingWork) output = { ...output, wakesFor, hasPendingWork, waitingSyncs }
     if (this.#operations.length > 0)
       output = { ...output, fileOperations: this.#operations.splice(0) }
@@ -187,6 +192,7 @@ class RemoteNode implements LockstepNode {
     if (this.#uncontrolled.length > 0)
       output = { ...output, uncontrolled: this.#uncontrolled.splice(0) }
     if (this.#ending !== undefined) output = { ...output, ...this.#ending }
+    this.#hasSaved = false
     this.#fileBytes = 0
     this.#stdout = ''
     this.#stderr = ''

@@ -1,10 +1,13 @@
+import { persistenceOf, savePointsIn } from '../../systems/redis-persistence.ts'
 import type { RedisHost } from '../../systems/system-file.ts'
 import { directiveRefusal, isRestricted } from './refusals.ts'
+import { ownUserOf } from './snapshot-client.ts'
 
 const defaults = {
   // The library ignores this address. With a wildcard, the server would warn that anyone can connect.
   bind: '127.0.0.1',
   'protected-mode': 'no',
+  // An automatic snapshot would fork, so the harness sends SAVE instead.
   save: '',
   // That thread would wait on a real clock.
   'jemalloc-bg-thread': 'no',
@@ -26,15 +29,24 @@ export function configProblem({ config }: RedisHost): string | undefined {
       return `has ${JSON.stringify(name)}, which is not the name of a directive`
     const reason = directiveRefusal(name, String(value))
     if (reason !== undefined) return `sets ${name}, but ${reason}`
+    if (name.toLowerCase() === 'save' && savePointsIn(String(value)) === undefined)
+      return `sets save to ${JSON.stringify(value)}: give pairs of seconds and changes, such as '60 1000', or '' for no snapshots`
   }
   return undefined
 }
 
 /** The text of a host's `redis.conf`. */
-export function configFileOf({ port, config }: RedisHost): string {
+export function configFileOf(host: RedisHost): string {
+  const { port, config } = host
   // A directive that turns off a refused feature changes nothing, and not every version knows each such directive.
-  const effective = Object.entries(config).filter(([name]) => !isRestricted(name))
-  return [...Object.entries({ ...defaults, port }), ...effective]
+  const effective = Object.entries(config).filter(
+    ([name]) => !isRestricted(name) && name.toLowerCase() !== 'save',
+  )
+  const hasLog = persistenceOf(config).mode === 'append-only file'
+  const user = ownUserOf(host)
+  // An automatic rewrite would fork. It changes nothing about what the file keeps.
+  const own = { ...(hasLog && { 'auto-aof-rewrite-percentage': 0 }), ...(user && { user }) }
+  return [...Object.entries({ ...defaults, port }), ...effective, ...Object.entries(own)]
     .map(([name, value]) => {
       const text = String(value)
       const words = listDirectives.test(name) ? text.trim().split(/\s+/) : [text]

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { ProcessGroups } from '../../process-groups.ts'
 import type { LoadedSystem, RedisHost } from '../../systems/system-file.ts'
 import type { NativeCommand } from '../launch/launch.ts'
@@ -7,6 +8,7 @@ import { remoteProgram } from '../lockstep/remote-node.ts'
 import { preloadLibrary } from '../native/preload-library.ts'
 import { configFileOf, configProblem } from './config-file.ts'
 import { type InstalledServer, installedServer } from './installed-server.ts'
+import { RedisDisk } from './redis-disk.ts'
 import { RedisLink } from './redis-link.ts'
 
 interface PreparedServer extends InstalledServer {
@@ -51,18 +53,27 @@ export function redisAdapter(
   const hostCount = system.hosts.size + system.redisHosts.size
   const hosts = Array.from({ length: hostCount }, (_, number) => `n${number}`)
   const groups = new ProcessGroups()
-  const program = remoteProgram(({ seed, directory }, receive, name) => {
-    const command = commandOf(server, system.redisHosts.get(name) as RedisHost)
-    const child = new LinkedProcess(groups, command, directory)
+  const disks = new Map(
+    [...system.redisHosts.keys()].map((name) => [
+      name,
+      new RedisDisk(join(settings.directory, name)),
+    ]),
+  )
+  const remote = remoteProgram(({ seed, directory }, receive, name) => {
+    const host = system.redisHosts.get(name) as RedisHost
+    const child = new LinkedProcess(groups, commandOf(server, host), directory)
     // The length of the directory's path would show in the server's use of memory.
     const node = { seed, directory: '.', reportsFiles: false }
     return new RedisLink({
       name,
       hosts,
+      host,
+      disk: disks.get(name) as RedisDisk,
       receive,
       start: (fromServer) => child.start(node, fromServer, ignoredLibrary),
     })
   }, settings)
+  const program = { ...remote, ownDiskOf: (name: string) => disks.get(name) }
   const note = `The service redis is ${server.description}, at ${server.path}. A seed repeats only with that build.`
   return { program, notes: [note], close: () => groups.close() }
 }

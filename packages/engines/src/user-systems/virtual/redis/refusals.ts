@@ -1,12 +1,13 @@
 /** The features of Redis that a test refuses, by the directives and commands that use them. */
 
+const forks = 'Redis may not fork in a test'
 const persistence =
-  'persistence is not supported. In a test, Redis keeps its data only in memory, and restarts empty'
+  "a running Redis cannot turn persistence on in a test. Set it in the role's config"
 const replication = 'replication is not supported. In a test, each Redis is an independent server'
 const cluster = 'Redis Cluster is not supported. Use a client for a single server'
 const sentinel = 'Redis Sentinel is not supported. Connect to the server itself'
 const modules = 'modules are not supported'
-const files = 'Redis may not use files in a test'
+const files = 'Redis may use no files in a test except its snapshot and its append-only file'
 
 interface Refusal {
   readonly directives: RegExp
@@ -16,8 +17,6 @@ interface Refusal {
 }
 
 const refusals: readonly Refusal[] = [
-  { directives: /^save$/, off: /^("")?$/, reason: persistence },
-  { directives: /^appendonly$/, off: /^no$/i, reason: persistence },
   { directives: /^(replicaof|slaveof)$/, off: /^no one$/i, reason: replication },
   { directives: /^cluster-enabled$/, off: /^no$/i, reason: cluster },
   { directives: /^sentinel$/, reason: sentinel },
@@ -37,19 +36,29 @@ const refusals: readonly Refusal[] = [
   { directives: /^rename-command$/, reason: 'Quorate must know each command by its name' },
 ]
 
+/** Only a role's `config` may set these. */
+const refusalsAtRunTime: readonly Refusal[] = [
+  { directives: /^save$/, off: /^("")?$/, reason: persistence },
+  { directives: /^appendonly$/, off: /^no$/i, reason: persistence },
+  { directives: /^auto-aof-rewrite-percentage$/, off: /^0$/, reason: forks },
+  { directives: /^dbfilename$/, reason: files },
+]
+
 const refusedCommands: readonly (readonly [RegExp, string])[] = [
-  [/^(SAVE|BGSAVE|BGREWRITEAOF|DEBUG (RELOAD|LOADAOF))(?= |$)/, persistence],
+  [/^BGSAVE(?= |$)/, `${forks}. Use SAVE`],
+  [/^BGREWRITEAOF(?= |$)/, forks],
+  [/^DEBUG (RELOAD|LOADAOF)(?= |$)/, "only a fault may restart Redis. Use 'shutdown'"],
   [/^((REPLICAOF|SLAVEOF)(?! NO ONE$)|SYNC|PSYNC|REPLCONF|FAILOVER)(?= |$)/, replication],
   [/^MIGRATE(?= |$)/, 'Redis cannot connect to another server in a test'],
   [/^CLUSTER( \w+|$)/, cluster],
   [/^SENTINEL(?= |$)/, sentinel],
   [/^MODULE LOAD(EX)?(?= |$)/, modules],
   [/^CONFIG REWRITE$/, files],
-  [/^SHUTDOWN(?= |$)/, "only a fault may stop Redis. Use 'kill'"],
+  [/^SHUTDOWN(?= |$)/, "only a fault may stop Redis. Use 'kill' or 'shutdown'"],
 ]
 
-function refusalOf(directive: string): Refusal | undefined {
-  return refusals.find(({ directives }) => directives.test(directive.toLowerCase()))
+function refusalOf(directive: string, among = refusals): Refusal | undefined {
+  return among.find(({ directives }) => directives.test(directive.toLowerCase()))
 }
 
 /** Whether a directive can at most turn its feature off. */
@@ -58,12 +67,16 @@ export function isRestricted(directive: string): boolean {
 }
 
 /** Why a directive of `redis.conf` may not have this value. */
-export function directiveRefusal(name: string, value: string): string | undefined {
-  const refusal = refusalOf(name)
+export function directiveRefusal(
+  name: string,
+  value: string,
+  among = refusals,
+): string | undefined {
+  const refusal = refusalOf(name, among)
   return refusal?.off?.test(value) ? undefined : refusal?.reason
 }
 
-/** The name of a command and why it is refused, as in `SAVE, but persistence is not supported`. */
+/** The name of a command and why it is refused, as in `BGREWRITEAOF, but Redis may not fork in a test`. */
 export function commandRefusal(words: readonly string[]): string | undefined {
   const start = words.slice(0, 3).join(' ').toUpperCase()
   for (const [pattern, reason] of refusedCommands) {
@@ -72,7 +85,7 @@ export function commandRefusal(words: readonly string[]): string | undefined {
   }
   if (!start.startsWith('CONFIG SET ')) return undefined
   for (let at = 2; at + 1 < words.length; at += 2) {
-    const reason = directiveRefusal(words[at]!, words[at + 1]!)
+    const reason = directiveRefusal(words[at]!, words[at + 1]!, [...refusals, ...refusalsAtRunTime])
     if (reason !== undefined) return `CONFIG SET ${words[at]}, but ${reason}`
   }
   return undefined

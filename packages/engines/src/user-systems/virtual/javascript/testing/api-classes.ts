@@ -194,7 +194,7 @@ export const memberRows: { readonly [owner: string]: readonly Row[] } = {
     ['simulated', 'virtual clocks', 'hrtime uptime'],
     ['simulated', 'seeded', 'pid'],
     ['simulated', 'they lead to the harness', 'stdin stdout stderr openStdin'],
-    ['refused', 'except for the signal 0', 'kill'],
+    ['simulated', 'the signal 0, and the signals of a host to itself', 'kill'],
     ['refused', 'native code', 'dlopen execve'],
     ['harmless', 'the harness sees that the process has ended', 'abort exit exitCode reallyExit'],
     ['harmless', 'writeReport is stopped outside the directory of the host', 'report'],

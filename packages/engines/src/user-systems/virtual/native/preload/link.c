@@ -126,6 +126,12 @@ void link_add_data(const void *data, size_t length) {
 
 void link_end_operation(void) { fputs("}]}\n", reports); }
 
+void link_begin_event(const char *name, const char *event) {
+  fprintf(reports, "{\"%s\":{\"event\":\"%s\"", name, event);
+}
+
+void link_end_event(void) { fputs("}}\n", reports); }
+
 void link_escape(const char *action) {
   fprintf(reports, "{\"escape\":\"%s\"}\n", action);
   fflush(reports);

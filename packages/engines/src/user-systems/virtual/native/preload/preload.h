@@ -56,6 +56,9 @@ void link_add_text(const char *name, const char *text);
 void link_add_number(const char *name, int64_t number);
 void link_add_data(const void *data, size_t length);
 void link_end_operation(void);
+// Any other report is an object under a name. It has its event, any number of fields, and its end.
+void link_begin_event(const char *name, const char *event);
+void link_end_event(void);
 _Noreturn void link_escape(const char *action);
 
 // scheduler.c: one thread at a time.

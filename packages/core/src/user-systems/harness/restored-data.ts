@@ -1,0 +1,43 @@
+import { secondsText } from '../../base/quantity.ts'
+import type { Micros } from '../../model/index.ts'
+import type { LoadedData } from '../protocol/lockstep.ts'
+import type { TestTrace } from './test-trace.ts'
+import type { Timeline } from './timeline.ts'
+
+/** What a Redis came back with after a restart. */
+export interface Restart {
+  readonly node: string
+  readonly atMicros: Micros
+  readonly loaded: LoadedData
+  /** Words that follow the host's name, such as `restarts from its snapshot of 3.200 s`. */
+  readonly what: string
+}
+
+/** Follows the snapshots of each Redis, so that a report can say how old the data is that comes back. */
+export class RestoredData {
+  readonly restarts: Restart[] = []
+  readonly #timeline: Timeline
+  readonly #trace: TestTrace
+  readonly #savedMicros = new Map<string, Micros>()
+
+  constructor(timeline: Timeline, trace: TestTrace) {
+    this.#timeline = timeline
+    this.#trace = trace
+  }
+
+  saved(node: string): void {
+    this.#savedMicros.set(node, this.#timeline.testMicros)
+  }
+
+  loaded(node: string, loaded: LoadedData): void {
+    const saved = secondsText(this.#savedMicros.get(node) ?? 0, { decimals: 3 })
+    const what = {
+      snapshot: `restarts from its snapshot of ${saved}`,
+      'append-only file': 'restarts from its append-only file',
+      'no snapshot': 'restarts empty, since it has no snapshot yet',
+      'no persistence': 'restarts empty, since its persistence is off',
+    }[loaded]
+    this.restarts.push({ node, atMicros: this.#timeline.testMicros, loaded, what })
+    this.#trace.describe(node, what)
+  }
+}

@@ -1,0 +1,101 @@
+import type { Random } from '../../base/random.ts'
+import type { Micros, NodeId } from '../../model/index.ts'
+import type { HostDeployment } from '../protocol/workload.ts'
+import { hostsOf, numberOf, type TestSettings, workloadNamed } from './settings.ts'
+import type { TestFault } from './test-fault.ts'
+
+// Which crashes the roles of a system allow. The words are those of a protocol's roles.
+
+export const defaultDeployment: HostDeployment = {
+  crashes: 'recover',
+  maxFaulty: 0,
+  restart: 'no',
+  gracePeriodMicros: 30_000_000,
+  takesSnapshots: false,
+}
+
+export function deploymentOf({ workload }: TestSettings, host: string): HostDeployment {
+  return workloadNamed(workload).system?.deployments?.get(host) ?? defaultDeployment
+}
+
+/** The hosts of the role that this host has, including the host itself. */
+export function hostsInRoleOf({ workload, nodeIds }: TestSettings, host: string): string[] {
+  const roles = workloadNamed(workload).system?.roles
+  return nodeIds.filter((other) => roles?.get(other) === roles?.get(host))
+}
+
+type Untimed = Pick<TestFault, 'action' | 'forMicros'>
+
+export function endsProcess({ action: { kind } }: Pick<TestFault, 'action'>): boolean {
+  return kind === 'crash' || kind === 'disk-loss' || kind === 'shutdown'
+}
+
+/** Whether it is a crash that restarts nobody by itself. */
+export function isLastingCrash(fault: Untimed): boolean {
+  return endsProcess(fault) && fault.action.kind !== 'shutdown' && fault.forMicros === undefined
+}
+
+export function mayRestart(settings: TestSettings, host: string): boolean {
+  return deploymentOf(settings, host).crashes === 'recover'
+}
+
+/** Whether a host's role lets this fault strike it. */
+export function roleAllows(settings: TestSettings, fault: Untimed, host: string): boolean {
+  const { crashes } = deploymentOf(settings, host)
+  if (!endsProcess(fault) || crashes === 'recover') return true
+  return crashes === 'stop' && isLastingCrash(fault)
+}
+
+export function allowedNodes(
+  settings: TestSettings,
+  fault: Untimed,
+  nodes: readonly NodeId[],
+): NodeId[] {
+  return nodes.filter((node) => roleAllows(settings, fault, `n${node}`))
+}
+
+/** The fault without the hosts that it may not strike, or nothing if it names only such hosts. */
+export function withinRoles(settings: TestSettings, fault: TestFault): TestFault[] {
+  const { action } = fault
+  if (!endsProcess(fault) || !('target' in action) || action.target.kind !== 'nodes') return [fault]
+  const nodes = allowedNodes(settings, fault, action.target.nodes)
+  const target = { kind: 'nodes', nodes } as const
+  return nodes.length > 0 ? [{ ...fault, action: { ...action, target } }] : []
+}
+
+/** The hosts of the clients that neither run on one of these hosts, nor have one of them as their `server`. */
+export function clientsApartFrom(settings: TestSettings, down: ReadonlySet<string>): string[] {
+  return hostsOf(settings).clients.filter(
+    (client) => !down.has(client) && !down.has(deploymentOf(settings, client).server ?? client),
+  )
+}
+
+const shareWithLastingCrashes = 2 / 3
+
+/** In most seeds, up to `maxFaulty` hosts of each role crash for good. Some client is left to send the final requests. */
+export function drawLastingCrashes(
+  settings: TestSettings,
+  endMicros: Micros,
+  random: Random,
+): TestFault[] {
+  const kinds = settings.nemeses.filter((name) => name === 'kill' || name === 'power-loss').sort()
+  if (kinds.length === 0 || !random.bernoulli(shareWithLastingCrashes)) return []
+  const { servers, clients } = hostsOf(settings)
+  const down = new Set<string>()
+  for (const host of random.shuffle([...servers])) {
+    const { length: ofRole } = hostsInRoleOf(settings, host).filter((other) => down.has(other))
+    const leavesClient =
+      clients.length === 0 || clientsApartFrom(settings, new Set([...down, host])).length > 0
+    if (ofRole < deploymentOf(settings, host).maxFaulty && leavesClient) down.add(host)
+  }
+  return [...down].map((host) => {
+    const atMicros = 1_000 * Math.ceil((random.uniform(0.1, 0.8) * endMicros) / 1_000)
+    const waits = [atMicros, { trigger: 'send', isSameNode: false }]
+    return {
+      action: { kind: 'crash', target: { kind: 'nodes', nodes: [numberOf(host)] } },
+      ...(random.pick(kinds) === 'power-loss' && { losesPower: true }),
+      ...(random.bernoulli(0.5) ? { atMicros: 0, chain: { waits, repeats: false } } : { atMicros }),
+      forMicros: undefined,
+    }
+  })
+}

@@ -1,0 +1,79 @@
+import { type Micros, microsPerSecond } from '../../model/index.ts'
+import type { NodeUnderTest } from './node-under-test.ts'
+import { hostsInRoleOf } from './role-faults.ts'
+import type { TestSettings } from './settings.ts'
+import type { Supervisor } from './supervisor.ts'
+import type { Timeline } from './timeline.ts'
+
+interface ShutdownsContext {
+  readonly settings: TestSettings
+  readonly timeline: Timeline
+  readonly nodes: ReadonlyMap<string, NodeUnderTest>
+  readonly supervisor: Supervisor
+  /** Whether a role may have only one shutdown under way. */
+  readonly isOnePerRole: boolean
+}
+
+const pollMicros = 100_000
+/** A host that cannot start must not hold up the others for ever. */
+const maxStartMicros = 10 * microsPerSecond
+
+/** Shuts hosts down in turn, as a rolling deployment does: each waits until the host before it is ready again. */
+export class Shutdowns {
+  readonly #context: ShutdownsContext
+  /** The host at which each shutdown that is under way has arrived. */
+  readonly #current = new Set<string>()
+  #onIdle: (() => void) | undefined
+
+  constructor(context: ShutdownsContext) {
+    this.#context = context
+  }
+
+  get isUnderWay(): boolean {
+    return this.#current.size > 0
+  }
+
+  /** Whether a shutdown of these hosts would strike any of them now. */
+  mayBegin(hosts: readonly string[]): boolean {
+    return hosts.some((host) => this.#mayShutDown(host))
+  }
+
+  /** Skips the hosts that are down when it is their turn. */
+  begin(hosts: readonly string[], downMicros: Micros, done: () => void): void {
+    const { supervisor, timeline } = this.#context
+    const index = hosts.findIndex((host) => this.#mayShutDown(host))
+    const host = hosts[index]
+    if (host === undefined) {
+      done()
+      return this.isUnderWay ? undefined : this.#onIdle?.()
+    }
+    const next = () => {
+      this.#current.delete(host)
+      this.begin(hosts.slice(index + 1), downMicros, done)
+    }
+    this.#current.add(host)
+    supervisor.shutDown(host, downMicros, () =>
+      this.#awaitReady(host, timeline.nowMicros + maxStartMicros, next),
+    )
+  }
+
+  /** Calls back once the shutdowns that are under way have ended. No other may begin meanwhile. */
+  awaitEnd(done: () => void): void {
+    if (this.isUnderWay) this.#onIdle = done
+    else done()
+  }
+
+  #mayShutDown(host: string): boolean {
+    const { settings, nodes, isOnePerRole } = this.#context
+    const rivals = isOnePerRole ? hostsInRoleOf(settings, host) : [host]
+    return nodes.get(host)?.hasProcess === true && !rivals.some((one) => this.#current.has(one))
+  }
+
+  #awaitReady(host: string, endMicros: Micros, done: () => void): void {
+    const { timeline, nodes } = this.#context
+    timeline.after(pollMicros, () => {
+      if (nodes.get(host)?.isReady || timeline.nowMicros >= endMicros) done()
+      else this.#awaitReady(host, endMicros, done)
+    })
+  }
+}

@@ -1,0 +1,60 @@
+import type { HostContext, Role, SystemDefinition } from '@quorate/core/system'
+import { defaultDeployment } from '@quorate/core/user-systems/harness/role-faults'
+import type { HostDeployment } from '@quorate/core/user-systems/protocol/workload'
+import { persistenceOf } from './redis-persistence.ts'
+
+/** What the role of a host says about its crashes and restarts. */
+export function deploymentOf(role: Role, { server }: HostContext): HostDeployment {
+  const { crashes, restart, gracePeriodMicros } = defaultDeployment
+  return {
+    crashes: role.crashes ?? crashes,
+    maxFaulty: maxFaultyOf(role),
+    restart: role.restart ?? restart,
+    gracePeriodMicros:
+      role.gracePeriodMs === undefined ? gracePeriodMicros : 1_000 * role.gracePeriodMs,
+    takesSnapshots: role.service === 'redis' && persistenceOf(role.config).mode === 'snapshots',
+    server: server.name,
+  }
+}
+
+function maxFaultyOf({ maxFaulty = 0, count = 1 }: Role): number {
+  return typeof maxFaulty === 'function' ? maxFaulty(count) : maxFaulty
+}
+
+/** Why the crashes and restarts that a system declares do not fit together, if they do not. */
+export function deploymentProblem({ roles, clients }: SystemDefinition): string | undefined {
+  for (const [name, role] of Object.entries(roles)) {
+    const problem = restartProblem(role) ?? crashProblem(role, clients === name)
+    if (problem !== undefined) return `the role ${name} ${problem}`
+  }
+  return undefined
+}
+
+function restartProblem(role: Role): string | undefined {
+  const own = (['restart', 'gracePeriodMs'] as const).find((member) => role[member] !== undefined)
+  if (role.service && own)
+    return `has both service and ${own}: Quorate stops and restarts a service itself`
+  if (role.gracePeriodMs !== undefined && (role.crashes ?? 'recover') !== 'recover')
+    return `has gracePeriodMs, but crashes: '${role.crashes}' rules out shutdowns: remove one of them`
+  return undefined
+}
+
+function crashProblem(role: Role, hasClients: boolean): string | undefined {
+  const { crashes, count = 1 } = role
+  let maxFaulty: unknown
+  try {
+    maxFaulty = maxFaultyOf(role)
+  } catch (error) {
+    return `has a function maxFaulty that throws ${String(error).split('\n', 1)[0]}`
+  }
+  if (typeof maxFaulty !== 'number' || !Number.isInteger(maxFaulty) || maxFaulty < 0)
+    return `has maxFaulty ${typeof maxFaulty === 'string' ? `'${maxFaulty}'` : String(maxFaulty)}: it must be a whole number, or a function of the count that returns one`
+  if (maxFaulty > count) return `has maxFaulty ${maxFaulty}, but a count of only ${count}`
+  if (maxFaulty === count && hasClients)
+    return `has maxFaulty ${maxFaulty}, so no client might be left to send the final requests: lower it`
+  if (crashes === 'never' && maxFaulty > 0)
+    return `has maxFaulty ${maxFaulty}, but crashes: 'never': remove one of them`
+  if (crashes === 'stop' && maxFaulty === 0)
+    return "has crashes: 'stop', so it needs maxFaulty, which says how many of its hosts may stop"
+  return undefined
+}

@@ -1,0 +1,49 @@
+import { existsSync, readdirSync, statSync, truncateSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Random } from '@quorate/core/base/random'
+import type { OwnDisk } from '@quorate/core/user-systems/protocol/lockstep'
+
+/** The share of power losses that keep nothing unsynced, which is the case that most bugs need. */
+const loseAllShare = 0.4
+
+/**
+ * The directory of one Redis. Redis syncs every file before it gives the file its name, except the append-only file. So a
+ * power loss only shortens that file. The simulated disk could leave a hole in it, which Redis would refuse to load.
+ */
+export class RedisDisk implements OwnDisk {
+  readonly #directory: string
+  #log: { readonly path: string; syncedBytes: number } | undefined
+
+  constructor(directory: string) {
+    this.#directory = directory
+  }
+
+  get isEmpty(): boolean {
+    return readdirSync(this.#directory).length === 0
+  }
+
+  has(path: string): boolean {
+    return existsSync(join(this.#directory, path))
+  }
+
+  /** Redis has opened its append-only file. What an earlier process has written to it may still not be synced. */
+  opened(path: string, bytes: number): void {
+    const earlier = this.#log?.path === path ? this.#log.syncedBytes : bytes
+    this.#log = { path, syncedBytes: Math.min(earlier, bytes) }
+  }
+
+  synced(bytes: number): void {
+    if (this.#log) this.#log.syncedBytes = bytes
+  }
+
+  losePower(random: Random): string[] {
+    const log = this.#log
+    if (!log || !this.has(log.path)) return []
+    const file = join(this.#directory, log.path)
+    const { size } = statSync(file)
+    if (size <= log.syncedBytes) return []
+    if (!random.bernoulli(loseAllShare)) log.syncedBytes += random.below(size - log.syncedBytes)
+    truncateSync(file, log.syncedBytes)
+    return [`${log.path}: lost the last ${size - log.syncedBytes} of ${size} bytes`]
+  }
+}
