@@ -4,6 +4,8 @@
 // - `deterministic`: a function that gets `log`. What it returns, and what it gives to `log.client` and `log.server`,
 //   must be the same under Quorate as on real Node.js.
 // - `withPeer`: the same, but it also gets `startPeer`, which starts a second process that it can kill or stop.
+// - `exiting`: `{ program, run }`. A second process runs `program` until the process ends, and `run` acts on it (default:
+//   sends SIGTERM). The logs of both, and the exit code or signal, must be the same as on real Node.js.
 // - `seeded`: a function whose value must depend on the seed, and on nothing else.
 // - `racy`: `{ outcomes, run, repeats }`. Real Node.js may show any of the outcomes, and Quorate must reach them all.
 //
@@ -68,6 +70,7 @@ async function expectAllOutcomes(group: CaseGroup, races: Races): Promise<void> 
 const checks = {
   deterministic: ['each case gives the result of real Node.js', expectRealResults],
   withPeer: ['a second process behaves as it does under real signals', expectRealResults],
+  exiting: ['a program ends as it does on real Node.js', expectRealResults],
   seeded: ['each random value depends on the seed alone', expectSeededResults],
   racy: ['a search reaches every outcome of each race, and no other', expectAllOutcomes],
 } as const

@@ -97,3 +97,15 @@ export async function errorCodeOf(action) {
     return error.code ?? error.name
   }
 }
+
+/** Logs the events with which a process ends. */
+export function recordExit(log) {
+  for (const name of ['beforeExit', 'exit'])
+    process.on(name, (code) => log(`${name} ${code}, exitCode ${process.exitCode}`))
+}
+
+/** Keeps the process alive until the returned function is called. */
+export function keepAlive() {
+  const timer = setInterval(() => {}, 3_600_000)
+  return () => clearInterval(timer)
+}

@@ -7,7 +7,7 @@ import { promisify } from 'node:util'
 import { selfSignedPem } from '../../sockets/testing/two-hosts.ts'
 
 /** The names under which a file of the corpus exports its cases. */
-export const kinds = ['deterministic', 'withPeer', 'seeded', 'racy'] as const
+export const kinds = ['deterministic', 'withPeer', 'exiting', 'seeded', 'racy'] as const
 
 /** The cases of one kind in one file. They run in one process. */
 export interface CaseGroup {

@@ -1,18 +1,23 @@
 // Runs the cases of one subject. This code is the same on real Node.js and under Quorate.
 
+import { runUntilExit } from './exiting-cases.mjs'
+
 /** Virtual time may pass much faster than real time, and a real machine may be busy. */
 const caseTimeoutMs = 60_000
 const defaultRepeats = 20
 
 /**
- * @param startPeer starts the second process, for the kind `withPeer`
+ * @param startPeer starts the second process, for the kinds `withPeer` and `exiting`
  * @returns the result of each case, by its name
  */
 export async function runCases({ subject, kind }, startPeer) {
   const { [kind]: cases } = await import(new URL(`../corpus/${subject}.mjs`, import.meta.url).href)
   const results = {}
-  for (const [name, one] of Object.entries(cases))
-    results[name] = kind === 'racy' ? await outcomesOf(one) : await resultOf(one, startPeer)
+  for (const [name, one] of Object.entries(cases)) {
+    const run =
+      kind === 'exiting' ? (log) => runUntilExit({ subject, name, ...one }, log, startPeer) : one
+    results[name] = kind === 'racy' ? await outcomesOf(one) : await resultOf(run, startPeer)
+  }
   return results
 }
 

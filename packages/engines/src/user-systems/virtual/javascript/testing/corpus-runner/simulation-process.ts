@@ -18,6 +18,10 @@ const [runnerFolder = '', directory = ''] = process.argv.slice(2)
 const programs = new Map<string, PreparedProgram>()
 /** It never strikes, but Quorate follows the file operations only if the plan has such a fault. */
 const diskFault = 'power-loss:n0@event-never'
+const systemNames: { readonly [kind: string]: string } = {
+  withPeer: 'with-peer',
+  exiting: 'exiting',
+}
 
 process.on('message', (question: Question) => {
   void answerOf(question).then((answer) => process.send?.(answer))
@@ -27,13 +31,13 @@ process.on('disconnect', () => {
 })
 
 async function answerOf(question: Question): Promise<Answer> {
-  const name = question.kind === 'withPeer' ? 'with-peer' : 'one-host'
-  const system = join(runnerFolder, `${name}.system.mjs`)
-  const { program } = await programOf(system)
-  const plan = await planOf(system, question)
-  emptyDirectory(directory)
+  const system = join(runnerFolder, `${systemNames[question.kind] ?? 'one-host'}.system.mjs`)
   try {
-    return { results: resultsOf(await runInVirtualTime(plan, program)) }
+    const { program } = await programOf(system)
+    const plan = await planOf(system, question)
+    emptyDirectory(directory)
+    const run = await runInVirtualTime(plan, program)
+    return { results: question.kind === 'exiting' ? resultsWithEndings(run) : resultsOf(run) }
   } catch (error) {
     return { error: String(error) }
   }
@@ -59,4 +63,15 @@ function resultsOf({ clients, failure }: TestRun): Results {
   const reply = clients.history.find(({ type }) => type === 'ok')
   if (!reply) throw new Error(failure?.text ?? JSON.stringify(clients.history.at(-1)))
   return reply.value as Results
+}
+
+/** Each case ends one process, and only the harness knows how that process ended. */
+function resultsWithEndings(run: TestRun): Results {
+  const { exits } = run.supervisor
+  return Object.fromEntries(
+    Object.entries(resultsOf(run)).map(([name, result], at) => [
+      name,
+      { ...(result as object), ended: exits[at]?.what },
+    ]),
+  )
 }
