@@ -7,13 +7,19 @@ import { defineSystem } from 'quorate/system'
 const pay = "return redis.call('LPOS', 'paid', ARGV[1]) or redis.call('RPUSH', 'paid', ARGV[1])"
 
 export default defineSystem({
-  roles: { redis: { service: 'redis' }, worker: { count: 2 } },
+  roles: {
+    // With its default snapshots, Redis would lose accepted orders in a crash.
+    redis: { service: 'redis', config: { appendonly: 'yes', appendfsync: 'always' } },
+    worker: { count: 2 },
+  },
   clients: 'worker',
-  faults: ['partition', 'pause', 'reset'], // Redis restarts empty, so a kill would lose jobs.
   client() {
     const connection = new Redis({ host: 'n0', maxRetriesPerRequest: null })
     const queue = new Queue('orders', { connection })
-    const worker = new Worker('orders', (job) => connection.eval(pay, 0, job.name), { connection })
+    // By default, BullMQ gives a job up when a second worker has died with it.
+    const options = { connection, maxStalledCount: 100 }
+    const worker = new Worker('orders', (job) => connection.eval(pay, 0, job.name), options)
+    process.on('SIGTERM', () => worker.close().then(() => process.exit()))
     for (const one of [queue, worker] as NodeJS.EventEmitter[]) one.on('error', () => {})
     return {
       order: ({ id }: { id: string }) => queue.add(id, {}).then(() => 'accepted'),

@@ -37,6 +37,7 @@ const helpLayout = {
   examples: `\
 quorate test ./register.system.ts
 quorate test ./register.system.ts --fault isolate:n0@5s+30s
+quorate test ./register.system.ts --fault shutdown:server@5s
 quorate test ./register.system.ts --budget 10m --shard 2/8
 quorate test -w echo --bin echo.py --nodes 1 --for 10s
 quorate test -w broadcast --bin node.js --for 20s --faults partition

@@ -58,7 +58,7 @@ test('that seed holds with the fencing token, and the starter overwrites no file
 })
 
 test.runIf(redisFound)(
-  `a restart makes Redis give a token twice, but not etcd${unlessRedis}`,
+  `a restart makes Redis give a token twice, but not etcd or a Redis that syncs${unlessRedis}`,
   async () => {
     const { run, replace, fence } = await starter()
     const restart = ['--fault', 'kill:n0@1s+1s', '--for', '8s', '--rate', '3', '--no-shrink']
@@ -67,5 +67,7 @@ test.runIf(redisFound)(
     replace('billing.system.ts', 'etcd', 'redis')
     const { stdout } = await run(testCommand, ...restart)
     expect(unwrapped(stdout)).toContain(redisReport.replace('...\n', ''))
+    replace('billing.system.ts', "    locks: { service: 'redis' },\n", edits[4])
+    expect((await run(testCommand, ...restart)).stdout).toMatch(/^✓ held/)
   },
 )

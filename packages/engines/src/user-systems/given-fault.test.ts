@@ -14,3 +14,11 @@ test.for([
 test('the nemesis reset is refused for a test that is no system', async () => {
   await expect(plansOf({ bin: 'node.js', nemesis: ['reset'] })).rejects.toThrow('only to a system')
 })
+
+test.for([{ faults: ['shutdown'] }, { fault: ['shutdown:1@1s'] }])(
+  '%j is refused for a test that is no system',
+  async (options) => {
+    const planOf = await plansOf({ bin: 'node.js', ...options })
+    expect(() => planOf(0, true)).toThrow('applies only to a system')
+  },
+)

@@ -1,7 +1,13 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import { nodeFault, partitionOf, shuffledVictims } from './planned-faults.ts'
-import { type basicNemeses, maxRequests, type TestSettings, workloadNamed } from './settings.ts'
+import {
+  type basicNemeses,
+  hasPassMarks,
+  maxRequests,
+  type TestSettings,
+  workloadNamed,
+} from './settings.ts'
 import { between, leader } from './swarm-extras.ts'
 import { earliestMicros, type TestFault } from './test-fault.ts'
 
@@ -60,14 +66,6 @@ export function drawLongOutage(
   const faults = actionsOf(kind, settings, random).map((one) => ({ ...one, atMicros, forMicros }))
   const keepsRequestAt = (micros: Micros) => isKept(micros - atMicros, forMicros, settings.rate)
   return { atMicros, forMicros, faults, timeLimitSeconds, keepsRequestAt }
-}
-
-/** Minutes of heartbeats and retries would decide these figures. */
-export function hasPassMarks(settings: TestSettings): boolean {
-  const { availability, maxMessagesPerOperation, maxMedianLatencyMs, maxLatencyMs } = settings
-  return (
-    (availability ?? maxMessagesPerOperation ?? maxMedianLatencyMs ?? maxLatencyMs) !== undefined
-  )
 }
 
 function actionsOf(

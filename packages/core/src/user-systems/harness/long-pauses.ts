@@ -1,9 +1,16 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import { outlasting } from './holders/lease-outages.ts'
-import { hasPassMarks, type LongOutage } from './long-outage.ts'
+import type { LongOutage } from './long-outage.ts'
 import { nodeFault } from './planned-faults.ts'
-import { hostsOf, maxRequests, numberOf, type TestSettings, workloadNamed } from './settings.ts'
+import {
+  hasPassMarks,
+  hostsOf,
+  maxRequests,
+  numberOf,
+  type TestSettings,
+  workloadNamed,
+} from './settings.ts'
 import { between } from './swarm-extras.ts'
 import type { TestFault } from './test-fault.ts'
 

@@ -3,7 +3,14 @@ import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Target } from '../../simulator/faults/fault.ts'
 import { timingOf } from './planned-faults.ts'
 import { hostsInRoleOf, mayRestart } from './role-faults.ts'
-import { hostsOf, maxRequests, numberOf, type TestSettings, workloadNamed } from './settings.ts'
+import {
+  hasPassMarks,
+  hostsOf,
+  maxRequests,
+  numberOf,
+  type TestSettings,
+  workloadNamed,
+} from './settings.ts'
 import { between } from './swarm-extras.ts'
 import type { TestFault } from './test-fault.ts'
 
@@ -36,8 +43,9 @@ export function shutdownsOfSeed(
   { endMicros, hasOutage, isTimeLimitFixed }: OtherFaults,
 ): { readonly faults: TestFault[]; readonly addedMicros: Micros } {
   const hasKills = settings.nemeses.includes('kill')
-  if (!settings.nemeses.includes('shutdown') || (hasKills && seed % seedsPerPhase !== 0))
-    return { faults: [], addedMicros: 0 }
+  // A process may be out of service for its whole grace period, which would decide a pass mark.
+  const isSpared = hasKills && (seed % seedsPerPhase !== 0 || hasPassMarks(settings))
+  if (!settings.nemeses.includes('shutdown') || isSpared) return { faults: [], addedMicros: 0 }
   const fits = settings.rate * ((endMicros + phaseMicros) / microsPerSecond) <= maxRequests
   const isAtEnd = hasKills || hasOutage
   const addedMicros = isAtEnd && fits && !isTimeLimitFixed ? phaseMicros : 0

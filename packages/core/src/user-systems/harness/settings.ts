@@ -85,3 +85,11 @@ export function nodeRolesOf({ workload }: TestSettings): NodeRoles {
   const roles = workloadNamed(workload).system?.roles
   return roles && [...roles.values()]
 }
+
+/** A search then has no long faults, since minutes of heartbeats and retries would decide these figures. */
+export function hasPassMarks(settings: TestSettings): boolean {
+  const { availability, maxMessagesPerOperation, maxMedianLatencyMs, maxLatencyMs } = settings
+  return (
+    (availability ?? maxMessagesPerOperation ?? maxMedianLatencyMs ?? maxLatencyMs) !== undefined
+  )
+}

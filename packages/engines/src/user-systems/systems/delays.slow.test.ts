@@ -1,9 +1,11 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
 import { test as testProgram } from '../test.ts'
 import type { TestOptions } from '../test-options.ts'
+import { loadSystem } from './system-file.ts'
 
 /** A server that hands out 1, 2, 3 and so on. `next` is the body of the async function that gives the next number. */
 function numbers(next: string, start = ''): string {
@@ -109,6 +111,19 @@ describe('a write outside the working directory', () => {
     writeFileSync(system, `${readFileSync(system, 'utf8')}\n${write}`)
     await expect(run(system)).rejects.toThrow(/about to change .*value while it was loaded/)
     expect(existsSync(join(dirname(system), 'value'))).toBe(false)
+  })
+
+  test('is not blamed on the file if the compiler trims its cache', async () => {
+    const cache = join(import.meta.dirname, '../../../../../node_modules/.cache', randomUUID())
+    vi.stubEnv('XDG_CACHE_HOME', cache)
+    onTestFinished(() => {
+      vi.unstubAllEnvs()
+      rmSync(cache, { recursive: true, force: true })
+    })
+    const system = numbers('return 1').replace(/mjs$/, 'ts')
+    writeFileSync(system, readFileSync(system.replace(/ts$/, 'mjs')))
+    await loadSystem(system)
+    expect(existsSync(join(cache, 'quorate/typescript.trimmed'))).toBe(true)
   })
 
   test('is allowed in the temporary directory, which is empty in each run', async () => {

@@ -39,8 +39,8 @@ export async function importWithoutWrites<Exports>(
   const guard = (path: string): void => {
     const isIn = (folder: string) => path.startsWith(realPathOf(folder) + sep)
     if (isIn(tmpdir()) && ![dirname(realPathOf(file)), process.cwd()].some(isIn)) return
-    // The compiler writes there, and not the user's code.
-    if ((path + sep).startsWith(realPathOf(cacheFolderPath('typescript')) + sep)) return
+    // The compiler writes there, and not the user's code. It also marks there when it has trimmed its folder.
+    if ((path + sep).startsWith(realPathOf(dirname(cacheFolderPath('typescript'))) + sep)) return
     const error = new UsageError(
       `${file} was about to change ${path} while it was loaded. Its top level must only define things: ` +
         'import a module that writes files from inside start or client',

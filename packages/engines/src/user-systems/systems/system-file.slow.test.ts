@@ -51,6 +51,7 @@ test.for<[string, string, number[]]>([
   },
 )
 
+const withRole = (members: string) => `roles: { server: { start() {}, count: 3, ${members} } }`
 const withCommand = (words: string) => `roles: { server: { command: () => ${words} } }`
 
 test.for<[string, string, TestOptions?]>([
@@ -80,6 +81,23 @@ test.for<[string, string, TestOptions?]>([
   ["roles: { db: { service: 'etcd', config: {} } }", 'only the service redis takes'],
   ["roles: { a: { service: 'etcd' }, b: { service: 'etcd' } }", 'only one cluster'],
   ["roles: { db: { service: 'redis' } }, clients: 'db'", 'no client can run inside redis'],
+  [withRole("crashes: 'sometimes'"), 'roles.server.crashes'],
+  [withRole("crashes: 'stop'"), 'so it needs maxFaulty'],
+  [withRole("crashes: 'never', maxFaulty: 1"), 'remove one of them'],
+  [withRole('maxFaulty: 4'), 'a count of only 3'],
+  [withRole('maxFaulty: (count) => count / 2'), 'has maxFaulty 1.5: it must be a whole number'],
+  [withRole('maxFaulty: () => missing'), 'maxFaulty that throws ReferenceError'],
+  [`${withRole('maxFaulty: 3')}, clients: 'server'`, 'no client might be left'],
+  [withRole('restart: true'), 'roles.server.restart'],
+  [withRole('gracePeriodMs: -1'), 'roles.server.gracePeriodMs'],
+  [withRole("crashes: 'never', gracePeriodMs: 1"), 'rules out shutdowns'],
+  [`${withRole("crashes: 'never'")}, faults: ['kill']`, 'crashes of every role rules it out'],
+  [withRole("crashes: 'never'"), "server 1 has crashes: 'never'", { fault: ['shutdown:n1@1s'] }],
+  [withRole("crashes: 'stop', maxFaulty: 1"), 'never restarts', { fault: ['kill:n1@1s+1s'] }],
+  [withRole("crashes: 'stop', maxFaulty: 1"), 'stop n0 and n1', { fault: ['kill:0,1@1s'] }],
+  [withRole(''), 'the role has server-0, server-1 and server-2', { fault: ['kill:server-3@1s'] }],
+  [withRole(''), 'server 0 takes no snapshots', { fault: ['snapshot:server@1s'] }],
+  ["roles: { db: { service: 'etcd', restart: 'always' } }", 'has both service and restart'],
   ['lock: {}', 'leaseMs'],
   ['requests: undefined', 'needs requests too'],
   ['', 'needs a system with a lock or an election', { fault: ['pause:holder@1s+1s'] }],

@@ -1,8 +1,8 @@
 import { Random } from '../../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../../model/index.ts'
 import type { Leases } from '../../protocol/workload.ts'
-import { hasPassMarks, type LongOutage } from '../long-outage.ts'
-import { maxRequests, type TestSettings, workloadNamed } from '../settings.ts'
+import type { LongOutage } from '../long-outage.ts'
+import { hasPassMarks, maxRequests, type TestSettings, workloadNamed } from '../settings.ts'
 import { between } from '../swarm-extras.ts'
 import type { TestFault } from '../test-fault.ts'
 import {

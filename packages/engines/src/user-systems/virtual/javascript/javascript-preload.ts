@@ -9,6 +9,7 @@ import { replaceFiles } from './files/replace-files.ts'
 import { HarnessLink } from './harness-link.ts'
 import { NodeState } from './node-state.ts'
 import { replaceRuntime } from './replace-runtime.ts'
+import { wrapFunction } from './wrapping.ts'
 
 const { flushCompileCache, syncBuiltinESMExports } = process.getBuiltinModule('node:module')
 const realSetImmediate = setImmediate
@@ -44,6 +45,7 @@ process.emit = new Proxy(process.emit, {
       realSetImmediate(afterEvent)
       return true
     }
+    if (args[0] === 'beforeExit' && !mayEmitBeforeExit()) return false
     try {
       return Reflect.apply(emit, self, args)
     } finally {
@@ -51,6 +53,26 @@ process.emit = new Proxy(process.emit, {
     }
   },
 })
+
+// A listener of `exit` may call `process.exit` again, and a library may run its own code just before the real exit.
+wrapFunction(process, 'reallyExit', (real, args) => {
+  link.exit()
+  return real(...args)
+})
+
+let isOutOfWork = false
+
+/**
+ * A listener of `beforeExit` may set a virtual timer, which Node.js cannot see. So the event loop gets one more turn. If
+ * the program then still has no work, the listeners must not run again.
+ */
+function mayEmitBeforeExit(): boolean {
+  if (isOutOfWork) return false
+  realSetImmediate(() => {
+    isOutOfWork = !node.isAlive
+  })
+  return true
+}
 
 async function startHost(hostSettings: HostSettings): Promise<void> {
   const { SystemHost } = await import('./system-host.ts')

@@ -2,8 +2,9 @@ import type { HarnessLink } from './harness-link.ts'
 import { define, wrapFunction } from './wrapping.ts'
 
 const { signals } = process.getBuiltinModule('node:os').constants
-/** libuv's `UV_ESRCH`. */
+/** libuv's `UV_ESRCH` and `UV_EINVAL`. */
 const noSuchProcess = process.platform === 'win32' ? -4040 : -3
+const noSuchSignal = process.platform === 'win32' ? -4071 : -22
 
 /** The signals that do nothing to a process without a listener. Node.js itself ignores the first two. */
 const ignored = ['SIGPIPE', 'SIGXFSZ', 'SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH']
@@ -45,7 +46,8 @@ export function replaceKill(link: HarnessLink): void {
     if (signal === 0) return isOwn ? 0 : noSuchProcess
     const name = (Object.keys(signals) as NodeJS.Signals[]).find((one) => signals[one] === signal)
     if (!link.isHost) return link.escape('sent a signal')
-    if (!isOwn || name === undefined) return link.escape('sent a signal to another process')
+    if (!isOwn) return link.escape('sent a signal to another process')
+    if (name === undefined) return noSuchSignal
     // A listener runs in a later turn of the event loop, and does not keep the process alive until then.
     if (hasListener(name)) wait(() => callListeners(name), 0).unref()
     else applyDefault(link, name)

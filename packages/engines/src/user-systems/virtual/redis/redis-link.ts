@@ -68,6 +68,7 @@ export class RedisLink implements AdapterLink {
     this.#snapshotFile = snapshotFile
     this.#loaded = mode === 'append-only file' ? mode : withoutLog
     this.#isRestart = !disk.isEmpty
+    if (this.#loaded === 'snapshot') this.#client.keepSnapshotCurrent()
     this.#server = options.start((report) => options.receive(this.#translated(report)))
   }
 
@@ -106,8 +107,7 @@ export class RedisLink implements AdapterLink {
     const reader = this.#readers.get(event.socket)
     if (event.type !== 'data' || !reader) return undefined
     const commands = event.writes.flatMap((base64) => reader.read(Buffer.from(base64, 'base64')))
-    const hasSnapshot = () => this.#options.disk.has(this.#snapshotFile)
-    for (const words of commands) this.#client.noteCommand(words, hasSnapshot)
+    for (const words of commands) this.#client.noteCommand(words)
     const [refusal] = commands.flatMap((words) => commandRefusal(words) ?? [])
     return refusal && `got the command ${refusal}`
   }

@@ -22,7 +22,7 @@ function systemWith(client: string, property = 'undefined'): string {
   writeFileSync(
     system,
     `export default {
-      roles: { redis: { service: 'redis', count: 2 } },
+      roles: { redis: { service: 'redis', count: 2, config: { save: '' } } },
       clients: 1,
       async client() { ${client} },
       requests: () => () => ({ type: 'run' }),
@@ -107,7 +107,7 @@ describe.runIf(redisFound && isLinux)(`the service redis${unlessRedis}`, () => {
     expect((await run()).traceHash).toBe(traceHash)
   })
 
-  test('restarts empty and with a new run id after a kill and a power loss', async () => {
+  test('without persistence, restarts empty and with a new run id after a kill and a power loss', async () => {
     const system = systemWith(
       `const redis = (await import('redis')).createClient({ url: 'redis://n1:6380' })
       await redis.on('error', () => {}).connect()

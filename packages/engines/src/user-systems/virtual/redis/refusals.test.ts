@@ -4,9 +4,10 @@ import { configProblem } from './config-file.ts'
 import { commandRefusal } from './refusals.ts'
 
 test.each([
-  ['bgsave', 'BGSAVE, but persistence'],
-  ['BGREWRITEAOF', 'BGREWRITEAOF, but persistence'],
-  ['config set maxmemory 1mb AppendOnly yes', 'CONFIG SET AppendOnly, but persistence'],
+  ['bgsave', 'BGSAVE, but Redis may not fork'],
+  ['BGREWRITEAOF', 'BGREWRITEAOF, but Redis may not fork'],
+  ['config set maxmemory 1mb AppendOnly yes', 'CONFIG SET AppendOnly, but a running Redis'],
+  ['config set auto-aof-rewrite-percentage 100', 'may not fork'],
   ['CONFIG SET port 1', 'CONFIG SET port, but Redis listens only'],
   ['slaveof n1 6380', 'SLAVEOF, but replication'],
   ['PSYNC ? -1', 'PSYNC, but replication'],
@@ -17,19 +18,23 @@ test.each([
   expect(commandRefusal(command.split(' '))).toContain(refusal)
 })
 
-test.each(['GET save', 'CONFIG GET save', 'CONFIG SET save ', 'replicaof no one', 'MODULE LIST'])(
-  'the command %s is allowed',
-  (command) => {
-    expect(commandRefusal(command.split(' '))).toBeUndefined()
-  },
-)
+test.each([
+  'save',
+  'GET save',
+  'CONFIG GET save',
+  'CONFIG SET save ',
+  'replicaof no one',
+  'MODULE LIST',
+])('the command %s is allowed', (command) => {
+  expect(commandRefusal(command.split(' '))).toBeUndefined()
+})
 
 test.each([
-  [{ save: '60 1' }, 'sets save, but persistence'],
+  [{ save: '60' }, 'give pairs of seconds and changes'],
   [{ 'cluster-enabled': 'yes' }, 'Redis Cluster'],
   [{ 'io-threads': 4 }, 'I/O threads'],
   [{ UnixSocket: 'socket' }, 'listens only'],
-  [{ logfile: 'log' }, 'may not use files'],
+  [{ logfile: 'log' }, 'may use no files'],
   [{ 'hz 10\nport': 1 }, 'not the name of a directive'],
 ])('the config %j is refused', (config, problem) => {
   expect(configProblem({ port: 6379, config })).toContain(problem)

@@ -12,6 +12,7 @@ import { localhost } from '../javascript/sockets/addresses.ts'
 const socket = 1
 const peerPort = 1
 const ownUser = 'quorate'
+const unreachableSavePoint = '2000000000 2000000000'
 const pollMicros = 1_000_000
 
 /** The user that lets the harness in, if the server asks for a password. */
@@ -31,6 +32,7 @@ export class SnapshotClient {
   #savePoints: readonly SavePoint[]
   #isOn: boolean
   #isConnected = false
+  #hasSavePoint = false
   /** On the server's monotonic clock. */
   #nowMicros = 0
   #savedMicros: number | undefined
@@ -44,7 +46,15 @@ export class SnapshotClient {
   }
 
   save(): void {
-    if (this.#isOn) this.#send('SAVE')
+    if (!this.#isOn) return
+    this.keepSnapshotCurrent()
+    this.#send('SAVE')
+  }
+
+  /** With any save point, FLUSHALL replaces the snapshot at once, so that the old data does not come back. */
+  keepSnapshotCurrent(): void {
+    if (this.#isOn && !this.#hasSavePoint) this.#send(`CONFIG SET save "${unreachableSavePoint}"`)
+    this.#hasSavePoint = true
   }
 
   /** Redis does the same on SIGTERM. With an append-only file, it syncs that file in any case. */
@@ -55,10 +65,9 @@ export class SnapshotClient {
   }
 
   /** Follows a command of another client, which the server is about to get. */
-  noteCommand([name = '', ...rest]: readonly string[], hasSnapshot: () => boolean): void {
+  noteCommand([name = '', ...rest]: readonly string[]): void {
     const command = name.toUpperCase()
-    // With snapshots on, Redis replaces its snapshot at once, so that the data does not come back.
-    if (command === 'FLUSHALL' && hasSnapshot()) this.save()
+    if (command === 'SAVE') this.keepSnapshotCurrent()
     if (command !== 'CONFIG' || rest[0]?.toUpperCase() !== 'SET') return
     const at = rest.findIndex((word, i) => i % 2 === 1 && word.toLowerCase() === 'save')
     if (at < 0 || !turnsSnapshotsOff(rest[at + 1] ?? 'no value')) return

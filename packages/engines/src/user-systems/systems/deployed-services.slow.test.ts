@@ -1,0 +1,34 @@
+import { join } from 'node:path'
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { redisFound, unlessRedis } from '../../testing/redis-server.ts'
+import { test as testProgram } from '../test.ts'
+
+afterEach(() => void vi.unstubAllEnvs())
+
+describe.runIf(redisFound && process.platform === 'linux')(`on Redis${unlessRedis}`, () => {
+  test.for([
+    ['queue', 'ack-first', 'each accepted job is paid'],
+    ['tokens', 'snapshots', 'no token is given twice'],
+    ['leader', 'late-step-down', 'a replaced leader steps down'],
+  ] as const)(
+    'the default search of %s finds the mistake %s, and that seed holds without it',
+    async ([name, mistake, property]) => {
+      const system = join(import.meta.dirname, `testing/${name}.system.ts`)
+      vi.stubEnv('MISTAKE', mistake)
+      const { runs, seed, replayable } = await testProgram({ system, shrink: false, threads: 1 })
+      expect([runs.at(-1)?.property, replayable]).toEqual([property, true])
+      vi.stubEnv('MISTAKE', '')
+      const fixed = await testProgram({ system, seed, runs: 1 })
+      expect(fixed.properties.filter(({ verdict }) => verdict === 'violated')).toEqual([])
+    },
+  )
+
+  test('a report says what Redis came back with', async () => {
+    const system = join(import.meta.dirname, 'testing/tokens.system.ts')
+    vi.stubEnv('MISTAKE', 'snapshots')
+    const fault = ['kill:redis@1s+100ms', 'snapshot:redis@2s', 'kill:redis@3s+100ms']
+    const { restarts, explanation } = await testProgram({ system, fault, for: '4s', shrink: false })
+    expect(restarts.map(({ loaded }) => loaded)).toEqual(['no snapshot', 'snapshot'])
+    expect(explanation?.faults.at(-1)?.text).toBe('redis restarts from its snapshot of 2.000 s')
+  })
+})
