@@ -1,6 +1,7 @@
 import { pluralize } from '@quorate/core/experiments'
 import type { ProcessExit } from '@quorate/core/user-systems/harness/supervisor'
 import type { TestRun } from '@quorate/core/user-systems/index'
+import { endedWithoutListener } from '@quorate/core/user-systems/protocol/lockstep'
 import { lastErrorOf } from './setup-errors/last-error.ts'
 
 /** How the processes of one role have ended, where that was no violation. Kills and power losses do not count. */
@@ -9,6 +10,8 @@ export interface RoleExits {
   /** How often a process has ended by itself, and was restarted by the supervisor. */
   readonly exits: number
   readonly shutdowns: number
+  /** The shutdowns that were kills, because the process had no listener for SIGTERM. */
+  readonly withoutListener: number
   /** The shutdowns that ended with a kill, because the grace period was over. */
   readonly killedAfterGracePeriod: number
   /** The uncaught exceptions that have ended a process. `seed` is the first seed in which each did. */
@@ -27,6 +30,7 @@ export function exitsOfRun({ supervisor, workload, plan }: TestRun): RoleExits[]
       role: workload.system?.roles.get(exit.node) ?? exit.node,
       exits: Number(exit.shutdown === undefined),
       shutdowns: Number(exit.shutdown !== undefined),
+      withoutListener: Number(exit.what === endedWithoutListener),
       killedAfterGracePeriod: Number(exit.shutdown === 'killed'),
       uncaughtExceptions: uncaughtIn(exit).map((text) => ({ text, count: 1, seed: plan.seed })),
     })),
@@ -42,7 +46,7 @@ function uncaughtIn({ log }: ProcessExit): string[] {
 export function totalExits(entries: readonly RoleExits[]): RoleExits[] {
   return [...new Set(entries.map(({ role }) => role))].map((role) => {
     const own = entries.filter((entry) => entry.role === role)
-    const sum = (name: 'exits' | 'shutdowns' | 'killedAfterGracePeriod') =>
+    const sum = (name: Exclude<keyof RoleExits, 'role' | 'uncaughtExceptions'>) =>
       own.reduce((total, entry) => total + entry[name], 0)
     const byText = new Map<string, UncaughtException>()
     for (const one of own.flatMap(({ uncaughtExceptions }) => uncaughtExceptions)) {
@@ -53,6 +57,7 @@ export function totalExits(entries: readonly RoleExits[]): RoleExits[] {
       role,
       exits: sum('exits'),
       shutdowns: sum('shutdowns'),
+      withoutListener: sum('withoutListener'),
       killedAfterGracePeriod: sum('killedAfterGracePeriod'),
       uncaughtExceptions: [...byText.values()].sort((one, other) => other.count - one.count),
     }
@@ -64,15 +69,20 @@ export function exitRows(totals: readonly RoleExits[]): [label: string, text: st
   const exits = totals
     .filter((one) => one.exits > 0)
     .map(({ role, exits: count }) => `${role} exited and was restarted ${timesText(count)}`)
-  const shutdowns = totals
-    .filter((one) => one.shutdowns > 0)
-    .map(({ role, shutdowns: count, killedAfterGracePeriod: killed }) => {
-      const late = killed > 0 ? `, and was killed ${timesText(killed)} after its grace period` : ''
-      return `${role} was shut down ${timesText(count)}${late}`
-    })
+  const shutdowns = totals.filter((one) => one.shutdowns > 0).map(shutdownText)
   return Object.entries({ exits, shutdowns })
     .filter(([, parts]) => parts.length > 0)
     .map(([label, parts]) => [label, parts.join('; ')])
+}
+
+function shutdownText(totals: RoleExits): string {
+  const { role, shutdowns, withoutListener, killedAfterGracePeriod: killed } = totals
+  const often = withoutListener < shutdowns ? ` ${timesText(withoutListener)}` : ''
+  return [
+    `${role} was shut down ${timesText(shutdowns)}`,
+    ...(withoutListener > 0 ? [`had no listener for SIGTERM${often}`] : []),
+    ...(killed > 0 ? [`was killed ${timesText(killed)} after its grace period`] : []),
+  ].join(', and ')
 }
 
 const maxShownExceptions = 5

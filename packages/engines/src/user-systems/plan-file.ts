@@ -53,6 +53,7 @@ const planShape: JsonShape = {
     },
     isSwarm: onOrOff.shape,
     skipsUnsupported: onOrOff.shape,
+    skipsRolesWithoutListener: onOrOff.shape,
   } satisfies { [Name in keyof TestPlan | 'schema']: JsonShape },
 }
 

@@ -29,6 +29,8 @@ export interface TestPlan {
   readonly isSwarm?: true
   /** Nobody asked for its operator's requests, so a run leaves out those that the nodes do not support. */
   readonly skipsUnsupported?: true
+  /** Its search has kills anyway, so a run stops shutting down a role once that role has had no listener for SIGTERM. */
+  readonly skipsRolesWithoutListener?: true
 }
 
 /** @throws RangeError for settings that do not fit together */

@@ -73,9 +73,10 @@ export function drawShutdowns(
     const isOfHolder = leases && own.length > 0 && random.bernoulli(holderShare)
     const others = own.length < hosts.length && random.bernoulli(serviceShare) ? [] : own
     const host = random.pick(others.length > 0 ? others : hosts.filter((one) => !own.includes(one)))
-    const nodes = random.bernoulli(inTurnShare)
-      ? random.shuffle(hostsInRoleOf(settings, host)).slice(0, maxHostsInTurn)
-      : [host]
+    const nodes =
+      random.bernoulli(inTurnShare) && hostsOf(settings).servers.includes(host)
+        ? random.shuffle(hostsInRoleOf(settings, host)).slice(0, maxHostsInTurn)
+        : [host]
     const target: Target = isOfHolder
       ? { kind: 'role', role: 'holder' }
       : { kind: 'nodes', nodes: nodes.map(numberOf) }
@@ -90,7 +91,7 @@ export function drawShutdowns(
 
 /** The hosts that a search may kill and restart. With a lock or an election, the clients are among them. */
 function hostsToShutDown(settings: TestSettings): string[] {
-  const { leases } = workloadNamed(settings.workload).system ?? {}
-  const hosts = leases ? settings.nodeIds : hostsOf(settings).servers
+  const { leases, servers = [] } = workloadNamed(settings.workload).system ?? {}
+  const hosts = leases ? settings.nodeIds : servers
   return hosts.filter((host) => mayRestart(settings, host))
 }

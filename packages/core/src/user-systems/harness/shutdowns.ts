@@ -1,17 +1,16 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { endedWithoutListener } from '../protocol/lockstep.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
+import type { TestPlan } from './plan.ts'
 import { hostsInRoleOf } from './role-faults.ts'
-import type { TestSettings } from './settings.ts'
 import type { Supervisor } from './supervisor.ts'
 import type { Timeline } from './timeline.ts'
 
 interface ShutdownsContext {
-  readonly settings: TestSettings
+  readonly plan: TestPlan
   readonly timeline: Timeline
   readonly nodes: ReadonlyMap<string, NodeUnderTest>
   readonly supervisor: Supervisor
-  /** Whether a role may have only one shutdown under way. */
-  readonly isOnePerRole: boolean
 }
 
 const pollMicros = 100_000
@@ -35,7 +34,7 @@ export class Shutdowns {
 
   /** Whether a shutdown of these hosts would strike any of them now. */
   mayBegin(hosts: readonly string[]): boolean {
-    return hosts.some((host) => this.#mayShutDown(host))
+    return hosts.some((host) => this.#mayShutDown(host) && !this.#isOnlyAnotherKill(host))
   }
 
   /** Skips the hosts that are down when it is their turn. */
@@ -64,9 +63,19 @@ export class Shutdowns {
   }
 
   #mayShutDown(host: string): boolean {
-    const { settings, nodes, isOnePerRole } = this.#context
-    const rivals = isOnePerRole ? hostsInRoleOf(settings, host) : [host]
+    const { plan, nodes } = this.#context
+    // A search stands for deployments, which replace one host of a role at a time.
+    const rivals = plan.isSwarm ? hostsInRoleOf(plan.settings, host) : [host]
     return nodes.get(host)?.hasProcess === true && !rivals.some((one) => this.#current.has(one))
+  }
+
+  #isOnlyAnotherKill(host: string): boolean {
+    const { plan, supervisor } = this.#context
+    const role = hostsInRoleOf(plan.settings, host)
+    const earlier = supervisor.exits.filter(({ node, shutdown }) => shutdown && role.includes(node))
+    const lacksListener =
+      earlier.length > 0 && earlier.every(({ what }) => what === endedWithoutListener)
+    return plan.skipsRolesWithoutListener === true && lacksListener
   }
 
   #awaitReady(host: string, endMicros: Micros, done: () => void): void {

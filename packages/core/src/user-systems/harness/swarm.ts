@@ -98,12 +98,14 @@ export function drawSwarmPlan(
     ...shutdowns.faults,
     ...drawLastingCrashes(settings, endMicros, new Random(seed).split('lasting crashes')),
   ]
+  const hasKills = settings.nemeses.includes('kill')
   const hasBursts = workloadNamed(own.workload).system !== undefined && !hasLegacyResets
   return {
     ...plan,
     requests: requestsOf(plan, shutdowns.addedMicros, outage, hasBursts),
     faults: plannedFaults(own, faults, random),
     isSwarm: true,
+    ...(shutdowns.faults.length > 0 && hasKills && { skipsRolesWithoutListener: true }),
   }
 }
 

@@ -159,9 +159,7 @@ export class TestRun {
     this.#conflicts = new ConflictingCommits(this.#quorumContext(replicasKeepEntries))
     this.supervisor = this.#newSupervisor()
     const { supervisor } = this
-    // A search stands for deployments, which replace one host of a role at a time.
-    const isOnePerRole = plan.isSwarm === true
-    this.#shutdowns = new Shutdowns({ settings, timeline, nodes, supervisor, isOnePerRole })
+    this.#shutdowns = new Shutdowns({ plan, timeline, nodes, supervisor })
     this.nemesis = this.#newNemesis(random.split('nemesis'))
     this.clients = new WorkloadClients({ workload, settings, timeline, trace, calls, malformed })
   }

@@ -21,6 +21,9 @@ export interface OwnDisk {
 /** What the harness can tell the host of a system, as the line `{"order":"terminate"}`: SIGTERM, or a snapshot of Redis. */
 export type HostOrder = 'terminate' | 'save'
 
+/** The `failure` of a host for which the order `terminate` is a kill. */
+export const endedWithoutListener = 'was ended by SIGTERM, for which it has no listener'
+
 /** What a Redis has found on its disk when it started. */
 export type LoadedData = 'snapshot' | 'append-only file' | 'no snapshot' | 'no persistence'
 

@@ -85,7 +85,7 @@ describe('a shutdown', () => {
   const ignoreSignal = "process.on('SIGTERM', () => {})"
 
   test.for([
-    ['', '', '1 s: n0 was ended by SIGTERM'],
+    ['', '', '1 s: n0 was ended by SIGTERM, for which it has no listener'],
     ["process.on('SIGTERM', () => server.close())", '', '1 s: n0 exited with code 0'],
     [ignoreSignal, '', '31 s: n0 was ended by SIGKILL'],
     [ignoreSignal, 'gracePeriodMs: 5_000', '6 s: n0 was ended by SIGKILL'],
@@ -106,11 +106,27 @@ describe('a shutdown', () => {
 
   test('waits for a paused process, and ends with a process that a fault kills', async () => {
     const paused = await run(smallService(), { fault: ['pause:n0@0.5s+2s', 'shutdown:n0@1s'] })
-    expect(paused.endings).toEqual(['2 s: n0 was ended by SIGTERM'])
+    expect(paused.endings).toEqual(['2 s: n0 was ended by SIGTERM, for which it has no listener'])
     const fault = ['shutdown:n0@1s', 'kill:n0@2s+100ms']
     const killed = await run(smallService({ start: ignoreSignal }), { fault })
     expect(killed).toMatchObject({ verdict: 'held', endings: [] })
     expect(killed.restartsAndCrashes).toEqual(['crash n0', 'start n0'])
+  })
+
+  test('of the default search is repeated only if the role has a listener', async () => {
+    const search = {
+      fault: [],
+      for: '16s',
+      rate: 1,
+      seed: 6,
+      runs: 1,
+      faults: ['kill', 'shutdown'],
+    }
+    const start = "process.on('SIGTERM', () => process.exit())"
+    expect((await run(smallService({ start }), search)).endings.length).toBeGreaterThan(1)
+    expect((await run(smallService(), search)).report).toContain(
+      'shutdowns: server was shut down once, and had no listener for SIGTERM',
+    )
   })
 
   test('sends no further request to a client inside the process', async () => {

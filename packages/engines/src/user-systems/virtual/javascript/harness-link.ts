@@ -105,9 +105,12 @@ export class HarnessLink {
     this.reporter.report({})
   }
 
-  /** Ends the process as a signal without a listener does, which runs none of the program's code. */
-  endBySignal(name: string): never {
-    this.reporter.report({ failure: `was ended by ${name}` })
+  /**
+   * Ends the process as a signal without a listener does, which runs none of the program's code.
+   * @param failure words that follow the node's name
+   */
+  endBySignal(failure: string): never {
+    this.reporter.report({ failure })
     return killProcess()
   }
 

@@ -1,3 +1,4 @@
+import { endedWithoutListener } from '@quorate/core/user-systems/protocol/lockstep'
 import type { HarnessLink } from './harness-link.ts'
 import { define, wrapFunction } from './wrapping.ts'
 
@@ -11,10 +12,10 @@ const ignored = ['SIGPIPE', 'SIGXFSZ', 'SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH
 /** These stop a process without a listener, or open its inspector. */
 const unsupported = ['SIGSTOP', 'SIGTSTP', 'SIGTTIN', 'SIGTTOU', 'SIGUSR1']
 
-/** Gives a signal to the program's listeners. Without a listener, the signal has its default effect. */
-export function receiveSignal(link: HarnessLink, name: NodeJS.Signals): void {
-  if (hasListener(name)) callListeners(name)
-  else applyDefault(link, name)
+/** Gives the harness's SIGTERM to the program's listeners. */
+export function receiveSigterm(link: HarnessLink): void {
+  if (hasListener('SIGTERM')) callListeners('SIGTERM')
+  else link.endBySignal(endedWithoutListener)
 }
 
 function hasListener(name: NodeJS.Signals): boolean {
@@ -27,7 +28,7 @@ function callListeners(name: NodeJS.Signals): void {
 
 function applyDefault(link: HarnessLink, name: NodeJS.Signals): void {
   if (unsupported.includes(name)) link.escape(`sent itself ${name}`)
-  if (!ignored.includes(name)) link.endBySignal(name)
+  if (!ignored.includes(name)) link.endBySignal(`was ended by ${name}`)
 }
 
 /**

@@ -5,7 +5,7 @@ import { defaultExportOf } from '../../../user-files/default-export.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
 import { installHolderAgent } from './holder-agent.ts'
-import { receiveSignal } from './signals.ts'
+import { receiveSigterm } from './signals.ts'
 import { HostSockets } from './sockets/host-sockets.ts'
 import type { ThreadPool } from './thread-pool/thread-pool.ts'
 import type { Timers } from './time/timers.ts'
@@ -76,7 +76,7 @@ export class SystemHost {
     const message = JSON.parse(line) as Call | SocketEvent | { readonly order: HostOrder }
     if ('order' in message) {
       this.#isTerminating = true
-      return receiveSignal(this.#link, 'SIGTERM')
+      return receiveSigterm(this.#link)
     }
     if ('body' in message) return void this.#answer(message)
     if (message.type === 'error' && message.code === 'ECONNREFUSED') this.#counts.refusals += 1

@@ -71,7 +71,7 @@ function resultsWithEndings(run: TestRun): Results {
   return Object.fromEntries(
     Object.entries(resultsOf(run)).map(([name, result], at) => [
       name,
-      { ...(result as object), ended: exits[at]?.what },
+      { ...(result as object), ended: exits[at]?.what.replace(/, .*/, '') },
     ]),
   )
 }
