@@ -94,7 +94,7 @@ export async function readPlan(path: string, system?: string): Promise<TestPlan>
     checkNodeIds(settings)
     if (system === undefined) await loadWorkload(settings.workload)
     checkHosts(settings)
-    checkGivenFaults(settings)
+    checkGivenFaults({ ...settings, faults: withoutSnapshots(settings.faults) })
     checkFaultsOfPlan(plan)
     checkRequests(plan)
     checkDelays(plan)
@@ -117,9 +117,12 @@ function checkFaultsOfPlan({ faults, settings }: TestPlan): void {
     if (action.kind === 'shutdown' && !isSystem)
       throw new RangeError(`fault '${spec}': shutdown applies only to a system`)
   }
-  // After a fix to its config, a Redis may ignore the plan's snapshots, and the plan must still run.
-  const others = faults.filter((spec) => !spec.startsWith('snapshot:'))
-  if (isSystem) checkFaultsOfRoles(settings, others)
+  if (isSystem) checkFaultsOfRoles(settings, withoutSnapshots(faults))
+}
+
+/** After a fix to its config, a Redis may take no snapshots any more, and the plan must still run. */
+function withoutSnapshots(faults: readonly string[]): string[] {
+  return faults.filter((spec) => !spec.startsWith('snapshot:'))
 }
 
 function checkNodeIds({ nodeIds }: TestSettings): void {

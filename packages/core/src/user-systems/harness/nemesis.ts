@@ -9,8 +9,9 @@ import type { Operator } from './operator.ts'
 import {
   allowedNodes,
   deploymentOf,
-  hostsInRoleOf,
   isLastingCrash,
+  mayRestart,
+  mayStayDown,
   roleAllows,
 } from './role-faults.ts'
 import { hostsOf, numberOf, type TestSettings } from './settings.ts'
@@ -27,6 +28,7 @@ import {
   type TestAction,
   type TestFault,
   withNodes,
+  withTargets,
 } from './test-fault.ts'
 import type { TestNetwork } from './test-network.ts'
 import type { TestTrace } from './test-trace.ts'
@@ -171,49 +173,49 @@ export class Nemesis {
       )
     }
     const candidates = candidatesFor(planned.action, settings)
-    const all = allowedNodes(settings, planned, candidates).filter(
-      (node) => !this.#exceedsMaxFaulty(planned, `n${node}`),
-    )
+    const all = allowedNodes(settings, planned, candidates)
     const it = numberOf(firedBy ?? random.pick(serversFor(planned, settings)))
     const leader = () => {
       this.hasGuessedLeader ||= facts.leader === undefined
       return facts.leader === undefined ? it : numberOf(facts.leader)
     }
-    const action = withNodes(planned.action, all, random, { it, leader, holder })
-    const isSpared = action && all.length < candidates.length && namesIn(action).length === 0
+    const aimed = withNodes(planned.action, all, random, { it, leader, holder })
+    const action = aimed && isLastingCrash(planned) ? this.#withinMaxFaulty(aimed) : aimed
+    const isRestricted = all.length < candidates.length || (aimed && namesIn(aimed).length > 0)
+    const isSpared = action && isRestricted && namesIn(action).length === 0
     const { chain: _, ...rest } = planned
     const fault = action && { ...rest, action, atMicros: timeline.testMicros }
     if (fault && !isSpared && this.#begin(fault, random)) this.#missed.delete(planned)
     else this.#missed.add(planned)
   }
 
-  /** Whether a fault would stop one host too many of a role whose hosts never restart. */
-  #exceedsMaxFaulty(fault: TestFault, host: string): boolean {
-    const { crashes } = deploymentOf(this.#victims.settings, host)
-    return crashes === 'stop' && isLastingCrash(fault) && !this.#mayStayDown(host)
-  }
-
-  #mayStayDown(host: string): boolean {
-    const { settings } = this.#victims
-    const down = hostsInRoleOf(settings, host).filter((one) => this.stayingDown.has(one))
-    return down.length < deploymentOf(settings, host).maxFaulty
+  /** A lasting crash without the hosts that would be too many for a role whose hosts never restart. */
+  #withinMaxFaulty(action: TestAction): TestAction {
+    const down = new Set(this.stayingDown)
+    const nodes = namesIn(action).filter((host) => {
+      if (mayStayDown(this.#victims.settings, host, down)) down.add(host)
+      return down.has(host) || mayRestart(this.#victims.settings, host)
+    })
+    return withTargets(action, () => ({ kind: 'nodes', nodes: nodes.map(numberOf) }))
   }
 
   /** @returns the nodes that take the request, or undefined if the fault is no request */
   #request({ kind }: TestAction, names: readonly string[]): readonly string[] | undefined {
-    const { operator, connections, nodes, shutdowns } = this.#victims
+    const { settings, operator, connections, nodes, shutdowns } = this.#victims
     if (kind === 'shutdown') return shutdowns.mayBegin(names) ? names : []
     if (!isOperatorKind(kind)) return undefined
     if (!connections) return names.filter((name) => operator.request(kind, name))
     // The only request that a system has is the one for a snapshot of Redis.
-    const running = names.filter((name) => nodes.get(name)?.hasProcess)
+    const running = names.filter(
+      (name) => deploymentOf(settings, name).takesSnapshots && nodes.get(name)?.hasProcess,
+    )
     for (const name of running) nodes.get(name)?.tell('save')
     return running
   }
 
   /** @returns false if the fault's message is not in flight, or its request cannot be made */
   #begin(fault: TestFault, random: Random): boolean {
-    const { timeline, trace, network, shutdowns } = this.#victims
+    const { settings, timeline, trace, network, shutdowns } = this.#victims
     const { action, forMicros } = fault
     const { kind } = action
     const names = namesIn(action)
@@ -236,7 +238,8 @@ export class Nemesis {
     }
     for (const name of names) {
       if (kind === 'restart') this.stayingDown.delete(name)
-      if (isLastingCrash(fault) && this.#mayStayDown(name)) this.stayingDown.add(name)
+      if (isLastingCrash(fault) && mayStayDown(settings, name, this.stayingDown))
+        this.stayingDown.add(name)
     }
     if (!hasNoDuration(fault)) this.#active.set(fault, hit)
     if (kind === 'shutdown') shutdowns.begin(hit, forMicros ?? 0, () => this.#end(fault))

@@ -35,6 +35,7 @@ export class RestoredData {
       snapshot: `restarts from its snapshot of ${saved}`,
       'append-only file': 'restarts from its append-only file',
       'no snapshot': 'restarts empty, since it has no snapshot yet',
+      'no append-only file': 'restarts empty, since its append-only file is gone',
       'no persistence': 'restarts empty, since its persistence is off',
     }[loaded]
     this.restarts.push({ node, atMicros: this.#timeline.testMicros, loaded, what })

@@ -39,6 +39,16 @@ export function mayRestart(settings: TestSettings, host: string): boolean {
   return deploymentOf(settings, host).crashes === 'recover'
 }
 
+/** Whether a host's role lets it stay down beside the hosts that are down already. */
+export function mayStayDown(
+  settings: TestSettings,
+  host: string,
+  down: ReadonlySet<string>,
+): boolean {
+  const { length } = hostsInRoleOf(settings, host).filter((other) => down.has(other))
+  return length < deploymentOf(settings, host).maxFaulty
+}
+
 /** Whether a host's role lets this fault strike it. */
 export function roleAllows(settings: TestSettings, fault: Untimed, host: string): boolean {
   const { crashes } = deploymentOf(settings, host)
@@ -72,22 +82,22 @@ export function clientsApartFrom(settings: TestSettings, down: ReadonlySet<strin
 
 const shareWithLastingCrashes = 2 / 3
 
-/** In most seeds, up to `maxFaulty` hosts of each role crash for good. Some client is left to send the final requests. */
+/** In most seeds, up to `maxFaulty` hosts of each role crash for good. A user who gives faults chooses those hosts. */
 export function drawLastingCrashes(
   settings: TestSettings,
   endMicros: Micros,
   random: Random,
 ): TestFault[] {
   const kinds = settings.nemeses.filter((name) => name === 'kill' || name === 'power-loss').sort()
-  if (kinds.length === 0 || !random.bernoulli(shareWithLastingCrashes)) return []
-  const { servers, clients } = hostsOf(settings)
+  if (
+    kinds.length === 0 ||
+    settings.faults.length > 0 ||
+    !random.bernoulli(shareWithLastingCrashes)
+  )
+    return []
   const down = new Set<string>()
-  for (const host of random.shuffle([...servers])) {
-    const { length: ofRole } = hostsInRoleOf(settings, host).filter((other) => down.has(other))
-    const leavesClient =
-      clients.length === 0 || clientsApartFrom(settings, new Set([...down, host])).length > 0
-    if (ofRole < deploymentOf(settings, host).maxFaulty && leavesClient) down.add(host)
-  }
+  for (const host of random.shuffle([...hostsOf(settings).servers]))
+    if (mayStayDown(settings, host, down)) down.add(host)
   return [...down].map((host) => {
     const atMicros = 1_000 * Math.ceil((random.uniform(0.1, 0.8) * endMicros) / 1_000)
     const waits = [atMicros, { trigger: 'send', isSameNode: false }]

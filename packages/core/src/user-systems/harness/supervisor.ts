@@ -95,6 +95,12 @@ export class Supervisor {
     node.tell('terminate')
   }
 
+  /** A process that a fault has restarted may crash on what the previous one has left behind. */
+  processStarted({ name, starts }: NodeUnderTest): void {
+    const isSupervised = deploymentOf(this.#context.settings, name).restart !== 'no'
+    if (isSupervised && starts > 1 && !this.#recovery) this.#watchFor(calmMicros)
+  }
+
   /** The process has ended for any reason, which may be a fault. */
   processEnded(host: string): void {
     const termination = this.#terminations.get(host)
@@ -131,7 +137,7 @@ export class Supervisor {
   faultsEnded(limitMicros: Micros): void {
     const fromMicros = this.#context.timeline.nowMicros
     this.#recovery = { fromMicros, limitMicros, crashes: new Map() }
-    // The end of a fault may have started a process, which may crash.
+    // A process may crash on what arrives when a partition or a pause has ended.
     if (this.supervisedHosts > 0) this.#watchFor(backoff.resetMicros)
   }
 

@@ -314,6 +314,7 @@ export class TestRun {
     const { name, starts } = node
     this.connections?.started(name)
     this.clients.restarted(name)
+    this.supervisor.processStarted(node)
     const client = this.#calls.newClient()
     // A supervisor may have to start a process several times before the test begins.
     const isFirst = () => !this.#readyNodes.has(name) && node.starts === starts && node.hasProcess

@@ -25,7 +25,12 @@ export type HostOrder = 'terminate' | 'save'
 export const endedWithoutListener = 'was ended by SIGTERM, for which it has no listener'
 
 /** What a Redis has found on its disk when it started. */
-export type LoadedData = 'snapshot' | 'append-only file' | 'no snapshot' | 'no persistence'
+export type LoadedData =
+  | 'snapshot'
+  | 'append-only file'
+  | 'no snapshot'
+  | 'no append-only file'
+  | 'no persistence'
 
 export interface NodeStart {
   readonly name: string

@@ -50,7 +50,7 @@ function progress(run: TestRun): TestProperty[] {
   )
   const last = completions.at(-1)
   if (workload.system)
-    return workload.system.clients.length > 0 ? [systemProgress(completions)] : []
+    return workload.system.clients.length > 0 ? [systemProgress(run, completions)] : []
   if (nemesis.hasLastingCrash)
     return [propertyResult(name, { count: 0, text: 'a --fault has crashed a node permanently' })]
   if (!last) return []
@@ -63,8 +63,17 @@ function progress(run: TestRun): TestProperty[] {
   return [{ name, verdict: 'violated', detail, node: last.node, events: [last.index] }]
 }
 
-function systemProgress(completions: readonly HistoryEvent[]): TestProperty {
+function systemProgress(run: TestRun, completions: readonly HistoryEvent[]): TestProperty {
   const name = 'every client is served after the faults'
+  if (
+    completions.length === 0 &&
+    run.workload.finalInvocations &&
+    run.nemesis.stayingDown.size > 0
+  ) {
+    const detail =
+      'no client sent the final requests, since the server of each stayed down: raise --clients'
+    return { name, verdict: 'inconclusive', detail }
+  }
   if (completions.length === 0)
     return propertyResult(name, { count: 0, text: 'the system has no finalRequests' })
   const failed = completions.find(({ type }) => type !== 'ok')

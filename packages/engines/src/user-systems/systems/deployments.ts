@@ -22,12 +22,26 @@ function maxFaultyOf({ maxFaulty = 0, count = 1 }: Role): number {
 }
 
 /** Why the crashes and restarts that a system declares do not fit together, if they do not. */
-export function deploymentProblem({ roles, clients }: SystemDefinition): string | undefined {
+export function deploymentProblem(
+  { roles }: SystemDefinition,
+  clients: readonly HostContext[],
+): string | undefined {
   for (const [name, role] of Object.entries(roles)) {
-    const problem = restartProblem(role) ?? crashProblem(role, clients === name)
+    const servers = clients.flatMap(({ server }) => (server.role === name ? server.name : []))
+    const problem =
+      restartProblem(role) ?? crashProblem(role) ?? clientProblem(role, new Set(servers).size)
     if (problem !== undefined) return `the role ${name} ${problem}`
   }
   return undefined
+}
+
+/** @param servers how many of the role's hosts have a client, or are the `server` of one */
+function clientProblem(role: Role, servers: number): string | undefined {
+  const maxFaulty = maxFaultyOf(role)
+  if (servers === 0 || servers > maxFaulty) return undefined
+  const remedy =
+    maxFaulty < (role.count ?? 1) ? `give at least ${maxFaulty + 1} clients` : 'lower it'
+  return `has maxFaulty ${maxFaulty}, but a client whose server stays down sends no final requests, so no client might be left: ${remedy}`
 }
 
 function restartProblem(role: Role): string | undefined {
@@ -39,7 +53,7 @@ function restartProblem(role: Role): string | undefined {
   return undefined
 }
 
-function crashProblem(role: Role, hasClients: boolean): string | undefined {
+function crashProblem(role: Role): string | undefined {
   const { crashes, count = 1 } = role
   let maxFaulty: unknown
   try {
@@ -50,8 +64,6 @@ function crashProblem(role: Role, hasClients: boolean): string | undefined {
   if (typeof maxFaulty !== 'number' || !Number.isInteger(maxFaulty) || maxFaulty < 0)
     return `has maxFaulty ${typeof maxFaulty === 'string' ? `'${maxFaulty}'` : String(maxFaulty)}: it must be a whole number, or a function of the count that returns one`
   if (maxFaulty > count) return `has maxFaulty ${maxFaulty}, but a count of only ${count}`
-  if (maxFaulty === count && hasClients)
-    return `has maxFaulty ${maxFaulty}, so no client might be left to send the final requests: lower it`
   if (crashes === 'never' && maxFaulty > 0)
     return `has maxFaulty ${maxFaulty}, but crashes: 'never': remove one of them`
   if (crashes === 'stop' && maxFaulty === 0)

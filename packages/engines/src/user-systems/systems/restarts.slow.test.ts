@@ -54,13 +54,29 @@ describe('a supervisor', () => {
 
   test.for([
     ['as it starts', "if (isRestart) throw new Error('the lock file exists')"],
-    ['after it has served for a while', 'if (isRestart) setTimeout(() => process.exit(1), 8_000)'],
+    ['after it has served for a while', 'if (isRestart) setTimeout(() => process.exit(1), 40_000)'],
   ])('blames a process that keeps crashing %s', async ([, start = '']) => {
     const system = smallService({ role: "restart: 'always'", start })
     expect((await run(system, { fault: ['kill:server@2s'] })).violation).toMatchObject({
       name: 'no process keeps crashing after the faults',
       detail: expect.stringMatching(/^n0 exited with code 1, and has crashed \d+ times/),
     })
+  })
+
+  test.for([
+    "process.on('SIGTERM', () => server.close()); if (!isRestart) setTimeout(() => process.kill(process.pid), 1_000)",
+    'if (!isRestart) setTimeout(() => server.close(), 1_000)',
+  ])('restarts a process with a client when it runs out of work: %s', async (start) => {
+    const system = smallService({ role: "restart: 'always'", start, members: "clients: 'server'" })
+    expect(await run(system)).toMatchObject({ verdict: 'held', exits: [{ exits: 1 }] })
+  })
+
+  test('restarts a process whose start throws, even if it listens for rejections', async () => {
+    const start = `process.on('unhandledRejection', () => {})
+      if (isRestart && !fs.existsSync('failed')) { fs.writeFileSync('failed', ''); throw new Error('down') }`
+    const system = smallService({ role: "restart: 'always'", start })
+    const result = await run(system, { fault: ['kill:server@1s+100ms'] })
+    expect(result).toMatchObject({ verdict: 'held', endings: ['1 s: n0 exited with code 1'] })
   })
 
   test('does not blame crashes that end by themselves', async () => {
@@ -151,6 +167,21 @@ describe('a role', () => {
       missedFaults: ['crash:leader@1s+100ms'],
       restartsAndCrashes: ['crash n1', 'start n1'],
     })
+  })
+
+  test("with crashes: 'stop' loses no more than maxFaulty hosts", async () => {
+    const role = "count: 3, crashes: 'stop', maxFaulty: 2"
+    const start = "if (name === 'n2') console.log('[quorate] leader 1')"
+    const system = smallService({ role, start, members: 'clients: 3' })
+    const result = await run(system, { fault: ['kill:leader@1s', 'kill:0,1@2s'] })
+    expect(result).toMatchObject({ verdict: 'held', restartsAndCrashes: ['crash n2', 'crash n0'] })
+    await expect(run(system, { fault: ['kill:all@1s'] })).rejects.toThrow('has maxFaulty 2')
+  })
+
+  test('is inconclusive if the server of every client stays down', async () => {
+    const system = smallService({ role: 'count: 2, maxFaulty: 1', members: 'clients: 2' })
+    const result = await run(system, { fault: ['kill:server-0@1s'], clients: 1 })
+    expect(result.verdict).toBe('inconclusive')
   })
 
   test('keeps maxFaulty hosts down after the faults, and the other clients must be served', async () => {

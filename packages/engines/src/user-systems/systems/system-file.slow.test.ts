@@ -88,6 +88,7 @@ test.for<[string, string, TestOptions?]>([
   [withRole('maxFaulty: (count) => count / 2'), 'has maxFaulty 1.5: it must be a whole number'],
   [withRole('maxFaulty: () => missing'), 'maxFaulty that throws ReferenceError'],
   [`${withRole('maxFaulty: 3')}, clients: 'server'`, 'no client might be left'],
+  [`${withRole('maxFaulty: 1')}, clients: 1`, 'give at least 2 clients'],
   [withRole('restart: true'), 'roles.server.restart'],
   [withRole('gracePeriodMs: -1'), 'roles.server.gracePeriodMs'],
   [withRole("crashes: 'never', gracePeriodMs: 1"), 'rules out shutdowns'],

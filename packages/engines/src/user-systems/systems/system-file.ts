@@ -236,8 +236,7 @@ function checkSystem(file: string, system: SystemDefinition): void {
   } = system
   const names = Object.keys(roles)
   const hasLeases = leasesOf(system) !== undefined
-  const problem =
-    clientProblem(system, hasLeases) ?? readyRoleProblem(system) ?? deploymentProblem(system)
+  const problem = clientProblem(system, hasLeases) ?? readyRoleProblem(system)
   if (problem) refuse(problem)
   if (names.length === 0) refuse('roles is empty: say how to start at least one server')
   if (system.faults && system.nemeses)
@@ -253,8 +252,11 @@ function checkSystem(file: string, system: SystemDefinition): void {
     if (!command && !start && !service && clients !== name)
       refuse(`the role ${name} needs command or start`)
   }
-  if (hostContextsOf(system).length > maxHosts)
-    refuse(`a system may have at most ${maxHosts} hosts`)
+  const hosts = hostContextsOf(system)
+  if (hosts.length > maxHosts) refuse(`a system may have at most ${maxHosts} hosts`)
+  const ofClients = hosts.filter((host) => isClient(system, host))
+  const ofDeployment = deploymentProblem(system, ofClients)
+  if (ofDeployment) refuse(ofDeployment)
   if (!hasLeases && !model && !converges && Object.keys(properties).length === 0)
     refuse(
       'nothing would be checked: give a model, converges: true, properties, a lock or an election',

@@ -18,7 +18,7 @@ export function replaceRuntime(node: NodeState): void {
   replaceTimers(node.timers)
   replaceStandardStreams(node.streams)
   reportEscapes(node.link)
-  replaceKill(node.link)
+  replaceKill(node.link, () => node.host?.beginTermination())
   replaceRandomness(node)
   replaceClocks(node)
   replacePerformanceTimeline(node)

@@ -34,8 +34,9 @@ function applyDefault(link: HarnessLink, name: NodeJS.Signals): void {
 /**
  * A node is the only process on its machine, which is what the signal 0 finds when a lock file names another process. The
  * host of a system may also signal itself.
+ * @param terminating called when the process asks itself to end
  */
-export function replaceKill(link: HarnessLink): void {
+export function replaceKill(link: HarnessLink, terminating: () => void): void {
   // `process.kill` checks its arguments and then calls `_kill`. The adapter needs the real `_kill` to end the process.
   const realKill: unknown = Reflect.get(process, '_kill')
   const restore = () => define(process, '_kill', realKill)
@@ -49,6 +50,7 @@ export function replaceKill(link: HarnessLink): void {
     if (!link.isHost) return link.escape('sent a signal')
     if (!isOwn) return link.escape('sent a signal to another process')
     if (name === undefined) return noSuchSignal
+    if (name === 'SIGTERM' || name === 'SIGINT') terminating()
     // A listener runs in a later turn of the event loop, and does not keep the process alive until then.
     if (hasListener(name)) wait(() => callListeners(name), 0).unref()
     else applyDefault(link, name)

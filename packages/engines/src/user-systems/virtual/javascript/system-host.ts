@@ -67,15 +67,25 @@ export class SystemHost {
 
   get keepsProgramAlive(): boolean {
     const { isClient, hasScript } = this.#settings
-    // After SIGTERM, the process must be able to run out of work, as it does outside a test.
-    const awaitsHarness = !this.#isTerminating && (isClient || (this.#isStarting && !hasScript))
-    return awaitsHarness || this.sockets.keepProgramAlive
+    const awaitsHarness = isClient || (this.#isStarting && !hasScript)
+    return (awaitsHarness && !this.#mayRunOutOfWork) || this.sockets.keepProgramAlive
+  }
+
+  /** Whether the process may end because it has nothing left to do, although the harness could still call its client. */
+  get #mayRunOutOfWork(): boolean {
+    const canEndItself = this.#hasListened || process.exitCode !== undefined
+    return this.#isTerminating || (this.#settings.isSupervised && !this.#isStarting && canEndItself)
+  }
+
+  /** From now on the client gets no requests, and does not keep the process alive. */
+  beginTermination(): void {
+    this.#isTerminating = true
   }
 
   receive(line: string): void {
     const message = JSON.parse(line) as Call | SocketEvent | { readonly order: HostOrder }
     if ('order' in message) {
-      this.#isTerminating = true
+      this.beginTermination()
       return receiveSigterm(this.#link)
     }
     if ('body' in message) return void this.#answer(message)
@@ -90,8 +100,7 @@ export class SystemHost {
       const result = request ? await this.#call(type, request) : await this.#start()
       body = { type: `${type}_ok`, result }
     } catch (error) {
-      // Outside a test, nothing would catch the error of a start.
-      if (!request && this.#settings.isSupervised) throw error
+      if (!request && this.#settings.isSupervised) return this.#throwUncaught(error)
       if (request) {
         this.#stopIfUnloadable(error, type)
         this.#stopIfUndefinedName(error, type)
@@ -110,6 +119,14 @@ export class SystemHost {
     }
     const reply = { src: this.#settings.context.name, dest, body: { ...body, in_reply_to: id } }
     this.#link.send(`${this.#jsonOf(reply, type)}\n`)
+  }
+
+  /** Outside a test, the error of a start would be an uncaught exception of the main module. */
+  #throwUncaught(error: unknown): void {
+    this.beginTermination()
+    process.nextTick(() => {
+      throw error
+    })
   }
 
   /** No fault can remove a package, so such an error must not count as a failed request. */

@@ -1,13 +1,12 @@
-import { persistenceOf, savePointsIn } from '../../systems/redis-persistence.ts'
+import { isValidSave, persistenceOf } from '../../systems/redis-persistence.ts'
 import type { RedisHost } from '../../systems/system-file.ts'
 import { directiveRefusal, isRestricted } from './refusals.ts'
-import { ownUserOf } from './snapshot-client.ts'
 
 const defaults = {
   // The library ignores this address. With a wildcard, the server would warn that anyone can connect.
   bind: '127.0.0.1',
   'protected-mode': 'no',
-  // An automatic snapshot would fork, so the harness sends SAVE instead.
+  // The default save points lie beyond the end of a run, so the harness chooses the moments of snapshots instead.
   save: '',
   // That thread would wait on a real clock.
   'jemalloc-bg-thread': 'no',
@@ -29,30 +28,37 @@ export function configProblem({ config }: RedisHost): string | undefined {
       return `has ${JSON.stringify(name)}, which is not the name of a directive`
     const reason = directiveRefusal(name, String(value))
     if (reason !== undefined) return `sets ${name}, but ${reason}`
-    if (name.toLowerCase() === 'save' && savePointsIn(String(value)) === undefined)
+    if (name.toLowerCase() === 'save' && !isValidSave(String(value)))
       return `sets save to ${JSON.stringify(value)}: give pairs of seconds and changes, such as '60 1000', or '' for no snapshots`
   }
   return undefined
 }
 
 /** The text of a host's `redis.conf`. */
-export function configFileOf(host: RedisHost): string {
-  const { port, config } = host
+export function configFileOf({ port, config }: RedisHost): string {
   // A directive that turns off a refused feature changes nothing, and not every version knows each such directive.
   const effective = Object.entries(config).filter(
     ([name]) => !isRestricted(name) && name.toLowerCase() !== 'save',
   )
-  const hasLog = persistenceOf(config).mode === 'append-only file'
-  const user = ownUserOf(host)
-  // An automatic rewrite would fork. It changes nothing about what the file keeps.
-  const own = { ...(hasLog && { 'auto-aof-rewrite-percentage': 0 }), ...(user && { user }) }
-  return [...Object.entries({ ...defaults, port }), ...effective, ...Object.entries(own)]
-    .map(([name, value]) => {
-      const text = String(value)
-      const words = listDirectives.test(name) ? text.trim().split(/\s+/) : [text]
-      return `${name} ${words.map(quoted).join(' ')}\n`
-    })
-    .join('')
+  const lines = [...Object.entries({ ...defaults, port }), ...effective].map(([name, value]) => {
+    const text = String(value)
+    const words = listDirectives.test(name) ? text.trim().split(/\s+/) : [text]
+    return `${name} ${words.map(quoted).join(' ')}`
+  })
+  return `${[...lines, ...linesWithoutForks(config)].join('\n')}\n`
+}
+
+function linesWithoutForks(config: RedisHost['config']): string[] {
+  const { mode, savePoints } = persistenceOf(config)
+  // A rewrite changes nothing about what the file keeps.
+  if (mode === 'append-only file') return ['auto-aof-rewrite-percentage 0']
+  if (savePoints === undefined) return []
+  // When a save point is due, the fork fails, and persistence.c saves in the foreground.
+  return [
+    '# automatic snapshots',
+    ...savePoints.map((point) => `save ${point.replace(/\s+/, ' ')}`),
+    'stop-writes-on-bgsave-error no',
+  ]
 }
 
 /** No character of a value can end the value or its line. */

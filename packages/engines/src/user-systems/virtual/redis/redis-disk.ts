@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Random } from '@quorate/core/base/random'
-import type { OwnDisk } from '@quorate/core/user-systems/protocol/lockstep'
+import type { LoadedData, OwnDisk } from '@quorate/core/user-systems/protocol/lockstep'
+import type { Persistence } from '../../systems/redis-persistence.ts'
 
 /** The share of power losses that keep nothing unsynced, which is the case that most bugs need. */
 const loseAllShare = 0.4
@@ -22,14 +23,20 @@ export class RedisDisk implements OwnDisk {
     return readdirSync(this.#directory).length === 0
   }
 
-  has(path: string): boolean {
+  /** What a server that starts now will find. */
+  dataToLoad({ mode, snapshotFile }: Persistence): LoadedData {
+    if (mode === 'append-only file') return this.isEmpty ? 'no append-only file' : mode
+    if (this.#has(snapshotFile)) return 'snapshot'
+    return mode === 'off' ? 'no persistence' : 'no snapshot'
+  }
+
+  #has(path: string): boolean {
     return existsSync(join(this.#directory, path))
   }
 
-  /** Redis has opened its append-only file. What an earlier process has written to it may still not be synced. */
+  /** Redis has opened its append-only file. It will not sync what an earlier process has written, but the kernel soon does. */
   opened(path: string, bytes: number): void {
-    const earlier = this.#log?.path === path ? this.#log.syncedBytes : bytes
-    this.#log = { path, syncedBytes: Math.min(earlier, bytes) }
+    this.#log = { path, syncedBytes: bytes }
   }
 
   synced(bytes: number): void {
@@ -38,7 +45,7 @@ export class RedisDisk implements OwnDisk {
 
   losePower(random: Random): string[] {
     const log = this.#log
-    if (!log || !this.has(log.path)) return []
+    if (!log || !this.#has(log.path)) return []
     const file = join(this.#directory, log.path)
     const { size } = statSync(file)
     if (size <= log.syncedBytes) return []

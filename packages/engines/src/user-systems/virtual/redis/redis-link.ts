@@ -9,7 +9,7 @@ import { CommandReader } from './command-reader.ts'
 import { startErrorIn } from './config-file.ts'
 import type { RedisDisk } from './redis-disk.ts'
 import { commandRefusal } from './refusals.ts'
-import { SnapshotClient } from './snapshot-client.ts'
+import { SnapshotOrders } from './snapshot-orders.ts'
 import { encodeEvent, eventSeparator } from './socket-events.ts'
 
 /** The harness's `init`, which is the only request that a host without a client gets. */
@@ -47,43 +47,34 @@ export class RedisLink implements AdapterLink {
   readonly #readers = new Map<number, CommandReader>()
   /** The events that the server will get together, as from one call of `epoll_wait`. */
   readonly #events: string[] = []
-  readonly #client: SnapshotClient
+  readonly #orders: SnapshotOrders
   readonly #snapshotFile: string
   readonly #loaded: LoadedData
   /** Whether the server starts in a directory in which another has run. */
   readonly #isRestart: boolean
-  /** The library writes a long call in several parts. */
-  #unfinishedLine = ''
   /** Undefined once the server has started. */
   #startLog: string | undefined = ''
   #wakeMicros: number | undefined
 
   constructor(options: RedisLinkOptions) {
     const { host, disk } = options
-    const { mode, snapshotFile } = persistenceOf(host.config)
-    const withoutData = mode === 'off' ? 'no persistence' : 'no snapshot'
-    const withoutLog = disk.has(snapshotFile) ? 'snapshot' : withoutData
+    const persistence = persistenceOf(host.config)
     this.#options = options
-    this.#client = new SnapshotClient(host)
-    this.#snapshotFile = snapshotFile
-    this.#loaded = mode === 'append-only file' ? mode : withoutLog
+    this.#snapshotFile = persistence.snapshotFile
+    this.#loaded = disk.dataToLoad(persistence)
+    this.#orders = new SnapshotOrders(persistence, this.#loaded === 'snapshot')
     this.#isRestart = !disk.isEmpty
-    if (this.#loaded === 'snapshot') this.#client.keepSnapshotCurrent()
     this.#server = options.start((report) => options.receive(this.#translated(report)))
   }
 
   send(input: StepInput): void {
     const { name, hosts, receive } = this.#options
-    const client = this.#client
     const message =
       input.line === undefined
         ? undefined
         : (JSON.parse(input.line) as Init | SocketEvent | { readonly order: HostOrder })
-    client.beginStep(input.monotonicMicros)
-    if (message && 'order' in message) {
-      if (message.order === 'save') client.save()
-      else client.shutDown()
-    } else if (message && 'body' in message) {
+    if (message && 'order' in message) this.#orders.add(message.order)
+    else if (message && 'body' in message) {
       const body = { type: `${message.body.type}_ok`, in_reply_to: message.body.msg_id }
       receive({ stdout: `${JSON.stringify({ src: name, dest: message.src, body })}\n` })
     } else if (message) {
@@ -92,8 +83,8 @@ export class RedisLink implements AdapterLink {
       this.#events.push(encodeEvent(message, name, hosts))
     }
     if (input.turnContinues) return receive({ endsStep: true, wakeMicros: this.#wakeMicros })
-    for (const event of client.events.splice(0)) this.#events.push(encodeEvent(event, name, hosts))
-    this.#server.send({ ...input, line: this.#events.splice(0).join(eventSeparator) || undefined })
+    const events = [...this.#orders.pending.splice(0), ...this.#events.splice(0)]
+    this.#server.send({ ...input, line: events.join(eventSeparator) || undefined })
   }
 
   close(isInStep: boolean): void {
@@ -107,14 +98,13 @@ export class RedisLink implements AdapterLink {
     const reader = this.#readers.get(event.socket)
     if (event.type !== 'data' || !reader) return undefined
     const commands = event.writes.flatMap((base64) => reader.read(Buffer.from(base64, 'base64')))
-    for (const words of commands) this.#client.noteCommand(words)
+    for (const words of commands) this.#orders.noteCommand(words)
     const [refusal] = commands.flatMap((words) => commandRefusal(words) ?? [])
     return refusal && `got the command ${refusal}`
   }
 
   #translated(report: ServerReport): StepReport {
     if (report.dataFile) return this.#noteDataFile(report.dataFile)
-    if (report.stdout !== undefined) return this.#withoutOwnCalls(report.stdout)
     const isStarting = this.#startLog !== undefined
     if (report.endsStep) [this.#startLog, this.#wakeMicros] = [undefined, report.wakeMicros]
     if (this.#startLog === undefined)
@@ -129,22 +119,6 @@ export class RedisLink implements AdapterLink {
     const { disk } = this.#options
     if (file.event === 'opened') disk.opened(file.path, file.bytes)
     if (file.event === 'synced') disk.synced(file.bytes)
-    if (file.event !== 'renamed' || file.path !== this.#snapshotFile) return {}
-    this.#client.saved()
-    return { hasSaved: true }
-  }
-
-  #withoutOwnCalls(text: string): StepReport {
-    const lines = (this.#unfinishedLine + text).split(/(?<=\n)/)
-    this.#unfinishedLine = text.endsWith('\n') ? '' : (lines.pop() as string)
-    let stdout = ''
-    for (const line of lines) {
-      if (!this.#client.owns(line)) stdout += line
-      else {
-        const error = this.#client.receive(line)
-        if (error !== undefined) return { escape: `refused to save or to shut down: ${error}` }
-      }
-    }
-    return { stdout }
+    return { hasSaved: file.event === 'renamed' && file.path === this.#snapshotFile }
   }
 }

@@ -15,14 +15,14 @@ const linkDescriptor = 3
 const isLinux = process.platform === 'linux'
 
 /** Two servers, and one client whose only request is `run`. */
-function systemWith(client: string, property = 'undefined'): string {
+function systemWith(client: string, property = 'undefined', config = {}): string {
   const folder = temporaryFolder()
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
   const system = join(folder, 'redis.system.mts')
   writeFileSync(
     system,
     `export default {
-      roles: { redis: { service: 'redis', count: 2, config: { save: '' } } },
+      roles: { redis: { service: 'redis', count: 2, config: ${JSON.stringify(config)} } },
       clients: 1,
       async client() { ${client} },
       requests: () => () => ({ type: 'run' }),
@@ -113,10 +113,44 @@ describe.runIf(redisFound && isLinux)(`the service redis${unlessRedis}`, () => {
       await redis.on('error', () => {}).connect()
       return { run: async () => (await redis.incr('n')) === 1 && /run_id:(.*)/.exec(await redis.info())[1] }`,
       `new Set(operations.map(({ reply }) => reply).filter(Boolean)).size === 3 ? undefined : { message: 'no', operations }`,
+      { save: '' },
     )
     const fault = ['kill:1@1s+100ms', 'power-loss:1@3s+100ms']
     const { verdict, warnings } = await testProgram({ system, fault, timeLimit: 6 })
     expect({ verdict, warnings }).toEqual({ verdict: 'held', warnings: [] })
+  })
+
+  test('saves although it is paused, full and locked, and shows no client of its own', async () => {
+    const system = systemWith(
+      `const redis = new (await import('ioredis')).Redis({ retryStrategy: null }).on('error', () => {})
+      await redis.config('SET', 'requirepass', 'secret')
+      setTimeout(() => redis.client('PAUSE', 60_000), 1_500)
+      return { run: async () => (await redis.client('LIST')).trim().split('\\n').length }`,
+      "operations.some(({ reply }) => reply > 1) ? { message: 'two clients', operations } : undefined",
+      { maxclients: 1 },
+    )
+    const fault = ['snapshot:0@0.5s', 'shutdown:0@2s']
+    expect(await testProgram({ system, fault, timeLimit: 3 })).toMatchObject({
+      verdict: 'held',
+      restarts: [{ what: expect.stringContaining('its snapshot of 2.') }],
+    })
+  })
+
+  test('keeps the old tail of its append-only file through a power loss, but not without a disk', async () => {
+    const system = systemWith(
+      `const redis = new (await import('ioredis')).Redis().on('error', () => {})
+      await redis.set('key', 'value')
+      return { run: () => redis.ping() }`,
+      'undefined',
+      { appendonly: 'yes' },
+    )
+    const fault = ['kill:0@0.1s+100ms', 'power-loss:0@40s+100ms', 'disk-loss:0@41s+100ms']
+    const { lostWrites, restarts } = await testProgram({ system, fault, timeLimit: 42, rate: 0.2 })
+    expect(lostWrites).toEqual([])
+    expect(restarts.map(({ loaded }) => loaded).slice(1)).toEqual([
+      'append-only file',
+      'no append-only file',
+    ])
   })
 
   test('refuses a client of Redis Cluster', async () => {

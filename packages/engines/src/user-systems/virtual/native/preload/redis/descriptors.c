@@ -48,6 +48,7 @@ REPLACES int epoll_wait(int fd, struct epoll_event *events, int max_events, int 
   has_polled = true;
   for (int64_t deadline = deadline_after(timeout_ms);;) {
     sockets_receive();
+    save_if_due();
     int ready = sockets_poll(events, max_events);
     int pipes = ready < max_events ? REAL(epoll_wait)(fd, events + ready, max_events - ready, 0) : 0;
     if (pipes > 0) ready += pipes;

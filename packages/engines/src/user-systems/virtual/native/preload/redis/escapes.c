@@ -25,7 +25,7 @@ REPLACES int getaddrinfo(const char *restrict host, const char *restrict port, c
 }
 
 REPLACES pid_t fork(void) {
-  if (has_polled) link_escape("tried to fork" IS_REFUSED);
+  if (has_polled && !save_instead_of_fork()) link_escape("tried to fork" IS_REFUSED);
   // On ARM, the server forks at its start to test the kernel for a bug. It goes on if that fails.
   errno = EPERM;
   return -1;

@@ -24,5 +24,11 @@ int sockets_poll(struct epoll_event *events, int max_events);
 // descriptors.c. False until the server has finished its start, and enters its event loop.
 extern bool has_polled;
 
+// persistence.c. Returns false if the word is none of the orders of snapshot-orders.ts.
+bool obey_order(const char *order);
+// Returns false if the server has no save points, and so has another reason to fork.
+bool save_instead_of_fork(void);
+void save_if_due(void);
+
 // files.c. A stream that leads to the harness, as the node's standard output or standard error.
 FILE *open_link_stream(int fd);

@@ -1,0 +1,53 @@
+// Snapshots and SIGTERM. The server may not fork, so it saves in the foreground, with its own command SAVE. The library
+// calls that command directly, because a client's connection would be subject to passwords, limits and pauses.
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "redis.h"
+
+// With any save point, the server saves on SIGTERM and after FLUSHALL. This one is never due.
+enum { UNREACHABLE = 2000000000 };
+
+static bool is_save_due;
+
+// The server exports its functions for its crash reports. These have had the same parameters since version 6.2.
+static void *function_of_server(const char *name) {
+  void *function = dlsym(RTLD_DEFAULT, name);
+  if (!function) link_escape("runs a server that does not export its functions, which its snapshots need");
+  return function;
+}
+
+static void save(void) {
+  void *(*create_client)(void *connection) = function_of_server("createClient");
+  void (*save_command)(void *client) = function_of_server("saveCommand");
+  void (*free_client)(void *client) = function_of_server("freeClient");
+  void *client = create_client(NULL);
+  save_command(client);
+  free_client(client);
+}
+
+static void add_save_point(void) {
+  void (*append)(time_t seconds, int changes) = function_of_server("appendServerSaveParams");
+  append(UNREACHABLE, UNREACHABLE);
+}
+
+bool obey_order(const char *order) {
+  if (strcmp(order, "save") == 0) is_save_due = true;
+  else if (strcmp(order, "add-save-point") == 0) add_save_point();
+  else if (strcmp(order, "terminate") == 0) raise(SIGTERM);
+  else return false;
+  return true;
+}
+
+bool save_instead_of_fork(void) {
+  // config-file.ts writes this line only if the server has save points of its own.
+  const char *config = getenv("QUORATE_REDIS_CONFIG");
+  is_save_due = config && strstr(config, "\n# automatic snapshots\n");
+  return is_save_due;
+}
+
+void save_if_due(void) {
+  if (is_save_due) save();
+  is_save_due = false;
+}
