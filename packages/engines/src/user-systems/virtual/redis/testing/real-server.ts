@@ -29,10 +29,11 @@ export class RealServer implements Server {
   async start(): Promise<void> {
     this.port = await freePort()
     const config = { ...this.#case.config, bind: '127.0.0.1', port: String(this.port) }
-    const args = Object.entries(config).flatMap(([name, value]) => [
-      `--${name}`,
-      ...(name === 'save' ? value.split(' ') : [value]),
-    ])
+    const args = Object.entries(config).flatMap(([name, value]) => {
+      // Redis 6.2 ignores a line with several save points.
+      const points = name === 'save' && value.match(/\d+ \d+/g)
+      return points ? points.flatMap((one) => ['--save', ...one.split(' ')]) : [`--${name}`, value]
+    })
     const child = spawn('redis-server', args, { cwd: this.#folder, stdio: 'pipe' })
     this.#process = child
     let log = ''

@@ -19,12 +19,13 @@ static void *function_of_server(const char *name) {
 }
 
 static void save(void) {
-  void *(*create_client)(void *connection) = function_of_server("createClient");
+  // The server loads its append-only file with such a client, and drops the replies to it. Valkey aborts on a reply to
+  // any other client without a connection. It is kept, since the function that frees it differs between versions.
+  static void *client;
+  void *(*create_client)(void) = function_of_server("createAOFClient");
   void (*save_command)(void *client) = function_of_server("saveCommand");
-  void (*free_client)(void *client) = function_of_server("freeClient");
-  void *client = create_client(NULL);
+  if (!client) client = create_client();
   save_command(client);
-  free_client(client);
 }
 
 static void add_save_point(void) {
