@@ -19,7 +19,7 @@ export default defineSystem({
     // By default, BullMQ gives a job up when a second worker has died with it.
     const options = { connection, maxStalledCount: 100 }
     const worker = new Worker('orders', (job) => connection.eval(pay, 0, job.name), options)
-    process.on('SIGTERM', () => worker.close().then(() => process.exit()))
+    process.on('SIGTERM', () => void worker.close().then(() => process.exit()))
     for (const one of [queue, worker] as NodeJS.EventEmitter[]) one.on('error', () => {})
     return {
       order: ({ id }: { id: string }) => queue.add(id, {}).then(() => 'accepted'),

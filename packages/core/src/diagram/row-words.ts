@@ -143,11 +143,15 @@ export function writesText(writes: readonly string[]): string {
   return `writes ${truncated(writes.join(', '), maxChangesLength)} to disk`
 }
 
-/** Only receipts, crashes and restarts are merged. */
+/** Only receipts, restarts and the ends of processes are merged. */
 function inPlural(text: string): string {
+  if (text.startsWith('receives')) return text.replace('receives', 'receive')
   return text
-    .replace(/^(receive|restart)s/, '$1')
+    .replace(/^(restart|exit)s/, '$1')
+    .replace(/^is /, 'are ')
     .replace(/^crashes(, and loses)?/, (_, loses) => (loses ? 'crash, and lose' : 'crash'))
+    .replace(/\bits\b/, 'their')
+    .replace(/\bit has\b/, 'they have')
 }
 
 function endingText(

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
 import { type Counterexample, replayCounterexample, type Step } from '../model-checker/index.ts'
 import { memoized } from '../testing/memoized.ts'
+import { DiagramBuilder } from './diagram-builder.ts'
 import { diagramOfCounterexample, diagramOfRun, type MessageDiagram, textDiagram } from './index.ts'
 
 function diagramOf(scenario: Scenario): MessageDiagram {
@@ -116,6 +117,21 @@ describe('records that are not on disk', () => {
     const diagram = diagramOfRun(experiment.complete(), { maxEvents: 20 })
     expect(prose(abridged(diagram))).toMatch(/crashes, and loses what is not on disk: .*append/)
   })
+})
+
+test.for([
+  ['crash', 'exits with code 1', 'exit with code 1'],
+  ['crash', 'is ended by SIGKILL', 'are ended by SIGKILL'],
+  ['restart', 'restarts from its append-only file', 'restart from their append-only file'],
+] as const)('the %s of two nodes, %j, is one row in the plural', ([kind, words, plural]) => {
+  const builder = new DiagramBuilder(
+    ['0', '1'].map((label) => ({ name: `node ${label}`, label, role: 'node' })),
+  )
+  for (const lane of [0, 1]) {
+    builder.begin(lane, 1_000)
+    builder.mark(lane, kind, words)
+  }
+  expect(prose(abridged(builder.build('', '')))).toContain(`nodes 0, 1 ${plural}`)
 })
 
 describe('a long run', () => {

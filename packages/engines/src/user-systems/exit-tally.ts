@@ -12,6 +12,8 @@ export interface RoleExits {
   readonly shutdowns: number
   /** The shutdowns that were kills, because the process had no listener for SIGTERM. */
   readonly withoutListener: number
+  /** The shutdowns in which the process exited with a code other than 0. */
+  readonly withErrorCode: number
   /** The shutdowns that ended with a kill, because the grace period was over. */
   readonly killedAfterGracePeriod: number
   /** The uncaught exceptions that have ended a process. `seed` is the first seed in which each did. */
@@ -31,6 +33,9 @@ export function exitsOfRun({ supervisor, workload, plan }: TestRun): RoleExits[]
       exits: Number(exit.shutdown === undefined),
       shutdowns: Number(exit.shutdown !== undefined),
       withoutListener: Number(exit.what === endedWithoutListener),
+      withErrorCode: Number(
+        exit.shutdown !== undefined && /^exited with code [^0]/.test(exit.what),
+      ),
       killedAfterGracePeriod: Number(exit.shutdown === 'killed'),
       uncaughtExceptions: uncaughtIn(exit).map((text) => ({ text, count: 1, seed: plan.seed })),
     })),
@@ -58,6 +63,7 @@ export function totalExits(entries: readonly RoleExits[]): RoleExits[] {
       exits: sum('exits'),
       shutdowns: sum('shutdowns'),
       withoutListener: sum('withoutListener'),
+      withErrorCode: sum('withErrorCode'),
       killedAfterGracePeriod: sum('killedAfterGracePeriod'),
       uncaughtExceptions: [...byText.values()].sort((one, other) => other.count - one.count),
     }
@@ -76,18 +82,29 @@ export function exitRows(totals: readonly RoleExits[]): [label: string, text: st
 }
 
 function shutdownText(totals: RoleExits): string {
-  const { role, shutdowns, withoutListener, killedAfterGracePeriod: killed } = totals
+  const { role, shutdowns, withoutListener, withErrorCode } = totals
   const often = withoutListener < shutdowns ? ` ${timesText(withoutListener)}` : ''
   return [
     `${role} was shut down ${timesText(shutdowns)}`,
     ...(withoutListener > 0 ? [`had no listener for SIGTERM${often}`] : []),
-    ...(killed > 0 ? [`was killed ${timesText(killed)} after its grace period`] : []),
+    ...(withErrorCode > 0 ? [`exited with an error code ${timesText(withErrorCode)}`] : []),
   ].join(', and ')
 }
 
 const maxShownExceptions = 5
 
-export function uncaughtExceptionSentences(totals: readonly RoleExits[]): string[] {
+/** The ends of processes that are no violation, but probably show a bug. */
+export function exitWarnings(totals: readonly RoleExits[]): string[] {
+  const overdue = totals
+    .filter((one) => one.killedAfterGracePeriod > 0)
+    .map(
+      ({ role, killedAfterGracePeriod: count }) =>
+        `${role} did not exit within its grace period after SIGTERM, and was killed ${timesText(count)}`,
+    )
+  return [...uncaughtExceptionSentences(totals), ...overdue]
+}
+
+function uncaughtExceptionSentences(totals: readonly RoleExits[]): string[] {
   const sentences = totals.flatMap(({ role, uncaughtExceptions }) =>
     uncaughtExceptions.map(
       ({ text, count, seed }) =>

@@ -6,6 +6,7 @@ test.for([
   ['kill:1', /^fault 'kill:1': expected a value like kill:TARGET@5s\+3s$/],
   ['power-loss:1', /^fault 'power-loss:1': expected a value like power-loss:TARGET/],
   ['crash:n1', /^fault 'crash:n1': expected a value like crash:TARGET/],
+  ['power-los:1@1s', /^fault 'power-los:1@1s': unknown kind .* \(Did you mean power-loss\?\)$/],
 ] as const)('the error for %s quotes it as it was written', async ([fault, message]) => {
   const planOf = await plansOf({ bin: 'node.js', fault: [fault] })
   expect(() => planOf(0, true)).toThrow(message)

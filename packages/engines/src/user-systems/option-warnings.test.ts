@@ -13,6 +13,7 @@ test.each<[TestOptions, string]>([
     { timeLimit: 5, fault: ['kill:1@4s+2s', 'kill:1@6s'] },
     "'kill:1@6s' starts after the time limit of 5 s",
   ],
+  [{ fault: ['restart:1@1s'] }, "'restart:1@1s' has no effect"],
 ])('%j gets one warning', (given, warning) => {
   expect(warningsFor(given)).toEqual([expect.stringContaining(warning)])
 })
@@ -21,6 +22,7 @@ test.each<TestOptions>([
   { workload: 'echo' },
   { workload: 'broadcast', topology: 'line' },
   { workload: 'txn-list-append', consistencyModels: ['serializable'] },
+  { fault: ['kill:1@1s', 'restart:1@2s'] },
 ])('%j gets no warning', (given) => {
   expect(warningsFor(given)).toEqual([])
 })

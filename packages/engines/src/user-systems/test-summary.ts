@@ -13,7 +13,7 @@ import type {
 } from '@quorate/core/user-systems/index'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { verdictWords } from '../output/verdict-style.ts'
-import { exitRows, type RoleExits, totalExits, uncaughtExceptionSentences } from './exit-tally.ts'
+import { exitRows, exitWarnings, type RoleExits, totalExits } from './exit-tally.ts'
 import type { Shard } from './shard.ts'
 import type { TestOutcome } from './test-session.ts'
 
@@ -219,7 +219,7 @@ export function warnings(finding: Finding): string[] {
       ? ['faults for the leader struck random nodes, since no node logged "[quorate] leader TERM"']
       : []),
   ].map((sentence) => names.inOwnWords(sentence))
-  return [...uncaughtExceptionSentences(exits), ...ofRun]
+  return [...exitWarnings(exits), ...ofRun]
 }
 
 /** Joins sentences that differ only in their first word, which is a node's name. */

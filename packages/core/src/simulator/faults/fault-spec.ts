@@ -14,7 +14,7 @@ import { formatDuration, parseDuration } from './units.ts'
  * @param roles the protocol's roles, which may be targets
  * @param messages the protocol's message kinds (default: any)
  * @param run the triggers that the fault may wait for, whether the protocol has configurations, its leader's role,
- * each node's role, and the regions that the fault may name
+ * each node's role, the regions that the fault may name, and the kinds that the error for an unknown kind lists
  * @throws RangeError with a one-line message that says what is wrong, where, and how to fix it
  */
 export function parseFault(
@@ -28,6 +28,7 @@ export function parseFault(
     readonly nodeRoles?: NodeRoles
     readonly leaderRole?: string | undefined
     readonly regions?: (() => NodeRegions) | undefined
+    readonly kinds?: readonly string[]
   } = {},
 ): Fault {
   try {
@@ -38,7 +39,7 @@ export function parseFault(
     const form = definition?.form ?? `${faultTable.crash.form} or ${faultTable.partition.form}`
     const expected = `expected a value like ${form}`
     if (!match) throw new RangeError(expected)
-    if (!definition) throw new RangeError(whyUnknown(kind))
+    if (!definition) throw new RangeError(whyUnknown(kind, run.kinds))
     const [, , what = '', at = '', duration] = match
     const { nodeRoles, leaderRole, regions, hasMembership = false, triggers = [] } = run
     const timing = parseTiming(at, definition.onMessage ? [] : triggers)
@@ -75,13 +76,12 @@ export function parseFault(
 /** The kinds that a test of a program injects at a given time, and the simulator does not. */
 const kindsOfPrograms = ['snapshot', 'transfer', 'remove', 'disk-stall', 'shutdown']
 
-function whyUnknown(kind: string): string {
+function whyUnknown(kind: string, kinds: readonly string[] = Object.keys(faultTable)): string {
   if (kindsOfPrograms.includes(kind))
     return `${kind} applies only to programs (quorate test), not to simulated protocols`
   const injectors = injectorsOf(kind)
   if (injectors !== undefined)
     return `${kind} is only drawn at random, by --faults, for ${injectors}`
-  const kinds = Object.keys(faultTable)
   return `unknown kind '${kind}': the kinds are ${kinds.join(', ')}${didYouMean(kind, kinds)}`
 }
 

@@ -78,9 +78,10 @@ function targetOfDeclaredRole(text: string, { nodes, nodeRoles }: TargetNames): 
 
 function unknownTarget(
   text: string,
-  { roles, nodeRoles, hasMembership }: TargetNames,
+  { roles: aimed, nodeRoles, hasMembership }: TargetNames,
   placed: NodeRegions | undefined,
 ): RangeError {
+  const roles = [...new Set([...aimed, ...(nodeRoles ?? [])])]
   const ofNodes = nodeRoles?.map((role, node) => `${role}-${node}`) ?? []
   const known = [
     ...roles,

@@ -65,8 +65,8 @@ export class Shutdowns {
   #mayShutDown(host: string): boolean {
     const { plan, nodes } = this.#context
     // A search stands for deployments, which replace one host of a role at a time.
-    const rivals = plan.isSwarm ? hostsInRoleOf(plan.settings, host) : [host]
-    return nodes.get(host)?.hasProcess === true && !rivals.some((one) => this.#current.has(one))
+    const group = plan.isSwarm ? hostsInRoleOf(plan.settings, host) : [host]
+    return nodes.get(host)?.hasProcess === true && !group.some((one) => this.#current.has(one))
   }
 
   #isOnlyAnotherKill(host: string): boolean {

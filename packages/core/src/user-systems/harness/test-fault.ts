@@ -58,6 +58,14 @@ const nemesisKinds = [
   ['reset', 'redeliver', 'drop', 'deliver', 'hold', 'repeat'],
 ].flat()
 
+/** The kinds that a message suggests. */
+const kindsOfSystems = [
+  ['kill', 'power-loss', 'shutdown', 'restart', 'pause', 'clock', 'drift', 'snapshot'],
+  ['disk-slow', 'disk-stall', 'disk-loss'],
+  ['partition', 'cut', 'isolate', 'loss', 'delay', 'reset', 'heal'],
+].flat()
+const kindsOfPrograms = ['kill', 'power-loss', 'disk-stall', ...nemesisKinds, ...operatorKinds]
+
 /**
  * These fire within a step: after a write, before a sync takes effect, after a message is sent, and after a node has
  * answered another's message with a write in between.
@@ -97,7 +105,8 @@ export function parseTestFault(
     ...(spec.match(/event-[a-z][a-z0-9-]*/g) ?? []),
   ]
   const count = (numbers.at(-1) ?? 0) + 1
-  const parsed = parseFault(plain, count, aimedRoles, undefined, { triggers, nodeRoles })
+  const kinds = nodeRoles ? kindsOfSystems : kindsOfPrograms
+  const parsed = parseFault(plain, count, aimedRoles, undefined, { triggers, nodeRoles, kinds })
   const fault = { ...parsed, action: withTargets(parsed.action, (one) => ofRole(one, nodeRoles)) }
   const { action } = fault
   if (!nemesisKinds.includes(action.kind))

@@ -40,7 +40,9 @@ function clientProblem(role: Role, servers: number): string | undefined {
   const maxFaulty = maxFaultyOf(role)
   if (servers === 0 || servers > maxFaulty) return undefined
   const remedy =
-    maxFaulty < (role.count ?? 1) ? `give at least ${maxFaulty + 1} clients` : 'lower it'
+    maxFaulty < (role.count ?? 1)
+      ? `give at least ${maxFaulty + 1} clients`
+      : 'lower it, or list another role first'
   return `has maxFaulty ${maxFaulty}, but a client whose server stays down sends no final requests, so no client might be left: ${remedy}`
 }
 

@@ -38,10 +38,14 @@ export function persistenceOf(config: Role['config']): Persistence {
 /** What a Redis has after a restart, in words that follow its name. */
 export function persistenceWords(config: Role['config']): string {
   const { mode } = persistenceOf(config)
-  if (mode === 'off') return 'has persistence turned off, so it restarts empty'
+  const given = directiveIn(config, 'appendfsync')?.toLowerCase()
+  const advice = given
+    ? "Its appendfsync has no effect without appendonly: 'yes'"
+    : "If yours keeps more, say so in the role's config"
+  if (mode === 'off') return `has persistence turned off, so it restarts empty. ${advice}`
   if (mode === 'snapshots')
-    return "takes snapshots, so after a kill it restarts with old data, or empty. If yours keeps more, say so in the role's config"
-  const policy = directiveIn(config, 'appendfsync')?.toLowerCase() ?? 'everysec'
+    return `takes snapshots, so after a kill it restarts with old data, or empty. ${advice}`
+  const policy = given ?? 'everysec'
   const loss =
     policy === 'always'
       ? 'a kill or a power loss loses no acknowledged write'

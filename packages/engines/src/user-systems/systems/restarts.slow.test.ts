@@ -116,7 +116,17 @@ describe('a shutdown', () => {
     const { restartsAndCrashes, report } = await run(system, { fault: ['shutdown:server@1s+1s'] })
     expect(restartsAndCrashes).toEqual(['crash n0', 'start n0', 'crash n1', 'start n1'])
     expect(report).toContain(
-      'shutdowns: server was shut down 2 times, and was killed 2 times after its grace period',
+      'server did not exit within its grace period after SIGTERM, and was killed 2 times',
+    )
+  })
+
+  test('may end with any exit code, and the report counts those other than 0', async () => {
+    const start = "process.on('SIGTERM', () => process.exit(name === 'n0' ? 0 : 10))"
+    const system = smallService({ start, role: 'count: 2' })
+    const { verdict, report } = await run(system, { fault: ['shutdown:server@1s'] })
+    expect(verdict).toBe('held')
+    expect(report).toContain(
+      'shutdowns: server was shut down 2 times, and exited with an error code once',
     )
   })
 

@@ -1,6 +1,7 @@
 import { earliestMicros } from '@quorate/core/user-systems/harness/test-fault'
 import { parseTestFault, type TestPlan } from '@quorate/core/user-systems/index'
 import { expect, test } from 'vitest'
+import { optionWarnings } from '../option-warnings.ts'
 import type { TestOptions } from '../test-options.ts'
 import { earlierRuns, plansOf } from '../test-plans.ts'
 import { loadSystem } from './system-file.ts'
@@ -32,6 +33,24 @@ test.for([
 ])('the fault %s is planned as %s', async ([fault = '', planned]) => {
   const roles = 'roles: { leader: { start }, server: { start, count: 2 } }'
   expect((await plansWith(roles, { fault: [fault] })).plans[0]?.faults).toEqual([planned])
+})
+
+test.for([
+  ['sigterm:server@1s', 'the kinds are kill, power-loss, shutdown,'],
+  ['shutdown:redsi@1s', 'redis, server, client) (Did you mean redis?)'],
+  ['shutdown:servers@1s', '(Did you mean server?)'],
+])('the fault %s is refused with the names that a system has', async ([fault = '', message]) => {
+  await expect(plansWith(withRedis(), { fault: [fault] })).rejects.toThrow(message)
+})
+
+test("a list of faults with shutdown gets a warning for a role with crashes: 'stop'", async () => {
+  const { planOf } = await plansWith(
+    "roles: { server: { start }, cache: { start, crashes: 'stop', maxFaulty: 1 } }",
+  )
+  expect(optionWarnings({}, planOf(0, true))).toEqual([])
+  expect(optionWarnings({}, planOf(0, true), ['shutdown'])).toEqual([
+    "no shutdown strikes the role cache, since it has crashes: 'stop'",
+  ])
 })
 
 test.for(['', 'lock: { leaseMs: 5_000 }'])(

@@ -10,7 +10,7 @@ const listener = net.createServer().listen(Number(process.argv[2]), host)
 await once(listener, 'listening')
 console.log(listener.address().port)
 // A top-level await would change the exit code of a program that ends during the wait.
-listener.once('connection', runProgram)
+listener.once('connection', (control) => void runProgram(control))
 
 async function runProgram(control) {
   listener.close()

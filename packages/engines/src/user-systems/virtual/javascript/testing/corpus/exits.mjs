@@ -114,6 +114,7 @@ export const exiting = {
   }),
 
   'work from beforeExit delays the exit': onSigterm((log) => {
+    // oxlint-disable-next-line typescript/no-misused-promises -- The case is about an async listener.
     process.once('beforeExit', async () => {
       await sleep(5)
       log('timer')

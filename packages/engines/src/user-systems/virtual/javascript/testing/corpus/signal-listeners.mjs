@@ -69,11 +69,12 @@ export const exiting = {
     async function cleanUp(signal) {
       await sleep(5)
       log(`cleaned up after ${signal}`)
-      for (const one of signals) process.removeListener(one, cleanUp)
+      for (const one of signals) process.removeListener(one, listener)
       process.kill(process.pid, signal)
       log('after')
     }
-    for (const signal of signals) process.on(signal, cleanUp)
+    const listener = (signal) => void cleanUp(signal)
+    for (const signal of signals) process.on(signal, listener)
   }),
 
   'a process whose listener never exits keeps working until it is killed': {
