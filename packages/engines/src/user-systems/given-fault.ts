@@ -51,20 +51,38 @@ export function checkFaultsOfSystem(kinds: readonly string[]): void {
 /** @throws RangeError for a fault that names a host whose role rules it out */
 export function checkFaultsOfRoles(settings: TestSettings, specs: readonly string[]): void {
   const roles = nodeRolesOf(settings)
-  const stopped = new Set<string>()
   for (const spec of specs) {
     const fault = parseGivenFault(spec, settings.nodeIds, roles)
     for (const host of hostsNamedBy(fault, settings)) {
-      if (isLastingCrash(fault) && !isDrawn(fault)) stopped.add(host)
-      const why = roleRefusal(settings, fault, host, stopped)
+      const why = roleRefusal(settings, fault, host)
       if (why !== undefined)
         throw new RangeError(`fault '${spec}': ${nodeName(roles, numberOf(host))} ${why}`)
     }
   }
 }
 
-function isDrawn({ action }: TestFault): boolean {
-  return 'target' in action && action.target.kind !== 'nodes'
+/**
+ * A fault that draws its hosts is not refused. It spares those that would be too many.
+ * @throws RangeError if the user's faults name more hosts of a role than may stop
+ */
+export function checkStoppedHosts(settings: TestSettings): void {
+  const roles = nodeRolesOf(settings)
+  const stopped = new Set<string>()
+  for (const spec of settings.faults) {
+    const fault = parseGivenFault(spec, settings.nodeIds, roles)
+    if (!isLastingCrash(fault) || !('target' in fault.action)) continue
+    const { kind } = fault.action.target
+    const named = kind === 'nodes' ? hostsNamedBy(fault, settings) : []
+    for (const host of kind === 'all' ? settings.nodeIds : named) {
+      const { crashes, maxFaulty } = deploymentOf(settings, host)
+      stopped.add(host)
+      const down = hostsInRoleOf(settings, host).filter((one) => stopped.has(one))
+      if (crashes === 'stop' && down.length > maxFaulty)
+        throw new RangeError(
+          `fault '${spec}': ${nodeName(roles, numberOf(host))} has maxFaulty ${maxFaulty}, but the faults stop ${listText(down)}`,
+        )
+    }
+  }
 }
 
 function hostsNamedBy({ action }: TestFault, settings: TestSettings): readonly string[] {
@@ -76,23 +94,12 @@ function hostsNamedBy({ action }: TestFault, settings: TestSettings): readonly s
   return action.kind === 'snapshot' ? settings.nodeIds : []
 }
 
-function roleRefusal(
-  settings: TestSettings,
-  fault: TestFault,
-  host: string,
-  stopped: ReadonlySet<string>,
-): string | undefined {
-  const { crashes, maxFaulty, takesSnapshots } = deploymentOf(settings, host)
-  const { kind } = fault.action
-  if (kind === 'snapshot' && !takesSnapshots)
+function roleRefusal(settings: TestSettings, fault: TestFault, host: string): string | undefined {
+  const { crashes, takesSnapshots } = deploymentOf(settings, host)
+  if (fault.action.kind === 'snapshot' && !takesSnapshots)
     return 'takes no snapshots: in a system, name a Redis that has neither an append-only file nor persistence turned off'
-  if (crashes === 'never' && !roleAllows(settings, fault, host))
-    return "has crashes: 'never': choose another target, or change the role"
-  if (crashes !== 'stop') return undefined
-  if (kind === 'restart' || !roleAllows(settings, fault, host))
-    return "has crashes: 'stop', so it never restarts: give a kill or a power loss without a duration"
-  const down = hostsInRoleOf(settings, host).filter((one) => stopped.has(one))
-  return down.length > maxFaulty
-    ? `has maxFaulty ${maxFaulty}, but the faults stop ${listText(down)}`
-    : undefined
+  if (roleAllows(settings, fault, host)) return undefined
+  return crashes === 'never'
+    ? "has crashes: 'never': choose another target, or change the role"
+    : "has crashes: 'stop', so it never restarts: give a kill or a power loss without a duration"
 }

@@ -16,7 +16,12 @@ import {
 import { oneOf, onOrOff, repeatedText, text, wholeNumber } from '../input/option-types.ts'
 import { readText } from '../input/text-file.ts'
 import { UsageError } from '../usage-error.ts'
-import { checkFaultsOfRoles, checkFaultsOfSystem, parseGivenFault } from './given-fault.ts'
+import {
+  checkFaultsOfRoles,
+  checkFaultsOfSystem,
+  checkStoppedHosts,
+  parseGivenFault,
+} from './given-fault.ts'
 import { maxNodes } from './test-options.ts'
 import { storedSettingsShape, withDefaultSettings } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
@@ -67,6 +72,7 @@ export function checkGivenFaults(settings: TestSettings): void {
     // A single snapshot can be one of Redis, which depends on its target.
     checkFaultsOfSystem([...kinds.filter((kind) => kind !== 'snapshot'), ...nemeses])
     checkFaultsOfRoles(settings, faults)
+    checkStoppedHosts(settings)
   } else if ([...kinds, ...nemeses].includes('shutdown'))
     throw new RangeError('the fault shutdown applies only to a system: use kill')
   const aimed = faults.find((spec) => needsHolders(parse(spec)))

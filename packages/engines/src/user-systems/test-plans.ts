@@ -12,7 +12,6 @@ import {
   workloadNamed,
 } from '@quorate/core/user-systems/index'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
-import { checkFaultsOfRoles } from './given-fault.ts'
 import { checkGivenFaults, readPlan } from './plan-file.ts'
 import { seedOffset, shardIn } from './shard.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
@@ -70,8 +69,6 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
   }
   return (index, isVirtual, version) => {
     const plan = withUsageErrors(() => draw(index, isVirtual, version))
-    // Only now are the hosts of a target such as `all` known.
-    if (system && given.fault) withUsageErrors(() => checkFaultsOfRoles(plan.settings, plan.faults))
     return version ? plan : withSnapshots(plan)
   }
 }

@@ -1,8 +1,8 @@
 import type { Random } from '../../base/random.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { HostDeployment } from '../protocol/workload.ts'
-import { hostsOf, numberOf, type TestSettings, workloadNamed } from './settings.ts'
-import type { TestFault } from './test-fault.ts'
+import { hostsOf, nodeRolesOf, numberOf, type TestSettings, workloadNamed } from './settings.ts'
+import { parseTestFault, type TestFault } from './test-fault.ts'
 
 // Which crashes the roles of a system allow. The words are those of a protocol's roles.
 
@@ -52,6 +52,7 @@ export function mayStayDown(
 /** Whether a host's role lets this fault strike it. */
 export function roleAllows(settings: TestSettings, fault: Untimed, host: string): boolean {
   const { crashes } = deploymentOf(settings, host)
+  if (fault.action.kind === 'restart') return crashes !== 'stop'
   if (!endsProcess(fault) || crashes === 'recover') return true
   return crashes === 'stop' && isLastingCrash(fault)
 }
@@ -82,23 +83,20 @@ export function clientsApartFrom(settings: TestSettings, down: ReadonlySet<strin
 
 const shareWithLastingCrashes = 2 / 3
 
-/** In most seeds, up to `maxFaulty` hosts of each role crash for good. A user who gives faults chooses those hosts. */
+/** In most seeds, up to `maxFaulty` hosts of each role crash for good. The hosts of the user's own lasting crashes count. */
 export function drawLastingCrashes(
   settings: TestSettings,
   endMicros: Micros,
   random: Random,
 ): TestFault[] {
   const kinds = settings.nemeses.filter((name) => name === 'kill' || name === 'power-loss').sort()
-  if (
-    kinds.length === 0 ||
-    settings.faults.length > 0 ||
-    !random.bernoulli(shareWithLastingCrashes)
-  )
-    return []
-  const down = new Set<string>()
+  if (kinds.length === 0 || !random.bernoulli(shareWithLastingCrashes)) return []
+  const given = hostsOfGivenLastingCrashes(settings)
+  const down = new Set(given)
   for (const host of random.shuffle([...hostsOf(settings).servers]))
     if (mayStayDown(settings, host, down)) down.add(host)
-  return [...down].map((host) => {
+  const drawn = [...down].filter((host) => !given.includes(host))
+  return drawn.map((host) => {
     const atMicros = 1_000 * Math.ceil((random.uniform(0.1, 0.8) * endMicros) / 1_000)
     const waits = [atMicros, { trigger: 'send', isSameNode: false }]
     return {
@@ -108,4 +106,14 @@ export function drawLastingCrashes(
       forMicros: undefined,
     }
   })
+}
+
+function hostsOfGivenLastingCrashes(settings: TestSettings): string[] {
+  return settings.faults
+    .map((spec) => parseTestFault(spec, settings.nodeIds, nodeRolesOf(settings)))
+    .filter(isLastingCrash)
+    .flatMap(({ action }) =>
+      'target' in action && action.target.kind === 'nodes' ? action.target.nodes : [],
+    )
+    .map((node) => `n${node}`)
 }

@@ -95,10 +95,9 @@ export class Supervisor {
     node.tell('terminate')
   }
 
-  /** A process that a fault has restarted may crash on what the previous one has left behind. */
-  processStarted({ name, starts }: NodeUnderTest): void {
-    const isSupervised = deploymentOf(this.#context.settings, name).restart !== 'no'
-    if (isSupervised && starts > 1 && !this.#recovery) this.#watchFor(calmMicros)
+  /** After a restart, any process may crash on what the restarted host has left behind or has lost. */
+  processStarted({ starts }: NodeUnderTest): void {
+    if (starts > 1 && !this.#recovery && this.supervisedHosts > 0) this.#watchFor(calmMicros)
   }
 
   /** The process has ended for any reason, which may be a fault. */

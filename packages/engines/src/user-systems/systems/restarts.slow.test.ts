@@ -71,6 +71,24 @@ describe('a supervisor', () => {
     expect(await run(system)).toMatchObject({ verdict: 'held', exits: [{ exits: 1 }] })
   })
 
+  test('lets a client keep a process alive that has only probed a port', async () => {
+    const start = 'await new Promise((done) => server.listen(0, () => server.close(done))); return'
+    const members = "clients: 'server', client: () => ({ ask: () => 1 })"
+    const result = await run(smallService({ role: "restart: 'always'", start, members }))
+    expect(result).toMatchObject({ verdict: 'held', endings: [] })
+  })
+
+  test('blames a process that keeps crashing after the restart of another role', async () => {
+    const start = `if (name === 'n0' && isRestart) createServer((socket) => socket.on('error', () => {})).listen(9_000)
+      if (name === 'n1') setInterval(() => connect(9_000, 'n0', () => process.exit(1)).on('error', () => {}), 40_000)`
+    const system = smallService({
+      start,
+      members: "roles: { store: { start }, worker: { start, restart: 'always' } }",
+    })
+    const { violation } = await run(system, { fault: ['kill:store@1s+100ms'] })
+    expect(violation?.name).toBe('no process keeps crashing after the faults')
+  })
+
   test('restarts a process whose start throws, even if it listens for rejections', async () => {
     const start = `process.on('unhandledRejection', () => {})
       if (isRestart && !fs.existsSync('failed')) { fs.writeFileSync('failed', ''); throw new Error('down') }`
@@ -186,6 +204,17 @@ describe('a role', () => {
     const result = await run(system, { fault: ['kill:leader@1s', 'kill:0,1@2s'] })
     expect(result).toMatchObject({ verdict: 'held', restartsAndCrashes: ['crash n2', 'crash n0'] })
     await expect(run(system, { fault: ['kill:all@1s'] })).rejects.toThrow('has maxFaulty 2')
+    const drawn = await run(system, { fault: ['kill:0,1@1s', 'kill:majority@2s'] })
+    expect(new Set(drawn.restartsAndCrashes)).toEqual(new Set(['crash n0', 'crash n1']))
+  })
+
+  test("with crashes: 'stop' is spared by a restart that is aimed at it", async () => {
+    const system = smallService({
+      start: "if (name === 'n1') console.log('[quorate] leader 1')",
+      members: "roles: { server: { start }, old: { start, crashes: 'stop', maxFaulty: 1 } }",
+    })
+    const result = await run(system, { fault: ['kill:leader@1s', 'restart:leader@2s'] })
+    expect(result.restartsAndCrashes).toEqual(['crash n1'])
   })
 
   test('is inconclusive if the server of every client stays down', async () => {

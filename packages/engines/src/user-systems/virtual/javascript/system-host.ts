@@ -37,6 +37,7 @@ export class SystemHost {
   readonly #settings: HostSettings
   #client: SystemClient | undefined
   #hasListened = false
+  #hasClosedServer = false
   #onListening: (() => void) | undefined
   #isStarting = true
   #isTerminating = false
@@ -54,6 +55,8 @@ export class SystemHost {
       send: (call) => {
         link.reporter.writeStdout(`${JSON.stringify(call)}\n`)
         if (call.type === 'write') this.#counts.writes += 1
+        // A start may close a listener that has only probed a port.
+        if (call.type === 'unlisten' && !this.#isStarting) this.#hasClosedServer = true
         if (call.type !== 'listen' || call.port !== (settings.readyPort ?? call.port)) return
         this.#hasListened = true
         this.#onListening?.()
@@ -73,7 +76,7 @@ export class SystemHost {
 
   /** Whether the process may end because it has nothing left to do, although the harness could still call its client. */
   get #mayRunOutOfWork(): boolean {
-    const canEndItself = this.#hasListened || process.exitCode !== undefined
+    const canEndItself = this.#hasClosedServer || process.exitCode !== undefined
     return this.#isTerminating || (this.#settings.isSupervised && !this.#isStarting && canEndItself)
   }
 
