@@ -4,6 +4,7 @@ import type { Invocation } from '../protocol/workload.ts'
 import { type Delays, drawDelays } from './delays.ts'
 import { nemesisFaults, plannedFaults } from './planned-faults.ts'
 import { drawShutdowns } from './planned-shutdowns.ts'
+import { drawLastingCrashes } from './role-faults.ts'
 import { maxRequests, type TestSettings, workloadNamed } from './settings.ts'
 
 export interface PlannedRequest extends Invocation {
@@ -59,7 +60,8 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
   const shutdowns = settings.nemeses.includes('shutdown')
     ? drawShutdowns(settings, 0, endMicros, random.split('shutdown'))
     : []
-  const drawn = [...nemesisFaults(settings, faultRandom), ...shutdowns]
+  const lasting = drawLastingCrashes(settings, endMicros, random.split('lasting crashes'))
+  const drawn = [...nemesisFaults(settings, faultRandom), ...shutdowns, ...lasting]
   return {
     settings,
     seed,

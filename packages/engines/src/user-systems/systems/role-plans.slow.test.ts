@@ -114,16 +114,13 @@ test("a search stops at most maxFaulty hosts of a role with crashes: 'stop', and
   expect(faultsLike(plans, /^shutdown|^(crash|power-loss).*\+/)).toEqual([])
 })
 
-test.for([
-  ['loss:1%@0s+1s', [0, 2]],
-  ['kill:server-4@1s', [1, 2]],
-] as const)(
-  'beside the fault %s, the seeds of a search stop %j hosts',
-  async ([fault, stopped]) => {
-    const roles =
-      "roles: { server: { start, count: 5, crashes: 'stop', maxFaulty: 2 } }, clients: 5"
-    const { plans } = await plansWith(roles, { fault: [fault], faults: ['kill'], budget: '1m' })
-    const counts = plans.map((plan) => faultsLike([plan], /^crash:\d@/).length)
-    expect(new Set(counts)).toEqual(new Set(stopped))
-  },
-)
+test.for<[TestOptions, number[]]>([
+  [{ fault: ['loss:1%@0s+1s'] }, [0, 2]],
+  [{ fault: ['loss:1%@0s+1s'], budget: '1m' }, [0, 2]],
+  [{ fault: ['kill:server-4@1s'], budget: '1m' }, [1, 2]],
+])('with %j, the random kills leave %j hosts down', async ([options, stopped]) => {
+  const roles = "roles: { server: { start, count: 5, crashes: 'stop', maxFaulty: 2 } }, clients: 5"
+  const { plans } = await plansWith(roles, { ...options, faults: ['kill'] })
+  const counts = plans.map((plan) => faultsLike([plan], /^crash:\d@/).length)
+  expect(new Set(counts)).toEqual(new Set(stopped))
+})
