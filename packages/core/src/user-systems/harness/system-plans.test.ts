@@ -53,7 +53,10 @@ describe('a search of a system', () => {
         const last = requests.filter(({ atMicros }) => atMicros > endMicros - 1e6)
         expect(last[0]?.atMicros).toBeLessThan(endMicros)
       }
-      expect(requests.length).toBeLessThan(350)
+      // The time that a seed adds for its shutdowns has requests at the full rate.
+      const nemeses = search.nemeses.filter((name) => name !== 'shutdown')
+      const { endMicros } = drawSwarmPlan({ ...search, nemeses }, seed, {})
+      expect(requests.filter(({ atMicros }) => atMicros <= endMicros).length).toBeLessThan(350)
     }
   })
 
