@@ -83,7 +83,7 @@ export function clientsApartFrom(settings: TestSettings, down: ReadonlySet<strin
 
 const shareWithLastingCrashes = 2 / 3
 
-/** In most seeds, up to `maxFaulty` hosts of each role crash for good. The hosts of the user's own lasting crashes count. */
+/** In most seeds, up to `maxFaulty` hosts of each role crash for good, including those that `--fault` keeps down. */
 export function drawLastingCrashes(
   settings: TestSettings,
   endMicros: Micros,

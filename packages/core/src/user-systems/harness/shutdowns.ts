@@ -64,7 +64,7 @@ export class Shutdowns {
 
   #mayShutDown(host: string): boolean {
     const { plan, nodes } = this.#context
-    // A search stands for deployments, which replace one host of a role at a time.
+    // A search imitates a rolling deployment, which replaces one host of a role at a time.
     const group = plan.isSwarm ? hostsInRoleOf(plan.settings, host) : [host]
     return nodes.get(host)?.hasProcess === true && !group.some((one) => this.#current.has(one))
   }

@@ -58,13 +58,13 @@ const nemesisKinds = [
   ['reset', 'redeliver', 'drop', 'deliver', 'hold', 'repeat'],
 ].flat()
 
-/** The kinds that a message suggests. */
-const kindsOfSystems = [
+/** The kinds that the error for an unknown kind lists. */
+const suggestedForSystems = [
   ['kill', 'power-loss', 'shutdown', 'restart', 'pause', 'clock', 'drift', 'snapshot'],
   ['disk-slow', 'disk-stall', 'disk-loss'],
   ['partition', 'cut', 'isolate', 'loss', 'delay', 'reset', 'heal'],
 ].flat()
-const kindsOfPrograms = ['kill', 'power-loss', 'disk-stall', ...nemesisKinds, ...operatorKinds]
+const suggestedForPrograms = ['kill', 'power-loss', 'disk-stall', ...nemesisKinds, ...operatorKinds]
 
 /**
  * These fire within a step: after a write, before a sync takes effect, after a message is sent, and after a node has
@@ -105,7 +105,7 @@ export function parseTestFault(
     ...(spec.match(/event-[a-z][a-z0-9-]*/g) ?? []),
   ]
   const count = (numbers.at(-1) ?? 0) + 1
-  const kinds = nodeRoles ? kindsOfSystems : kindsOfPrograms
+  const kinds = nodeRoles ? suggestedForSystems : suggestedForPrograms
   const parsed = parseFault(plain, count, aimedRoles, undefined, { triggers, nodeRoles, kinds })
   const fault = { ...parsed, action: withTargets(parsed.action, (one) => ofRole(one, nodeRoles)) }
   const { action } = fault

@@ -6,7 +6,7 @@ type LibraryOrder = HostOrder | 'add-save-point'
 
 /**
  * Turns the harness's orders for one Redis process into those of the library. With the default snapshots, the server
- * gets a save point only once that has an effect. Until then it is the server on which earlier plans ran.
+ * gets its save point only when it first needs one, so that a stored plan without snapshots keeps its trace.
  */
 export class SnapshotOrders {
   /** The orders for the server's next step. */
