@@ -90,6 +90,8 @@ export interface SystemHosts {
   readonly services?: readonly string[]
   /** @internal Present if the system has a lock or an election. */
   readonly leases?: Leases | undefined
+  /** @internal The file's `settleMs`. */
+  readonly settleMicros?: Micros | undefined
   /** @internal By node. */
   readonly deployments?: ReadonlyMap<string, HostDeployment>
 }

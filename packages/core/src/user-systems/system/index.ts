@@ -193,6 +193,11 @@ export interface SystemDefinition<Client extends SystemClient = SystemClient, St
    * operation.
    */
   readonly timeoutMs?: number
+  /**
+   * How long the system may take to settle after the faults, if that is more than two minutes. Some seeds wait at least
+   * this long, and then repeat `finalRequests`. If your data is meant to expire, give 0, which turns that wait off.
+   */
+  readonly settleMs?: number
 }
 
 /** A system that has clients. */

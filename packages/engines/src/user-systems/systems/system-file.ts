@@ -100,6 +100,7 @@ const systemShape: JsonShape = {
     faults: { type: 'array', items: { enum: randomFaultsOf('harness') } },
     nemeses: { type: 'array', items: { enum: nemeses } },
     timeoutMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
+    settleMs: { type: 'integer', minimum: 0, maximum: 86_400_000 },
   } satisfies { [Name in keyof SystemDefinition]-?: JsonShape },
 }
 
@@ -129,6 +130,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     clients: contexts.filter((host) => isClient(system, host)).map(({ name }) => name),
     services: contexts.filter(({ role }) => system.roles[role]?.service).map(({ name }) => name),
     leases: leasesOf(system),
+    settleMicros: system.settleMs === undefined ? undefined : 1_000 * system.settleMs,
     deployments: new Map(
       contexts.map((host) => [host.name, deploymentOf(system.roles[host.role] ?? {}, host)]),
     ),
