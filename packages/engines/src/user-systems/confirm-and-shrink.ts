@@ -20,16 +20,20 @@ const maxEventsFactor = 4
 /** The second run of a seed may take this long, or as long as shrinking may. */
 const minReplaySeconds = 30
 
-/** Runs a violation again to see whether it can be replayed, and then shrinks it. */
+/**
+ * Runs a violation again to see whether it can be replayed, and then shrinks it.
+ * @param earlierHash the trace hash of an earlier run of the same plan, which saves that run
+ */
 export async function confirmAndShrink(
   runner: ProgramRunner,
   failing: CheckedRun,
+  earlierHash: string | undefined,
   limits: Limits,
 ): Promise<{ readonly isReplayable?: boolean; readonly shrunk?: Shrunk }> {
   const { maxShrinkSeconds, job } = limits
-  const again = await runAgain(runner, failing, limits)
+  const again = earlierHash === undefined ? await runAgain(runner, failing, limits) : undefined
   if (job.signal.aborted || again === 'too slow') return {}
-  const isReplayable = again?.trace.hash === failing.run.trace.hash
+  const isReplayable = (earlierHash ?? again?.trace.hash) === failing.run.trace.hash
   if (!isReplayable || maxShrinkSeconds === 0) return { isReplayable }
   return { isReplayable, shrunk: await shrink(runner, failing, limits) }
 }

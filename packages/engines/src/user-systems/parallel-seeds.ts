@@ -1,6 +1,6 @@
 import type { Job } from '../job.ts'
 import { ThreadPool, workerFile } from '../process/thread-pool.ts'
-import type { SeedResult } from './seed-result.ts'
+import type { SeedOutcome } from './seed-runs.ts'
 import type { TestOptions } from './test-options.ts'
 
 /**
@@ -13,13 +13,13 @@ export async function runSeedsInThreads(
   isWanted: (index: number) => boolean,
   job: Job,
   progressLine: (done: number) => string,
-): Promise<SeedResult[]> {
+): Promise<SeedOutcome[]> {
   const file = workerFile('seed-worker', import.meta.url)
-  const pool = new ThreadPool<number, SeedResult | undefined>(file, options.threads, {
+  const pool = new ThreadPool<number, SeedOutcome | undefined>(file, options.threads, {
     workerData: options,
     stopsGracefully: true,
   })
-  const results: (SeedResult | undefined)[] = []
+  const results: (SeedOutcome | undefined)[] = []
   let next = first
   let done = first
   let isOver = false
@@ -41,7 +41,7 @@ export async function runSeedsInThreads(
   await pool.close()
   for (const outcome of outcomes)
     if (outcome.status === 'rejected' && !job.signal.aborted) throw outcome.reason
-  const inOrder: SeedResult[] = []
+  const inOrder: SeedOutcome[] = []
   for (const result of results) {
     if (result === undefined) break
     inOrder.push(result)

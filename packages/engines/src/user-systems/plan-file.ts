@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path'
 import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
 import { delayKinds, parseDelayName } from '@quorate/core/user-systems/harness/delays'
 import { nodeRolesOf } from '@quorate/core/user-systems/harness/settings'
-import { isAimed, needsHolders } from '@quorate/core/user-systems/harness/test-fault'
+import { isAimed, needsHolders, waitsForPoint } from '@quorate/core/user-systems/harness/test-fault'
 import {
   drawPlan,
   isObject,
@@ -59,6 +59,8 @@ const planShape: JsonShape = {
     isSwarm: onOrOff.shape,
     skipsUnsupported: onOrOff.shape,
     skipsRolesWithoutListener: onOrOff.shape,
+    looksAgain: onOrOff.shape,
+    wallStartMicros: wholeNumber(0, 4e15).shape,
   } satisfies { [Name in keyof TestPlan | 'schema']: JsonShape },
 }
 
@@ -75,6 +77,14 @@ export function checkGivenFaults(settings: TestSettings): void {
     checkStoppedHosts(settings)
   } else if ([...kinds, ...nemeses].includes('shutdown'))
     throw new RangeError('the fault shutdown applies only to a system: use kill')
+  for (const spec of faults.filter((one) => waitsForPoint(parse(one)))) {
+    if (!system)
+      throw new RangeError(`fault '${spec}': only a system has crash points. Use send or write`)
+    if (/before-[^,]*$/.test(spec) && parse(spec).action.kind !== 'crash')
+      throw new RangeError(
+        `fault '${spec}': only kill and power-loss can strike before a crash point. Write after- in place of before-`,
+      )
+  }
   const aimed = faults.find((spec) => needsHolders(parse(spec)))
   if (aimed !== undefined && !system?.leases)
     throw new RangeError(`fault '${aimed}' needs a system with a lock or an election`)

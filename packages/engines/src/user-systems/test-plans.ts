@@ -1,6 +1,9 @@
 import { allFaults } from '@quorate/core/simulator/faults/fault-names'
+import { drawCrashPointPlan } from '@quorate/core/user-systems/harness/crash-point-plan'
+import { drawFaultlessPlan } from '@quorate/core/user-systems/harness/faultless-plan'
 import { withSnapshots } from '@quorate/core/user-systems/harness/planned-snapshots'
 import { deploymentOf } from '@quorate/core/user-systems/harness/role-faults'
+import { withSecondLook } from '@quorate/core/user-systems/harness/second-look'
 import { defaultNemesesOfSystem, hostsOf } from '@quorate/core/user-systems/harness/settings'
 import { drawSwarmPlan } from '@quorate/core/user-systems/harness/swarm'
 import { parseTestFault } from '@quorate/core/user-systems/harness/test-fault'
@@ -8,6 +11,7 @@ import {
   drawPlan,
   nemeses,
   type TestPlan,
+  type TestRun,
   type TestSettings,
   workloadNamed,
 } from '@quorate/core/user-systems/index'
@@ -55,9 +59,8 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
     checkGivenFaults(settings)
     const ownSeed = seed + seedOffset(shard, index)
     if (!isSearch(given) && !hasAllFaults(given)) return drawPlan(settings, ownSeed)
-    const ofSystem = defaultNemesesOfSystem.filter((name) => !version || name !== 'shutdown')
     const defaults = system
-      ? (system.nemeses ?? ofSystem)
+      ? nemesesOfSystem(system, version)
       : defaultNemeses(given).filter((name) => isVirtual || worksInRealTime(name))
     const withFaults = isChosen ? settings : { ...settings, nemeses: defaults }
     if (isChosen || system?.nemeses) checkCrashesHaveVictims(withFaults)
@@ -69,7 +72,31 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
   }
   return (index, isVirtual, version) => {
     const plan = withUsageErrors(() => draw(index, isVirtual, version))
-    return version ? plan : withSnapshots(plan)
+    return version ? plan : withSecondLook(withSnapshots(plan))
+  }
+}
+
+function nemesesOfSystem(system: LoadedSystem, version?: EarlierVersion): TestSettings['nemeses'] {
+  return system.nemeses ?? defaultNemesesOfSystem.filter((name) => !version || name !== 'shutdown')
+}
+
+/** The plans that follow the first run of the seed with this index. */
+export type FurtherPlans = (index: number, first: TestRun) => TestPlan[]
+
+/** In a search of a system, some seeds have a run that strikes at crash points, and the first has a run without faults. */
+export function furtherPlansOf(written: TestOptions, system?: LoadedSystem): FurtherPlans {
+  const given = primaryOptions(written)
+  if (!system || !isSearch(given)) return () => []
+  return (index, first) => {
+    const settings = settingsOf(given)
+    const isChosen = given.faults !== undefined && !hasAllFaults(given)
+    const kinds = isChosen ? settings.nemeses : nemesesOfSystem(system)
+    const limitMicros =
+      given.for === undefined ? undefined : Math.round(1e6 * settings.timeLimitSeconds)
+    return [
+      drawCrashPointPlan(first, kinds, limitMicros),
+      index === 0 ? drawFaultlessPlan(first.plan, limitMicros) : undefined,
+    ].filter((plan) => plan !== undefined)
   }
 }
 

@@ -8,6 +8,7 @@ import {
   firstViolation,
   type RunListeners,
   type Shrunk,
+  type TestPlan,
   type TestProperty,
   type TestRun,
   testReportOf,
@@ -18,15 +19,16 @@ import { confirmAndShrink } from './confirm-and-shrink.ts'
 import { runSeedsInThreads } from './parallel-seeds.ts'
 import type { ProgramRunner } from './program-runner.ts'
 import { type SeedResult, seedResultOf } from './seed-result.ts'
+import { type FinishedRun, finishSeed, type SeedOutcome, severityOf } from './seed-runs.ts'
 import type { TestOptions } from './test-options.ts'
-import { earlierRuns, type Plans } from './test-plans.ts'
+import { earlierRuns, type FurtherPlans, type Plans } from './test-plans.ts'
 
 /** What `quorate test` found. */
 export interface TestOutcome {
   readonly isVirtual: boolean
   readonly isStoredPlan: boolean
   /** One for each seed that ran to its end. */
-  readonly seeds: readonly SeedResult[]
+  readonly seeds: readonly SeedOutcome[]
   /** The run that is shown and stored: the first with the worst verdict. */
   readonly shown: CheckedRun | undefined
   /** For a violation in virtual time: whether a second run of its seed gave the same trace. */
@@ -37,6 +39,9 @@ export interface TestOutcome {
 export interface SessionOptions {
   readonly runs: number
   readonly planOf: Plans
+  readonly furtherPlansOf: FurtherPlans
+  /** The command that runs one seed again. */
+  replayOf(seed: number): string
   /** Its later runs are other schedules of one plan, and matter only if they fail. */
   readonly isStoredPlan: boolean
   readonly droppedInRealTime: readonly string[]
@@ -47,12 +52,9 @@ export interface SessionOptions {
   readonly job: Job
 }
 
-type Searched = Pick<TestOutcome, 'seeds' | 'shown'>
-
-/** A seed that only lacks evidence is the least telling, since another may have it. A seed that holds tells more if a request hung in it. */
-function severityOf({ verdict, lacksOnlyEvidence, hasHungRequest }: SeedResult): number {
-  const held = hasHungRequest ? 0 : -1
-  return lacksOnlyEvidence ? -2 : { held, inconclusive: 1, violated: 2 }[verdict]
+interface Searched extends Pick<TestOutcome, 'seeds' | 'shown'> {
+  /** Present if the shown run repeats one of a thread: the trace hash of that run. */
+  readonly earlierHash?: string | undefined
 }
 
 /** Runs each seed. The first violation is run again to see whether it can be replayed, and then shrunk. */
@@ -64,19 +66,20 @@ export async function runTests(
   const { signal } = job
   const searched = await withEarlierPlansTried(runner, options, await runSeeds(runner, options))
   const { seeds } = searched
+  const allRuns = seeds.flatMap((one) => one.runs ?? [one])
   const shown = searched.shown && unlessAborted(searched.shown, signal)
   const outcome = {
     isVirtual: runner.isVirtual,
     isStoredPlan: options.isStoredPlan,
     seeds,
     shown:
-      shown && withProperties(shown, [...acrossSeeds(shown, seeds), ...dropped(runner, options)]),
+      shown && withProperties(shown, [...acrossSeeds(shown, allRuns), ...dropped(runner, options)]),
   }
   const violation = shown && firstViolation(shown.report)
   if (!shown || !violation || !runner.isVirtual || signal.aborted) return outcome
   // A missed pass mark needs no replay, and a node that spins or floods would take as long again.
   if (violation.isNotShrinkable) return outcome
-  return { ...outcome, ...(await confirmAndShrink(runner, shown, options)) }
+  return { ...outcome, ...(await confirmAndShrink(runner, shown, searched.earlierHash, options)) }
 }
 
 function unlessAborted(shown: CheckedRun, signal: AbortSignal): CheckedRun {
@@ -88,44 +91,46 @@ function unlessAborted(shown: CheckedRun, signal: AbortSignal): CheckedRun {
 }
 
 /** Makes a function that tells the user of the first violation, since confirming and shrinking it may take minutes. */
-function announcer(job: Job): (result: SeedResult | undefined) => void {
+function announcer({ job, replayOf }: SessionOptions): (result: SeedResult | undefined) => void {
   let isAnnounced = false
   return (result) => {
     if (isAnnounced || result?.verdict !== 'violated') return
     isAnnounced = true
-    job.notify(`Seed ${result.seed} violates '${displayName(undefined, result.property ?? '')}'.`)
+    const { seed, property = '', detail } = result
+    const why = detail === undefined ? '' : `\n  ${detail}`
+    job.notify(
+      `Seed ${seed} violates '${displayName(undefined, property)}'.${why}\n  To repeat it: ${replayOf(seed)}`,
+    )
   }
 }
 
 async function runSeeds(runner: ProgramRunner, options: SessionOptions): Promise<Searched> {
   const { runs, search, listeners, job, isStoredPlan } = options
-  const seeds: SeedResult[] = []
-  let shown: CheckedRun | undefined
-  let shownSeverity = Number.NEGATIVE_INFINITY
-  const announce = announcer(job)
+  const seeds: SeedOutcome[] = []
+  let shown: FinishedRun | undefined
+  let earlierHash: string | undefined
+  const shownSeverity = () => (shown ? severityOf(shown.result) : Number.NEGATIVE_INFINITY)
+  const show = (ran: FinishedRun | undefined, hash?: string) => {
+    if (ran && severityOf(ran.result) > shownSeverity()) [shown, earlierHash] = [ran, hash]
+  }
+  const announce = announcer(options)
   const isWanted = (index: number) =>
     index < (isStoredPlan && !runner.isVirtual ? 1 : runs) &&
     !job.signal.aborted &&
     (index === 0 || job.wallSeconds < (search?.seconds ?? Number.POSITIVE_INFINITY))
   const searchLine = (done: number) => searchProgress(done, options)
-  const runHere = async (index: number, heard = listeners): Promise<void> => {
-    const ran = await runSeed(runner, options, index, heard)
-    if (ran === undefined) return
-    const { run, report, result } = ran
-    // Keeps the thread's result, in case the violation does not repeat.
-    seeds[index] ??= result
-    // In real time, the result itself follows at once.
-    if (runner.isVirtual) announce(result)
-    if (severityOf(result) > shownSeverity)
-      [shown, shownSeverity] = [{ run, report }, severityOf(result)]
-  }
   const isLogging = Object.values(listeners).some(Boolean)
   while (isWanted(seeds.length)) {
     const index = seeds.length
     const isQuiet = isStoredPlan && index > 0
-    await runHere(index, isQuiet ? {} : listeners)
-    const isViolated = seeds[index]?.verdict === 'violated'
-    if (isViolated && isQuiet && isLogging) await runHere(index)
+    const ran = await runSeed(runner, options, index, isQuiet ? {} : listeners)
+    if (ran === undefined) break
+    seeds.push(ran.outcome)
+    // In real time, the result itself follows at once.
+    if (runner.isVirtual) announce(ran.outcome)
+    show(ran.deciding)
+    const isViolated = ran.outcome.verdict === 'violated'
+    if (isViolated && isQuiet && isLogging) await runSeed(runner, options, index, listeners)
     // As in Maelstrom, nobody waits in real time for more runs after a failure.
     if (isViolated && (search || isStoredPlan || !runner.isVirtual)) break
     if (!search || !runner.isVirtual || isLogging || !isWanted(seeds.length)) continue
@@ -133,11 +138,15 @@ async function runSeeds(runner: ProgramRunner, options: SessionOptions): Promise
     announce(seeds.at(-1))
     // Only a run in this thread can be shown and stored.
     const worst = seeds.reduce((max, one) => (severityOf(one) > severityOf(max) ? one : max))
-    if (severityOf(worst) > shownSeverity) await runHere(seeds.indexOf(worst))
+    const at = seeds.indexOf(worst)
+    const planOf = () => worst.furtherPlan ?? options.planOf(at, true)
+    if (severityOf(worst) > shownSeverity())
+      show(await runPlan(runner, options, at, planOf, listeners), worst.traceHash)
     if (seeds.at(-1)?.verdict === 'violated') break
   }
-  const unrepeated = seeds.find((one) => severityOf(one) > Math.max(0, shownSeverity))
-  return { seeds, shown: shown && withProperties(shown, unrepeated ? [failureOf(unrepeated)] : []) }
+  const unrepeated = seeds.find((one) => severityOf(one) > Math.max(0, shownSeverity()))
+  const more = unrepeated ? [failureOf(unrepeated)] : []
+  return { seeds, shown: shown && withProperties(shown, more), earlierHash }
 }
 
 /** Runs some seeds of a system's short test again, as earlier versions drew them. Such a run counts only if it fails. */
@@ -151,12 +160,11 @@ async function withEarlierPlansTried(
   const isOpen = shown?.report.verdict !== 'violated' && !job.signal.aborted
   if (!shown?.run.workload.system || isStoredPlan || !isOpen) return searched
   for (const { index, version } of earlierRuns(planOf, seeds.length)) {
-    const earlier = { ...options, planOf: () => planOf(index, true, version) }
-    const ran = await runSeed(runner, earlier, index, listeners)
+    const ran = await runPlan(runner, options, index, () => planOf(index, true, version), listeners)
     if (ran?.report.verdict === 'violated') {
       const { run, report, result } = ran
-      announcer(job)(result)
-      return { seeds: seeds.with(index, result), shown: { run, report } }
+      announcer(options)(result)
+      return { seeds: seeds.with(index, { ...result, runs: [result] }), shown: { run, report } }
     }
     if (job.signal.aborted || job.wallSeconds >= (search?.seconds ?? Infinity)) break
   }
@@ -165,18 +173,32 @@ async function withEarlierPlansTried(
 
 /**
  * Runs a seed in this thread.
- * @returns undefined if the job is aborted
+ * @returns undefined if the job is aborted during the seed's first run
  */
 async function runSeed(
   runner: ProgramRunner,
-  { runs, planOf, search, job, isStoredPlan }: SessionOptions,
+  options: SessionOptions,
   index: number,
   listeners: RunListeners,
-): Promise<(CheckedRun & { readonly result: SeedResult }) | undefined> {
+) {
+  const run = (planOf: () => TestPlan) => runPlan(runner, options, index, planOf, listeners)
+  const first = await run(() => options.planOf(index, runner.isVirtual))
+  const furtherPlans = (ran: TestRun) => options.furtherPlansOf(index, ran)
+  return first && (await finishSeed(first, furtherPlans, (plan) => run(() => plan)))
+}
+
+/** @returns undefined if the job is aborted */
+async function runPlan(
+  runner: ProgramRunner,
+  { runs, search, job, isStoredPlan }: SessionOptions,
+  index: number,
+  planOf: () => TestPlan,
+  listeners: RunListeners,
+): Promise<FinishedRun | undefined> {
   const startMs = performance.now()
   const which = search ? `run ${index + 1}: ` : runs > 1 ? `run ${index + 1} of ${runs}: ` : ''
   const progress = (running: TestRun) => job.progress(() => which + progressText(running))
-  const run = await runner.run(() => planOf(index, runner.isVirtual), listeners, progress)
+  const run = await runner.run(planOf, listeners, progress)
   if (job.signal.aborted) return undefined
   const report = isStoredPlan ? reportOfStoredPlan(run) : testReportOf(run)
   return { run, report, result: seedResultOf(run, report, startMs) }

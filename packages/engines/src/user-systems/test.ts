@@ -26,7 +26,7 @@ import {
   withDefaults,
 } from './test-options.ts'
 import { testPage } from './test-page.ts'
-import { droppedInRealTime, plansOf } from './test-plans.ts'
+import { droppedInRealTime, furtherPlansOf, plansOf } from './test-plans.ts'
 import { runTests } from './test-session.ts'
 import { TestStore } from './test-store.ts'
 import type { Finding } from './test-summary.ts'
@@ -106,14 +106,15 @@ async function runProgram(
     const store =
       given.store === undefined ? undefined : new TestStore(given.store, workload, notify, shard)
     await runner.prepare()
-    const maxShrinkSeconds = options.shrink ? options.shrinkSeconds : 0
     const outcome = await runTests(runner, {
       runs,
       planOf,
+      furtherPlansOf: furtherPlansOf(given, system),
+      replayOf,
       isStoredPlan: given.plan !== undefined,
       droppedInRealTime: droppedInRealTime(given),
       search,
-      maxShrinkSeconds,
+      maxShrinkSeconds: options.shrink ? options.shrinkSeconds : 0,
       listeners,
       job,
     })

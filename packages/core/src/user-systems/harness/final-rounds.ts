@@ -6,7 +6,18 @@ import type { Nemesis } from './nemesis.ts'
 import type { TestPlan } from './plan.ts'
 import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './stalled-requests.ts'
 
-interface RunParts extends StalledParts {
+/** How the final rounds of a run went. */
+export interface FinalRounds {
+  /** Whether their time ran out before the system had settled. */
+  gaveUp?: true
+  /** Present if the run has looked again: when the properties had first held. */
+  heldMicros?: Micros
+  /** How long the run then waited. It is absent if the run failed during the wait. */
+  waitedMicros?: Micros
+}
+
+export interface FinalParts extends StalledParts {
+  readonly finalRounds: FinalRounds
   readonly nemesis: Nemesis
   readonly workload: Workload
   readonly plan: TestPlan
@@ -21,7 +32,7 @@ const minRecoveryMicros = 120 * microsPerSecond
 const recoveryLeases = 3
 
 /** How long a system may take to recover, from now on. */
-export function recoveryLimitMicros({ timeline, nemesis, holders }: RunParts): Micros {
+export function recoveryLimitMicros({ timeline, nemesis, holders, workload }: FinalParts): Micros {
   // An exponential backoff can wait about as long again as a fault has lasted.
   const outages = nemesis.struck
     .filter(({ action }) => action.kind !== 'snapshot')
@@ -29,7 +40,8 @@ export function recoveryLimitMicros({ timeline, nemesis, holders }: RunParts): M
       Math.min(forMicros, timeline.testMicros - atMicros),
     )
   const leaseMicros = holders ? maxLeaseMicros(holders.leases) : 0
-  return minRecoveryMicros + maxOf(outages, 0) + recoveryLeases * leaseMicros
+  const settleMicros = workload.system?.settleMicros ?? 0
+  return minRecoveryMicros + maxOf(outages, 0) + recoveryLeases * leaseMicros + settleMicros
 }
 
 /**
@@ -37,33 +49,55 @@ export function recoveryLimitMicros({ timeline, nemesis, holders }: RunParts): M
  * A round that a stalled request may have outdated is repeated. Only the last round stays final in the history.
  */
 export function retryFinalRequests(
-  run: RunParts,
+  run: FinalParts,
   invocations: readonly Invocation[],
   done: () => void,
 ): void {
-  const { timeline, clients, workload, plan, holders } = run
   const limitMicros = recoveryLimitMicros(run)
-  let wasStalled = false
-  const roundsUntil = (endMicros: Micros, onSettled: () => void, waitMicros = firstWaitMicros) => {
+  rounds(run, invocations, limitMicros, (wasStalled) => {
+    if (run.finalRounds.gaveUp || (!wasStalled && !hasStalledRequests(run))) return done()
+    run.clients.forgetFinal()
+    awaitStalledRequests(run, () => rounds(run, invocations, limitMicros, done))
+  })
+}
+
+/** The same after a long wait, which no request can have outlasted. */
+export function repeatFinalRequests(
+  run: FinalParts,
+  invocations: readonly Invocation[],
+  done: () => void,
+): void {
+  rounds(run, invocations, recoveryLimitMicros(run), done)
+}
+
+/** @param done is told whether a request was stalled when the last round began */
+function rounds(
+  run: FinalParts,
+  invocations: readonly Invocation[],
+  limitMicros: Micros,
+  done: (wasStalled: boolean) => void,
+): void {
+  const { timeline, clients, workload, plan, holders, finalRounds } = run
+  const endMicros = timeline.nowMicros + limitMicros
+  const roundAfter = (waitMicros: Micros) => {
     const sinceMicros = timeline.nowMicros
     timeline.after(waitMicros, () => {
-      wasStalled = hasStalledRequests(run)
+      const wasStalled = hasStalledRequests(run)
       clients.finish(invocations, () => {
         const hasSettled = workload.hasSettled?.(clients.history, plan.settings)
-        if (hasSettled && (holders?.hasSettled ?? true)) return onSettled()
+        if (hasSettled && (holders?.hasSettled ?? true)) return done(wasStalled)
         if (timeline.nowMicros >= endMicros) {
           clients.ignoreLateReplies()
           // The system has had no time to spread a write that it has only just acknowledged.
-          if (clients.lateReplyMicros <= sinceMicros) return done()
+          if (clients.lateReplyMicros <= sinceMicros) {
+            finalRounds.gaveUp = true
+            return done(wasStalled)
+          }
         }
         clients.forgetFinal()
-        roundsUntil(endMicros, onSettled, Math.min(2 * waitMicros, maxWaitMicros))
+        roundAfter(Math.min(2 * waitMicros, maxWaitMicros))
       })
     })
   }
-  roundsUntil(timeline.nowMicros + limitMicros, () => {
-    if (!wasStalled && !hasStalledRequests(run)) return done()
-    clients.forgetFinal()
-    awaitStalledRequests(run, () => roundsUntil(timeline.nowMicros + limitMicros, done))
-  })
+  roundAfter(firstWaitMicros)
 }

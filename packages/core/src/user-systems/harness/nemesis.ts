@@ -14,7 +14,7 @@ import {
   mayStayDown,
   roleAllows,
 } from './role-faults.ts'
-import { hostsOf, numberOf, type TestSettings } from './settings.ts'
+import { hostsOf, numberOf, type TestSettings, workloadNamed } from './settings.ts'
 import type { Shutdowns } from './shutdowns.ts'
 import type { Supervisor } from './supervisor.ts'
 import {
@@ -27,6 +27,7 @@ import {
   isOutage,
   type TestAction,
   type TestFault,
+  waitsForPoint,
   withNodes,
   withTargets,
 } from './test-fault.ts'
@@ -95,6 +96,8 @@ export class Nemesis {
   readonly #missed = new Set<TestFault>()
   /** The faults that are in effect, and the nodes that each still holds. */
   readonly #active = new Map<TestFault, readonly string[]>()
+  /** The crash point whose trigger is firing. */
+  #point: { readonly node: string; readonly moment: string } | undefined
 
   constructor(victims: Victims) {
     this.#victims = victims
@@ -132,6 +135,18 @@ export class Nemesis {
   /** A fault that waits for this trigger strikes before this returns. */
   fire(trigger: string, node: string): void {
     this.#waits.fire(trigger, node)
+  }
+
+  /**
+   * @internal The same for the trigger of a crash point.
+   * @returns the faults that have struck
+   */
+  fireAtPoint(trigger: string, node: string, moment: string): TestFault[] {
+    const { length } = this.struck
+    this.#point = { node, moment }
+    this.fire(trigger, node)
+    this.#point = undefined
+    return this.struck.slice(length).filter((fault) => fault.moment !== undefined)
   }
 
   /** Starts no more faults, and ends all but the shutdowns that are under way and the crashes that the roles let last. */
@@ -172,7 +187,9 @@ export class Nemesis {
         (it) => this.#strike(planned, random, it),
       )
     }
-    const candidates = candidatesFor(planned.action, settings)
+    const candidates = waitsForPoint(planned)
+      ? settings.nodeIds.map(numberOf)
+      : candidatesFor(planned.action, settings)
     const all = allowedNodes(settings, planned, candidates)
     const it = numberOf(firedBy ?? random.pick(serversFor(planned, settings)))
     const leader = () => {
@@ -184,7 +201,9 @@ export class Nemesis {
     const isRestricted = all.length < candidates.length || (aimed && namesIn(aimed).length > 0)
     const isSpared = action && isRestricted && namesIn(action).length === 0
     const { chain: _, ...rest } = planned
-    const fault = action && { ...rest, action, atMicros: timeline.testMicros }
+    const point = this.#point
+    const at = action && point && namesIn(action).join() === point.node && { moment: point.moment }
+    const fault = action && { ...rest, action, atMicros: timeline.testMicros, ...at }
     if (fault && !isSpared && this.#begin(fault, random)) this.#missed.delete(planned)
     else this.#missed.add(planned)
   }
@@ -296,7 +315,10 @@ export class Nemesis {
 /** The servers among which a fault finds its victim, unless it names one. */
 function serversFor(fault: TestFault, settings: TestSettings): readonly string[] {
   const { servers } = hostsOf(settings)
-  const allowed = servers.filter((host) => roleAllows(settings, fault, host))
+  // The holders of a lock may be clients.
+  const hasHolders = workloadNamed(settings.workload).system?.leases !== undefined
+  const hosts = hasHolders && waitsForPoint(fault) ? settings.nodeIds : servers
+  const allowed = hosts.filter((host) => roleAllows(settings, fault, host))
   return allowed.length > 0 ? allowed : servers
 }
 

@@ -32,7 +32,14 @@ export interface TestPlan {
   readonly skipsUnsupported?: true
   /** Its search has kills anyway, so a run stops shutting down a role once that role has had no listener for SIGTERM. */
   readonly skipsRolesWithoutListener?: true
+  /** Once the properties of a system have held, the run waits and then repeats the final requests. */
+  readonly looksAgain?: true
+  /** The time on the hosts' wall clocks when they start, in microseconds since 1970 (default: 1 January 2030). */
+  readonly wallStartMicros?: Micros
 }
+
+/** 1 January 2030, which is after any epoch that a program may count from. */
+export const usualWallStartMicros = 1_893_456_000_000_000
 
 /** @throws RangeError for settings that do not fit together */
 export function drawPlan(settings: TestSettings, seed: number): TestPlan {

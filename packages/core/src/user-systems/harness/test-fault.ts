@@ -40,6 +40,8 @@ function asWritten(action: TestAction): FaultAction {
 export interface TestFault extends Omit<Fault, 'action'> {
   readonly action: TestAction
   readonly losesPower?: true
+  /** For a fault that has struck at a crash point: `just before it sends HSET payments`. */
+  readonly moment?: string
 }
 
 export const hasNoDuration = ({ action }: TestFault) => isMomentary(asWritten(action))
@@ -72,6 +74,10 @@ const suggestedForPrograms = ['kill', 'power-loss', 'disk-stall', ...nemesisKind
  */
 export const stepTriggers = ['write', 'sync', 'send', 'ack']
 
+/** Such a trigger fires within a step too, at one crash point of a system: `before-worker-sends-hset-payments`. */
+export const isPointTrigger = (trigger: string) => /^(before|after)-/.test(trigger)
+export const waitsForPoint = (fault: TestFault) => triggersIn(fault).some(isPointTrigger)
+
 /** These fire when a host reports that it holds a lock or leads, and just before it acts as the holder. */
 const holderTriggers = ['acquired', 'acting', 'untested-action'] as const
 export type HolderTrigger = (typeof holderTriggers)[number]
@@ -102,7 +108,7 @@ export function parseTestFault(
     'elected',
     'fact',
     ...holderTriggers,
-    ...(spec.match(/event-[a-z][a-z0-9-]*/g) ?? []),
+    ...(spec.match(/event-[a-z][a-z0-9-]*|(?:before|after)-[a-z0-9-]+/g) ?? []),
   ]
   const count = (numbers.at(-1) ?? 0) + 1
   const kinds = nodeRoles ? suggestedForSystems : suggestedForPrograms
@@ -149,7 +155,7 @@ export function earliestMicros({ atMicros, chain }: TestFault): Micros {
 /** Whether a fault needs to know a node's file operations. */
 export function needsDisk(fault: TestFault): boolean {
   const isInStep = triggersIn(fault).some((name) => stepTriggers.includes(name))
-  return fault.losesPower === true || slowsDisk(fault) || isInStep
+  return fault.losesPower === true || slowsDisk(fault) || isInStep || waitsForPoint(fault)
 }
 
 /** The operator's requests that a fault is, or waits for. */

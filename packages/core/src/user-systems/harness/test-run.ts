@@ -8,16 +8,17 @@ import { type HolderReport, holderReportStart } from '../protocol/holder-reports
 import { type JsonObject, jsonText } from '../protocol/json.ts'
 import type { OwnDisk } from '../protocol/lockstep.ts'
 import type { SocketCall } from '../protocol/sockets.ts'
-import type { Invocation, Service, Workload } from '../protocol/workload.ts'
+import type { Invocation, Service, SystemHosts, Workload } from '../protocol/workload.ts'
 import { backoffMicrosOf, probingMicrosOf } from './backoff.ts'
 import { CatchUp } from './catch-up.ts'
 import { ClientCalls } from './client-calls.ts'
 import { CommitQuorums, majorityStores, type QuorumContext } from './commit-quorums.ts'
 import { ConflictingCommits } from './conflicting-commits.ts'
 import { Connections } from './connections/connections.ts'
+import { CrashPoints } from './crash-points.ts'
 import { DelaySchedule } from './delays.ts'
 import { Facts } from './facts.ts'
-import { recoveryLimitMicros, retryFinalRequests } from './final-rounds.ts'
+import { type FinalRounds, recoveryLimitMicros, retryFinalRequests } from './final-rounds.ts'
 import { Holders } from './holders/holders.ts'
 import { withoutLateReplies } from './late-replies.ts'
 import { isClient, type Message, parseLine, shortened } from './message.ts'
@@ -30,6 +31,7 @@ import { replicasKeepEntries } from './replica-facts.ts'
 import { RestoredData } from './restored-data.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
 import { clientsApartFrom } from './role-faults.ts'
+import { lookAgain, mayLookAgain } from './second-look.ts'
 import { hostsOf, workloadNamed } from './settings.ts'
 import { Shutdowns } from './shutdowns.ts'
 import { awaitStalledRequests, hasStalledRequests } from './stalled-requests.ts'
@@ -76,6 +78,8 @@ const recoveryMicros = 10 * microsPerSecond
 const lastProbeMicros = 15 * microsPerSecond
 /** In real time there are no steps that tell which facts belong together. */
 const sameChangeInRealTimeMicros = 500_000
+/** A process that is ready may still be connecting, or be taking its first lease. */
+const startUpMicros = 500_000
 const maxWarnings = 100
 const maxInFlightBytes = 512 << 20
 
@@ -101,6 +105,10 @@ export class TestRun {
   readonly network: TestNetwork
   /** Only a system has them. */
   readonly connections: Connections | undefined
+  /** @internal Only a system has them. */
+  readonly crashPoints: CrashPoints | undefined
+  /** @internal */
+  readonly finalRounds: FinalRounds = {}
   /** @internal Only a system with a lock or an election has them. */
   readonly holders: Holders | undefined
   /** What the user should know about the nodes, although it violates nothing. */
@@ -146,6 +154,7 @@ export class TestRun {
       lose: (message, lostBecause) =>
         trace.add({ kind: 'lost', who: message.dest, lostBecause }, message.line, message),
     })
+    this.crashPoints = this.workload.system && this.#newCrashPoints(this.workload.system)
     this.connections = this.workload.system && this.#newConnections()
     const context = this.#nodeContext(random)
     this.nodes = new Map(settings.nodeIds.map((name) => [name, new NodeUnderTest(name, context)]))
@@ -208,9 +217,19 @@ export class TestRun {
     }
   }
 
+  #newCrashPoints(system: SystemHosts): CrashPoints {
+    return new CrashPoints({
+      system,
+      isCalm: () => this.timeline.testMicros > startUpMicros && this.nemesis.struck.length === 0,
+      isRunning: (host) => this.nodes.get(host)?.hasProcess ?? false,
+      fire: (trigger, host, moment) => this.nemesis.fireAtPoint(trigger, host, moment),
+    })
+  }
+
   #newConnections(): Connections {
-    const { timeline, trace, network, delays, plan } = this
+    const { timeline, trace, network, delays, plan, crashPoints } = this
     return new Connections({
+      crashPoints,
       timeline,
       trace,
       network,
@@ -234,6 +253,7 @@ export class TestRun {
       leases &&
       new Holders({
         leases,
+        hasNoFaults: this.plan.faults.length === 0,
         timeline,
         trace,
         nodes,
@@ -256,6 +276,7 @@ export class TestRun {
       crashed: ({ name, unreadSockets }) => {
         this.facts.replicas.crashed(name)
         this.holders?.crashed(name)
+        this.crashPoints?.crashed(name)
         this.connections?.killed(name, unreadSockets)
         this.supervisor.processEnded(name)
       },
@@ -381,7 +402,14 @@ export class TestRun {
   }
 
   #finish(): void {
-    this.supervisor.awaitCalm(() => this.stop())
+    const { supervisor, finalRounds, catchUp, clients, workload, holders } = this
+    supervisor.awaitCalm(() => {
+      const invocations = workload.finalInvocations?.(clients.history) ?? (holders && [])
+      const isDue = catchUp?.lagging.length === 0 && finalRounds.heldMicros === undefined
+      if (invocations && isDue && mayLookAgain(this))
+        lookAgain(this, invocations, () => this.#finish())
+      else this.stop()
+    })
   }
 
   #recover(): void {
@@ -464,6 +492,7 @@ export class TestRun {
       (name) => this.nodes.has(name) || this.#services.has(name) || this.#calls.exists(name),
     )
     if (typeof parts === 'string') return this.#fail(node.name, parts)
+    if (!this.#mayReply(node.name, parts.body)) return
     this.#send(node.name, parts, line.trimEnd())
     if (this.network.inFlightBytes > maxInFlightBytes)
       this.#fail(
@@ -472,6 +501,15 @@ export class TestRun {
         true,
       )
     if (!this.isOver) this.#fireAfterSend(node, parts.dest)
+  }
+
+  /** A client that runs inside a server stands for that server's API, so its reply is a crash point. */
+  #mayReply(host: string, { type }: JsonObject): boolean {
+    const { crashPoints, workload } = this
+    const request = /^(.+)_ok$/.exec(String(type))?.[1]
+    if (!crashPoints || !request || !this.nodes.get(host)?.isReady) return true
+    const output = { words: `replies to ${request}`, isRead: workload.readOnly.includes(request) }
+    return !workload.system?.servers.includes(host) || crashPoints.reach(host, output)
   }
 
   #fireAfterSend(node: NodeUnderTest, dest: string): void {

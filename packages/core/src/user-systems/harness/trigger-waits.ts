@@ -1,6 +1,6 @@
 import { microsPerSecond } from '../../model/index.ts'
 import type { TriggerChain } from '../../simulator/triggers/chain-spec.ts'
-import { stepTriggers } from './test-fault.ts'
+import { isPointTrigger, stepTriggers } from './test-fault.ts'
 import type { Timeline, Timer } from './timeline.ts'
 
 interface Waiting {
@@ -40,9 +40,10 @@ export class TriggerWaits {
       if (typeof wait === 'number') return void this.after(wait, () => from(index + 1, it))
       const isInStep = stepTriggers.includes(wait.trigger)
       const timer = isInStep ? this.after(maxStepWaitMicros, () => waiting.proceed(it)) : undefined
+      const isOfAnyNode = !isInStep && !isPointTrigger(wait.trigger)
       const waiting: Waiting = {
         trigger: wait.trigger,
-        accepts: (node) => (wait.isSameNode && it ? node === it : !isInStep || mayFire(node)),
+        accepts: (node) => (wait.isSameNode && it ? node === it : isOfAnyNode || mayFire(node)),
         proceed: (node) => {
           this.#waiting.delete(waiting)
           this.#timeline.cancel(timer)

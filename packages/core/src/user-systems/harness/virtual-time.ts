@@ -6,7 +6,7 @@ import type { ReportedOperation } from '../protocol/files.ts'
 import type { LockstepNode, LockstepProgram, StepOutput, WorkKind } from '../protocol/lockstep.ts'
 import { delayName } from './delays.ts'
 import type { NodeProcess, NodeUnderTest } from './node-under-test.ts'
-import type { TestPlan } from './plan.ts'
+import { type TestPlan, usualWallStartMicros } from './plan.ts'
 import { needsDisk, parseTestFault } from './test-fault.ts'
 import { type RunListeners, TestRun } from './test-run.ts'
 import type { Timer } from './timeline.ts'
@@ -23,8 +23,6 @@ export class EscapedAdapter extends Error {
 
 /** Computation takes no virtual time. Without this, two nodes that answer each other at once would stop the clock. */
 const overheadMicros = 200
-/** The nodes' wall clocks start on 1 January 2030, which is after any epoch that a program may count from. */
-const wallOriginMicros = 1_893_456_000_000_000
 const eventsPerSlice = 256
 /** Enough to show how two handlers have interleaved. */
 const maxFileCalls = 16
@@ -154,7 +152,8 @@ class VirtualProcess implements NodeProcess {
     this.#enqueue(() => {
       if (this.#isKilled) return undefined
       const monotonicMicros = this.#clock.localNow(this.#run.timeline.nowMicros)
-      const wallMicros = wallOriginMicros + monotonicMicros + this.#jumpMicros
+      const { wallStartMicros = usualWallStartMicros } = this.#run.plan
+      const wallMicros = wallStartMicros + monotonicMicros + this.#jumpMicros
       const syncMicros = this.#syncMicros
       const input = { monotonicMicros, wallMicros, line, turnContinues, syncMicros }
       const output = this.#lockstep.step(input)
@@ -213,6 +212,7 @@ class VirtualProcess implements NodeProcess {
     this.#waitingSyncs = waitingSyncs
     const unprinted = fileOperations.length > 0 ? yield* this.#applyInOrder(stdout) : stdout
     if (unprinted !== '' && !this.#isKilled) node.onStdout(unprinted)
+    this.#run.crashPoints?.endStep(node.name)
     if (this.#isKilled) return
     node.endStep(hasPendingWork, waitingSyncs > 0)
     if (failure !== undefined) node.onFailure(failure)
@@ -223,7 +223,7 @@ class VirtualProcess implements NodeProcess {
 
   /** @returns what the node printed after its last file operation */
   *#applyInOrder(stdout: string): Generator<void, string> {
-    const { nemesis, disks, timeline } = this.#run
+    const { nemesis, disks, timeline, crashPoints } = this.#run
     const node = this.#node
     const lines = stdout.split(/(?<=\n)/)
     let printed = 0
@@ -231,6 +231,8 @@ class VirtualProcess implements NodeProcess {
       if (operation.linesBefore > printed)
         node.onStdout(lines.slice(printed, operation.linesBefore).join(''))
       printed = operation.linesBefore
+      const path = 'path' in operation ? operation.path : this.#paths.get(operation.inode)
+      if (!this.#isKilled && path !== undefined) crashPoints?.reachFile(node.name, operation, path)
       if (operation.kind === 'sync' && !this.#isKilled) nemesis.fire('sync', node.name)
       if (
         operation.kind === 'sync' &&

@@ -19,6 +19,7 @@ import {
   keepsRunningOrRestarts,
   runProperties,
 } from './run-properties.ts'
+import { settlingAdvice } from './settling-advice.ts'
 import type { TestProperty } from './test-property.ts'
 
 interface OperationCounts {
@@ -114,9 +115,6 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
         ...passMarks(plan.settings, messages.perOperation, result),
       ]
   const verdict = worstVerdict(properties)
-  const hung = hungRequestOf(run)
-  // Half-open connections are common after a power loss, and matter only as a possible cause of a violation.
-  const halfOpen = verdict === 'violated' && !failure ? (connections?.halfOpen ?? []) : []
   return {
     seed: plan.seed,
     verdict,
@@ -133,14 +131,23 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
     exceptions: [...run.nodes.values()].flatMap(({ name, log }) =>
       exceptionsIn(name, log).slice(0, maxExceptionsPerNode),
     ),
-    warnings: [
-      ...(hung ? [hung] : []),
-      ...run.warnings,
-      ...(connections?.wrongPorts ?? []),
-      ...halfOpen,
-    ],
+    warnings: warningsOf(run, properties),
     silentNodes: failure || connections ? [] : silentNodesOf(run),
   }
+}
+
+function warningsOf(run: TestRun, properties: readonly TestProperty[]): string[] {
+  const { connections, failure } = run
+  const isViolated = worstVerdict(properties) === 'violated'
+  const isInDoubt = worstVerdict(properties.filter((one) => !one.needsOneSeed)) !== 'held'
+  return [
+    isViolated || isInDoubt ? settlingAdvice(run) : undefined,
+    hungRequestOf(run),
+    ...run.warnings,
+    ...(connections?.wrongPorts ?? []),
+    // Half-open connections are common after a power loss, and matter only as a possible cause of a violation.
+    ...(isViolated && !failure ? (connections?.halfOpen ?? []) : []),
+  ].filter((sentence) => sentence !== undefined)
 }
 
 function byFunctionOf(history: readonly HistoryEvent[]): Map<string, HistoryEvent[]> {

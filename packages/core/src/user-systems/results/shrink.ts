@@ -86,17 +86,21 @@ class Shrinker {
   readonly needs: { [model in HarshModel]?: boolean } = {}
   readonly #signature: string
   readonly #attempt: Attempt
-  /** The fingerprints of the plans that did not show the failure. Later passes arrive at many of them again. */
-  readonly #rejected = new Set<string>()
+  /** The fingerprints of the plans that have run. Later passes arrive at many of them again. */
+  readonly #tried = new Set<string>()
 
   constructor(failing: CheckedRun, attempt: Attempt) {
     this.best = failing
     this.#signature = signatureOf(failing.report)
     this.#attempt = attempt
+    this.#tried.add(keyOf(this.#plan))
   }
 
+  /** A failure that has come before the second look needs none, and each attempt that holds would wait for it. */
   get #plan(): TestPlan {
-    return this.best.run.plan
+    const { plan, finalRounds } = this.best.run
+    const { looksAgain: _, ...shorter } = plan
+    return finalRounds.heldMicros === undefined ? shorter : plan
   }
 
   async shrink(): Promise<void> {
@@ -116,6 +120,8 @@ class Shrinker {
       await this.#minimize(this.#plan.requests, (requests) => ({ requests }))
     }
     for (const index of this.#plan.faults.keys()) await this.#spareNodes(index)
+    const { wallStartMicros: _, ...atUsualTime } = this.#plan
+    await this.#fails(atUsualTime)
     await this.#minimizeDelays()
     await this.#try({ endMicros: earlyEndOf(this.#plan) })
     await this.#tryGentlerModels(schedulesPerModel)
@@ -232,12 +238,11 @@ class Shrinker {
 
   async #fails(plan: TestPlan): Promise<boolean> {
     if (this.isOutOfTime) return false
-    // A request may contain a bigint, which `fingerprint` cannot serialize.
-    const key = fingerprint(canonicalText(plan as unknown as Json))
-    if (this.#rejected.has(key)) return false
-    const fails = await this.#failsInRun(plan)
-    if (!fails) this.#rejected.add(key)
-    return fails
+    const key = keyOf(plan)
+    // Any other plan that has run either holds, or has been improved on.
+    if (this.#tried.has(key)) return key === keyOf(this.#plan)
+    this.#tried.add(key)
+    return await this.#failsInRun(plan)
   }
 
   /** A plan that fails in the same way becomes the best one. */
@@ -250,8 +255,14 @@ class Shrinker {
     const report = unlessModelThrows(() => testReportOf(run))
     if (!report || signatureOf(report) !== this.#signature) return false
     this.best = { run, report }
+    this.#tried.add(keyOf(this.#plan))
     return true
   }
+}
+
+/** A request may contain a bigint, which `fingerprint` cannot serialize. */
+function keyOf(plan: TestPlan): string {
+  return fingerprint(canonicalText(plan as unknown as Json))
 }
 
 /** Failures of nodes are all one property, so their first words tell them apart. */

@@ -10,6 +10,7 @@ import {
   type Side,
   textOf,
 } from './segment-words.ts'
+import { http2Output, type Output, plainOutput, redisOutput, routeOf } from './sent-words.ts'
 
 // Node.js and browsers both have it, but ECMAScript's own types do not.
 declare function atob(base64: string): string
@@ -33,6 +34,8 @@ export class ConnectionWords {
   /** One for each protocol that the connection may still speak. */
   #readers: readonly ProtocolReader[] = [new Http2Words(), new RedisWords()]
   readonly #bytesWritten = { client: 0, server: 0 }
+  /** The route of the latest request in HTTP/1.1. */
+  #route: string | undefined
 
   constructor(number: number) {
     this.#name = `#${number}`
@@ -53,6 +56,30 @@ export class ConnectionWords {
     const position = this.#bytesWritten[side]
     this.#bytesWritten[side] += byteLengthOf(base64)
     return position
+  }
+
+  /**
+   * What a write is, after `wrote` has read it.
+   * @returns undefined if it only continues a message, or sets up the connection
+   */
+  outputOf(side: Side, position: number, base64: string): Output | undefined {
+    const span = { start: position, end: position + byteLengthOf(base64) }
+    if (this.isEncrypted) return { words: 'sends TLS data' }
+    const redis = this.#readers.find((reader) => reader instanceof RedisWords)
+    if (redis && side === 'client') return redis.commandsIn(span).map(redisOutput).find(Boolean)
+    const [frames] = this.#readers.flatMap((reader) => reader.wordsOf(side, span))
+    if (frames) return redis || frames.label.startsWith('HTTP/2') ? undefined : http2Output(frames)
+    const head = headOf([base64])
+    if (this.#protocol === 'WebSocket' && !head.startsWith('HTTP/'))
+      return plainOutput(frameWords(head, span.end - position))
+    const label = httpWords(head)?.label
+    if (label === undefined)
+      return this.#route === undefined
+        ? plainOutput({ label: 'data', detail: textOf(head) ?? '' })
+        : undefined
+    if (side === 'client') this.#route = routeOf(label)
+    const words = side === 'client' ? 'sends' : `answers ${label.slice(0, 3)} to`
+    return { words: `${words} ${this.#route}`, isRead: this.#route?.startsWith('GET ') ?? false }
   }
 
   /** Protocols such as PostgreSQL's start TLS after some plain text, so every write may begin a handshake. */

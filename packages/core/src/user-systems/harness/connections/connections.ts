@@ -5,6 +5,7 @@ import {
   type SocketErrorCode,
   type SocketEvent,
 } from '../../protocol/sockets.ts'
+import type { CrashPoints } from '../crash-points.ts'
 import type { DelaySchedule } from '../delays.ts'
 import type { Message } from '../message.ts'
 import type { TestNetwork } from '../test-network.ts'
@@ -23,6 +24,8 @@ interface ConnectionsContext {
   readonly trace: TestTrace
   readonly network: TestNetwork
   readonly delays: DelaySchedule
+  /** @internal */
+  readonly crashPoints?: CrashPoints | undefined
   /** For the plans of earlier versions. */
   readonly killAlwaysResets: boolean
   /** Gives an event to the process of `message.dest`. */
@@ -86,8 +89,8 @@ export class Connections {
     } else {
       // The process may not have read yet that the connection is broken.
       const end = this.#socketsOf(host).get(call.socket)
+      if (end && call.type === 'write') return this.#write(end, call.data)
       if (end) this.#callOn(end, call)
-      if (call.type === 'write') return end?.peer.host
     }
     return undefined
   }
@@ -167,18 +170,27 @@ export class Connections {
   }
 
   #callOn(end: Endpoint, call: SocketCall): void {
-    if (call.type === 'write') this.#write(end, call.data)
-    else if (call.type === 'unread') end.hasUnread = call.hasData
+    if (call.type === 'unread') end.hasUnread = call.hasData
     else if (call.type === 'window') end.outgoing.send({ type: 'window', bytes: call.bytes })
     else if (call.type === 'keep-alive') this.#keepAlive(end, call.idleMicros)
     else if (call.type === 'reset') this.#reset(end)
     else this.#end(end, call.type === 'close')
   }
 
+  /** @returns the host that the data goes to, unless a fault has struck just before the write */
+  #write(end: Endpoint, base64: string): string | undefined {
+    const { crashPoints } = this.#context
+    const { host, words, peer } = end
+    const position = words.wrote(sideOf(end), base64)
+    const output = crashPoints?.follows(host) && words.outputOf(sideOf(end), position, base64)
+    if (output && !(crashPoints?.reach(host, output) && end.isOpen)) return undefined
+    this.#sendData(end, base64, position)
+    return peer.host
+  }
+
   /** A program sees only whole records of TLS, and their lengths do not follow the seed. */
-  #write(end: Endpoint, base64: string): void {
-    const { words, outgoing, peer } = end
-    let position = words.wrote(sideOf(end), base64)
+  #sendData({ words, outgoing, peer }: Endpoint, base64: string, start: number): void {
+    let position = start
     const parts = !words.isEncrypted && this.#context.delays.split(peer.host, () => atob(base64))
     if (!parts) return outgoing.sendData(base64, { position })
     for (const [index, { bytes, gapMicros }] of parts.entries()) {

@@ -54,6 +54,13 @@ export class RedisWords implements ProtocolReader {
     return this.#hasBegun && this.#readers[side].read(bytes)
   }
 
+  /** The name and the first arguments of each command that begins in the span. */
+  commandsIn(span: Span): string[][] {
+    return overlapping(this.#readers.client.messages, span)
+      .filter(({ start }) => start >= span.start)
+      .map(({ tokens }) => tokens.slice(1).map(({ content }) => content))
+  }
+
   wordsOf(side: Side, span: Span): SegmentWords[] {
     const messages = overlapping(this.#readers[side].messages, span)
     return messages.map(({ tokens }) =>

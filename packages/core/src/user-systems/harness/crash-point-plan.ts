@@ -1,0 +1,259 @@
+import { Random } from '../../base/random.ts'
+import { type Micros, microsPerSecond } from '../../model/index.ts'
+import type { Target } from '../../simulator/faults/fault.ts'
+import { type CrashPoint, newPoint, type PointSide } from './crash-points.ts'
+import { maxLeaseMicros, outlasting } from './holders/lease-outages.ts'
+import { drawPlan, type TestPlan, usualWallStartMicros } from './plan.ts'
+import { nodeFault, plannedFaults } from './planned-faults.ts'
+import { withBursts } from './request-bursts.ts'
+import { mayRestart } from './role-faults.ts'
+import {
+  hasPassMarks,
+  hostsOf,
+  maxRequests,
+  numberOf,
+  type TestSettings,
+  workloadNamed,
+} from './settings.ts'
+import { between, instantMicros } from './swarm-extras.ts'
+import type { TestFault } from './test-fault.ts'
+import type { TestRun } from './test-run.ts'
+
+// Faults at random times strike the steps that a program takes often, and miss a takeover or an hourly job. So some
+// seeds have a second run, whose faults are aimed at the crash points of the seed's first run. It is a run of its own
+// because a restart can cure a stuck process, and would hide the bugs that the first run shows.
+
+const seedsPerTurn = 3
+const firstSeed = 2
+/** Of this many turns, the last has long pauses in place of crashes. */
+const turnsPerPauses = 3
+/** The wall clock reaches a full hour this long after the test has begun. */
+const fullHourMicros = 3 * microsPerSecond
+/** Midnight is also the start of a month and of a year. Nightly jobs often run at the other hours. */
+const hours = [0, 0, 3, 0, 0, 2, 0, 0, 9, 0, 0, 1, 0, 0, 4, 0, 0, 6, 0, 0, 8]
+const firstStrikeMicros = 5 * microsPerSecond
+const crashesPerRun = 4
+const pausesPerRun = 2
+const rarePointsPerRun = 2
+/** The time that the hosts get to react to a strike, besides the lease. */
+const gapMicros = 3 * microsPerSecond
+/** After the last strike, the faults at rare points wait this long for a recovery, such as that of a stalled job. */
+const tailMicros = 65 * microsPerSecond
+/** For a system that declares no lease. It outlasts a lease of 30 s. */
+const pauseRangeMs = [33_000, 35_000] as const
+/** Requests come at their full rate only around each strike, and otherwise in short bursts. */
+const requestWindows = { beforeMicros: 300_000, afterMicros: 700_000, burstMicros: 200_000 }
+
+type Kind = 'kill' | 'power-loss' | 'pause'
+
+const it: Target = { kind: 'it' }
+
+/** What the faults of one second run are drawn from. */
+interface Aim {
+  readonly settings: TestSettings
+  /** The points of the roles that its faults may strike, in an order that does not depend on the run. */
+  readonly points: readonly CrashPoint[]
+  readonly turn: number
+  readonly random: Random
+}
+
+/**
+ * The second run of a seed, if it has one. It begins just before a full hour, and strikes at crash points.
+ * @param nemeses the kinds of fault of the whole search
+ * @param limitMicros the time limit, if the user has given one
+ */
+export function drawCrashPointPlan(
+  first: TestRun,
+  nemeses: TestSettings['nemeses'],
+  limitMicros?: Micros,
+): TestPlan | undefined {
+  const { seed } = first.plan
+  const turn = (seed - firstSeed) / seedsPerTurn
+  const fits = (limitMicros ?? Infinity) >= firstStrikeMicros + gapMicros
+  if (!Number.isInteger(turn) || !fits || hasPassMarks(first.plan.settings)) return undefined
+  const random = new Random(seed).split('crash points')
+  const settings = { ...first.plan.settings, nemeses }
+  const { faults, strikesMicros, periodMicros, endMicros } = drawStrikes(
+    { settings, points: first.crashPoints?.all ?? [], turn, random },
+    limitMicros,
+  )
+  // It needs to show none of the evidence that random faults must show.
+  const own = { ...settings, nemeses: [], timeLimitSeconds: endMicros / microsPerSecond }
+  if (own.rate * own.timeLimitSeconds > maxRequests) return undefined
+  const plan = drawPlan(own, seed)
+  const requests = plan.requests.filter(({ atMicros }) =>
+    keepsRequestAt(atMicros, strikesMicros, periodMicros),
+  )
+  const startUpMicros = first.timeline.nowMicros - first.timeline.testMicros
+  const hourMicros = (hours[turn % hours.length] as number) * 3_600 * microsPerSecond
+  return {
+    ...plan,
+    requests: withBursts(requests, own.concurrency, random.split('bursts')),
+    faults: plannedFaults(own, [...faultsAtFullHour(settings, turn, random), ...faults], random),
+    isSwarm: true,
+    looksAgain: true,
+    wallStartMicros:
+      usualWallStartMicros +
+      hourMicros -
+      1_000 * Math.round(startUpMicros / 1_000) -
+      fullHourMicros,
+  }
+}
+
+/** The hosts that run the user's code, and that a search may crash. With a lock or an election, clients are among them. */
+export function hostsToCrash(settings: TestSettings): string[] {
+  return ownHosts(settings).filter((host) => mayRestart(settings, host))
+}
+
+function ownHosts(settings: TestSettings): string[] {
+  const { leases, services = [] } = workloadNamed(settings.workload).system ?? {}
+  const hosts = leases ? settings.nodeIds : hostsOf(settings).servers
+  return hosts.filter((host) => !services.includes(host))
+}
+
+function crashKindsOf(settings: TestSettings): Kind[] {
+  const kinds = (['kill', 'power-loss'] as const).filter((kind) => settings.nemeses.includes(kind))
+  return hostsToCrash(settings).length > 0 ? kinds : []
+}
+
+function drawStrikes(aim: Aim, limitMicros: Micros | undefined) {
+  const { settings, turn, random } = aim
+  const { leases } = workloadNamed(settings.workload).system ?? {}
+  const mayCrash = crashKindsOf(settings).length > 0
+  const isOfPauses =
+    settings.nemeses.includes('pause') && (!mayCrash || (turn + 1) % turnsPerPauses === 0)
+  const pauseMicros = leases ? outlasting(leases, random) : between(random, ...pauseRangeMs)
+  const leaseMicros = leases ? maxLeaseMicros(leases) : 0
+  const periodMicros = (isOfPauses ? pauseMicros : leaseMicros) + gapMicros
+  const wanted = isOfPauses ? pausesPerRun : mayCrash ? crashesPerRun : 0
+  const count = Math.min(wanted, ((limitMicros ?? Infinity) - firstStrikeMicros) / periodMicros)
+  const strikesMicros = Array.from(
+    { length: count },
+    (_, i) => firstStrikeMicros + i * periodMicros,
+  )
+  const strikesEndMicros = firstStrikeMicros + strikesMicros.length * periodMicros
+  const earlierPauseTurns = settings.nemeses.includes('pause')
+    ? Math.floor(turn / turnsPerPauses)
+    : 0
+  const faults = isOfPauses
+    ? pauses({ ...aim, turn: mayCrash ? earlierPauseTurns : turn }, strikesMicros, pauseMicros)
+    : crashes({ ...aim, turn: turn - earlierPauseTurns }, strikesMicros)
+  const endMicros = limitMicros ?? strikesEndMicros + (isOfPauses || !mayCrash ? 0 : tailMicros)
+  return { faults, strikesMicros, periodMicros, endMicros }
+}
+
+/**
+ * Each crash at a common point makes the system recover, and the crashes at rare and new points wait for that recovery.
+ * @param strikesMicros when each crash at a common point begins to wait for its point
+ */
+function crashes({ settings, points, turn, random }: Aim, strikesMicros: Micros[]): TestFault[] {
+  const [firstMicros] = strikesMicros
+  if (firstMicros === undefined) return []
+  const kinds = crashKindsOf(settings)
+  const own = pointsOf(settings, hostsToCrash(settings), points).filter(({ isRead }) => !isRead)
+  const hasFiles = own.some(({ isFile }) => isFile)
+  const crash = (atMicros: Micros, ...triggers: string[]): TestFault =>
+    aimed(
+      hasFiles ? random.pick(kinds) : (kinds[0] as Kind),
+      atMicros,
+      triggers,
+      downMicros(random),
+    )
+  const [rare, common] = [own.filter(isRare), own.filter((point) => !isRare(point))]
+  const atCommon = inTurn(common, turn, crashesPerRun).slice(0, strikesMicros.length)
+  const atNew = (atMicros: Micros, skipped: number) =>
+    crash(atMicros, ...Array<string>(skipped).fill(`after-${newPoint}`), `before-${newPoint}`)
+  return [
+    ...atCommon.map((trigger, i) => crash(strikesMicros[i] as Micros, trigger)),
+    ...inTurn(rare, turn, rarePointsPerRun).map((trigger) => crash(firstMicros, trigger)),
+    ...takeover(settings, kinds[0] as Kind, strikesMicros[1] ?? firstMicros),
+    // A crash before the first step of a job has no effect, and a crash before its second step has the most.
+    atNew(fullHourMicros - 100_000, 1 + (turn % 3)),
+    atNew(firstMicros + gapMicros, 1 + ((turn + 1) % 2)),
+  ]
+}
+
+/** A host that stalls between a read and a write acts on what is no longer true, so reads count here. */
+function pauses(
+  { settings, points, turn }: Aim,
+  strikesMicros: Micros[],
+  forMicros: Micros,
+): TestFault[] {
+  const own = pointsOf(settings, ownHosts(settings), points).filter(({ isFile }) => !isFile)
+  const reads = own.filter(({ isRead }) => isRead)
+  const ordered = [...reads, ...own.filter((point) => !reads.includes(point))]
+  return inTurn(ordered, turn, pausesPerRun, ['after'])
+    .slice(0, strikesMicros.length)
+    .map((trigger, i) => aimed('pause', strikesMicros[i] as Micros, [trigger], forMicros))
+}
+
+/** A holder that crashes for longer than its lease makes another host take over. */
+function takeover(settings: TestSettings, kind: Kind, atMicros: Micros): TestFault[] {
+  const { election } = workloadNamed(settings.workload).system?.leases ?? {}
+  const holder: Target = { kind: 'role', role: 'holder' }
+  return election ? [{ ...nodeFault(kind, holder), atMicros, forMicros: election.leaseMicros }] : []
+}
+
+/** In turn: one host is late for the full hour, no host is, one host is late, and one host is down. */
+function faultsAtFullHour(settings: TestSettings, turn: number, random: Random): TestFault[] {
+  const [crash] = crashKindsOf(settings)
+  const isDown = turn % 4 === 3 && crash !== undefined
+  const isLate = turn % 2 === 0 && settings.nemeses.includes('pause')
+  const hosts = isDown ? hostsToCrash(settings) : ownHosts(settings)
+  if (!(isDown || isLate) || hosts.length === 0) return []
+  const target: Target = { kind: 'nodes', nodes: [numberOf(random.pick(hosts))] }
+  const atMicros = fullHourMicros - between(random, 50, 300)
+  const forMicros = between(random, 500, 1_800)
+  return [{ ...nodeFault(isDown ? crash : 'pause', target), atMicros, forMicros }]
+}
+
+function pointsOf(settings: TestSettings, hosts: readonly string[], points: readonly CrashPoint[]) {
+  const roles = workloadNamed(settings.workload).system?.roles
+  return points
+    .filter(({ role }) => hosts.some((host) => roles?.get(host) === role))
+    .sort((one, other) => (one.name < other.name ? -1 : 1))
+}
+
+/** Whether a point has appeared only while its host was starting, or after a fault. */
+function isRare({ countInCalm }: CrashPoint): boolean {
+  return countInCalm === 0
+}
+
+/**
+ * The triggers of this turn. Successive turns walk through the points, first before each and then after each, since
+ * chance would leave some of them out of a short search.
+ */
+function inTurn(
+  points: readonly CrashPoint[],
+  turn: number,
+  count: number,
+  sides: readonly PointSide[] = ['before', 'after'],
+): string[] {
+  const triggers = sides.flatMap((side) => points.map(({ name }) => `${side}-${name}`))
+  return Array.from(
+    { length: Math.min(count, triggers.length) },
+    (_, i) => triggers[(turn * count + i) % triggers.length] as string,
+  )
+}
+
+function aimed(kind: Kind, atMicros: Micros, triggers: string[], forMicros: Micros): TestFault {
+  const waits = [atMicros, ...triggers.map((trigger) => ({ trigger, isSameNode: false }))]
+  return { ...nodeFault(kind, it), atMicros: 0, chain: { waits, repeats: false }, forMicros }
+}
+
+function downMicros(random: Random): Micros {
+  return random.bernoulli(0.3) ? instantMicros : between(random, 200, 1_500)
+}
+
+function keepsRequestAt(atMicros: Micros, strikesMicros: Micros[], periodMicros: Micros): boolean {
+  const { beforeMicros, afterMicros, burstMicros } = requestWindows
+  const isNear = (micros: Micros) =>
+    atMicros > micros - beforeMicros && atMicros < micros + afterMicros
+  // A pause ends one gap before the next strike.
+  const endsMicros = periodMicros > gapMicros ? strikesMicros : []
+  return (
+    [beforeMicros, fullHourMicros, ...strikesMicros].some(isNear) ||
+    endsMicros.some((micros) => isNear(micros + periodMicros - gapMicros - beforeMicros)) ||
+    atMicros % (5 * microsPerSecond) < burstMicros
+  )
+}

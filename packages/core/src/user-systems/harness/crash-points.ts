@@ -1,0 +1,121 @@
+import type { FileOperation } from '../protocol/files.ts'
+import type { SystemHosts } from '../protocol/workload.ts'
+import { type Output, withoutIds } from './connections/sent-words.ts'
+import type { TestFault } from './test-fault.ts'
+
+/** One distinct thing that a role sends or writes. A fault can strike just before it, or just after it. */
+export interface CrashPoint extends Output {
+  readonly role: string
+  /** The role and the words, as they appear in a trigger: `worker-sends-hset-payments`. */
+  readonly name: string
+  readonly isFile: boolean
+  /** How often the role has passed it while the test had begun and no fault had struck. */
+  countInCalm: number
+  count: number
+  crashes: number
+  pauses: number
+}
+
+export type PointSide = 'before' | 'after'
+
+/** The name in a trigger that stands for any point that the run reaches for the first time. */
+export const newPoint = 'new'
+
+interface PointsContext {
+  readonly system: SystemHosts
+  isCalm(): boolean
+  isRunning(host: string): boolean
+  /** @returns the faults that have struck */
+  fire(trigger: string, host: string, moment: string): readonly TestFault[]
+}
+
+/** Keys whose ids we cannot recognize would make a point for each request. */
+const maxPoints = 200
+
+/** Notes the crash points of a system's own roles as the hosts pass them, and fires their triggers. */
+export class CrashPoints {
+  readonly #context: PointsContext
+  /** By role and words. */
+  readonly #points = new Map<string, CrashPoint>()
+  /** By host: the point whose `after` has not fired yet. A request may take several writes. */
+  readonly #passing = new Map<string, { readonly point: CrashPoint; readonly isNew: boolean }>()
+
+  constructor(context: PointsContext) {
+    this.#context = context
+  }
+
+  get all(): CrashPoint[] {
+    return [...this.#points.values()]
+  }
+
+  /** Whether a host runs the user's code. */
+  follows(host: string): boolean {
+    return !this.#context.system.services?.includes(host)
+  }
+
+  /**
+   * A host is about to send something.
+   * @returns false if a crash has struck first
+   */
+  reach(host: string, output: Output, isFile = false): boolean {
+    const { isRunning, isCalm, system } = this.#context
+    this.endStep(host)
+    if (!isRunning(host)) return false
+    const point = this.#pointOf(system.roles.get(host) ?? '', output, isFile)
+    if (!point) return true
+    const isNew = point.count === 0 && !point.isRead
+    point.count += 1
+    if (isCalm()) point.countInCalm += 1
+    this.#fire('before', host, point, isNew)
+    if (isRunning(host)) this.#passing.set(host, { point, isNew })
+    return isRunning(host)
+  }
+
+  /** The same for an operation on a file. An absolute path is outside the host's directory, and differs from run to run. */
+  reachFile(host: string, { kind }: FileOperation, path: string): void {
+    if (kind === 'open' || /^(\/|[A-Z]:)/i.test(path) || !this.follows(host)) return
+    this.reach(host, { words: `${fileVerbs[kind]} ${withoutIds(path) || 'its directory'}` }, true)
+  }
+
+  /** All that the host has sent so far has left. */
+  endStep(host: string): void {
+    const passing = this.#passing.get(host)
+    if (!passing) return
+    this.#passing.delete(host)
+    this.#fire('after', host, passing.point, passing.isNew)
+  }
+
+  crashed(host: string): void {
+    this.#passing.delete(host)
+  }
+
+  #fire(side: PointSide, host: string, point: CrashPoint, isNew: boolean): void {
+    const { fire, isRunning } = this.#context
+    for (const name of isNew ? [point.name, newPoint] : [point.name]) {
+      if (!isRunning(host)) return
+      for (const { action } of fire(`${side}-${name}`, host, `just ${side} it ${point.words}`))
+        point[action.kind === 'pause' ? 'pauses' : 'crashes'] += 1
+    }
+  }
+
+  #pointOf(role: string, output: Output, isFile: boolean): CrashPoint | undefined {
+    const key = `${role} ${output.words}`
+    const known = this.#points.get(key)
+    if (known || this.#points.size >= maxPoints) return known
+    const name = (key.toLowerCase().match(/[a-z0-9]+|\*/g) ?? []).join('-').replaceAll('*', 'x')
+    const counts = { countInCalm: 0, count: 0, crashes: 0, pauses: 0 }
+    const point = { ...output, role, name, isFile, ...counts }
+    this.#points.set(key, point)
+    return point
+  }
+}
+
+const fileVerbs: { readonly [kind in Exclude<FileOperation['kind'], 'open'>]: string } = {
+  write: 'writes',
+  truncate: 'truncates',
+  sync: 'syncs',
+  mkdir: 'creates',
+  remove: 'removes',
+  rename: 'renames a file to',
+  link: 'links a file to',
+}
