@@ -1,11 +1,13 @@
 /**
- * Does plain `quorate test` find ordinary mistakes in Node.js servers? The servers in `mistakes/` form two groups,
+ * Does plain `quorate test` find ordinary mistakes in Node.js servers? The servers in `mistakes/` form three groups,
  * and each group has its own total. All mistakes were chosen before any run.
  *
  * - `ledger`, `feed` and `jobs` have five mistakes each. The search has since been tuned on the torn line, and on no
  *   other.
  * - `events`, `invoices`, `orders` and `flags` have eight mistakes in shutdowns and restarts. All but `events` need
  *   `redis-server` on the `PATH`.
+ * - `reminders`, `indexer`, `payouts` and `digests` have ten mistakes in job queues, locks and schedules. The catalog
+ *   names a public report for each. All four need `redis-server`.
  *
  * npm run bench -- mistakes [--only SERVER]... [--seed 1] [--cli FILE] [--confirm]
  *
@@ -18,6 +20,7 @@
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import {
+  backgroundMistakes,
   catalog,
   type Mistake,
   ordinaryMistakes,
@@ -32,6 +35,11 @@ import { sized } from './size.ts'
 const groups = [
   { title: 'ordinary mistakes', members: ordinaryMistakes, target: '14 of 15' },
   { title: 'mistakes in shutdowns and restarts', members: restartMistakes, target: '7 of 8' },
+  {
+    title: 'mistakes in queues, locks and schedules',
+    members: backgroundMistakes,
+    target: '9 of 10',
+  },
 ]
 
 const names = Object.keys(catalog)
@@ -102,5 +110,5 @@ async function confirmAll(servers: readonly Server[]): Promise<void> {
 }
 
 function printRow(server: Server, variant: string, outcome: string): void {
-  console.log(`${server.padEnd(8)} ${variant.padEnd(20)} ${outcome}`)
+  console.log(`${server.padEnd(9)} ${variant.padEnd(20)} ${outcome}`)
 }

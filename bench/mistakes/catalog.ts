@@ -20,8 +20,7 @@ export const restartMistakes = {
 export const backgroundMistakes = {
   reminders: [
     // The poller sees that a list of delayed jobs is empty and deletes it, with a job that has arrived in between.
-    // Closely follows https://github.com/resque/resque-scheduler/issues/46, and has the same fix in effect as
-    // https://github.com/actionhero/node-resque/pull/318
+    // Closely follows https://github.com/resque/resque-scheduler/issues/46
     'cleanup-race',
     // Two pollers read the same due job, and both enqueue it.
     // Closely follows https://github.com/laravel/framework/pull/5707
@@ -60,7 +59,7 @@ export const backgroundMistakes = {
 } as const
 
 /** The mistakes of each server. */
-export const catalog = { ...ordinaryMistakes, ...restartMistakes }
+export const catalog = { ...ordinaryMistakes, ...restartMistakes, ...backgroundMistakes }
 
 export type Server = keyof typeof catalog
 export type MistakeOf<Name extends Server> = (typeof catalog)[Name][number]

@@ -1,9 +1,9 @@
 import { Redis } from 'ioredis'
 
-/** Connects to the port in `REDIS_PORT`. A command waits through any outage, and may then run more than once. */
-export function connectRedis(): Redis {
+/** Connects to the port in `REDIS_PORT`. By default, a command waits through any outage. It may run more than once. */
+export function connectRedis(options: { maxRetriesPerRequest?: number } = {}): Redis {
   const redis = new Redis(Number(process.env.REDIS_PORT), '127.0.0.1', {
-    maxRetriesPerRequest: null,
+    maxRetriesPerRequest: options.maxRetriesPerRequest ?? null,
     // Without keep-alive probes, a connection that only waits would not notice a power loss of Redis.
     keepAlive: 5000,
   })
