@@ -111,7 +111,11 @@ export interface HostDeployment {
 /** @internal The lock and the election that a system's file declares. */
 export interface Leases {
   readonly lock?:
-    | { readonly leaseMicros: Micros; readonly isEventuallyAcquired: boolean }
+    | {
+        readonly leaseMicros: Micros
+        readonly isEventuallyAcquired: boolean
+        readonly isUnfenced?: boolean
+      }
     | undefined
   readonly election?: { readonly leaseMicros: Micros } | undefined
 }

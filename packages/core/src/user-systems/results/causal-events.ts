@@ -1,11 +1,14 @@
 import { maxOf } from '../../model/index.ts'
-import { uniqueTokens } from '../harness/holders/mutual-exclusion.ts'
+import { risingTokens, uniqueTokens } from '../harness/holders/token-order.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
 import type { Operation } from '../history/operations.ts'
 import { operationsOf } from '../history/operations.ts'
+import type { PropertyResult } from '../protocol/workload.ts'
+import { faultNodes } from './event-words.ts'
+import { idsOf, mentions } from './evidence-ids.ts'
 import type { HolderEvidence } from './holder-evidence.ts'
 
 /** The events of a test that explain its violation, by their numbers in the trace. */
@@ -14,6 +17,8 @@ export interface CausalEvents {
   readonly witnesses: ReadonlySet<number>
   /** Those that serve the operations of the violation. */
   readonly ofEvidence: ReadonlySet<number>
+  /** Those that mention an id of these operations, and the faults that come between them. */
+  readonly ofIds: ReadonlySet<number>
   /** Those and all others that may matter: other requests, faults, and what the nodes have logged. */
   readonly causes: ReadonlySet<number>
   /** The last event of a node that has failed, if one has. */
@@ -30,6 +35,11 @@ const maxOtherOperations = 8
 const maxExchanges = 6
 const maxLogLines = 12
 const maxSparseMessages = 16
+/** Of the events that mention an id, this many of each kind are kept, and this many in all. */
+const [maxMentionsPerKind, maxMentions] = [3, 12]
+/** A mention is shown with the exchange before it and the exchange after it, if there is room. */
+const eventsAroundMention = 2
+const maxExchangesAfterFault = 2
 
 /** Whether an event only opens a connection, or acknowledges data. */
 export function isHandshake({ message, work }: TraceEvent): boolean {
@@ -69,6 +79,7 @@ export function isSetUp({ message }: TraceEvent): boolean {
  */
 export function causalEvents(
   run: TestRun,
+  violation: PropertyResult,
   evidence: readonly Operation[],
   isSufficient = false,
 ): CausalEvents {
@@ -105,26 +116,80 @@ export function causalEvents(
   const replies = evidence.flatMap((one) =>
     one.completion.type === 'ok' ? [spanOf(run, one)[1]] : [],
   )
+  const mentioning = mentionsOf(run, violation, evidence, causeOf, end)
   const causes = new Set([
     ...ofEvidence,
+    ...mentioning.flatMap((event) => around(event, end, events, causeOf)),
     ...(others.length <= maxOtherOperations ? others.flatMap(follow) : []),
     ...(lastFinal ? follow(lastFinal) : []),
     ...faultsAndLogs(events.slice(0, end + 1)),
     ...sparseTraffic(events.slice(0, end + 1), run.plan.endMicros),
   ])
-  return {
-    witnesses: new Set([...replies, ...blamed]),
-    ofEvidence,
-    causes,
-    failure: blamed[0],
-    end,
+  const witnesses = new Set([...replies, ...blamed])
+  const ofIds = new Set([...mentioning, ...faultsBetween(mentioning, events)])
+  return { witnesses, ofEvidence, ofIds, causes, failure: blamed[0], end }
+}
+
+/**
+ * The messages, logs and files that mention an id of the operations which a user's own property has returned. The cause is
+ * often the work of a background job, to which no chain of messages leads from those operations.
+ */
+function mentionsOf(
+  { trace: { events }, clients, workload }: TestRun,
+  { name, detail = '' }: PropertyResult,
+  evidence: readonly Operation[],
+  causeOf: readonly number[],
+  end: number,
+): number[] {
+  if (!workload.userProperties?.includes(name)) return []
+  const ids = idsOf(evidence, operationsOf(clients.history), detail)
+  const isRead = (number: number) => {
+    const { message } = events[number] as TraceEvent
+    return message && isClient(message.from) && workload.readOnly.includes(message.type)
   }
+  const counts = new Map<string, number>()
+  const found: number[] = []
+  for (let number = 0; number <= end && ids.length > 0 && found.length < maxMentions; number += 1) {
+    const { message, log, files } = events[number] as TraceEvent
+    const sent = message && !isClient(message.from) && !isClient(message.dest) ? message : undefined
+    const text = [sent?.type, sent?.fields, log, ...(files?.keys() ?? [])].join(' ')
+    if (!ids.some((id) => mentions(text, id))) continue
+    const request = events[causeOf[number] ?? -1]?.message
+    const isReply = sent !== undefined && request?.from === sent.dest && request.isData
+    if (isReply && chainTo(number, 0, causeOf).slice(0, 4).some(isRead)) continue
+    const kind = `${sent?.from} ${isReply ? request.type : sent?.type}`
+    counts.set(kind, (counts.get(kind) ?? 0) + 1)
+    if ((counts.get(kind) ?? 0) <= maxMentionsPerKind) found.push(number)
+  }
+  return found
+}
+
+/** The first fault after each of some events, if it strikes before the next of them. */
+function faultsBetween(numbers: readonly number[], events: readonly TraceEvent[]): number[] {
+  return numbers.flatMap((from, i) => {
+    const at = events
+      .slice(from, numbers[i + 1] ?? from)
+      .findIndex((one) => one.fault && !one.isEnd)
+    return at < 0 ? [] : [from + at]
+  })
+}
+
+/** An event with its nearest causes and effects. */
+function around(
+  event: number,
+  end: number,
+  events: readonly TraceEvent[],
+  causeOf: readonly number[],
+): number[] {
+  return [chainTo(event, 0, causeOf), effectsOf(event, end, events, causeOf)].flatMap((chain) =>
+    chain.slice(0, 1 + eventsAroundMention),
+  )
 }
 
 /** The same for the acquisitions and actions of holders. Each is followed back to the request that it began with. */
 export function causesOfHolders(
   run: TestRun,
-  { property, holders, actions }: HolderEvidence,
+  { property, holders, actions, endMicros = Infinity }: HolderEvidence,
 ): CausalEvents {
   const { events } = run.trace
   const causeOf = causesIn(run)
@@ -140,10 +205,12 @@ export function causesOfHolders(
       ...effectsOf(from, to, events, causeOf),
       ...chainTo(to, from, causeOf),
     ]),
+    ...(actions.length > 0 ? afterOutages(events, holders) : []),
   ])
-  // A violation by an action or a token is complete at that step. Any other lasts until the end of the run.
-  const isOver = actions.length > 0 || property === uniqueTokens
-  const end = isOver && witnesses.size > 0 ? maxOf([...witnesses]) : events.length - 1
+  // A violation by an action or a token is complete at that step. Any other lasts, at most until the end of the run.
+  const isOver = actions.length > 0 || property === uniqueTokens || property === risingTokens
+  const last = events.findLastIndex(({ atMicros }) => atMicros <= endMicros)
+  const end = isOver && witnesses.size > 0 ? maxOf([...witnesses]) : last
   const stale = actions.at(-1)
   const exchanges = stale
     ? lastExchanges(events, stale.holder.host, stale.holder.acquired.event, stale.begun.event)
@@ -151,7 +218,31 @@ export function causesOfHolders(
       ? []
       : holders.flatMap(({ host, acquired }) => lastExchanges(events, host, acquired.event, end))
   const causes = new Set([...ofEvidence, ...exchanges, ...faultsAndLogs(events.slice(0, end + 1))])
-  return { witnesses, ofEvidence, causes, failure: undefined, end: maxOf([...causes], 0) }
+  return {
+    witnesses,
+    ofEvidence,
+    ofIds: new Set(),
+    causes,
+    failure: undefined,
+    end: maxOf([...causes], 0),
+  }
+}
+
+/** The first data of each host whose outage ends between two grants. A late release of the lock is among it. */
+function afterOutages(events: readonly TraceEvent[], holders: HolderEvidence['holders']): number[] {
+  const [first = 0, second = 0] = holders
+    .map(({ acquired }) => acquired.event)
+    .sort((a, b) => a - b)
+  const left = new Map<string, number>()
+  return events.slice(first, second).flatMap((event, i) => {
+    const { fault, isEnd, message } = event
+    for (const node of fault && isEnd ? faultNodes(fault) : [])
+      left.set(`n${node}`, maxExchangesAfterFault)
+    const count = left.get(message?.from ?? '') ?? 0
+    if (!message?.isData || count === 0 || isControl(event, events)) return []
+    left.set(message.from, count - 1)
+    return [first + i]
+  })
 }
 
 /** The last data that a host has sent or received within a range of events, which shows why it behaves as it does. */

@@ -12,7 +12,7 @@ import { type Operation, operationsOf } from '../history/operations.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
 import { type CausalEvents, causalEvents, causesOfHolders } from './causal-events.ts'
 import { faultWords } from './event-words.ts'
-import { holderEvidenceOf, holderOperations } from './holder-evidence.ts'
+import { holderEvidenceOf, holderOperations, unfencedRemarks } from './holder-evidence.ts'
 import { HostNames } from './host-names.ts'
 import { errorIn, logExcerpt } from './log-excerpt.ts'
 import { firstViolation } from './report.ts'
@@ -55,7 +55,7 @@ export function explainTest(
   const ofHolders = holderEvidenceOf(run, name)
   const causal = ofHolders
     ? causesOfHolders(run, ofHolders)
-    : causalEvents(run, evidence, found !== undefined)
+    : causalEvents(run, violation, evidence, found !== undefined)
   const builder = drawEvents(run, drawnEvents(causal), causal)
   builder.note('violation', detail)
   const isSystem = run.connections !== undefined
@@ -83,6 +83,7 @@ export function explainTest(
     length: causal.end + 1,
     waits: waits.length > 0 ? waits.map((text) => names.within(text)) : undefined,
     remarks: [
+      ...(ofHolders ? unfencedRemarks(run, ofHolders) : []),
       ...(shrunk ? modelSentences(shrunk) : []),
       ...(log ? [logExcerpt(names.of(log.name), log.log, isSystem).join('\n')] : []),
     ],

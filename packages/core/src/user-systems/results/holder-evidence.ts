@@ -9,14 +9,15 @@ export const eventuallyOneLeader = 'eventually there is one leader'
 
 export const lockIsAcquiredAgain = 'eventually the lock is acquired again'
 
-export type HolderEvidence = Pick<HolderViolation, 'property' | 'holders' | 'actions'>
+export type HolderEvidence = Pick<HolderViolation, 'property' | 'holders' | 'actions' | 'endMicros'>
 
 /** The acquisitions and actions that show a violation. A lock or an election that is stuck is shown by its last holders. */
 export function holderEvidenceOf(
   { holders }: TestRun,
   property: string | undefined,
 ): HolderEvidence | undefined {
-  if (holders?.violation) return holders.violation
+  const violation = holders?.violation ?? holders?.deferred.find((one) => one.property === property)
+  if (violation) return violation
   if (property === lockIsAcquiredAgain && holders?.lastLock)
     return { property, holders: [holders.lastLock], actions: [] }
   if (!holders || property !== eventuallyOneLeader) return undefined
@@ -26,12 +27,23 @@ export function holderEvidenceOf(
   return { property, holders: current.length > 0 ? current : [last], actions: [] }
 }
 
+/** Names the declaration that would accept this violation, if there is one. */
+export function unfencedRemarks({ holders }: TestRun, { actions }: HolderEvidence): string[] {
+  if (holders?.leases.lock?.isUnfenced) return []
+  const hasTokens = actions.some(({ holder }) => holder.token !== undefined)
+  return !hasTokens && actions.some((action) => holders?.isAfterStall(action))
+    ? [
+        'If the resource cannot refuse a former holder, add unfenced: true to lock, and the test accepts such a stall and looks for other bugs.',
+      ]
+    : []
+}
+
 type Point = Pick<Moment, 'position' | 'micros'>
 
 /** Leaders that have not stepped down last until the end of the run, so that a picture shows how they overlap. */
 export function holderOperations(
   { timeline }: TestRun,
-  { property, holders, actions }: HolderEvidence,
+  { property, holders, actions, endMicros = timeline.testMicros }: HolderEvidence,
   names: HostNames,
 ): ExplainedOperation[] {
   const worded = (
@@ -52,7 +64,7 @@ export function holderOperations(
   })
   const stillLead =
     property === oldLeaderStepsDown || (property === eventuallyOneLeader && holders.length > 1)
-  const end = { position: Number.MAX_SAFE_INTEGER, micros: timeline.testMicros }
+  const end = { position: Number.MAX_SAFE_INTEGER, micros: endMicros }
   const operations = [
     ...holders.map((holder) => {
       const { isLeader, name, token, acquired } = holder

@@ -3,8 +3,9 @@ import { listText } from '../../model/caption-text.ts'
 import { examined } from '../../model/verdict.ts'
 import type { Holders } from '../harness/holders/holders.ts'
 import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'
-import { oneHolder, uniqueTokens } from '../harness/holders/mutual-exclusion.ts'
+import { oneHolder } from '../harness/holders/mutual-exclusion.ts'
 import { otherKinds } from '../harness/holders/stale-actions.ts'
+import { risingTokens, uniqueTokens } from '../harness/holders/token-order.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
 import { eventuallyOneLeader, lockIsAcquiredAgain } from './holder-evidence.ts'
@@ -17,14 +18,27 @@ export function holderProperties(run: TestRun): TestProperty[] {
   const { lock, election } = holders.leases
   const { tokens } = holders.counts
   const when = `${secondsText(run.timeline.testMicros - holders.faultsEndedMicros, { decimals: 0 })} after the faults`
-  return [
+  const deferred = holders.deferred.map(
+    ({ property: name, host, why }): TestProperty => ({
+      name,
+      verdict: 'violated',
+      detail: `${host} ${why}`,
+    }),
+  )
+  const others = [
     mutualExclusion(holders),
     ...(tokens > 0 ? [propertyResult(uniqueTokens, examined(tokens, 'token'))] : []),
+    ...(tokens > 0 && holders.areGrantsTimely ? [tokensRise(tokens)] : []),
     ...(election ? [leadersStepDown(holders), eventualLeader(holders, when)] : []),
     ...(lock?.isEventuallyAcquired ? [eventualAcquisition(holders, when)] : []),
     ...(holders.suspicion ? [] : staleActionCoverage(run, holders)),
     ...(election ? takeoverCoverage(run, holders) : []),
   ]
+  return [...others.filter(({ name }) => !deferred.some((one) => one.name === name)), ...deferred]
+}
+
+function tokensRise(tokens: number): TestProperty {
+  return { ...propertyResult(risingTokens, examined(tokens, 'token')), needsOneSeed: true }
 }
 
 function mutualExclusion({ counts, leases, suspicion }: Holders): TestProperty {
@@ -35,7 +49,10 @@ function mutualExclusion({ counts, leases, suspicion }: Holders): TestProperty {
   const { locks, elections, accepted, refused } = counts
   if (!leases.lock && accepted + refused === 0)
     return propertyResult(oneHolder, { count: 0, text: 'no leader called act()' })
-  const text = `${pluralize(accepted, 'action')} of ${pluralize(locks + elections, 'holder')}, and ${refused} refused or failed`
+  const assumption = leases.lock?.isUnfenced
+    ? 'assuming that no fault stalls a holder past its lease before it acts: '
+    : ''
+  const text = `${assumption}${pluralize(accepted, 'action')} of ${pluralize(locks + elections, 'holder')}, and ${refused} refused or failed`
   const undecided =
     leases.lock && locks === 0
       ? 'no host called acquired()'

@@ -40,7 +40,7 @@ export function diagramOfTest(checked: CheckedRun, maxMoments: number): MessageD
     ? [
         ...(ofHolders
           ? causesOfHolders(run, ofHolders)
-          : causalEvents(run, operationsInEvidence(checked))
+          : causalEvents(run, violation, operationsInEvidence(checked))
         ).causes,
       ].sort((a, b) => a - b)
     : [...events.keys()].slice(Math.max(0, first), Math.max(0, first) + 20 * maxMoments)
@@ -165,7 +165,7 @@ class TestDrawing {
 
   #classify(event: TraceEvent, numbers: readonly number[]): void {
     if (!this.#causal) return
-    const { witnesses, ofEvidence, causes } = this.#causal
+    const { witnesses, ofEvidence, ofIds, causes } = this.#causal
     const isIn = (set: ReadonlySet<number>) => numbers.some((number) => set.has(number))
     // The nodes' own crashes and restarts follow.
     const kind = event.fault?.action.kind
@@ -184,6 +184,8 @@ class TestDrawing {
     if (isIn(witnesses)) this.builder.annotate({ witness: true })
     const isCall = event.message !== undefined && isClient(event.message.from)
     if (isIn(ofEvidence)) this.builder.annotate({ request: isCall ? 'arrival' : 'step' })
+    // These must not be folded in favour of the faults.
+    if (isIn(ofIds)) this.builder.annotate({ request: 'arrival' })
   }
 
   #addMessage(event: TraceEvent, message: TracedMessage): void {

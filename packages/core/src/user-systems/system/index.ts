@@ -172,6 +172,11 @@ export interface SystemDefinition<Client extends SystemClient = SystemClient, St
     readonly leaseMs: number
     /** Whether some host must acquire the lock after the faults, by itself or in one of `finalRequests`. */
     readonly eventuallyAcquired?: boolean
+    /**
+     * Says that the resource cannot refuse a former holder, as with an email. The test then accepts the action of a
+     * holder that a fault has stalled past its lease, and looks for other bugs.
+     */
+    readonly unfenced?: boolean
   }
   /**
    * Requires that a replaced leader steps down, that eventually there is one leader, and that one leader acts at a time.

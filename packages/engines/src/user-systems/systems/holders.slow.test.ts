@@ -31,6 +31,7 @@ describe('a lock', () => {
       'act()',
       'act()',
     ])
+    expect(result.explanation?.remarks).toContainEqual(expect.stringContaining('unfenced: true'))
     const again = await run(given, { plan: join(result.store ?? '', 'shrunk.json') })
     expect(again.traceHash).toBe(result.shrunk?.traceHash)
   })
@@ -80,6 +81,20 @@ describe('a lock', () => {
   })
 })
 
+describe('an unfenced lock', () => {
+  test('may be stalled before it acts, and the result states that assumption', async () => {
+    const fault = ['pause:holder@1s,acting+3s']
+    const { verdict, properties } = await run({ isUnfenced: true }, { fault, for: '5s' })
+    expect(verdict).toBe('held')
+    expect(properties[1]?.examined?.text).toContain('assuming that no fault stalls a holder')
+  })
+
+  test('must not release the lock of its successor', async () => {
+    const given = { isUnfenced: true, leaseMs: 5_000, mistake: 'releases any lock' } as const
+    expect(notHeld(await run(given))).toEqual(['one holder at a time: violated'])
+  })
+})
+
 describe('an election', () => {
   const isolation = { fault: ['isolate:holder@2s+10s'], for: '15s' }
 
@@ -100,6 +115,14 @@ describe('an election', () => {
     const { verdict, runs } = await run(given, { fault: ['isolate:holder@2s+3s'], for: '8s' })
     expect(verdict).toBe('held')
     expect(runs[0]?.leaderOverlapMs).toBeGreaterThan(500)
+  })
+
+  test('without faults, two leaders must not overlap for more than a second', async () => {
+    const result = await run(
+      { isElection: true, mistake: 'renews late' },
+      { faults: [], for: '6s' },
+    )
+    expect(notHeld(result)).toContain('a replaced leader steps down: violated')
   })
 
   test('candidates that give up leave no leader', async () => {

@@ -94,7 +94,11 @@ const systemShape: JsonShape = {
     lock: {
       ...closed,
       required: ['leaseMs'],
-      properties: { leaseMs, eventuallyAcquired: { type: 'boolean' } },
+      properties: {
+        leaseMs,
+        eventuallyAcquired: { type: 'boolean' },
+        unfenced: { type: 'boolean' },
+      },
     },
     election: { ...closed, required: ['leaseMs'], properties: { leaseMs } },
     faults: { type: 'array', items: { enum: randomFaultsOf('harness') } },
@@ -198,6 +202,7 @@ function leasesOf({ lock, election }: SystemDefinition): Leases | undefined {
     lock: lock && {
       leaseMicros: 1_000 * lock.leaseMs,
       isEventuallyAcquired: lock.eventuallyAcquired ?? false,
+      isUnfenced: lock.unfenced ?? false,
     },
     election: election && { leaseMicros: 1_000 * election.leaseMs },
   }

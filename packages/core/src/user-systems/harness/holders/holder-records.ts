@@ -39,6 +39,8 @@ export interface HolderViolation {
   /** The acquisitions and the actions that show it. */
   readonly holders: readonly ReportedHolder[]
   readonly actions: readonly Action[]
+  /** For leaders that overlap in a run that goes on: when that became a violation. */
+  readonly endMicros?: Micros
 }
 
 export function timeOf({ micros }: Pick<Moment, 'micros'>): string {

@@ -1,4 +1,4 @@
-import { type Micros, maxOf } from '../../../model/index.ts'
+import { type Micros, maxOf, microsPerSecond } from '../../../model/index.ts'
 import type { HolderReport } from '../../protocol/holder-reports.ts'
 import type { Leases } from '../../protocol/workload.ts'
 import type { Message } from '../message.ts'
@@ -8,6 +8,7 @@ import type { TestTrace } from '../test-trace.ts'
 import type { Timeline } from '../timeline.ts'
 import { ActionTraffic } from './action-traffic.ts'
 import {
+  type Action,
   acquisitionWords,
   type HolderViolation,
   type Moment,
@@ -16,12 +17,20 @@ import {
 import { Leaders } from './leaders.ts'
 import { MutualExclusion } from './mutual-exclusion.ts'
 import { StaleActions } from './stale-actions.ts'
+import { Stalls } from './stalls.ts'
+import { risingTokens, TokenOrder } from './token-order.ts'
+
+/** Without faults, two leaders may overlap for this long, or for a round trip if that takes longer. */
+const handoverMicros = microsPerSecond
+/** A host may need this many messages in a row to learn its grant and its token. */
+const messagesPerGrant = 4
 
 interface HoldersContext {
   readonly leases: Leases
+  readonly hasNoFaults: boolean
   readonly timeline: Timeline
   readonly trace: TestTrace
-  readonly nodes: ReadonlyMap<string, NodeUnderTest>
+  readonly nodes: ReadonlyMap<string, Pick<NodeUnderTest, 'runningSinceMicros'>>
   fire(trigger: HolderTrigger, host: string): void
   violated(violation: HolderViolation): void
 }
@@ -41,6 +50,14 @@ interface Process {
   readonly actions: Map<number, OpenAction>
 }
 
+/** The checks of one lock or election. */
+interface Checks {
+  readonly tokens: TokenOrder
+  /** These date each action by its first request, and by its last. */
+  readonly byFirst: MutualExclusion
+  readonly byLast: MutualExclusion
+}
+
 /** Follows who holds the locks of a system and who leads its elections, as the hosts report it. */
 export class Holders {
   readonly counts = { locks: 0, elections: 0, tokens: 0, accepted: 0, refused: 0, takeovers: 0 }
@@ -49,19 +66,31 @@ export class Holders {
   lastLock: ReportedHolder | undefined
   /** By name. */
   readonly elections = new Map<string, Leaders>()
+  /** The violation that has ended the run. */
   violation: HolderViolation | undefined
+  /**
+   * The violations after which the run goes on, at most one for each property. They often precede a graver one, such as
+   * a token that is given twice, and a stored plan must still reach that one.
+   */
+  readonly deferred: HolderViolation[] = []
   /** What would be a violation if each action had its effect with its last request, and not with its first. */
   suspicion: HolderViolation | undefined
   readonly staleActions = new StaleActions()
   /** When the test ended its faults. */
   faultsEndedMicros: Micros = Number.POSITIVE_INFINITY
   readonly #context: HoldersContext
-  readonly #exclusions = new Map<string, { byFirst: MutualExclusion; byLast: MutualExclusion }>()
+  readonly #checks = new Map<string, Checks>()
+  readonly #stalls: Stalls
   readonly #processes = new Map<string, Process>()
   #position = 0
+  /** Whether the run has no faults, and no process has exited yet. */
+  #isUndisturbed: boolean
+  #maxLatencyMicros: Micros = 0
 
   constructor(context: HoldersContext) {
     this.#context = context
+    this.#stalls = new Stalls(context.trace, context.leases.lock?.leaseMicros ?? 0)
+    this.#isUndisturbed = context.hasNoFaults
   }
 
   get leases(): Leases {
@@ -88,6 +117,18 @@ export class Holders {
       elections.length > 0 &&
       elections.every((one) => one.current.length === 1 && one.isStable(this.faultsEndedMicros))
     return (!election || haveLeaders) && (!lock?.isEventuallyAcquired || this.isLockAcquiredAgain)
+  }
+
+  /** Whether every grant so far must have been reported within its lease, and so before the next grant. */
+  get areGrantsTimely(): boolean {
+    const { lock, election } = this.leases
+    const leaseMicros = Math.min(lock?.leaseMicros ?? Infinity, election?.leaseMicros ?? Infinity)
+    return this.#isUndisturbed && messagesPerGrant * this.#maxLatencyMicros < leaseMicros
+  }
+
+  /** Whether a fault may have stalled the holder of a lock past its lease before this action arrived. */
+  isAfterStall(action: Action): boolean {
+    return !action.holder.isLeader && this.#stalls.explain(action)
   }
 
   note(host: string, report: HolderReport): void {
@@ -121,17 +162,21 @@ export class Holders {
     this.elections.get(holder.name)?.steppedDown(holder)
   }
 
-  dataArrived({ from, dest, sentMicros }: Message): void {
+  dataArrived({ from, dest, sentMicros }: Pick<Message, 'from' | 'dest' | 'sentMicros'>): void {
+    const { testMicros } = this.#context.timeline
+    this.#maxLatencyMicros = Math.max(this.#maxLatencyMicros, testMicros - sentMicros)
+    this.#stalls.dataArrived(from, dest)
     for (const action of this.#processes.get(from)?.actions.values() ?? []) {
       if (!action.begun) continue
       action.isStale ??= this.staleActions.isReplaced(action.holder)
       action.traffic.requestArrived(dest, this.#now(from))
     }
     for (const { traffic } of this.#processes.get(dest)?.actions.values() ?? [])
-      traffic.replyArrived(from, sentMicros, this.#context.timeline.testMicros)
+      traffic.replyArrived(from, sentMicros, testMicros)
   }
 
   crashed(host: string): void {
+    if (this.#context.timeline.hasBegun) this.#isUndisturbed = false
     this.#processes.delete(host)
     for (const leaders of this.elections.values()) leaders.forget(host)
   }
@@ -143,11 +188,18 @@ export class Holders {
     counts[isLeader ? 'elections' : 'locks'] += 1
     if (token !== undefined) counts.tokens += 1
     if (isLeader && this.#hasPausedLeader(name)) counts.takeovers += 1
-    this.staleActions.acquired(holder)
+    if (!this.#isUnfenced(holder)) this.staleActions.acquired(holder)
+    this.#stalls.acquired(host)
     if (isLeader) this.#leadersOf(name).elected(holder)
     else this.lastLock = holder
-    this.#violate(this.#exclusionOf(holder).byFirst.acquired(holder))
+    const violation = this.#checksOf(holder).tokens.acquired(holder)
+    if (violation?.property !== risingTokens) this.#violate(violation)
+    else if (this.areGrantsTimely) this.#defer(violation)
     this.#fire('acquired', host)
+  }
+
+  #isUnfenced({ isLeader }: ReportedHolder): boolean {
+    return !isLeader && this.leases.lock?.isUnfenced === true
   }
 
   #hasPausedLeader(name: string): boolean {
@@ -163,9 +215,10 @@ export class Holders {
     { type, action: number, doubtfulResult }: Extract<HolderReport, { action: number }>,
   ): void {
     const { host, name } = holder
+    const isFenced = !this.#isUnfenced(holder)
     if (type === 'acting') {
       actions.set(number, { holder, traffic: new ActionTraffic() })
-      if (this.staleActions.acting(holder)) this.#fire('untested-action', host)
+      if (isFenced && this.staleActions.acting(holder)) this.#fire('untested-action', host)
       return this.#fire('acting', host)
     }
     const open = actions.get(number) as OpenAction
@@ -181,7 +234,8 @@ export class Holders {
       host,
       `learns that its action ${type === 'failed' ? 'has' : 'was'} ${type}`,
     )
-    if (type !== 'accepted' && open.isStale && lastRequest) this.staleActions.refused(holder)
+    if (type !== 'accepted' && isFenced && open.isStale && lastRequest)
+      this.staleActions.refused(holder)
     if (type !== 'accepted') return
     const action = {
       holder,
@@ -190,9 +244,21 @@ export class Holders {
       to: now,
       doubtfulResult,
     }
-    const { byFirst, byLast } = this.#exclusionOf(holder)
-    this.#violate(byFirst.accepted(action))
-    this.suspicion ??= byLast.accepted({ ...action, from: lastRequest ?? action.from })
+    this.#accepted(action, { ...action, from: lastRequest ?? action.from })
+  }
+
+  /** @param byLastRequest the same action, if it had its effect with its last request */
+  #accepted(action: Action, byLastRequest: Action): void {
+    const { holder } = action
+    const { byFirst, byLast } = this.#checksOf(holder)
+    const isChecked = (one: Action) => !(this.#isUnfenced(holder) && this.isAfterStall(one))
+    const violation = isChecked(action) ? byFirst.accepted(action) : undefined
+    const isReportedLate = violation?.actions.some(
+      ({ to }) => to.position < holder.acquired.position,
+    )
+    if (violation && isReportedLate) this.#defer(violation)
+    else this.#violate(violation)
+    if (isChecked(byLastRequest)) this.suspicion ??= byLast.accepted(byLastRequest)
   }
 
   /** The fault strikes after the host's step. */
@@ -209,14 +275,20 @@ export class Holders {
     this.#context.violated(violation)
   }
 
-  #exclusionOf({ isLeader, name }: ReportedHolder) {
+  #defer(violation: HolderViolation): void {
+    if (!this.deferred.some(({ property }) => property === violation.property))
+      this.deferred.push(violation)
+  }
+
+  #checksOf({ isLeader, name }: ReportedHolder): Checks {
     const key = `${isLeader} ${name}`
-    const exclusion = this.#exclusions.get(key) ?? {
+    const checks = this.#checks.get(key) ?? {
+      tokens: new TokenOrder(),
       byFirst: new MutualExclusion(),
       byLast: new MutualExclusion(),
     }
-    this.#exclusions.set(key, exclusion)
-    return exclusion
+    this.#checks.set(key, checks)
+    return checks
   }
 
   #leadersOf(name: string): Leaders {
@@ -224,7 +296,15 @@ export class Holders {
     const leaseMicros = leases.election?.leaseMicros ?? 0
     const leaders =
       this.elections.get(name) ??
-      new Leaders({ timeline, nodes, leaseMicros, violated: (one) => this.#violate(one) })
+      new Leaders({
+        timeline,
+        nodes,
+        leaseMicros,
+        maxHandoverMicros: () =>
+          this.#isUndisturbed ? Math.max(handoverMicros, 2 * this.#maxLatencyMicros) : Infinity,
+        violated: (one) => this.#violate(one),
+        overlapped: (one) => this.#defer(one),
+      })
     this.elections.set(name, leaders)
     return leaders
   }

@@ -22,9 +22,13 @@ const settlingMarginMicros = 5 * microsPerSecond
 
 interface LeadersContext {
   readonly timeline: Timeline
-  readonly nodes: ReadonlyMap<string, NodeUnderTest>
+  readonly nodes: ReadonlyMap<string, Pick<NodeUnderTest, 'runningSinceMicros'>>
   readonly leaseMicros: Micros
+  /** How long two leaders may overlap if no fault is to blame; Infinity if one may be. */
+  maxHandoverMicros(): Micros
   violated(violation: HolderViolation): void
+  /** Two leaders have overlapped for longer than a handover takes. */
+  overlapped(violation: HolderViolation): void
 }
 
 /** The hosts that believe that they lead one election. */
@@ -76,7 +80,7 @@ export class Leaders {
   }
 
   #checkOverlap(): void {
-    const { timeline, nodes, leaseMicros, violated } = this.#context
+    const { timeline, nodes, leaseMicros, maxHandoverMicros, violated, overlapped } = this.#context
     this.#poll = undefined
     if (this.#leaders.size < 2) return
     const running = [...this.#electedMicros].flatMap(([host, electedMicros]) => {
@@ -88,18 +92,23 @@ export class Leaders {
     const pair = running.sort((one, other) => one.sinceMicros - other.sinceMicros).slice(0, 2)
     const micros = pair[1] ? timeline.nowMicros - pair[1].sinceMicros : 0
     this.maxOverlapMicros = Math.max(this.maxOverlapMicros, micros)
-    if (micros <= maxOverlapLeases * leaseMicros) {
-      this.#poll = timeline.after(pollMicros, () => this.#checkOverlap())
-      return
+    const violation = (limit: string): HolderViolation => {
+      const holders = this.current.filter((one) => pair.some(({ host }) => host === one.host))
+      const [first, second] = holders as [ReportedHolder, ReportedHolder]
+      return {
+        property: oldLeaderStepsDown,
+        host: second.host,
+        why: `${acquisitionWords(second)} at ${timeOf(second.acquired)}, and ${first.host} had won it at ${timeOf(first.acquired)}. Both still led at ${timeOf({ micros: timeline.testMicros })}, after running side by side for more than ${limit}`,
+        holders,
+        actions: [],
+      }
     }
-    const holders = this.current.filter((leader) => pair.some(({ host }) => host === leader.host))
-    const [first, second] = holders as [ReportedHolder, ReportedHolder]
-    violated({
-      property: oldLeaderStepsDown,
-      host: second.host,
-      why: `${acquisitionWords(second)} at ${timeOf(second.acquired)}, and ${first.host} had won it at ${timeOf(first.acquired)}. Both still led at ${timeOf({ micros: timeline.testMicros })}, after running side by side for more than ${maxOverlapLeases} leases of ${timeSpan(leaseMicros)}`,
-      holders,
-      actions: [],
-    })
+    if (micros > maxOverlapLeases * leaseMicros)
+      return violated(violation(`${maxOverlapLeases} leases of ${timeSpan(leaseMicros)}`))
+    if (micros > maxHandoverMicros()) {
+      const limit = `${timeSpan(maxHandoverMicros())} without any fault`
+      overlapped({ ...violation(limit), endMicros: timeline.testMicros })
+    }
+    this.#poll = timeline.after(pollMicros, () => this.#checkOverlap())
   }
 }

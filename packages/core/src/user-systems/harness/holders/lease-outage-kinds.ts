@@ -10,10 +10,13 @@ import type { TestFault } from '../test-fault.ts'
 export interface OutageKind extends Pick<TestFault, 'action' | 'losesPower'> {
   /** The triggers that it waits for, in order. */
   readonly triggers?: readonly string[]
+  /** Whether the next holder is stalled within its lease, around the end of this outage. */
+  readonly stallsSuccessor?: true
 }
 
 const holder: Target = { kind: 'role', role: 'holder' }
 const maxSends = 3
+const maxSendsToRelease = 6
 
 /** The outages of the holder that the kinds of fault allow. A leader may never act, so some wait for no trigger. */
 export function outagesOfHolder(settings: TestSettings, { lock, election }: Leases): OutageKind[] {
@@ -46,6 +49,21 @@ export function outagesBeforeActions({ nemeses }: TestSettings): OutageKind[] {
     nemeses.includes('partition') && isolate(holder),
   ]
   return kinds.flatMap((kind) => (kind ? { ...kind, triggers: ['untested-action'] } : []))
+}
+
+/**
+ * These stall a holder after it has begun to act, each at a later send, so that its release arrives when the lock has
+ * another holder. That does harm only if a third host gets the lock before the second has acted.
+ */
+export function outagesBeforeRelease(
+  { action }: OutageKind,
+  count: number,
+  turn: number,
+): OutageKind[] {
+  return Array.from({ length: count }, (_, i) => {
+    const sends = Array<string>(1 + ((turn * count + i) % maxSendsToRelease)).fill('send')
+    return { action, triggers: ['acting', ...sends], stallsSuccessor: true }
+  })
 }
 
 /** The outages of the lock service, and of a host that may be waiting for its turn or be about to get the lock. */

@@ -8,6 +8,7 @@ import type { TestFault } from '../test-fault.ts'
 import {
   type OutageKind,
   outagesBeforeActions,
+  outagesBeforeRelease,
   outagesOfHolder,
   outagesOfOthers,
 } from './lease-outage-kinds.ts'
@@ -31,6 +32,8 @@ const marginMicros = 1_500_000
 /** Otherwise they come in short bursts. */
 const [burstMicros, sparseBurstMicros] = [300_000, 100_000]
 const burstsPerLease = 10
+/** In leases: how long the stall of a successor lasts, and how long before the end of the outage it may begin. */
+const [successorLeases, successorLeadLeases] = [0.65, 0.25]
 
 export function maxLeaseMicros({ lock, election }: Leases): Micros {
   return Math.max(lock?.leaseMicros ?? 0, election?.leaseMicros ?? 0)
@@ -86,7 +89,8 @@ export function drawLeaseOutages(
       : shortLeases
   const forMicros = outlasting(leases, random, inLeases)
   // After its restart, a service may wait for the old leases to end.
-  const periodMicros = forMicros + gapMicros + (isOfOthers ? leaseMicros : 0)
+  const stallsSuccessor = kinds.some((kind) => kind.stallsSuccessor)
+  const periodMicros = forMicros + gapMicros + (isOfOthers || stallsSuccessor ? leaseMicros : 0)
   const limitMicros = fixedMicros ?? firstMicros + kinds.length * periodMicros
   const count = Math.min(kinds.length, Math.floor((limitMicros - firstMicros) / periodMicros))
   const timeLimitSeconds = limitMicros / microsPerSecond
@@ -100,7 +104,7 @@ export function drawLeaseOutages(
     forMicros: limitMicros,
     faults: kinds
       .slice(0, count)
-      .map((kind, i) => faultOf(kind, firstMicros + i * periodMicros, forMicros)),
+      .flatMap((kind, i) => faultsOf(kind, firstMicros + i * periodMicros, forMicros, leases)),
     timeLimitSeconds,
     keepsRequestAt(atMicros) {
       if (isSparse) return atMicros % burstPeriodMicros < sparseBurstMicros
@@ -123,7 +127,10 @@ function drawKinds(settings: TestSettings, leases: Leases, seed: number, random:
   const beforeActions = outagesBeforeActions(settings)
   if (leases.lock && slot === 0 && beforeActions.length > 0) {
     const kind = beforeActions[turn % 3 === 1 ? beforeActions.length - 1 : 0] as OutageKind
-    return { kinds: Array<OutageKind>(outagesPerSeedForActions).fill(kind), isOfOthers: false }
+    const kinds = leases.lock.isUnfenced
+      ? outagesBeforeRelease(kind, outagesPerSeedForActions, turn)
+      : Array<OutageKind>(outagesPerSeedForActions).fill(kind)
+    return { kinds, isOfOthers: false }
   }
   // A lock's bugs are mostly those of its holder. In an election, the waiting candidates matter just as much.
   const isOfOthers = slot > (leases.lock ? 1 : 0) && ofOthers.length > 0
@@ -138,6 +145,20 @@ function drawKinds(settings: TestSettings, leases: Leases, seed: number, random:
     kinds: [first as OutageKind, random.pick(gentle.length > 0 ? gentle : ofHolder)],
     isOfOthers,
   }
+}
+
+function faultsOf(
+  { stallsSuccessor, ...kind }: OutageKind,
+  atMicros: Micros,
+  forMicros: Micros,
+  { lock }: Leases,
+): TestFault[] {
+  const outage = faultOf(kind, atMicros, forMicros)
+  if (!stallsSuccessor || !lock) return [outage]
+  const microsOf = (leases: number) => 1_000 * Math.ceil((leases * lock.leaseMicros) / 1_000)
+  const stallMicros = atMicros + forMicros - microsOf(successorLeadLeases)
+  const stall = { ...kind, triggers: ['acting'] }
+  return [outage, faultOf(stall, stallMicros, microsOf(successorLeases))]
 }
 
 function faultOf(

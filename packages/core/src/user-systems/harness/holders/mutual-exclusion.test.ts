@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Random } from '../../../base/random.ts'
 import type { Action, Moment, ReportedHolder } from './holder-records.ts'
-import { MutualExclusion, oneHolder, uniqueTokens } from './mutual-exclusion.ts'
+import { MutualExclusion, oneHolder } from './mutual-exclusion.ts'
 
 const at = (position: number): Moment => ({ position, micros: 1_000 * position, event: 0 })
 
@@ -50,12 +50,9 @@ test('with tokens, only an action after that of a higher token is a violation', 
   expect(violationIn([actionOf(stale, 10, 11), actionOf(current, 6, 7)])?.host).toBe('n1')
 })
 
-test('two hosts must not get the same token', () => {
-  const exclusion = new MutualExclusion()
-  const found = [holderOf('n1', 1, 7), holderOf('n1', 2, 7), holderOf('n2', 3, 7)].map(
-    (holder) => exclusion.acquired(holder)?.property,
-  )
-  expect(found).toEqual([undefined, undefined, uniqueTokens])
+test('that also holds if the grant of the lower token is reported after that action', () => {
+  const [stale, current] = [holderOf('n1', 8, 1), holderOf('n2', 5, 2)]
+  expect(violationIn([actionOf(current, 6, 7), actionOf(stale, 10, 11)])?.host).toBe('n1')
 })
 
 type Fence = 'none' | 'checks the lock' | 'checks the token'

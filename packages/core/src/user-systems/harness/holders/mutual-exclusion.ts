@@ -1,13 +1,6 @@
-import {
-  type Action,
-  acquisitionWords,
-  type HolderViolation,
-  type ReportedHolder,
-  timeOf,
-} from './holder-records.ts'
+import { type Action, acquisitionWords, type HolderViolation, timeOf } from './holder-records.ts'
 
 export const oneHolder = 'one holder at a time'
-export const uniqueTokens = 'no fencing token is given twice'
 
 /**
  * Checks one lock or election. A holder relies on the lock from its acquisition to its last accepted action, and these
@@ -19,30 +12,26 @@ export const uniqueTokens = 'no fencing token is given twice'
 export class MutualExclusion {
   /** In the order in which they ended. */
   readonly #actions: Action[] = []
-  readonly #holderByToken = new Map<bigint, ReportedHolder>()
-
-  acquired(holder: ReportedHolder): HolderViolation | undefined {
-    const { host, token } = holder
-    if (token === undefined) return undefined
-    const other = this.#holderByToken.get(token)
-    this.#holderByToken.set(token, holder)
-    // A host may learn twice of the same grant, for example after a restart.
-    if (!other || other.host === host) return undefined
-    const why = `${acquisitionWords(holder)} at ${timeOf(holder.acquired)}, but ${other.host} had got the same token at ${timeOf(other.acquired)}`
-    return { property: uniqueTokens, host, why, holders: [other, holder], actions: [] }
-  }
+  /** Those of them that had a higher token than all before them. */
+  readonly #highest: Action[] = []
 
   accepted(action: Action): HolderViolation | undefined {
     const actions = this.#actions
     const since = action.holder.acquired.position
     const firstRecent = actions.findLastIndex(({ to }) => to.position < since) + 1
-    const other = actions.slice(firstRecent).find((earlier) => conflict(earlier, action))
+    // Of the actions that ended before this holder reported its grant, only one with a higher token can conflict.
+    const highest = this.#highest.findLast(({ to }) => to.position < since) ?? []
+    const candidates = actions.slice(firstRecent).concat(highest)
+    const other = candidates.find((earlier) => conflict(earlier, action))
     actions.push(action)
+    const [token, highestToken] = [action.holder.token, this.#highest.at(-1)?.holder.token]
+    if (token !== undefined && (highestToken === undefined || token > highestToken))
+      this.#highest.push(action)
     return other && violationOf(other, action)
   }
 }
 
-/** @param earlier ended before `later` did, and after the holder of `later` had acquired the lock */
+/** @param earlier ended before `later` did */
 function conflict(earlier: Action, later: Action): boolean {
   const [one, other] = [earlier.holder, later.holder]
   if (one === other) return false

@@ -9,13 +9,21 @@ export interface LeaseCase {
   readonly leaseMs?: number
   /** The lease that the service really grants. */
   readonly realLeaseMs?: number
-  readonly mistake?: 'no fence' | 'checks first' | 'no act' | 'trusts replies' | 'gives up'
+  readonly isUnfenced?: boolean
+  readonly mistake?:
+    | 'no fence'
+    | 'releases any lock'
+    | 'renews late'
+    | 'checks first'
+    | 'no act'
+    | 'trusts replies'
+    | 'gives up'
 }
 
 const given = JSON.parse(process.env.CASE ?? '{}') as LeaseCase
-const { isElection, leaseMs = 2_000, realLeaseMs = leaseMs, mistake } = given
+const { isElection, isUnfenced = false, leaseMs = 2_000, realLeaseMs = leaseMs, mistake } = given
 
-const isFenced = mistake !== 'no fence' && mistake !== 'checks first'
+const isFenced = !isUnfenced && mistake !== 'no fence' && mistake !== 'checks first'
 
 function serve(): void {
   let lease = { owner: '', endMs: 0 }
@@ -25,16 +33,22 @@ function serve(): void {
     const isOwner = lease.owner === owner && !isFree
     const isGranted = verb === 'acquire' && (isFree || isOwner)
     if (isGranted) lease = { owner, endMs: Date.now() + realLeaseMs }
-    if (verb === 'release' && isOwner) lease.endMs = 0
+    if (verb === 'release' && (isOwner || mistake === 'releases any lock')) lease.endMs = 0
     response.end(
       String(verb === 'acquire' ? isGranted : isOwner || (verb === 'write' && !isFenced)),
     )
   }).listen(8_000)
 }
 
+// A late release would otherwise fail on a connection that the service has closed meanwhile.
+const options = isUnfenced ? { agent: false } : {}
+
 function call(path: string): Promise<boolean> {
   return new Promise<string>((resolve, reject) =>
-    get(`http://n0:8000/${path}`, (response) => resolve(text(response))).on('error', reject),
+    get(`http://n0:8000/${path}`, options, (response) => resolve(text(response))).on(
+      'error',
+      reject,
+    ),
   ).then(
     (reply) => reply === 'true',
     () => false,
@@ -71,7 +85,8 @@ async function campaign(name: string): Promise<void> {
     clearTimeout(expiry)
     if (isGranted && !hasGivenUp && Date.now() < endMs) {
       leader ??= elected()
-      if (mistake !== 'trusts replies') expiry = setTimeout(stepDown, endMs - Date.now())
+      if (mistake === 'renews late') await sleep(2 * leaseMs)
+      else if (mistake !== 'trusts replies') expiry = setTimeout(stepDown, endMs - Date.now())
     } else stepDown()
     await sleep(leaseMs / 4)
   }
@@ -83,6 +98,8 @@ export default defineSystem({
     service: { start: serve },
     worker: { count: 2, start: ({ name }) => void (isElection ? campaign : work)(name) },
   },
-  ...(isElection ? { election: { leaseMs } } : { lock: { leaseMs, eventuallyAcquired: true } }),
+  ...(isElection
+    ? { election: { leaseMs } }
+    : { lock: { leaseMs, eventuallyAcquired: true, unfenced: isUnfenced } }),
   faults: ['pause', 'partition'],
 })
