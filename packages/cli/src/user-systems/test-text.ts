@@ -13,6 +13,7 @@ import {
   figureRows,
   headline,
   notReplayable,
+  propertiesOf,
   propertyRow,
   seedsText,
   sizeText,
@@ -40,10 +41,10 @@ function row(label: string, text: string, columns: number): string {
 
 function verdictLines(finding: Finding, columns: number): string[] {
   const { shown } = finding
-  const { verdict, properties } = shown.report
+  const { verdict } = shown.report
   return [
     styledAs(verdict, `${verdictWords[verdict]}: ${headline(finding)}`),
-    ...propertyLines(shown, properties, columns),
+    ...propertyLines(shown, propertiesOf(finding), columns),
     ...warnings(finding).map((sentence) => labelled('  !', 4, sentence, columns)),
     ...logLines(shown, columns),
     '',

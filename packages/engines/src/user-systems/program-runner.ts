@@ -11,6 +11,7 @@ import {
 import { similarFile } from '../similar-file.ts'
 import { UsageError } from '../usage-error.ts'
 import { ProgramBuilds } from '../user-files/program-builds.ts'
+import { CoverageLog } from './function-coverage/coverage-log.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
 import { hasBegun, type SetupError } from './setup-errors/evidence.ts'
@@ -56,6 +57,8 @@ export class ProgramRunner {
   }
   /** For real time. An adapter has its own. */
   readonly #builds = new ProgramBuilds()
+  /** Only the functions of a system are followed. */
+  readonly #coverage: CoverageLog | undefined
   #virtual: PreparedProgram | undefined
   #native: NativeCommand | undefined
   /** Whether all nodes have become ready in any run. */
@@ -76,6 +79,7 @@ export class ProgramRunner {
       // spelling too, since no link is left in it.
       directory: mkdtempSync(join(realpathSync.native(tmpdir()), 'quorate-test-')),
     }
+    this.#coverage = typeof options.program === 'string' ? undefined : new CoverageLog()
   }
 
   get isVirtual(): boolean {
@@ -178,7 +182,7 @@ export class ProgramRunner {
   ): Promise<TestRun> {
     const { signal } = this.#options
     try {
-      if (this.#virtual) return await this.runVirtually(planOf(), listeners, onProgress)
+      if (this.#virtual) return await this.runWithCoverage(planOf(), listeners, onProgress)
     } catch (error) {
       if (!(error instanceof EscapedAdapter)) throw error
       const isSystem = typeof this.#options.program !== 'string'
@@ -209,6 +213,26 @@ export class ProgramRunner {
   }
 
   /**
+   * Runs a plan in virtual time, and notes which of a system's functions have run.
+   * @throws EscapedAdapter
+   */
+  async runWithCoverage(
+    plan: TestPlan,
+    listeners: RunListeners,
+    onProgress: (run: TestRun) => void,
+  ): Promise<TestRun> {
+    const endCoverage = this.#coverage && this.#virtual?.beginCoverage?.(plan.seed)
+    let run: TestRun | undefined
+    try {
+      run = await this.runVirtually(plan, listeners, onProgress)
+      return run
+    } finally {
+      const facts = await endCoverage?.()
+      if (run && facts) this.#coverage?.addRun(run, facts)
+    }
+  }
+
+  /**
    * @param mustEnd asked every few hundred events
    * @throws EscapedAdapter
    */
@@ -228,6 +252,7 @@ export class ProgramRunner {
 
   close(): void {
     this.#virtual?.close()
+    this.#coverage?.close()
     this.#builds.close()
     rmSync(this.#command.directory, removal)
   }

@@ -1,7 +1,10 @@
 import { firstViolation, type TestReport, type TestRun } from '@quorate/core/user-systems/index'
 import { hungRequestOf } from '@quorate/core/user-systems/results/hung-requests'
 import { worstVerdict } from '@quorate/core/user-systems/results/report'
+import type { ExaminedByProperty } from './examined-totals.ts'
 import { exitsOfRun, type RoleExits } from './exit-tally.ts'
+import type { CoverageFact } from './function-coverage/coverage-facts.ts'
+import { coverageLogOf } from './function-coverage/coverage-log.ts'
 
 /** What is kept of each seed. A search has too many for their whole reports. */
 export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'sometimes'> {
@@ -16,6 +19,9 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
   /** The longest time for which two running hosts have both led one election, if they have. */
   readonly leaderOverlapMs?: number | undefined
   readonly exits: readonly RoleExits[]
+  readonly examined: ExaminedByProperty
+  /** What this run has added to its thread's knowledge of the user's functions. */
+  readonly coverage: readonly CoverageFact[]
   readonly traceHash: string
   readonly wallSeconds: number
 }
@@ -44,6 +50,12 @@ export function seedResultOf(run: TestRun, report: TestReport, startMs: number):
     hasHungRequest: hungRequestOf(run) !== undefined,
     leaderOverlapMs: (run.holders?.maxOverlapMicros ?? 0) / 1_000 || undefined,
     exits: exitsOfRun(run),
+    examined: Object.fromEntries(
+      properties.flatMap(({ name, verdict: ofProperty, examined }) =>
+        ofProperty === 'held' && examined ? [[name, examined]] : [],
+      ),
+    ),
+    coverage: coverageLogOf(run)?.takeNewFacts(seed) ?? [],
     traceHash: run.trace.hash,
     wallSeconds,
   }

@@ -1,20 +1,22 @@
 // A thread of a search. It has a runner of its own, and runs the seeds that it is sent.
 
 import { workerData } from 'node:worker_threads'
-import { EscapedAdapter, testReportOf } from '@quorate/core/user-systems/index'
+import { EscapedAdapter, type TestPlan, testReportOf } from '@quorate/core/user-systems/index'
 import { answerTasks } from '../process/thread-pool.ts'
 import { UsageError } from '../usage-error.ts'
 import { ProgramRunner } from './program-runner.ts'
-import { type SeedResult, seedResultOf } from './seed-result.ts'
+import { seedResultOf } from './seed-result.ts'
+import { type FinishedRun, finishSeed, type SeedOutcome } from './seed-runs.ts'
 import { loadSystem } from './systems/system-file.ts'
 import type { TestOptions } from './test-options.ts'
-import { plansOf } from './test-plans.ts'
+import { furtherPlansOf, plansOf } from './test-plans.ts'
 
 const options = workerData as TestOptions
 const closing = new AbortController()
 const { bin = '', args = [] } = options
 const system = options.system === undefined ? undefined : await loadSystem(options.system)
 const planOf = await plansOf(options, system)
+const furtherPlans = furtherPlansOf(options, system)
 const runner = new ProgramRunner({
   program: system ?? bin,
   args,
@@ -35,15 +37,22 @@ async function cleanUp(): Promise<void> {
 }
 
 /** @returns undefined if the main thread must repeat the run, to report its error */
-async function resultOf(index: number): Promise<SeedResult | undefined> {
+async function resultOf(index: number): Promise<SeedOutcome | undefined> {
   await prepared
   if (!runner.isVirtual || closing.signal.aborted) return undefined
   try {
-    const startMs = performance.now()
-    const run = await runner.runVirtually(planOf(index, true), {}, () => {})
-    return seedResultOf(run, testReportOf(run), startMs)
+    const first = await runPlan(planOf(index, true))
+    const { outcome } = await finishSeed(first, (run) => furtherPlans(index, run), runPlan)
+    return outcome
   } catch (error) {
     if (error instanceof EscapedAdapter || error instanceof UsageError) return undefined
     throw error
   }
+}
+
+async function runPlan(plan: TestPlan): Promise<FinishedRun> {
+  const startMs = performance.now()
+  const run = await runner.runWithCoverage(plan, {}, () => {})
+  const report = testReportOf(run)
+  return { run, report, result: seedResultOf(run, report, startMs) }
 }

@@ -8,8 +8,10 @@ import {
   type TestReport,
   type TestSettings,
 } from '@quorate/core/user-systems/index'
+import type { ExaminedByProperty } from './examined-totals.ts'
 import type { RoleExits } from './exit-tally.ts'
-import { exitsOf, type Finding } from './test-summary.ts'
+import type { FunctionCoverage } from './function-coverage/coverage-facts.ts'
+import { coverageOf, examinedInAllRuns, exitsOf, type Finding } from './test-summary.ts'
 
 /**
  * What `quorate test --json` prints. It describes the first run that had the worst verdict, and has a short entry for
@@ -60,6 +62,10 @@ export interface TestResult extends TestReport {
   }[]
   /** For a system: how the processes of each role have exited and were shut down, over all seeds. */
   readonly exits?: readonly RoleExits[] | undefined
+  /** For several runs without a violation: by property, what it has examined in all the runs in which it held. */
+  readonly examinedInAllRuns?: ExaminedByProperty | undefined
+  /** For a system without a violation: which of the user's functions ran in no seed. */
+  readonly coverage?: FunctionCoverage | undefined
   /** The share of the seeds that this test tried. Its `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly count: number } | undefined
   readonly settings: TestSettings
@@ -112,6 +118,8 @@ export function testResult(finding: Finding): TestResult {
       traceHash: isVirtual ? one.traceHash : undefined,
     })),
     exits: shown.run.workload.system && exitsOf(finding),
+    examinedInAllRuns: examinedInAllRuns(finding),
+    coverage: coverageOf(finding),
     shard: finding.shard,
     settings: shown.run.plan.settings,
     store: finding.storePath,

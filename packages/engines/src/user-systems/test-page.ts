@@ -14,10 +14,13 @@ import { explanationPage } from '../pictures/explanation-page.ts'
 import { type LineChart, lineChart } from '../pictures/line-chart.ts'
 import { figure, figures, page, type Section, table } from '../pictures/page.ts'
 import { transactionsSections } from '../transactions/transactions-page.ts'
+import { functionText } from './function-coverage/coverage-text.ts'
 import {
+  coverageOf,
   type Finding,
   figureRows,
   headline,
+  propertiesOf,
   propertyRow,
   sizeText,
   warnings,
@@ -32,7 +35,7 @@ export function testPage(finding: Finding): string {
   const { shown, shrunk, explanation } = finding
   const { run, report } = shown
   const diagram = explanation ? undefined : diagramOfTest(shown, maxMoments)
-  const rows = report.properties.map((property) => propertyRow(property, run))
+  const rows = propertiesOf(finding).map((property) => propertyRow(property, run))
   const sections = [
     ...anomalySections(shrunk ?? shown),
     {
@@ -45,6 +48,7 @@ export function testPage(finding: Finding): string {
         .join(' '),
       content: table('Properties', ['property', 'verdict', 'why'], rows),
     },
+    coverageSection(finding),
     diagram && diagram.moments.length > 0 && diagramSection(diagram),
     {
       title: 'Measurements',
@@ -67,6 +71,19 @@ function anomalySections({ report: { details } }: CheckedRun): Section[] {
   return details && 'transactions' in details
     ? transactionsSections(details.transactions as TransactionReport)
     : []
+}
+
+function coverageSection(finding: Finding): Section | false {
+  const { functionsNeverRun = [], hostsWithoutCoverage = [] } = coverageOf(finding) ?? {}
+  const title = `Functions that ${hostsWithoutCoverage.length > 0 ? 'may never have run' : 'never ran'}`
+  const rows = functionsNeverRun.map((one) => [functionText(one)])
+  return (
+    rows.length > 0 && {
+      title,
+      text: 'The verdict says nothing about this code. The functions within these are not listed.',
+      content: table(title, ['function'], rows),
+    }
+  )
 }
 
 function operationsSection(shown: CheckedRun): Section | false {

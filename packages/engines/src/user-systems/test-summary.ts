@@ -4,7 +4,7 @@ import type { Explanation } from '@quorate/core/explanation/explanation'
 import { displayName } from '@quorate/core/model'
 import { nodesText } from '@quorate/core/model/caption-text'
 import { statusOf } from '@quorate/core/model/verdict'
-import { propertyFinding } from '@quorate/core/user-systems/history/properties'
+import { propertyFinding, propertyResult } from '@quorate/core/user-systems/history/properties'
 import type {
   CheckedRun,
   PlannedRequest,
@@ -13,7 +13,11 @@ import type {
 } from '@quorate/core/user-systems/index'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { verdictWords } from '../output/verdict-style.ts'
+import { type ExaminedByProperty, examinedTotals } from './examined-totals.ts'
 import { exitRows, exitWarnings, type RoleExits, totalExits } from './exit-tally.ts'
+import { type FunctionCoverage, functionCoverageOf } from './function-coverage/coverage-facts.ts'
+import { coverageLogOf } from './function-coverage/coverage-log.ts'
+import { coverageDoubt, coverageRows } from './function-coverage/coverage-text.ts'
 import type { Shard } from './shard.ts'
 import type { TestOutcome } from './test-session.ts'
 
@@ -39,7 +43,13 @@ const maxListed = 12
 
 const count = (value: number) => value.toLocaleString('en', { useGrouping: true })
 
-export function headline({ shown: { run }, isVirtual, seeds, shard }: Finding): string {
+export function headline(finding: Finding): string {
+  const coverage = coverageOf(finding)
+  const doubt = coverage && coverageDoubt(coverage)
+  return subjectText(finding) + (doubt ? `, but ${doubt}` : '')
+}
+
+function subjectText({ shown: { run }, isVirtual, seeds, shard }: Finding): string {
   const { workload, nodeIds } = run.plan.settings
   // A shard skips the seeds of the other shards.
   const some = shard ? `${seeds.length} of the ` : ''
@@ -49,6 +59,31 @@ export function headline({ shown: { run }, isVirtual, seeds, shard }: Finding): 
       : `seed ${run.plan.seed}`
   const range = shard ? `shard ${shard.index}/${shard.count}, ${tried}` : tried
   return `${workload}, ${pluralize(nodeIds.length, run.connections ? 'host' : 'node')}, ${range}, in ${isVirtual ? 'virtual' : 'real'} time`
+}
+
+/** Over all seeds of a system. A violation ends the search early, so it has no coverage. */
+export function coverageOf({ shown, seeds }: Finding): FunctionCoverage | undefined {
+  const log = coverageLogOf(shown.run)
+  if (!log || shown.report.verdict === 'violated') return undefined
+  const ofSeeds = seeds.flatMap(({ runs }) => runs).flatMap(({ coverage }) => coverage)
+  // This thread's log also has the runs that belong to no seed's result.
+  return functionCoverageOf([...log.facts, ...ofSeeds])
+}
+
+/** Undefined for a single run, and for a violation, whose report is about one run. */
+export function examinedInAllRuns({ shown, seeds }: Finding): ExaminedByProperty | undefined {
+  const runs = seeds.flatMap((seed) => seed.runs)
+  if (runs.length < 2 || shown.report.verdict === 'violated') return undefined
+  return examinedTotals(runs.map(({ examined }) => examined))
+}
+
+/** The properties of the shown run, with what they have examined in all seeds. */
+export function propertiesOf(finding: Finding): TestProperty[] {
+  const totals = new Map(Object.entries(examinedInAllRuns(finding) ?? {}))
+  return finding.shown.report.properties.map((property) => {
+    const total = property.detail === undefined && totals.get(property.name)
+    return total ? { ...property, ...propertyResult(property.name, total) } : property
+  })
 }
 
 /** A property's name, its marked status, and why it has that status. */
@@ -72,7 +107,9 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
   const { operations, messages, stableLatenciesMs: stable, faults, missedFaults } = report
   // A node that fails ends the run at once.
   const unfinished = operations.invoked - operations.ok - operations.fail - operations.info
+  const coverage = coverageOf(finding)
   const rows: (readonly [string, string] | false | undefined)[] = [
+    ...(coverage ? coverageRows(coverage) : []),
     run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
     finding.services.length > 0 && ['services', finding.services.join(' ')],
     overlapRow(finding),

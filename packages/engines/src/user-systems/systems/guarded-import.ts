@@ -5,6 +5,7 @@ import { dirname, sep } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { UsageError } from '../../usage-error.ts'
 import { cacheFolderPath } from '../../user-files/cache-folder.ts'
+import { recordImport } from '../function-coverage/harness-coverage.ts'
 import {
   binding,
   isRequest,
@@ -49,6 +50,8 @@ export async function importWithoutWrites<Exports>(
     throw error
   }
   if (importsUnderWay++ === 0) addHooks()
+  // The file's top level and the roles' commands run before the test has a runner, which then keeps the recording on.
+  const stopRecording = recordImport()
   const loaded = guards.run(guard, async () => {
     const exports = await load()
     // A stream opens its file only in a later tick.
@@ -58,7 +61,10 @@ export async function importWithoutWrites<Exports>(
   try {
     return await Promise.race([refused, loaded])
   } finally {
-    setTimeout(() => --importsUnderWay === 0 && removeHooks(), lingerMs).unref()
+    setTimeout(() => {
+      stopRecording()
+      if (--importsUnderWay === 0) removeHooks()
+    }, lingerMs).unref()
   }
 }
 

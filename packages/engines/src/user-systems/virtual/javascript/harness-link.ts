@@ -1,4 +1,5 @@
 import type { StepInput } from '@quorate/core/user-systems/index'
+import type { FunctionRecorder } from '../../function-coverage/function-recorder.ts'
 import { PollingCost } from '../lockstep/polling-cost.ts'
 import { Reporter, type StepReport, type Wait } from '../lockstep/step-report.ts'
 import { killProcess } from './blocking-pipe.ts'
@@ -24,6 +25,8 @@ export class HarnessLink {
   /** See `StepInput`. */
   turnContinues = false
   syncMicros = 0
+  /** Present if the harness wants to know which of the user's functions run. */
+  recorder: FunctionRecorder | undefined
   readonly isHost: boolean
   readonly #transport: Transport
   readonly #warned = new Set<string>()
@@ -102,7 +105,13 @@ export class HarnessLink {
   /** Sends what the program has written last. */
   exit(): void {
     if (this.#addon?.step === this.steps) this.escape(this.#addon.words)
-    this.reporter.report({})
+    this.reporter.report({ coverage: this.recorder?.take() })
+  }
+
+  /** Ends the process for a harness that would have killed it, but first says which functions have run. */
+  endWithCoverage(): never {
+    this.#transport.send({ coverage: this.recorder?.take() })
+    return killProcess()
   }
 
   /**
@@ -110,7 +119,7 @@ export class HarnessLink {
    * @param failure words that follow the node's name
    */
   endBySignal(failure: string): never {
-    this.reporter.report({ failure })
+    this.reporter.report({ failure, coverage: this.recorder?.take() })
     return killProcess()
   }
 

@@ -1,12 +1,15 @@
 import { existsSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import { ProgramBuilds } from '../../../user-files/program-builds.ts'
+import { HostCoverage } from '../../function-coverage/host-coverage.ts'
+import { HostTexts } from '../../function-coverage/host-texts.ts'
 import { ProcessGroups } from '../../process-groups.ts'
 import type { HostLaunch } from '../../systems/system-file.ts'
 import type { NativeCommand, ScriptLaunch } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, HostSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
+import type { StepReport } from '../lockstep/step-report.ts'
 import { encodeWholeStep } from '../lockstep/wire-format.ts'
 import { nodeCommandOf } from './node-command.ts'
 
@@ -51,6 +54,7 @@ function adapterOf(
   // Once a node has been stopped, more runs are likely, so each start boots a spare for the next run.
   let first: LinkedProcess | undefined
   let hasCheckedFileHooks = false
+  let coverage: HostCoverage | undefined
   const program = remoteProgram((node, receive, name) => {
     const { command, spares, host, launch, projectFolders } =
       common ?? (programs.get(name) as Program)
@@ -61,15 +65,34 @@ function adapterOf(
     const checksFileHooks = node.reportsFiles && !hasCheckedFileHooks
     hasCheckedFileHooks ||= checksFileHooks
     const threadPoolSize = launch.env.UV_THREADPOOL_SIZE ?? process.env.UV_THREADPOOL_SIZE
-    const whole = { ...node, checksFileHooks, host, threadPoolSize, projectFolders }
-    const link = started.start(whole, receive, 'bypassed process.stdout', encodeWholeStep)
+    const recordsCoverage = coverage !== undefined
+    const whole = {
+      ...node,
+      checksFileHooks,
+      host,
+      threadPoolSize,
+      projectFolders,
+      recordsCoverage,
+    }
+    const connect = (onReport: (report: StepReport) => void) =>
+      started.start(whole, onReport, 'bypassed process.stdout', encodeWholeStep)
+    const link = coverage?.link(name, receive, connect) ?? connect(receive)
     return { ...link, isCompiling: () => builds.isCompiling }
   }, settings)
+  const texts = new HostTexts(builds, settings.directory)
+  const beginCoverage = (seed: number) => {
+    const ofRun = new HostCoverage(seed, texts)
+    coverage = ofRun
+    return () => {
+      coverage = undefined
+      return ofRun.facts()
+    }
+  }
   const close = () => {
     groups.close()
     builds.close()
   }
-  return { program, warnings: builds.warnings, close }
+  return { program, warnings: builds.warnings, beginCoverage, close }
 }
 
 interface Program {

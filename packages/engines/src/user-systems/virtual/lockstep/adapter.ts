@@ -1,6 +1,7 @@
 import type { HostContext } from '@quorate/core/system'
 import type { LockstepProgram } from '@quorate/core/user-systems/index'
 import type { WorkDelays } from '@quorate/core/user-systems/protocol/lockstep'
+import type { CoverageFact } from '../../function-coverage/coverage-facts.ts'
 
 /** A program that is ready to start nodes in virtual time. */
 export interface Adapter {
@@ -9,6 +10,11 @@ export interface Adapter {
   readonly warnings?: readonly string[]
   /** Sentences for the report that name the installed programs on which a seed's trace depends. */
   readonly notes?: readonly string[]
+  /**
+   * For a system: makes the hosts that start from now on record which of the user's functions run.
+   * @returns the function that ends this when the run is over
+   */
+  beginCoverage?(seed: number): () => Promise<CoverageFact[]>
   /** Ends all its nodes, processes and threads. */
   close(): void
 }
@@ -60,6 +66,8 @@ export interface NodeSettings {
   readonly checksFileHooks?: boolean
   /** For JavaScript: the folders from which the user may start the program outside a test. */
   readonly projectFolders?: readonly string[]
+  /** For JavaScript: whether the node records which of the user's functions run. */
+  readonly recordsCoverage?: boolean
   /** For JavaScript: present if the node is a host of a system. */
   readonly host?: HostSettings | undefined
 }

@@ -1,11 +1,11 @@
 import type { ChildProcess } from 'node:child_process'
 import type { Duplex } from 'node:stream'
+import type { CoveredLink } from '../../function-coverage/host-coverage.ts'
 import type { ProcessGroups } from '../../process-groups.ts'
 import type { NativeCommand } from '../launch/launch.ts'
 import type { NodeSettings } from './adapter.ts'
-import type { AdapterLink } from './remote-node.ts'
 import type { StepReport } from './step-report.ts'
-import { decodeReport, encodeStep, lineReader } from './wire-format.ts'
+import { coverageRequest, decodeReport, encodeStep, lineReader } from './wire-format.ts'
 
 /** A process whose adapter talks on descriptor 3. It waits until it is given its settings. */
 export class LinkedProcess {
@@ -48,7 +48,7 @@ export class LinkedProcess {
     receive: (report: StepReport) => void,
     bypass: string,
     encode = encodeStep,
-  ): AdapterLink {
+  ): CoveredLink {
     // A process that could not be started has no streams.
     const link = this.#child.stdio[3] as Duplex | undefined
     const read = lineReader((line) => receive(decodeReport(line)))
@@ -58,6 +58,7 @@ export class LinkedProcess {
     void this.#ended.then(receive)
     return {
       send: (input) => link?.write(encode(input)),
+      requestCoverage: () => link?.write(`${coverageRequest}\n`),
       close: () => {
         this.isStopped = true
         this.#groups.kill(this.#child)

@@ -1,5 +1,6 @@
 import type { StepOutput } from '@quorate/core/user-systems/index'
 import type { FileOperation, ReportedOperation } from '@quorate/core/user-systems/protocol/files'
+import type { ScriptFunctions } from '../../function-coverage/function-recorder.ts'
 
 /**
  * What an adapter sends to the harness. A step has any number of reports with only output, and then
@@ -9,6 +10,8 @@ export interface StepReport extends Partial<Omit<StepOutput, 'fileOperations'>> 
   /** With absolute paths, and data in base64. */
   readonly fileOperations?: readonly ReportedOperation<string>[] | undefined
   readonly endsStep?: boolean
+  /** Which of the user's functions have run. A host sends this just before it ends. */
+  readonly coverage?: readonly ScriptFunctions[] | undefined
 }
 
 /** What a node waits for at the end of a step. */

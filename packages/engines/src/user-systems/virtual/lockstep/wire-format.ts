@@ -7,6 +7,9 @@ import type { StepReport } from './step-report.ts'
 /** Stands for a line break in a report. */
 const recordSeparator = '\x1e'
 
+/** Sent in place of a step to a host that is about to be killed. */
+export const coverageRequest = 'coverage'
+
 /** The two clocks, and the line of input if there is one, separated by spaces. */
 export function encodeStep({ monotonicMicros, wallMicros, line }: StepInput): string {
   return `${monotonicMicros} ${wallMicros}${line === undefined ? '' : ` ${line}`}\n`

@@ -33,10 +33,12 @@ process.on('disconnect', () => {
 async function answerOf(question: Question): Promise<Answer> {
   const system = join(runnerFolder, `${systemNames[question.kind] ?? 'one-host'}.system.mjs`)
   try {
-    const { program } = await programOf(system)
+    const { program, beginCoverage } = await programOf(system)
     const plan = await planOf(system, question)
     emptyDirectory(directory)
-    const run = await runInVirtualTime(plan, program)
+    // A search records coverage, which must not change what a program does.
+    const endCoverage = beginCoverage?.(plan.seed)
+    const run = await runInVirtualTime(plan, program).finally(endCoverage)
     return { results: question.kind === 'exiting' ? resultsWithEndings(run) : resultsOf(run) }
   } catch (error) {
     return { error: String(error) }

@@ -1,0 +1,18 @@
+import { examined } from '@quorate/core/model/verdict'
+import { expect, test } from 'vitest'
+import { examinedTotals } from './examined-totals.ts'
+
+const replies = (count: number) => examined(count, 'reply', 'replies')
+
+test('adds up the runs in which a property held', () => {
+  const totals = examinedTotals([
+    { varies: replies(1), same: replies(1) },
+    { varies: replies(1_500), same: replies(1), once: replies(7) },
+    { varies: replies(700) },
+  ])
+  expect(totals).toEqual({
+    varies: { count: 2_201, text: '2,201 replies in 3 runs' },
+    same: { count: 2, text: '1 reply in each of 2 runs' },
+    once: { count: 7, text: '7 replies in 1 run' },
+  })
+})
