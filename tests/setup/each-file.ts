@@ -1,3 +1,4 @@
+import './source-resolution.ts'
 import fc from 'fast-check'
 
 /**

@@ -11,6 +11,7 @@ function runSweep(flags: string, bug?: string): Promise<{ hasFindings: boolean; 
   const planting = bug ? [`--import=${inTesting('planted-bugs.ts')}`] : []
   const words = [
     '--conditions=quorate-source',
+    `--import=${new URL('../setup/source-resolution.ts', import.meta.url)}`,
     ...planting,
     fileURLToPath(inTesting('main.ts')),
     ...flags.split(' '),
