@@ -1,10 +1,8 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { freePorts } from '@quorate/cluster'
-import { extractRelease, hasCommit } from '@quorate/cluster/testing/earlier-release'
-import { build } from 'rolldown'
+import { bundleRelease, hasCommit } from '@quorate/cluster/testing/earlier-release'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { bundled, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
 import { ReplicaProcess } from './testing/replica-process.ts'
@@ -18,20 +16,6 @@ const releases = [
 ]
 
 const eventually = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 60_000 })
-
-/** Bundling the sources once is much quicker than loading them in each process. */
-async function bundleEarlierRelease(commit: string, folder: string): Promise<URL> {
-  extractRelease(commit, folder)
-  const file = join(folder, 'cluster.mjs')
-  await build({
-    input: join(folder, 'packages/cluster/src/index.ts'),
-    platform: 'node',
-    tsconfig: false,
-    resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
-    output: { file, codeSplitting: false },
-  })
-  return pathToFileURL(file)
-}
 
 /** The replica at `lone` is of one release, and the two others are of the other. */
 const lone = 2
@@ -70,7 +54,7 @@ describe.runIf(releases.every(({ commit }) => hasCommit(commit))).for(releases)(
 
     beforeAll(async () => {
       const folder = mkdtempSync(join(tmpdir(), 'quorate-release-'))
-      const earlier = await bundleEarlierRelease(commit, folder)
+      const earlier = await bundleRelease(commit, 'index.ts', folder)
       const twoOf = (release: URL) => [new ReplicaProcess(release), new ReplicaProcess(release)]
       processes = { earlier: twoOf(earlier), current: twoOf(bundled('cluster.js')) }
       return async () => {

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { Supervisor } from '../supervisor/supervisor.ts'
+import { bundledNode } from '../testing/start-cluster.ts'
 import { eventually } from './testing/eventually.ts'
 import {
   installedKubernetesVersion,
@@ -23,7 +24,7 @@ test.skipIf(version === undefined)(
     ? `kube-apiserver ${version} runs on the store, and restarts with more than 32 MiB of Secrets`
     : 'kube-apiserver runs on the store (needs kube-apiserver)',
   async () => {
-    const store = await Supervisor.start({ protocol: 'raft', nodes: 3 })
+    const store = await Supervisor.start({ protocol: 'raft', nodes: 3, program: bundledNode })
     const kube = new KubeApiserver(store.endpoints.map((endpoint) => `http://${endpoint}`))
     onTestFinished(async () => {
       await kube.stop()

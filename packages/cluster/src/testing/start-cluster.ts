@@ -8,11 +8,14 @@ export const quickRaft = { electionTimeoutMs: 150, electionSpreadMs: 150, heartb
 export const steadyRaft = { electionTimeoutMs: 1_500, electionSpreadMs: 500, heartbeatMs: 50 }
 
 /** A node starts four times as fast from the bundle as from the sources: see `tests/setup/bundle.ts`. */
-const program = new URL('../../../cli/bundle-under-test/node-process.js', import.meta.url)
+export const bundledNode = new URL(
+  '../../../cli/bundle-under-test/node-process.js',
+  import.meta.url,
+)
 
 /** Starts a cluster that ends with the test. If the test fails, it prints the logs of the nodes. */
 export async function startCluster(options: SupervisorOptions): Promise<Supervisor> {
-  const cluster = await Supervisor.start({ program, ...options })
+  const cluster = await Supervisor.start({ program: bundledNode, ...options })
   onTestFinished(async ({ task }) => {
     if (task.result?.state === 'fail') {
       for (const node of cluster.nodes) process.stderr.write(`node ${node}\n${cluster.logOf(node)}`)

@@ -8,7 +8,8 @@ import { eventually } from '../../etcd/testing/eventually.ts'
 import { isUpgradedDirectory } from '../../members/member-identity.ts'
 import { readBackup } from '../../storage/backup-file.ts'
 import { logFormatOf } from '../../storage/log-head.ts'
-import { extractRelease, hasCommit, root } from '../../testing/earlier-release.ts'
+import { bundleRelease, hasCommit } from '../../testing/earlier-release.ts'
+import { bundledNode } from '../../testing/start-cluster.ts'
 import { temporaryDirectory } from '../../testing/temporary-directory.ts'
 import { Supervisor } from '../supervisor.ts'
 
@@ -22,15 +23,13 @@ const laterReleases = {
 }
 
 /** Writes a node program that runs a release if its last word is `old`, and this version otherwise. */
-function programOfBothVersions(release: string): URL {
+async function programOfBothVersions(release: string): Promise<URL> {
   const folder = temporaryDirectory()
-  extractRelease(release, folder)
-  const mainIn = (top: string) =>
-    JSON.stringify(pathToFileURL(join(top, 'packages/cluster/src/node-main.ts')))
-  const program = join(folder, 'packages/cluster/either.ts')
+  const old = await bundleRelease(release, 'node-main.ts', folder)
+  const program = join(folder, 'either.mjs')
   writeFileSync(
     program,
-    `await import(process.argv.pop() === 'old' ? ${mainIn(folder)} : ${mainIn(root)})`,
+    `await import(process.argv.pop() === 'old' ? ${JSON.stringify(old)} : ${JSON.stringify(bundledNode)})`,
   )
   return pathToFileURL(program)
 }
@@ -63,7 +62,7 @@ export function testRollingUpgrade(protocol: string): void {
         protocol,
         nodes: 3,
         parameters: snapshotsEvery(30, protocol),
-        program: programOfBothVersions(firstRelease),
+        program: await programOfBothVersions(firstRelease),
         flags: (node) => [versions[node] as string],
       })
       const client = cluster.connect({ timeoutMs: 60_000 })
@@ -126,7 +125,7 @@ export function testMixedVersions(protocol: string, release: keyof typeof laterR
         protocol,
         nodes: 3,
         parameters: snapshotsEvery(100, protocol),
-        program: programOfBothVersions(commit),
+        program: await programOfBothVersions(commit),
         flags: (node) => [versions[node] as string],
       })
       const client = cluster.connect({ timeoutMs: 60_000 })
