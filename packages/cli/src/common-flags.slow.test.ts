@@ -2,10 +2,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { randomFaultNames } from '@quorate/core/simulator/faults/fault-names'
 import { nemeses } from '@quorate/core/user-systems/index'
-import { run, sweep, test as testProgram } from '@quorate/engines'
 import { faults as clusterFaults } from '@quorate/engines/chaos/faults'
 import { describe, expect, test } from 'vitest'
+import { engines } from './testing/bundled-engines.ts'
 import { quorateIn, temporaryFolder } from './testing/command.ts'
+
+const { run, sweep, test: testProgram } = engines
 
 const bin = join(import.meta.dirname, '../../engines/src/user-systems/testing/durable-ids/node.mjs')
 const ids = `test -w unique-ids --bin ${bin} --nodes 1 --for 4s --rate 5 --no-shrink`

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
-import { type CheckOptions, check } from '@quorate/engines'
+import type { CheckOptions } from '@quorate/engines'
 import { expect } from 'vitest'
+import { engines } from '../../../packages/cli/src/testing/bundled-engines.ts'
 
 /** A protocol whose verdict follows from a published theorem, and not from our own definitions. */
 export type TextbookCase = {
@@ -31,7 +32,7 @@ export const sampled: CheckOptions = { search: 'deep', steps: 5_000 }
 /** Checks the case's file, and fails unless the report agrees with the theorem. */
 export async function expectVerdict(textbookCase: TextbookCase, options: CheckOptions) {
   const file = join(import.meta.dirname, '../protocols', textbookCase.file)
-  const { verdict, because, properties } = await check(file, options)
+  const { verdict, because, properties } = await engines.check(file, options)
   if (textbookCase.verdict === 'violated') {
     const violated = properties.filter(({ held }) => !held).map(({ name }) => name)
     expect(verdict, because).toBe('violated')
