@@ -13,6 +13,8 @@ const minuteMs = 60_000
 const folders = '{packages/*/{src,bin},bench,scripts,lint,tests}'
 /** Their tests import the book's figures, whose JSX and style sheets only Vite can load. */
 const bookFolders = 'packages/lab/src/book/{chapters,landing}'
+/** Their tests only compute, so they leave no sockets or timers behind. */
+const computingFolders = 'packages/{core/src,engines/src/check,engines/src/user-chains}'
 
 /**
  * Many slow tests wait for timeouts and other processes, so it takes four workers to keep two cores busy.
@@ -88,11 +90,11 @@ export default defineConfig({
     projects: [
       // These files share their processes, since loading the sources takes longer than most of them.
       ...tier('quick', '*.test.ts', { exclude: ['**/*.{slow,long}.test.ts'], isolate: false }),
-      ...tier('slow', '*.slow.test.ts', { ...slowOptions, exclude: ['packages/core/**'] }),
-      // The core has no I/O, so its tests leave no sockets or timers behind. Sharing processes saves a second per file.
+      ...tier('slow', '*.slow.test.ts', { ...slowOptions, exclude: [`${computingFolders}/**`] }),
+      // Files that share a process load and optimise the code only once, which saves seconds per file.
       nodeProject('slow-core', '*.slow.test.ts', {
         ...slowOptions,
-        include: ['packages/core/src/**/*.slow.test.ts'],
+        include: [`${computingFolders}/**/*.slow.test.ts`],
         isolate: false,
       }),
       ...tier('long', '*.long.test.ts', {

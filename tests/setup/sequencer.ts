@@ -1,7 +1,8 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /** Short files that run for minutes. */
-const longRunning = /\/(install|conformance\/(protocols|declared-model))\.slow\.test\.ts$/
+const longRunning =
+  /\/(install|system-model|conformance\/(protocols|declared-model))\.slow\.test\.ts$/
 
 /** In a fresh clone, Vitest starts large files first. A long test that starts late leaves a core idle at the end. */
 export class LongRunningFirst extends BaseSequencer {
