@@ -11,6 +11,7 @@ import {
 import { similarFile } from '../similar-file.ts'
 import { UsageError } from '../usage-error.ts'
 import { ProgramBuilds } from '../user-files/program-builds.ts'
+import type { CoverageFact } from './function-coverage/coverage-facts.ts'
 import { CoverageLog } from './function-coverage/coverage-log.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
@@ -221,15 +222,18 @@ export class ProgramRunner {
     listeners: RunListeners,
     onProgress: (run: TestRun) => void,
   ): Promise<TestRun> {
+    const attempt = () => this.runVirtually(plan, listeners, onProgress)
     const endCoverage = this.#coverage && this.#virtual?.beginCoverage?.(plan.seed)
-    let run: TestRun | undefined
-    try {
-      run = await this.runVirtually(plan, listeners, onProgress)
-      return run
-    } finally {
-      const facts = await endCoverage?.()
-      if (run && facts) this.#coverage?.addRun(run, facts)
-    }
+    if (!endCoverage) return await attempt()
+    let facts: CoverageFact[] = []
+    const covered = await attempt().finally(async () => {
+      facts = await endCoverage()
+    })
+    // Coverage slows a host down, so a host that was ended for a long step gets another chance without it.
+    const isSuspect = covered.failure && facts.some(({ kind }) => kind === 'lost host')
+    const run = isSuspect && !this.#options.signal.aborted ? await attempt() : covered
+    this.#coverage?.addRun(run, facts)
+    return run
   }
 
   /**

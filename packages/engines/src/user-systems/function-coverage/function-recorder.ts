@@ -20,6 +20,10 @@ export interface RecordedFunction {
   readonly hasRun: boolean
 }
 
+/** The processor time after which a process counts as one that computes much. */
+const busyMicros = 2_000_000
+const cpuUsage = process.cpuUsage.bind(process)
+
 /** Records which functions run in this thread. Unlike counting calls or blocks, that leaves V8's optimizers on. */
 export class FunctionRecorder {
   readonly #session: Session
@@ -27,6 +31,9 @@ export class FunctionRecorder {
   readonly #isShared: boolean
   /** By script id. V8 reports the top level of a script only once. */
   readonly #lengths = new Map<string, number>()
+  /** What `speedUpIfBusy` has taken from V8. */
+  #held: ScriptFunctions[] = []
+  #hasSpedUp = false
 
   /** @returns undefined if this Node.js has no inspector, or forbids its use */
   static start(): FunctionRecorder | undefined {
@@ -51,7 +58,28 @@ export class FunctionRecorder {
   /** A function has run if any call of this method says so. */
   take(): ScriptFunctions[] {
     const scripts = this.#read(this.#isShared ? 'getBestEffortCoverage' : 'takePreciseCoverage')
-    return scripts.filter(({ url }) => isUsersOwn(url)).map((one) => this.#functionsOf(one))
+    const own = scripts.filter(({ url }) => isUsersOwn(url)).map((one) => this.#functionsOf(one))
+    return [...this.#held.splice(0), ...own]
+  }
+
+  /**
+   * V8 inlines no function until it has reported that the function has run, which makes a hot loop many times slower.
+   * So this takes a report and has V8 optimize the code again. It does so only once, since after a second time V8 may
+   * stop inlining for good.
+   */
+  speedUpIfBusy(): void {
+    if (this.#hasSpedUp || this.#isShared || cpuUsage().user < busyMicros) return
+    this.#hasSpedUp = true
+    this.#held = this.take()
+    // A breakpoint on a built-in function makes V8 discard all optimized code. No other request keeps the coverage.
+    const session = this.#session
+    session.post('Debugger.enable')
+    session.post('Runtime.evaluate', { expression: 'Math.hypot' }, (error, answer) => {
+      if (error) return
+      const { objectId } = answer.result
+      session.post('Debugger.setBreakpointOnFunctionCall', { objectId, condition: 'false' })
+    })
+    session.post('Debugger.disable')
   }
 
   stop(): void {

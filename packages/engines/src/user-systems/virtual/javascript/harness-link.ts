@@ -53,6 +53,7 @@ export class HarnessLink {
   /** Ends this step, and returns when the next one begins. */
   wait(wait: Wait): void {
     this.#polling.reset()
+    this.recorder?.speedUpIfBusy()
     this.reporter.endStep(wait)
     this.beginStep(this.#transport.receive())
   }
