@@ -5,16 +5,20 @@
  * on the machine's load than the elapsed time does. Both are printed.
  * The row `etcd` is the processor time of one seed around etcd's Raft library, as the mean of ten more seeds.
  * The row `http` is the same for the register over HTTP without its flaw, as the mean of 40 more seeds of a search in one
- * thread. The rows `etcd3` and `redlock` are the same for the fenced locks in `examples/systems/locks`, with 20 more seeds.
- * They run the bundle that users install, since each start of the store would otherwise load its TypeScript.
+ * thread. Its target is the ratio of a run without faults to the same number of requests on plain Node.js.
+ * The rows `etcd3` and `redlock` are seeds of the fenced locks in `examples/systems/locks`, as the mean of 20 more.
+ * These three rows run the bundle that users install, and `--seeds` sets their number of seeds.
  * Flags choose among the rows: `npm run bench -- test --challenge 3c --language Go`.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { stripTypeScriptTypes } from 'node:module'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { freePorts } from '../packages/cluster/src/runtime/free-ports.ts'
+import type { TestResult } from '../packages/engines/src/user-systems/test-document.ts'
 import { bundleCommand } from './bundled-command.ts'
 import { childSeconds, timed } from './child-time.ts'
 import { secondsText } from './quantity.ts'
@@ -38,7 +42,11 @@ const challenges = [
 ]
 
 const { values: chosen } = parseArgs({
-  options: { challenge: { type: 'string' }, language: { type: 'string' } },
+  options: {
+    challenge: { type: 'string' },
+    language: { type: 'string' },
+    seeds: { type: 'string' },
+  },
 })
 const store = mkdtempSync(join(tmpdir(), 'quorate-bench-'))
 
@@ -96,38 +104,74 @@ function correctRegister(): string {
   return join(folder, 'register.system.ts')
 }
 
-const lockExample = (name: string) =>
-  join(import.meta.dirname, `../examples/systems/locks/${name}.system.ts`)
+/** Runs a search that holds in one thread. */
+function search(command: string, system: string, seeds: number, more: readonly string[]) {
+  const flags = ['--store', store, '--json', '--threads', '1', '--runs', String(seeds)]
+  const shell = timed([process.execPath, command, 'test', system, ...flags, ...more])
+  const env = { ...process.env, FENCED: '1' }
+  const printed = execFileSync('sh', shell, { encoding: 'utf8', stdio: 'pipe', env })
+  const { output, seconds } = childSeconds(printed)
+  return { result: JSON.parse(output) as TestResult, seconds }
+}
 
-const bundled = () => bundleCommand(join(store, 'package'))
+/** The mean processor time of a seed after the first, and the result of the whole search. */
+function measureSeed(system: string, moreSeeds: number, flags: readonly string[] = []) {
+  const command = bundleCommand(join(store, 'package'))
+  // This fills the caches.
+  search(command, system, 1, flags)
+  const first = search(command, system, 1, flags)
+  const { result, seconds } = search(command, system, moreSeeds + 1, flags)
+  return { result, seconds: (seconds - first.seconds) / moreSeeds }
+}
 
-/** The systems whose search is measured, each with its target in seconds per seed. */
-const systems = [
-  { name: 'http', program: () => launcher, file: correctRegister, seeds: 40, target: 1 },
-  { name: 'etcd3', program: bundled, file: () => lockExample('etcd3-lock'), seeds: 20, target: 3 },
-  { name: 'redlock', program: bundled, file: () => lockExample('redlock'), seeds: 20, target: 3 },
-]
+const processorText = (seconds: number) =>
+  `${secondsText(seconds * 1e6, { decimals: 2 })} of processor time`
 
-function measureSystemSeed({
-  name,
-  program,
-  file,
-  seeds: more,
-  target,
-}: (typeof systems)[number]): void {
+const targetText = (value: number, target: number) =>
+  `target ${target}: ${value <= target ? 'met' : 'MISSED'}`
+
+/** The processor time of the register's servers and clients on plain Node.js. */
+async function plainSeconds(system: string, requests: number): Promise<number> {
+  const cwd = mkdtempSync(join(store, 'plain-'))
+  // Quorate compiles the server only once too.
+  const source = readFileSync(join(dirname(system), 'server.ts'), 'utf8')
+  writeFileSync(join(cwd, 'server.mjs'), stripTypeScriptTypes(source))
+  const script = join(import.meta.dirname, 'plain-register.ts')
+  const args = ['server.mjs', requests, ...(await freePorts(3))].map(String)
+  const shell = timed([process.execPath, script, ...args])
+  return childSeconds(execFileSync('sh', shell, { encoding: 'utf8', stdio: 'pipe', cwd })).seconds
+}
+
+async function measureRegister(): Promise<void> {
+  const system = correctRegister()
+  const searched = measureSeed(system, Number(chosen.seeds ?? 40))
+  process.stdout.write(`http JavaScript ${processorText(searched.seconds)} per seed\n`)
+  // A given fault replaces the random ones, and this one changes almost nothing.
+  const { result, seconds } = measureSeed(system, 3, ['--fault', 'pause:n0@1s+1ms'])
+  const replies = result.examinedInAllRuns?.['replies are linearizable']?.count
+  if (replies === undefined) throw new Error('the search has not counted its replies')
+  const requests = Math.round(replies / result.runs.length)
+  const plain = await plainSeconds(system, requests)
+  const ratio = seconds / plain
+  process.stdout.write(
+    `http JavaScript ${processorText(seconds)} for ${requests} requests without faults, and ${processorText(plain)} on plain Node.js: ${ratio.toFixed(1)} times as much (${targetText(ratio, 2)})\n`,
+  )
+}
+
+function measureLock(name: string, example: string): void {
   if (name === 'redlock' && spawnSync('redis-server', ['--version']).error !== undefined)
     return void process.stdout.write('redlock is skipped: it needs redis-server\n')
-  const command = [process.execPath, program(), 'test', file(), '--store', store]
-  const env = { ...process.env, FENCED: '1' }
-  const secondsOf = (seeds: number) => {
-    const shell = timed([...command, '--threads', '1', '--test-count', String(seeds)])
-    return childSeconds(execFileSync('sh', shell, { encoding: 'utf8', stdio: 'pipe', env })).seconds
-  }
-  secondsOf(1)
-  const seconds = (secondsOf(more + 1) - secondsOf(1)) / more
+  const system = join(import.meta.dirname, `../examples/systems/locks/${example}.system.ts`)
+  const { seconds } = measureSeed(system, Number(chosen.seeds ?? 20))
   process.stdout.write(
-    `${name} JavaScript ${secondsText(seconds * 1e6, { decimals: 2 })} of processor time per seed (target ${target}: ${seconds <= target ? 'met' : 'MISSED'})\n`,
+    `${name} JavaScript ${processorText(seconds)} per seed (${targetText(seconds, 3)})\n`,
   )
+}
+
+const systems = {
+  http: measureRegister,
+  etcd3: () => measureLock('etcd3', 'etcd3-lock'),
+  redlock: () => measureLock('redlock', 'redlock'),
 }
 
 try {
@@ -159,8 +203,8 @@ try {
   if (!isTiny && (chosen.challenge ?? 'etcd') === 'etcd' && (chosen.language ?? 'Go') === 'Go')
     measureEtcdSeed()
   const hasJavaScript = (chosen.language ?? 'JavaScript') === 'JavaScript'
-  for (const system of isTiny || !hasJavaScript ? [] : systems)
-    if ((chosen.challenge ?? system.name) === system.name) measureSystemSeed(system)
+  for (const [name, measureSystem] of isTiny || !hasJavaScript ? [] : Object.entries(systems))
+    if ((chosen.challenge ?? name) === name) await measureSystem()
 } finally {
   rmSync(store, { recursive: true, force: true })
 }
