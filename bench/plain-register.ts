@@ -53,4 +53,7 @@ async function runAll([server = '', requests, ...ports]: readonly string[]): Pro
 const args = process.argv.slice(2)
 if (process.send === undefined) await runAll(args)
 else
-  process.on('message', (index) => request(args[0]!, Number(index)).then(() => process.send?.(0)))
+  process.on(
+    'message',
+    (index) => void request(args[0]!, Number(index)).then(() => process.send?.(0)),
+  )

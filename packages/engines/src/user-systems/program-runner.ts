@@ -225,10 +225,13 @@ export class ProgramRunner {
     const attempt = () => this.runVirtually(plan, listeners, onProgress)
     const endCoverage = this.#coverage && this.#virtual?.beginCoverage?.(plan.seed)
     if (!endCoverage) return await attempt()
-    let facts: CoverageFact[] = []
-    const covered = await attempt().finally(async () => {
+    let covered: TestRun
+    let facts: CoverageFact[]
+    try {
+      covered = await attempt()
+    } finally {
       facts = await endCoverage()
-    })
+    }
     // Coverage slows a host down, so a host that was ended for a long step gets another chance without it.
     const isSuspect = covered.failure && facts.some(({ kind }) => kind === 'lost host')
     const run = isSuspect && !this.#options.signal.aborted ? await attempt() : covered

@@ -14,7 +14,7 @@ const compilerHelper = /\bvar (__\w+) = \(this && this\.\1\) \|\| /g
 const compilerFunction =
   /^(function \(\) \{ return \w+\.[\w$]+; \}$|(\(\)|s) => (__importStar\()?require\(|obj => (".+" in obj$|obj\b)|\(obj, value\) => \{ obj\b)/
 
-/** One of the user's files as V8 has compiled it. It translates V8's offsets into places in the source. */
+/** One of the user's files as V8 has compiled it. It translates V8's offsets into locations in the source. */
 export class CompiledText {
   readonly #path: string
   readonly #code: string

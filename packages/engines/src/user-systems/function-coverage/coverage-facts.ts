@@ -19,7 +19,7 @@ export interface LostHost {
 }
 
 /** A function, in terms that do not depend on how its file was compiled. */
-export interface FunctionPlace {
+export interface FunctionLocation {
   readonly path: string
   readonly line: number
   /** Tells apart the functions that begin on one line. The last of them has the lowest rank. */
@@ -30,7 +30,7 @@ export interface FunctionPlace {
 
 export type CoverageFact =
   /** The function has run in some process, or has not run in some process. */
-  | ({ readonly kind: 'ran' | 'did not run' } & FunctionPlace)
+  | ({ readonly kind: 'ran' | 'did not run' } & FunctionLocation)
   | ({ readonly kind: 'lost host' } & LostHost)
   /** V8 has compiled a text that Quorate does not have, so its offsets mean nothing. */
   | { readonly kind: 'unknown text'; readonly path: string }
@@ -47,7 +47,7 @@ export interface FunctionCoverage {
 export function functionCoverageOf(facts: readonly CoverageFact[]): FunctionCoverage {
   const unknown = new Set(facts.flatMap((one) => (one.kind === 'unknown text' ? one.path : [])))
   const ran = new Set(facts.flatMap((one) => (one.kind === 'ran' ? keysOf(one) : [])))
-  const places = facts
+  const locations = facts
     .flatMap((one) => (one.kind === 'did not run' ? one : []))
     .filter((one) => !unknown.has(one.path) && !keysOf(one).some((key) => ran.has(key)))
     .sort(
@@ -58,7 +58,7 @@ export function functionCoverageOf(facts: readonly CoverageFact[]): FunctionCove
     .flatMap((one) => (one.kind === 'lost host' ? { seed: one.seed, host: one.host } : []))
     .sort((a, b) => a.seed - b.seed || compare(a.host, b.host))
   return {
-    functionsNeverRun: distinct(places, (one) => keysOf(one)[0]).map(
+    functionsNeverRun: distinct(locations, (one) => keysOf(one)[0]).map(
       ({ path, line, endLine, name }) => ({
         file: shownPath(path),
         line,
@@ -72,7 +72,12 @@ export function functionCoverageOf(facts: readonly CoverageFact[]): FunctionCove
 }
 
 /** Two builds of a file may give a function different ranks, or different names, so either is enough to recognize it. */
-function keysOf({ path, line, rank, name }: FunctionPlace): [byRank: string, ...byName: string[]] {
+function keysOf({
+  path,
+  line,
+  rank,
+  name,
+}: FunctionLocation): [byRank: string, ...byName: string[]] {
   return [`${path}:${line}#${rank}`, ...(name ? [`${path}:${line} ${name}`] : [])]
 }
 

@@ -78,7 +78,7 @@ const judged = {
 
 const short = { for: '2s', rate: 5, shrink: false } as const
 
-const placesIn = ({ coverage }: TestResult) =>
+const locationsIn = ({ coverage }: TestResult) =>
   coverage?.functionsNeverRun.map(({ file, line }) => `${basename(file)}:${line}`)
 
 test('names exactly the functions that have not logged that they ran', async () => {
@@ -113,7 +113,7 @@ test('names exactly the functions that have not logged that they ran', async () 
     expect.arrayContaining(['beforeKill', 'beforeExit', 'inProperty', 'inCommand']),
   )
   expect(result.verdict).toBe('held')
-  expect(placesIn(result)?.sort()).toEqual(silent.sort())
+  expect(locationsIn(result)?.sort()).toEqual(silent.sort())
   expect(result.coverage).toMatchObject({ hostsWithoutCoverage: [], filesWithoutCoverage: [] })
 })
 

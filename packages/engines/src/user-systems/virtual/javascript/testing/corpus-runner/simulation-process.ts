@@ -38,7 +38,8 @@ async function answerOf(question: Question): Promise<Answer> {
     emptyDirectory(directory)
     // A search records coverage, which must not change what a program does.
     const endCoverage = beginCoverage?.(plan.seed)
-    const run = await runInVirtualTime(plan, program).finally(endCoverage)
+    const run = await runInVirtualTime(plan, program)
+    await endCoverage?.()
     return { results: question.kind === 'exiting' ? resultsWithEndings(run) : resultsOf(run) }
   } catch (error) {
     return { error: String(error) }
