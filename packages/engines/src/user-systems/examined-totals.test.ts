@@ -16,3 +16,8 @@ test('adds up the runs in which a property held', () => {
     once: { count: 7, text: '7 replies in 1 run' },
   })
 })
+
+test('adds up each number of a text', () => {
+  const runOf = (count: number) => ({ lock: { count, text: `${count} actions of 2 holders` } })
+  expect(examinedTotals([runOf(3), runOf(4)]).lock?.text).toBe('7 actions of 4 holders in 2 runs')
+})

@@ -20,6 +20,18 @@ function totalOf(parts: readonly Examined[]): Examined {
   // The same three hosts in ten runs are not thirty hosts.
   if (count === largest.count * parts.length)
     return { count, text: `${largest.text} in each of ${runs}` }
-  const total = largest.text.replace(formatInteger(largest.count), formatInteger(count))
-  return { count, text: `${total} in ${runs}` }
+  return { count, text: `${withSums(largest.text, parts)} in ${runs}` }
+}
+
+const integer = /\b\d+(?:,\d{3})*\b/g
+
+/** A text may count several things, as in `9 actions of 2 holders`. It has them in the same order in every run. */
+function withSums(text: string, parts: readonly Examined[]): string {
+  const counts = parts.map((one) => one.text.match(integer) ?? [])
+  let index = -1
+  return text.replace(integer, () => {
+    index += 1
+    const sum = counts.reduce((all, own) => all + Number(own[index]?.replaceAll(',', '') ?? 0), 0)
+    return formatInteger(sum)
+  })
 }

@@ -1,6 +1,7 @@
 import { firstViolation, type TestReport, type TestRun } from '@quorate/core/user-systems/index'
 import { hungRequestOf } from '@quorate/core/user-systems/results/hung-requests'
 import { worstVerdict } from '@quorate/core/user-systems/results/report'
+import { crashPointsOfRun, type StruckPoint } from './crash-point-tally.ts'
 import type { ExaminedByProperty } from './examined-totals.ts'
 import { exitsOfRun, type RoleExits } from './exit-tally.ts'
 import type { CoverageFact } from './function-coverage/coverage-facts.ts'
@@ -19,6 +20,7 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
   /** The longest time for which two running hosts have both led one election, if they have. */
   readonly leaderOverlapMs?: number | undefined
   readonly exits: readonly RoleExits[]
+  readonly crashPoints: readonly StruckPoint[]
   readonly examined: ExaminedByProperty
   /** What this run has added to its thread's knowledge of the user's functions. */
   readonly coverage: readonly CoverageFact[]
@@ -50,6 +52,7 @@ export function seedResultOf(run: TestRun, report: TestReport, startMs: number):
     hasHungRequest: hungRequestOf(run) !== undefined,
     leaderOverlapMs: (run.holders?.maxOverlapMicros ?? 0) / 1_000 || undefined,
     exits: exitsOfRun(run),
+    crashPoints: crashPointsOfRun(run),
     examined: Object.fromEntries(
       properties.flatMap(({ name, verdict: ofProperty, examined }) =>
         ofProperty === 'held' && examined ? [[name, examined]] : [],

@@ -8,10 +8,17 @@ import {
   type TestReport,
   type TestSettings,
 } from '@quorate/core/user-systems/index'
+import type { StruckPoint } from './crash-point-tally.ts'
 import type { ExaminedByProperty } from './examined-totals.ts'
 import type { RoleExits } from './exit-tally.ts'
 import type { FunctionCoverage } from './function-coverage/coverage-facts.ts'
-import { coverageOf, examinedInAllRuns, exitsOf, type Finding } from './test-summary.ts'
+import {
+  coverageOf,
+  crashPointsOf,
+  examinedInAllRuns,
+  exitsOf,
+  type Finding,
+} from './test-summary.ts'
 
 /**
  * What `quorate test --json` prints. It describes the first run that had the worst verdict, and has a short entry for
@@ -62,6 +69,8 @@ export interface TestResult extends TestReport {
   }[]
   /** For a system: how the processes of each role have exited and were shut down, over all seeds. */
   readonly exits?: readonly RoleExits[] | undefined
+  /** For a system: what its roles send and write, and how often a fault struck there, over all seeds. */
+  readonly crashPoints?: readonly StruckPoint[] | undefined
   /** For several runs without a violation: by property, what it has examined in all the runs in which it held. */
   readonly examinedInAllRuns?: ExaminedByProperty | undefined
   /** For a system without a violation: which of the user's functions ran in no seed. */
@@ -118,6 +127,7 @@ export function testResult(finding: Finding): TestResult {
       traceHash: isVirtual ? one.traceHash : undefined,
     })),
     exits: shown.run.workload.system && exitsOf(finding),
+    crashPoints: shown.run.workload.system && crashPointsOf(finding),
     examinedInAllRuns: examinedInAllRuns(finding),
     coverage: coverageOf(finding),
     shard: finding.shard,

@@ -66,7 +66,7 @@ export async function runTests(
   const { signal } = job
   const searched = await withEarlierPlansTried(runner, options, await runSeeds(runner, options))
   const { seeds } = searched
-  const allRuns = seeds.flatMap((one) => one.runs ?? [one])
+  const allRuns = seeds.flatMap(({ runs }) => runs)
   const shown = searched.shown && unlessAborted(searched.shown, signal)
   const outcome = {
     isVirtual: runner.isVirtual,

@@ -13,6 +13,7 @@ import type {
 } from '@quorate/core/user-systems/index'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { verdictWords } from '../output/verdict-style.ts'
+import { crashPointsText, type StruckPoint, totalCrashPoints } from './crash-point-tally.ts'
 import { type ExaminedByProperty, examinedTotals } from './examined-totals.ts'
 import { exitRows, exitWarnings, type RoleExits, totalExits } from './exit-tally.ts'
 import { type FunctionCoverage, functionCoverageOf } from './function-coverage/coverage-facts.ts'
@@ -110,6 +111,7 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
   const coverage = coverageOf(finding)
   const rows: (readonly [string, string] | false | undefined)[] = [
     ...(coverage ? coverageRows(coverage) : []),
+    crashPointsRow(finding),
     run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
     finding.services.length > 0 && ['services', finding.services.join(' ')],
     overlapRow(finding),
@@ -164,12 +166,26 @@ function diskRows({ run, report }: CheckedRun): [string, string][] {
 
 /** Over all seeds. */
 export function exitsOf({ seeds }: Finding): RoleExits[] {
-  return totalExits(seeds.flatMap(({ exits }) => exits))
+  return totalExits(seeds.flatMap(({ runs }) => runs).flatMap(({ exits }) => exits))
+}
+
+/** Over all seeds. */
+export function crashPointsOf({ seeds }: Finding): StruckPoint[] {
+  return totalCrashPoints(seeds.flatMap(({ runs }) => runs).flatMap((one) => one.crashPoints))
+}
+
+/** The faults that a user names are not meant to reach every point. */
+function crashPointsRow(finding: Finding): readonly [string, string] | false {
+  const points = crashPointsOf(finding)
+  const isSearch = finding.shown.run.plan.isSwarm === true && !finding.isStoredPlan
+  return isSearch && points.length > 0 && ['crash points', crashPointsText(points)]
 }
 
 /** Two leaders for a short time violate nothing, but a user who has no fence must know of them. */
 function overlapRow({ seeds }: Finding): readonly [string, string] | undefined {
-  const overlapping = seeds.filter(({ leaderOverlapMs }) => leaderOverlapMs !== undefined)
+  const overlapping = seeds
+    .flatMap(({ runs }) => runs)
+    .filter(({ leaderOverlapMs }) => leaderOverlapMs !== undefined)
   const [worst] = overlapping.sort(
     (one, other) => (other.leaderOverlapMs ?? 0) - (one.leaderOverlapMs ?? 0),
   )

@@ -100,15 +100,15 @@ export function drawCrashPointPlan(
   }
 }
 
-/** The hosts that run the user's code, and that a search may crash. With a lock or an election, clients are among them. */
-export function hostsToCrash(settings: TestSettings): string[] {
-  return ownHosts(settings).filter((host) => mayRestart(settings, host))
-}
-
-function ownHosts(settings: TestSettings): string[] {
+/** The hosts that run the user's code, and that faults are aimed at. With a lock or an election, clients are among them. */
+export function hostsToStrike(settings: TestSettings): string[] {
   const { leases, services = [] } = workloadNamed(settings.workload).system ?? {}
   const hosts = leases ? settings.nodeIds : hostsOf(settings).servers
   return hosts.filter((host) => !services.includes(host))
+}
+
+function hostsToCrash(settings: TestSettings): string[] {
+  return hostsToStrike(settings).filter((host) => mayRestart(settings, host))
 }
 
 function crashKindsOf(settings: TestSettings): Kind[] {
@@ -179,7 +179,7 @@ function pauses(
   strikesMicros: Micros[],
   forMicros: Micros,
 ): TestFault[] {
-  const own = pointsOf(settings, ownHosts(settings), points).filter(({ isFile }) => !isFile)
+  const own = pointsOf(settings, hostsToStrike(settings), points).filter(({ isFile }) => !isFile)
   const reads = own.filter(({ isRead }) => isRead)
   const ordered = [...reads, ...own.filter((point) => !reads.includes(point))]
   return inTurn(ordered, turn, pausesPerRun, ['after'])
@@ -199,7 +199,7 @@ function faultsAtFullHour(settings: TestSettings, turn: number, random: Random):
   const [crash] = crashKindsOf(settings)
   const isDown = turn % 4 === 3 && crash !== undefined
   const isLate = turn % 2 === 0 && settings.nemeses.includes('pause')
-  const hosts = isDown ? hostsToCrash(settings) : ownHosts(settings)
+  const hosts = isDown ? hostsToCrash(settings) : hostsToStrike(settings)
   if (!(isDown || isLate) || hosts.length === 0) return []
   const target: Target = { kind: 'nodes', nodes: [numberOf(random.pick(hosts))] }
   const atMicros = fullHourMicros - between(random, 50, 300)

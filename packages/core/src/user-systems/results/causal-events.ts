@@ -1,4 +1,4 @@
-import { maxOf } from '../../model/index.ts'
+import { addAll, maxOf } from '../../model/index.ts'
 import { risingTokens, uniqueTokens } from '../harness/holders/token-order.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
@@ -387,13 +387,23 @@ function keyOf(kind: TraceEvent['kind'], { from, dest, type, fields }: TracedMes
   return [kind, from, dest, type, fields].join()
 }
 
+/** The exchange that has led a host to the crash point at which a fault strikes it, and what it still sends. */
+function aroundPoint(events: readonly TraceEvent[], host: string, fault: number): number[] {
+  const step = events.findLastIndex(({ who }, number) => number < fault && who === host)
+  const sent = events.findIndex(({ message }) => message?.isData && message.sentIn === step)
+  const before = lastExchanges(events, host, 0, fault).slice(0, eventsAroundMention)
+  return sent < 0 ? before : [...before, sent]
+}
+
 /** The faults, signals, crashes and restarts, and the last lines that say something new. */
 function faultsAndLogs(events: readonly TraceEvent[]): number[] {
   const first = events.findIndex(({ kind }) => kind === 'propose' || kind === 'fault')
   const logged = new Map<string, number>()
   const faults: number[] = []
   const hasCrashed = new Set<string>()
-  for (const [number, { kind, who, log, work }] of events.entries()) {
+  for (const [number, { kind, who, log, work, fault, isEnd }] of events.entries()) {
+    if (fault?.moment !== undefined && !isEnd)
+      addAll(faults, aroundPoint(events, `n${faultNodes(fault)[0]}`, number))
     if (kind === 'crash') hasCrashed.add(who)
     const isRestart = kind === 'start' && hasCrashed.has(who)
     if (kind === 'fault' || kind === 'crash' || isRestart || work === 'terminate')

@@ -43,7 +43,8 @@ export function faultWords(fault: TestFault, isEnd = false, roles?: NodeRoles): 
     ? `${ownWords[action.kind]} ${whom}`
     : faultText({ ...fault, action, nodes }, roles)
   const text = fault.losesPower ? plain.replace(/^crash/, 'cut the power of') : plain
-  return isEnd ? `end of: ${text}` : text
+  if (isEnd) return `end of: ${text}`
+  return fault.moment === undefined ? text : `${text} ${fault.moment}`
 }
 
 export function faultNodes({ action }: TestFault): readonly number[] {

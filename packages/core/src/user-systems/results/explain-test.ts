@@ -142,9 +142,20 @@ function faultsOf(run: TestRun, names: HostNames, end: number): ExplainedEvent[]
     timeMicros: atMicros,
     text: `${names.of(node)} ${what}`,
   }))
-  return [...struck, ...lost, ...killed, ...restarts]
+  return [...fullHourOf(run), ...struck, ...lost, ...killed, ...restarts]
     .filter(({ timeMicros }) => timeMicros <= endMicros)
     .sort((left, right) => left.timeMicros - right.timeMicros)
+}
+
+const microsPerHour = 3_600_000_000
+
+/** The first full hour, if the plan has set the wall clocks. */
+function fullHourOf({ plan: { wallStartMicros }, timeline }: TestRun) {
+  if (wallStartMicros === undefined) return []
+  const wallMicros = wallStartMicros + timeline.nowMicros - timeline.testMicros
+  const hours = Math.ceil(wallMicros / microsPerHour)
+  const text = `the wall clocks reach ${String(hours % 24).padStart(2, '0')}:00 UTC`
+  return [{ timeMicros: hours * microsPerHour - wallMicros, text }]
 }
 
 /** The test ends all faults after the last request, so a fault may be shorter than planned. */

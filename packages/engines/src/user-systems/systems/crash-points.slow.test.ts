@@ -1,0 +1,83 @@
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { temporaryFolder } from '../../testing/temporary-folder.ts'
+import { test as testProgram } from '../test.ts'
+import type { TestOptions } from '../test-options.ts'
+import { ledgerService } from './testing/ledger-service.ts'
+
+const run = (system: string, options: TestOptions) =>
+  testProgram({ system, rate: 1, shrink: false, threads: 1, ...options })
+
+/** Its property always fails, so that the message has the ledger. */
+const reportingSteps = () =>
+  ledgerService({
+    worker: `if (fs.existsSync('log')) append(fs.readFileSync('log', 'utf8'))
+      else setTimeout(async () => {
+        await append('debit')
+        fs.appendFileSync('log', 'logged')
+        await append('credit')
+      }, 500)
+      fs.appendFileSync('log', 'restarted,')`,
+    isWrong: 'true',
+  })
+
+test.for([
+  ['before-worker-sends-data-debit', 'restarted,'],
+  ['after-worker-sends-data-debit', 'debit restarted,'],
+  ['before-worker-writes-log', 'debit restarted,'],
+  ['after-worker-writes-log', 'debit restarted,logged'],
+  ['after-worker-sends-data-credit', 'debit credit restarted,logged'],
+])('a kill %s leaves the ledger with: %s', async ([trigger, words]) => {
+  const fault = [`kill:it@100ms,${trigger}+100ms`]
+  const { properties } = await run(reportingSteps(), { fault, for: '2s', seed: 2 })
+  expect(properties.find(({ verdict }) => verdict === 'violated')?.detail).toBe(words)
+})
+
+test('only a crash can strike before a point', async () => {
+  await expect(run(reportingSteps(), { fault: ['pause:it@before-new+1s'] })).rejects.toThrow(
+    'only kill and power-loss can strike before a crash point',
+  )
+})
+
+/** An hourly job, which a crash between its two steps leaves half done. */
+const hourly = () =>
+  ledgerService({
+    worker: `setTimeout(async () => {
+      await append('debit')
+      await append('credit')
+    }, 3_600_000 - (Date.now() % 3_600_000))`,
+    isWrong: 'words.length === 1',
+  })
+
+test('a search strikes between the steps of an hourly job, and its plan repeats that', async () => {
+  const [system, store] = [hourly(), temporaryFolder()]
+  const notices: string[] = []
+  const found = await testProgram(
+    { system, store, runs: 3, rate: 1, for: '9s', threads: 1 },
+    { onNotice: (sentence) => notices.push(sentence) },
+  )
+  expect([found.seed, found.replayable, found.shrunk?.faults.length]).toEqual([2, true, 1])
+  expect(notices[0]).toBe(
+    `Seed 2 violates 'the ledger is right'.\n  debit\n  To repeat it: ${found.replay}`,
+  )
+  const alone = await run(system, { seed: 2, runs: 1, for: '9s' })
+  expect(alone.traceHash).toBe(found.traceHash)
+  const plan = join(found.store ?? '', 'shrunk.json')
+  const stored = await testProgram({ system, plan, shrink: false })
+  expect(stored.traceHash).toBe(found.shrunk?.traceHash)
+})
+
+test('an abort after the announcement keeps the violation and its explanation', async () => {
+  const controller = new AbortController()
+  const { verdict, interrupted, explanation } = await testProgram(
+    { system: hourly(), seed: 2, runs: 1, rate: 1, for: '9s' },
+    { signal: controller.signal, onNotice: () => controller.abort() },
+  )
+  expect([verdict, interrupted]).toEqual(['violated', true])
+  expect(explanation?.faults.map(({ text }) => text)).toEqual(
+    expect.arrayContaining([
+      'the wall clocks reach 00:00 UTC',
+      expect.stringMatching(/^crash worker just before it sends data credit, for /),
+    ]),
+  )
+})

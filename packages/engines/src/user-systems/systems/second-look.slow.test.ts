@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest'
+import { test as testProgram } from '../test.ts'
+import type { TestOptions } from '../test-options.ts'
+import { ledgerService } from './testing/ledger-service.ts'
+
+const run = (system: string, options: TestOptions = {}) =>
+  testProgram({ system, fault: ['delay:1ms@0s'], for: '1s', rate: 2, shrink: false, ...options })
+
+const appendsAfter = (ms: number) => `setTimeout(() => append('late'), ${ms})`
+const lateWordIsWrong = (ms: number, members = '') =>
+  ledgerService({ worker: appendsAfter(ms), isWrong: 'words.length > 0', members })
+
+test('every third seed of an idle system looks again after ten minutes, and names the setting', async () => {
+  const { runs, warnings } = await run(lateWordIsWrong(9 * 60_000), { runs: 3 })
+  expect(runs.map(({ verdict }) => verdict)).toEqual(['violated', 'held', 'held'])
+  expect(warnings[0]).toMatch(/^everything held at 2 s, .* wait of 600 s\. .* settleMs: 0/)
+})
+
+test('a busy system waits for one minute', async () => {
+  const { verdict, testSeconds } = await run(ledgerService({ worker: 'setInterval(() => {}, 50)' }))
+  expect([verdict, Math.floor(testSeconds)]).toEqual(['held', 63])
+})
+
+test.for([
+  ['settleMs: 0', 30_000, 'held'],
+  ['settleMs: 20_000', 60_000, 'held'],
+  ['settleMs: 900_000', 900_000, 'violated'],
+] as const)('with %s, a change after %i ms gives %s', async ([members, ms, verdict]) => {
+  expect((await run(lateWordIsWrong(ms, members))).verdict).toBe(verdict)
+})
+
+test('a run that gives up names the setting, with which it holds', async () => {
+  const slow = { worker: appendsAfter(300_000), isWrong: 'words.length === 0' }
+  const { verdict, warnings } = await run(ledgerService(slow), { seed: 2 })
+  expect([verdict, warnings[0]]).toEqual(['violated', expect.stringMatching(/gave up.* settleMs/)])
+  const declared = await run(ledgerService({ ...slow, members: 'settleMs: 300_000' }), { seed: 2 })
+  expect([declared.verdict, declared.warnings]).toEqual(['held', []])
+})
+
+test('a shrunk plan keeps the second look only if its failure needs it', async () => {
+  const { shrunk } = await run(lateWordIsWrong(30_000), { shrink: true })
+  expect(shrunk).toMatchObject({ detail: 'late', faults: [], minimal: true })
+})
