@@ -32,9 +32,12 @@ const fullHourMicros = 3 * microsPerSecond
 /** Midnight is also the start of a month and of a year. Nightly jobs often run at the other hours. */
 const hours = [0, 0, 3, 0, 0, 2, 0, 0, 9, 0, 0, 1, 0, 0, 4, 0, 0, 6, 0, 0, 8]
 const firstStrikeMicros = 5 * microsPerSecond
-const crashesPerRun = 4
-const pausesPerRun = 2
-const rarePointsPerRun = 2
+/** The most faults of one run. */
+const maxFaults = { atCommonPoints: 4, atRarePoints: 2, pauses: 2 }
+/** Each restart is costly, so a role with few points has only the crashes that cover them in this many turns. */
+const turnsPerRound = 3
+/** A point that a run passes more often than this comes soon, even if it came only after the run's first fault. */
+const maxRareCount = 12
 /** The time that the hosts get to react to a strike, besides the lease. */
 const gapMicros = 3 * microsPerSecond
 /** After the last strike, the faults at rare points wait this long for a recovery, such as that of a stalled job. */
@@ -125,7 +128,9 @@ function drawStrikes(aim: Aim, limitMicros: Micros | undefined) {
   const pauseMicros = leases ? outlasting(leases, random) : between(random, ...pauseRangeMs)
   const leaseMicros = leases ? maxLeaseMicros(leases) : 0
   const periodMicros = (isOfPauses ? pauseMicros : leaseMicros) + gapMicros
-  const wanted = isOfPauses ? pausesPerRun : mayCrash ? crashesPerRun : 0
+  const { length: common } = pointsToCrashAt(aim).filter((point) => !isRare(point))
+  const crashCount = mayCrash ? Math.max(1, countFor(common, maxFaults.atCommonPoints)) : 0
+  const wanted = isOfPauses ? maxFaults.pauses : crashCount
   const count = Math.min(wanted, ((limitMicros ?? Infinity) - firstStrikeMicros) / periodMicros)
   const strikesMicros = Array.from(
     { length: count },
@@ -146,11 +151,12 @@ function drawStrikes(aim: Aim, limitMicros: Micros | undefined) {
  * Each crash at a common point makes the system recover, and the crashes at rare and new points wait for that recovery.
  * @param strikesMicros when each crash at a common point begins to wait for its point
  */
-function crashes({ settings, points, turn, random }: Aim, strikesMicros: Micros[]): TestFault[] {
+function crashes(aim: Aim, strikesMicros: Micros[]): TestFault[] {
+  const { settings, turn, random } = aim
   const [firstMicros] = strikesMicros
   if (firstMicros === undefined) return []
   const kinds = crashKindsOf(settings)
-  const own = pointsOf(settings, hostsToCrash(settings), points).filter(({ isRead }) => !isRead)
+  const own = pointsToCrashAt(aim)
   const hasFiles = own.some(({ isFile }) => isFile)
   const crash = (atMicros: Micros, ...triggers: string[]): TestFault =>
     aimed(
@@ -160,12 +166,13 @@ function crashes({ settings, points, turn, random }: Aim, strikesMicros: Micros[
       downMicros(random),
     )
   const [rare, common] = [own.filter(isRare), own.filter((point) => !isRare(point))]
-  const atCommon = inTurn(common, turn, crashesPerRun).slice(0, strikesMicros.length)
+  const atCommon = inTurn(common, turn, strikesMicros.length)
+  const atRare = inTurn(rare, turn, countFor(rare.length, maxFaults.atRarePoints))
   const atNew = (atMicros: Micros, skipped: number) =>
     crash(atMicros, ...Array<string>(skipped).fill(`after-${newPoint}`), `before-${newPoint}`)
   return [
     ...atCommon.map((trigger, i) => crash(strikesMicros[i] as Micros, trigger)),
-    ...inTurn(rare, turn, rarePointsPerRun).map((trigger) => crash(firstMicros, trigger)),
+    ...atRare.map((trigger) => crash(firstMicros, trigger)),
     ...takeover(settings, kinds[0] as Kind, strikesMicros[1] ?? firstMicros),
     // A crash before the first step of a job has no effect, and a crash before its second step has the most.
     atNew(fullHourMicros - 100_000, 1 + (turn % 3)),
@@ -182,9 +189,9 @@ function pauses(
   const own = pointsOf(settings, hostsToStrike(settings), points).filter(({ isFile }) => !isFile)
   const reads = own.filter(({ isRead }) => isRead)
   const ordered = [...reads, ...own.filter((point) => !reads.includes(point))]
-  return inTurn(ordered, turn, pausesPerRun, ['after'])
-    .slice(0, strikesMicros.length)
-    .map((trigger, i) => aimed('pause', strikesMicros[i] as Micros, [trigger], forMicros))
+  return inTurn(ordered, turn, strikesMicros.length, ['after']).map((trigger, i) =>
+    aimed('pause', strikesMicros[i] as Micros, [trigger], forMicros),
+  )
 }
 
 /** A holder that crashes for longer than its lease makes another host take over. */
@@ -214,9 +221,18 @@ function pointsOf(settings: TestSettings, hosts: readonly string[], points: read
     .sort((one, other) => (one.name < other.name ? -1 : 1))
 }
 
-/** Whether a point has appeared only while its host was starting, or after a fault. */
-function isRare({ countInCalm }: CrashPoint): boolean {
-  return countInCalm === 0
+function pointsToCrashAt({ settings, points }: Aim): CrashPoint[] {
+  return pointsOf(settings, hostsToCrash(settings), points).filter(({ isRead }) => !isRead)
+}
+
+/** Whether a point has appeared a few times, and only while its host was starting or after a fault. */
+function isRare({ countInCalm, count }: CrashPoint): boolean {
+  return countInCalm === 0 && count <= maxRareCount
+}
+
+/** How many crashes a run has at this many points, each of which has two sides. */
+function countFor(points: number, max: number): number {
+  return Math.min(max, Math.ceil((2 * points) / turnsPerRound))
 }
 
 /**

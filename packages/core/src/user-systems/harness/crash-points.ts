@@ -1,10 +1,10 @@
 import type { FileOperation } from '../protocol/files.ts'
 import type { SystemHosts } from '../protocol/workload.ts'
-import { type Output, withoutIds } from './connections/sent-words.ts'
+import { type HostOutput, withoutIds } from './connections/sent-words.ts'
 import type { TestFault } from './test-fault.ts'
 
 /** One distinct thing that a role sends or writes. A fault can strike just before it, or just after it. */
-export interface CrashPoint extends Output {
+export interface CrashPoint extends HostOutput {
   readonly role: string
   /** The role and the words, as they appear in a trigger: `worker-sends-hset-payments`. */
   readonly name: string
@@ -57,7 +57,7 @@ export class CrashPoints {
    * A host is about to send something.
    * @returns false if a crash has struck first
    */
-  reach(host: string, output: Output, isFile = false): boolean {
+  reach(host: string, output: HostOutput, isFile = false): boolean {
     const { isRunning, isCalm, system } = this.#context
     this.endStep(host)
     if (!isRunning(host)) return false
@@ -98,7 +98,7 @@ export class CrashPoints {
     }
   }
 
-  #pointOf(role: string, output: Output, isFile: boolean): CrashPoint | undefined {
+  #pointOf(role: string, output: HostOutput, isFile: boolean): CrashPoint | undefined {
     const key = `${role} ${output.words}`
     const known = this.#points.get(key)
     if (known || this.#points.size >= maxPoints) return known

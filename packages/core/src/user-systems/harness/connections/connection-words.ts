@@ -10,7 +10,7 @@ import {
   type Side,
   textOf,
 } from './segment-words.ts'
-import { http2Output, type Output, plainOutput, redisOutput, routeOf } from './sent-words.ts'
+import { type HostOutput, http2Output, plainOutput, redisOutput, routeOf } from './sent-words.ts'
 
 // Node.js and browsers both have it, but ECMAScript's own types do not.
 declare function atob(base64: string): string
@@ -62,7 +62,7 @@ export class ConnectionWords {
    * What a write is, after `wrote` has read it.
    * @returns undefined if it only continues a message, or sets up the connection
    */
-  outputOf(side: Side, position: number, base64: string): Output | undefined {
+  outputOf(side: Side, position: number, base64: string): HostOutput | undefined {
     const span = { start: position, end: position + byteLengthOf(base64) }
     if (this.isEncrypted) return { words: 'sends TLS data' }
     const redis = this.#readers.find((reader) => reader instanceof RedisWords)

@@ -3,7 +3,7 @@
 import type { SegmentWords } from './segment-words.ts'
 
 /** A kind of thing that a host sends or writes. */
-export interface Output {
+export interface HostOutput {
   /** Words that follow the host's name: `sends HSET payments`. */
   readonly words: string
   /** Whether it is known to change nothing. A crash there has the same effect as a crash at the next change. */
@@ -36,7 +36,7 @@ export function withoutIds(name: string): string {
 }
 
 /** @returns undefined for a command that only sets up the connection */
-export function redisOutput([given = '', ...args]: readonly string[]): Output | undefined {
+export function redisOutput([given = '', ...args]: readonly string[]): HostOutput | undefined {
   const name = given.toUpperCase()
   if (connectionCommands.has(name) || !/^[A-Z_.]+$/.test(name)) return undefined
   const sends = (...words: (string | undefined)[]) => `sends ${words.filter(Boolean).join(' ')}`
@@ -55,14 +55,14 @@ export function routeOf(request: string): string {
 }
 
 /** The label of a call has the method of gRPC, or that of HTTP with the path. */
-export function http2Output({ label }: SegmentWords): Output {
+export function http2Output({ label }: SegmentWords): HostOutput {
   return {
     words: `sends ${label.replace(/\/\S*/, (path) => withoutIds(path.replace(/\?.*/, '')))}`,
   }
 }
 
 /** In an unknown protocol, the first words of a message mostly name its type. */
-export function plainOutput({ label, detail }: SegmentWords): Output {
+export function plainOutput({ label, detail }: SegmentWords): HostOutput {
   const words = /^\W*([a-z_]{2,20})\b(?:\W+([a-z_]{2,20})\b)?/i.exec(detail)
   return { words: ['sends', label, words?.[1], words?.[2]].filter(Boolean).join(' ') }
 }
