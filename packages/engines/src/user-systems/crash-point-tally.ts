@@ -1,5 +1,5 @@
 import { pluralize } from '@quorate/core/experiments'
-import { hostsToStrike } from '@quorate/core/user-systems/harness/crash-point-plan'
+import { hostsToCrash } from '@quorate/core/user-systems/harness/crash-point-plan'
 import type { TestRun } from '@quorate/core/user-systems/index'
 
 /** One distinct thing that a role sends or writes, and how often a fault struck just before or just after it. */
@@ -15,10 +15,13 @@ export interface StruckPoint {
 
 const maxListed = 3
 
-/** A read is left out unless a fault has struck it, since a crash there has the same effect as one at the next change. */
+/**
+ * Unless a fault has struck them, it leaves out the points of roles that may not crash, and reads. A crash at a read has
+ * the same effect as one at the next change.
+ */
 export function crashPointsOfRun({ crashPoints, workload, plan }: TestRun): StruckPoint[] {
   if (!crashPoints) return []
-  const roles = hostsToStrike(plan.settings).map((host) => workload.system?.roles.get(host))
+  const roles = hostsToCrash(plan.settings).map((host) => workload.system?.roles.get(host))
   return crashPoints.all
     .filter(
       ({ role, isRead, crashes, pauses }) =>

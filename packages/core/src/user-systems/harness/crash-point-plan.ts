@@ -104,13 +104,13 @@ export function drawCrashPointPlan(
 }
 
 /** The hosts that run the user's code, and that faults are aimed at. With a lock or an election, clients are among them. */
-export function hostsToStrike(settings: TestSettings): string[] {
+function hostsToStrike(settings: TestSettings): string[] {
   const { leases, services = [] } = workloadNamed(settings.workload).system ?? {}
   const hosts = leases ? settings.nodeIds : hostsOf(settings).servers
   return hosts.filter((host) => !services.includes(host))
 }
 
-function hostsToCrash(settings: TestSettings): string[] {
+export function hostsToCrash(settings: TestSettings): string[] {
   return hostsToStrike(settings).filter((host) => mayRestart(settings, host))
 }
 

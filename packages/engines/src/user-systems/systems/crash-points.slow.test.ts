@@ -1,8 +1,10 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { runJob } from '../../job.ts'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
-import { test as testProgram } from '../test.ts'
+import { testProgram as testCommand, test as testProgram } from '../test.ts'
 import type { TestOptions } from '../test-options.ts'
+import { figureRows } from '../test-summary.ts'
 import { ledgerService } from './testing/ledger-service.ts'
 
 const run = (system: string, options: TestOptions) =>
@@ -65,6 +67,20 @@ test('a search strikes between the steps of an hourly job, and its plan repeats 
   const plan = join(found.store ?? '', 'shrunk.json')
   const stored = await testProgram({ system, plan, shrink: false })
   expect(stored.traceHash).toBe(found.shrunk?.traceHash)
+})
+
+test('a search that holds counts the points that it has struck, and names the others', async () => {
+  const system = ledgerService({
+    worker: `setInterval(() => append('tick'), 500)
+      if (!fs.existsSync('once')) fs.mkdirSync('once')`,
+  })
+  const options = { system, seed: 2, runs: 1, rate: 1, for: '9s' }
+  const tested = await runJob({}, async (job) => ({
+    ...(await testCommand(options, { replayOf: () => '' }, job)),
+  }))
+  expect(Object.fromEntries(figureRows(tested.finding!))['crash points']).toMatch(
+    /^crashes struck 1 of the 3 points .*\. Not struck: worker creates once; worker sends data tick$/,
+  )
 })
 
 test('an abort after the announcement keeps the violation and its explanation', async () => {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { redisFound, unlessRedis } from '../../testing/redis-server.ts'
 import { test as testProgram } from '../test.ts'
 
-test.runIf(redisFound).for(['queue', 'tokens', 'leader'])(
+test.runIf(redisFound).for(['queue', 'tokens', 'leader', 'election'])(
   `the correct %s holds for 30 seeds, whose hashes repeat${unlessRedis}`,
   { timeout: 1_800_000 },
   async (name) => {

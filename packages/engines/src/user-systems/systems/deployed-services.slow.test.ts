@@ -23,6 +23,28 @@ describe.runIf(redisFound && process.platform === 'linux')(`on Redis${unlessRedi
     },
   )
 
+  test.for([
+    ['slow-renewal', 1, 'side by side for more than 1 s without any fault'],
+    ['setnx', 2, 'just before it sends PEXPIRE leader'],
+  ] as const)(
+    'a further run finds the mistake %s of an election',
+    async ([mistake, seed, words]) => {
+      vi.stubEnv('MISTAKE', mistake)
+      const system = join(import.meta.dirname, 'testing/election.system.ts')
+      const { verdict, explanation } = await testProgram({
+        system,
+        seed,
+        runs: 1,
+        faults: ['kill'],
+        shrink: false,
+      })
+      expect([verdict, JSON.stringify(explanation)]).toEqual([
+        'violated',
+        expect.stringContaining(words),
+      ])
+    },
+  )
+
   test('a report says what Redis came back with', async () => {
     const system = join(import.meta.dirname, 'testing/tokens.system.ts')
     vi.stubEnv('MISTAKE', 'snapshots')
