@@ -62,7 +62,8 @@ function violationLines(finding: Finding, explanation: Explanation, columns: num
   // The explanation already has the half-open connections, and the log of a node that has failed.
   const explained = shown.run.failure ? / logged an exception/ : / half-open connection /
   const told = warnings(finding).filter((sentence) => !explained.test(sentence))
-  const unfinished = shrunk?.isMinimal ? '' : '; not yet minimal, see --shrink-seconds'
+  const why = finding.interrupted ? 'since it was interrupted' : 'see --shrink-seconds'
+  const unfinished = shrunk?.isMinimal ? '' : `; not yet minimal, ${why}`
   return [
     explanationText(explanation, { columns }),
     `Found in ${headline(finding)}${isVirtual && isReplayable !== false ? `, trace hash ${shown.run.trace.hash}` : ''}`,

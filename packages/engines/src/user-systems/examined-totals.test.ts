@@ -19,5 +19,7 @@ test('adds up the runs in which a property held', () => {
 
 test('adds up each number of a text', () => {
   const runOf = (count: number) => ({ lock: { count, text: `${count} actions of 2 holders` } })
+  const other = { lock: { count: 3, text: '3 actions of 5 holders' } }
+  expect(examinedTotals([runOf(3), other]).lock?.text).toBe('6 actions of 7 holders in 2 runs')
   expect(examinedTotals([runOf(3), runOf(4)]).lock?.text).toBe('7 actions of 4 holders in 2 runs')
 })

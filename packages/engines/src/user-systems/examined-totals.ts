@@ -18,7 +18,7 @@ function totalOf(parts: readonly Examined[]): Examined {
   const runs = `${formatInteger(parts.length)} runs`
   if (parts.length === 1) return { count, text: `${largest.text} in 1 run` }
   // The same three hosts in ten runs are not thirty hosts.
-  if (count === largest.count * parts.length)
+  if (parts.every(({ text }) => text === largest.text))
     return { count, text: `${largest.text} in each of ${runs}` }
   return { count, text: `${withSums(largest.text, parts)} in ${runs}` }
 }

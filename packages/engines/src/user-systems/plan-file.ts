@@ -60,6 +60,7 @@ const planShape: JsonShape = {
     skipsUnsupported: onOrOff.shape,
     skipsRolesWithoutListener: onOrOff.shape,
     looksAgain: onOrOff.shape,
+    isFurtherRun: onOrOff.shape,
     wallStartMicros: wholeNumber(0, 4e15).shape,
   } satisfies { [Name in keyof TestPlan | 'schema']: JsonShape },
 }

@@ -20,6 +20,7 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
   /** The longest time for which two running hosts have both led one election, if they have. */
   readonly leaderOverlapMs?: number | undefined
   readonly exits: readonly RoleExits[]
+  readonly finalRounds: TestRun['finalRounds']
   readonly crashPoints: readonly StruckPoint[]
   readonly examined: ExaminedByProperty
   /** What this run has added to its thread's knowledge of the user's functions. */
@@ -52,6 +53,7 @@ export function seedResultOf(run: TestRun, report: TestReport, startMs: number):
     hasHungRequest: hungRequestOf(run) !== undefined,
     leaderOverlapMs: (run.holders?.maxOverlapMicros ?? 0) / 1_000 || undefined,
     exits: exitsOfRun(run),
+    finalRounds: run.finalRounds,
     crashPoints: crashPointsOfRun(run),
     examined: Object.fromEntries(
       properties.flatMap(({ name, verdict: ofProperty, examined }) =>

@@ -38,5 +38,7 @@ export async function finishSeed(
     if (further.result.verdict === 'violated') break
   }
   const furtherPlan = deciding === first ? undefined : deciding.run.plan
-  return { deciding, outcome: { ...deciding.result, furtherPlan, runs } }
+  // The run without faults has a seed of its own, which matters only for repeating a violation.
+  const { seed } = deciding.result.verdict === 'violated' ? deciding.result : first.result
+  return { deciding, outcome: { ...deciding.result, seed, furtherPlan, runs } }
 }

@@ -83,7 +83,7 @@ function nemesesOfSystem(system: LoadedSystem, version?: EarlierVersion): TestSe
 /** The plans that follow the first run of the seed with this index. */
 export type FurtherPlans = (index: number, first: TestRun) => TestPlan[]
 
-/** In a search of a system, some seeds have a run that strikes at crash points, and the first has a run without faults. */
+/** In a search of a system, some seeds have a run that strikes at crash points, and the run without faults follows the first. */
 export function furtherPlansOf(written: TestOptions, system?: LoadedSystem): FurtherPlans {
   const given = primaryOptions(written)
   if (!system || !isSearch(given)) return () => []
@@ -91,11 +91,10 @@ export function furtherPlansOf(written: TestOptions, system?: LoadedSystem): Fur
     const settings = settingsOf(given)
     const isChosen = given.faults !== undefined && !hasAllFaults(given)
     const kinds = isChosen ? settings.nemeses : nemesesOfSystem(system)
-    const limitMicros =
-      given.for === undefined ? undefined : Math.round(1e6 * settings.timeLimitSeconds)
+    const fixed = fixedSettings(given, settings, true)
     return [
-      drawCrashPointPlan(first, kinds, limitMicros),
-      index === 0 ? drawFaultlessPlan(first.plan, limitMicros) : undefined,
+      drawCrashPointPlan(first, kinds, fixed),
+      index === 0 ? drawFaultlessPlan(settings, fixed) : undefined,
     ].filter((plan) => plan !== undefined)
   }
 }

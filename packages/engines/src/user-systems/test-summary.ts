@@ -19,6 +19,7 @@ import { exitRows, exitWarnings, type RoleExits, totalExits } from './exit-tally
 import { type FunctionCoverage, functionCoverageOf } from './function-coverage/coverage-facts.ts'
 import { coverageLogOf } from './function-coverage/coverage-log.ts'
 import { coverageDoubt, coverageRows } from './function-coverage/coverage-text.ts'
+import { secondLookText } from './second-look-tally.ts'
 import type { Shard } from './shard.ts'
 import type { TestOutcome } from './test-session.ts'
 
@@ -112,6 +113,7 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
   const rows: (readonly [string, string] | false | undefined)[] = [
     ...(coverage ? coverageRows(coverage) : []),
     crashPointsRow(finding),
+    secondLookRow(finding),
     run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
     finding.services.length > 0 && ['services', finding.services.join(' ')],
     overlapRow(finding),
@@ -139,7 +141,8 @@ export function figureRows(finding: Finding): (readonly [label: string, text: st
       'latency',
       `${run.plan.settings.latencyMs} ms, ${run.plan.settings.latencyDistribution}`,
     ],
-    missedFaults.length > 0 && !run.plan.isSwarm && ['did not strike', listed(missedFaults, ' ')],
+    missedFaults.length > 0 &&
+      (!run.plan.isSwarm || finding.isStoredPlan) && ['did not strike', listed(missedFaults, ' ')],
     ...diskRows(finding.shown),
     [
       'time',
@@ -179,6 +182,11 @@ function crashPointsRow(finding: Finding): readonly [string, string] | false {
   const points = crashPointsOf(finding)
   const isSearch = finding.shown.run.plan.isSwarm === true && !finding.isStoredPlan
   return isSearch && points.length > 0 && ['crash points', crashPointsText(points)]
+}
+
+function secondLookRow({ shown: { run }, seeds }: Finding): readonly [string, string] | undefined {
+  const rounds = seeds.flatMap(({ runs }) => runs).map(({ finalRounds }) => finalRounds)
+  return run.workload.system && ['second look', secondLookText(rounds)]
 }
 
 /** Two leaders for a short time violate nothing, but a user who has no fence must know of them. */

@@ -15,6 +15,7 @@ import {
   type TestSettings,
   workloadNamed,
 } from './settings.ts'
+import type { FixedSettings } from './swarm.ts'
 import { between, instantMicros } from './swarm-extras.ts'
 import type { TestFault } from './test-fault.ts'
 import type { TestRun } from './test-run.ts'
@@ -63,13 +64,13 @@ interface Aim {
 /**
  * The second run of a seed, if it has one. It begins just before a full hour, and strikes at crash points.
  * @param nemeses the kinds of fault of the whole search
- * @param limitMicros the time limit, if the user has given one
  */
 export function drawCrashPointPlan(
   first: TestRun,
   nemeses: TestSettings['nemeses'],
-  limitMicros?: Micros,
+  { timeLimitSeconds: limit }: FixedSettings,
 ): TestPlan | undefined {
+  const limitMicros = limit === undefined ? undefined : Math.round(limit * microsPerSecond)
   const { seed } = first.plan
   const turn = (seed - firstSeed) / seedsPerTurn
   const fits = (limitMicros ?? Infinity) >= firstStrikeMicros + gapMicros
@@ -95,6 +96,7 @@ export function drawCrashPointPlan(
     faults: plannedFaults(own, [...faultsAtFullHour(settings, turn, random), ...faults], random),
     isSwarm: true,
     looksAgain: true,
+    isFurtherRun: true,
     wallStartMicros:
       usualWallStartMicros +
       hourMicros -

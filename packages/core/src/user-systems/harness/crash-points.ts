@@ -94,7 +94,8 @@ export class CrashPoints {
     for (const name of isNew ? [point.name, newPoint] : [point.name]) {
       if (!isRunning(host)) return
       for (const { action } of fire(`${side}-${name}`, host, `just ${side} it ${point.words}`))
-        point[action.kind === 'pause' ? 'pauses' : 'crashes'] += 1
+        if (action.kind === 'crash') point.crashes += 1
+        else if (action.kind === 'pause') point.pauses += 1
     }
   }
 

@@ -1,7 +1,8 @@
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { microsPerSecond } from '../../model/index.ts'
 import { maxLeaseMicros } from './holders/lease-outages.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
-import { workloadNamed } from './settings.ts'
+import { hasPassMarks, type TestSettings, workloadNamed } from './settings.ts'
+import type { FixedSettings } from './swarm.ts'
 
 const minMicros = 60 * microsPerSecond
 /** A lease that is renewed too late needs this many of its lengths to show it. */
@@ -9,20 +10,28 @@ const leasesPerRun = 4
 /** The requests of this long a time are spread over the whole run, in bursts. */
 const requestMicros = 10 * microsPerSecond
 const bursts = 10
+/** Without latency, a client that retries at once would send thousands of requests in each second. */
+const usualLatency = { latencyMs: 10, latencyDistribution: 'uniform' } as const
+/** Every search has the same run, whichever seeds and shard it has. */
+const seed = 1
 
 /**
  * The run without faults that a search of a lock or an election has. No grant is reported late in it, so it can demand
  * more of the holders.
- * @param first the first plan of the search
- * @param limitMicros the time limit, if the user has given one
  */
-export function drawFaultlessPlan(first: TestPlan, limitMicros?: Micros): TestPlan | undefined {
-  const { leases } = workloadNamed(first.settings.workload).system ?? {}
-  if (!leases) return undefined
-  const endMicros = limitMicros ?? Math.max(minMicros, leasesPerRun * maxLeaseMicros(leases))
+export function drawFaultlessPlan(
+  ofSearch: TestSettings,
+  given: FixedSettings,
+): TestPlan | undefined {
+  const { leases } = workloadNamed(ofSearch.workload).system ?? {}
+  if (!leases || hasPassMarks(ofSearch)) return undefined
+  const endMicros =
+    given.timeLimitSeconds === undefined
+      ? Math.max(minMicros, leasesPerRun * maxLeaseMicros(leases))
+      : Math.round(given.timeLimitSeconds * microsPerSecond)
   const busyMicros = Math.min(endMicros, requestMicros)
-  const settings = { ...first.settings, latencyMs: 0, nemeses: [], faults: [] }
-  const plan = drawPlan({ ...settings, timeLimitSeconds: busyMicros / microsPerSecond }, first.seed)
+  const settings = { ...ofSearch, ...usualLatency, ...given, nemeses: [], faults: [] }
+  const plan = drawPlan({ ...settings, timeLimitSeconds: busyMicros / microsPerSecond }, seed)
   const gapMicros = 1_000 * Math.floor((endMicros - busyMicros) / bursts / 1_000)
   return {
     ...plan,
@@ -33,5 +42,6 @@ export function drawFaultlessPlan(first: TestPlan, limitMicros?: Micros): TestPl
     })),
     endMicros,
     isSwarm: true,
+    isFurtherRun: true,
   }
 }

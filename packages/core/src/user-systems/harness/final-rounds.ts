@@ -10,6 +10,8 @@ import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './s
 export interface FinalRounds {
   /** Whether their time ran out before the system had settled. */
   gaveUp?: true
+  /** Whether the run has left out its second look, since a repetition of the final requests changes their replies. */
+  cannotRepeat?: true
   /** Present if the run has looked again: when the properties had first held. */
   heldMicros?: Micros
   /** How long the run then waited. It is absent if the run failed during the wait. */

@@ -124,6 +124,7 @@ export class Nemesis {
     if (!chain) return void this.#waits.after(fault.atMicros - timeline.testMicros, strike)
     const target = 'target' in action ? action.target : undefined
     const mayFire = (node: string) => {
+      if (waitsForPoint(fault) && !this.#victims.nodes.get(node)?.hasProcess) return false
       if (aimsAtHolder(action)) return node === holders?.latest
       if (target?.kind === 'nodes') return target.nodes.includes(numberOf(node))
       return servers.includes(node) && (target?.kind !== 'role' || node === (facts.leader ?? node))

@@ -34,6 +34,8 @@ export interface TestPlan {
   readonly skipsRolesWithoutListener?: true
   /** Once the properties of a system have held, the run waits and then repeats the final requests. */
   readonly looksAgain?: true
+  /** Another run has shown that the system serves each kind of request, so this one may have too few requests to show it. */
+  readonly isFurtherRun?: true
   /** The time on the hosts' wall clocks when they start, in microseconds since 1970 (default: 1 January 2030). */
   readonly wallStartMicros?: Micros
 }

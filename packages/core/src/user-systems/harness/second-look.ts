@@ -23,30 +23,51 @@ export function withSecondLook(plan: TestPlan): TestPlan {
 }
 
 /** Whether the run should go on. A run in which something does not hold ends as it is. */
-export function mayLookAgain({ plan, workload, clients, finalRounds }: FinalParts): boolean {
-  if (!plan.looksAgain || workload.system?.settleMicros === 0 || finalRounds.gaveUp) return false
+export function mayLookAgain(run: FinalParts): boolean {
+  const { plan, workload, finalRounds, holders } = run
+  if (finalRounds.heldMicros !== undefined || finalRounds.cannotRepeat) return false
+  const isOff = !plan.looksAgain || workload.system?.settleMicros === 0
+  return !isOff && !finalRounds.gaveUp && !holders?.deferred.length && workloadHolds(run)
+}
+
+function workloadHolds({ workload, clients, plan }: FinalParts): boolean {
   const { properties } = workload.check(clients.history, plan.settings)
   return properties.every(({ verdict, detail }) => verdict === 'held' || detail === undefined)
 }
 
-/** Lets the system run on without requests, and then repeats the final rounds. */
+/**
+ * Lets the system run on without requests, and then repeats the final rounds. A final request that writes may use up what
+ * it returns, as one that drains a queue does. So it is first repeated at once, and a failure then is not the system's.
+ */
 export function lookAgain(
   run: FinalParts,
   invocations: readonly Invocation[],
   done: () => void,
 ): void {
+  const { workload, clients, finalRounds } = run
+  if (invocations.every(({ f }) => workload.readOnly.includes(f)))
+    return waitAndRepeat(run, invocations, done)
+  const restore = clients.checkpoint()
+  clients.forgetFinal()
+  clients.finish(invocations, () => {
+    if (workloadHolds(run)) return waitAndRepeat(run, invocations, done)
+    restore()
+    finalRounds.cannotRepeat = true
+    done()
+  })
+}
+
+function waitAndRepeat(run: FinalParts, invocations: readonly Invocation[], done: () => void) {
   const { timeline, trace, workload, clients, finalRounds } = run
-  const settleMicros = workload.system?.settleMicros
   const [fromMicros, eventsBefore] = [timeline.testMicros, trace.length]
   finalRounds.heldMicros = fromMicros
   const wait = (micros: Micros) =>
     timeline.after(micros, () => {
       const isCheap = trace.length - eventsBefore < maxEvents
-      const hasTime = timeline.testMicros - fromMicros < maxWaitMicros
-      if (settleMicros === undefined && isCheap && hasTime) return void wait(pollMicros)
+      if (isCheap && timeline.testMicros - fromMicros < maxWaitMicros) return void wait(pollMicros)
       finalRounds.waitedMicros = timeline.testMicros - fromMicros
       clients.forgetFinal()
       repeatFinalRequests(run, invocations, done)
     })
-  wait(settleMicros === undefined ? minWaitMicros : settleMicros + marginMicros)
+  wait(Math.max(minWaitMicros, (workload.system?.settleMicros ?? 0) + marginMicros))
 }

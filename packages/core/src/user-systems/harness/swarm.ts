@@ -39,7 +39,7 @@ const latenciesMs = [0, 2, 10, 25, 50, 80]
 const singleKindShare = 1 / 3
 
 /** The settings that the user has given. A search chooses the others. */
-type FixedSettings = Partial<
+export type FixedSettings = Partial<
   Pick<
     TestSettings,
     'latencyMs' | 'latencyDistribution' | 'timeLimitSeconds' | 'nemesisIntervalSeconds'

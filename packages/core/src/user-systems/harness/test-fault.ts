@@ -108,6 +108,7 @@ export function parseTestFault(
     'elected',
     'fact',
     ...holderTriggers,
+    ...(nodeRoles ? ['before-NAME', 'after-NAME'] : []),
     ...(spec.match(/event-[a-z][a-z0-9-]*|(?:before|after)-[a-z0-9-]+/g) ?? []),
   ]
   const count = (numbers.at(-1) ?? 0) + 1

@@ -402,11 +402,10 @@ export class TestRun {
   }
 
   #finish(): void {
-    const { supervisor, finalRounds, catchUp, clients, workload, holders } = this
+    const { supervisor, catchUp, clients, workload, holders } = this
     supervisor.awaitCalm(() => {
       const invocations = workload.finalInvocations?.(clients.history) ?? (holders && [])
-      const isDue = catchUp?.lagging.length === 0 && finalRounds.heldMicros === undefined
-      if (invocations && isDue && mayLookAgain(this))
+      if (invocations && catchUp?.lagging.length === 0 && mayLookAgain(this))
         lookAgain(this, invocations, () => this.#finish())
       else this.stop()
     })

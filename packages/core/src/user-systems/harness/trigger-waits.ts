@@ -59,7 +59,9 @@ export class TriggerWaits {
     if (this.#waiting.size === 0) return
     // What begins to wait during this loop must wait for the next trigger.
     const due = [...this.#waiting].filter((one) => one.trigger === trigger && one.accepts(node))
-    for (const waiting of due) waiting.proceed(node)
+    // Once one fault has crashed a host at a point, the others wait for the next time.
+    for (const waiting of due)
+      if (!isPointTrigger(trigger) || waiting.accepts(node)) waiting.proceed(node)
   }
 
   after(delayMicros: number, action: () => void): Timer {

@@ -132,6 +132,11 @@ export class WorkloadClients {
     this.#recorded.forgetFinal()
   }
 
+  /** @internal Returns a function that forgets what has happened since. Late replies must be ignored by then. */
+  checkpoint(): () => void {
+    return this.#recorded.checkpoint()
+  }
+
   /** Asks every node again and again, until one succeeds or the time is up. That one then reads back. */
   probe(next: () => Invocation, onIdle: () => void, forMicros = minProbingMicros): void {
     const { timeline, settings, workload } = this.#context

@@ -25,6 +25,15 @@ export class RecordedHistory {
     return removed as HistoryEvent
   }
 
+  /** @returns a function that puts the history back to what it is now */
+  checkpoint(): () => void {
+    const events = [...this.events]
+    return () => {
+      this.events.length = this.traceEvents.length = events.length
+      for (const event of events) this.events[event.index] = event
+    }
+  }
+
   /** Makes the final operations so far ordinary ones. */
   forgetFinal(): void {
     for (const { isFinal, ...event } of this.events) if (isFinal) this.events[event.index] = event

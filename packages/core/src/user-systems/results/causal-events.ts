@@ -40,6 +40,7 @@ const [maxMentionsPerKind, maxMentions] = [3, 12]
 /** A mention is shown with the exchange before it and the exchange after it, if there is room. */
 const eventsAroundMention = 2
 const maxExchangesAfterFault = 2
+const maxExplainedCrashes = 2
 
 /** Whether an event only opens a connection, or acknowledges data. */
 export function isHandshake({ message, work }: TraceEvent): boolean {
@@ -117,16 +118,18 @@ export function causalEvents(
     one.completion.type === 'ok' ? [spanOf(run, one)[1]] : [],
   )
   const mentioning = mentionsOf(run, violation, evidence, causeOf, end)
+  const interrupted = interruptedWork(run, violation, causeOf, end)
   const causes = new Set([
     ...ofEvidence,
     ...mentioning.flatMap((event) => around(event, end, events, causeOf)),
+    ...interrupted,
     ...(others.length <= maxOtherOperations ? others.flatMap(follow) : []),
     ...(lastFinal ? follow(lastFinal) : []),
     ...faultsAndLogs(events.slice(0, end + 1)),
     ...sparseTraffic(events.slice(0, end + 1), run.plan.endMicros),
   ])
   const witnesses = new Set([...replies, ...blamed])
-  const ofIds = new Set([...mentioning, ...faultsBetween(mentioning, events)])
+  const ofIds = new Set([...mentioning, ...interrupted, ...faultsBetween(mentioning, events)])
   return { witnesses, ofEvidence, ofIds, causes, failure: blamed[0], end }
 }
 
@@ -162,6 +165,29 @@ function mentionsOf(
     if ((counts.get(kind) ?? 0) <= maxMentionsPerKind) found.push(number)
   }
   return found
+}
+
+/**
+ * For a user's own property: what each crashed host was doing, and the replies that it has lost. A job may vanish there
+ * without any message that has its id. A run that is not shrunk has too many crashes for this.
+ */
+function interruptedWork(
+  { trace: { events }, workload }: TestRun,
+  { name }: PropertyResult,
+  causeOf: readonly number[],
+  end: number,
+): number[] {
+  const { system, userProperties } = workload
+  if (!system || !userProperties?.includes(name)) return []
+  const crashes = [...events.slice(0, end + 1).entries()].filter(
+    ([, { kind, who }]) => kind === 'crash' && !system.services?.includes(who),
+  )
+  if (crashes.length > maxExplainedCrashes) return []
+  return crashes.flatMap(([number, { who }]) => {
+    const last = lastWork(events, who, number)
+    const inFlight = last.filter((event) => event > number)
+    return [...last, ...inFlight.flatMap((event) => around(event, end, events, causeOf))]
+  })
 }
 
 /** The first fault after each of some events, if it strikes before the next of them. */
@@ -387,8 +413,8 @@ function keyOf(kind: TraceEvent['kind'], { from, dest, type, fields }: TracedMes
   return [kind, from, dest, type, fields].join()
 }
 
-/** The exchange that has led a host to the crash point at which a fault strikes it, and what it still sends. */
-function aroundPoint(events: readonly TraceEvent[], host: string, fault: number): number[] {
+/** The last exchange of a host before a fault, and what the host has sent in its last step. */
+function lastWork(events: readonly TraceEvent[], host: string, fault: number): number[] {
   const step = events.findLastIndex(({ who }, number) => number < fault && who === host)
   const sent = events.findIndex(({ message }) => message?.isData && message.sentIn === step)
   const before = lastExchanges(events, host, 0, fault).slice(0, eventsAroundMention)
@@ -403,7 +429,7 @@ function faultsAndLogs(events: readonly TraceEvent[]): number[] {
   const hasCrashed = new Set<string>()
   for (const [number, { kind, who, log, work, fault, isEnd }] of events.entries()) {
     if (fault?.moment !== undefined && !isEnd)
-      addAll(faults, aroundPoint(events, `n${faultNodes(fault)[0]}`, number))
+      addAll(faults, lastWork(events, `n${faultNodes(fault)[0]}`, number))
     if (kind === 'crash') hasCrashed.add(who)
     const isRestart = kind === 'start' && hasCrashed.has(who)
     if (kind === 'fault' || kind === 'crash' || isRestart || work === 'terminate')

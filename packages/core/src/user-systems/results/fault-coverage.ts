@@ -1,7 +1,16 @@
+import { didYouMean } from '../../base/nearest-name.ts'
 import { examined } from '../../model/verdict.ts'
+import { triggersIn } from '../../simulator/triggers/timing.ts'
 import { supportFor } from '../harness/facts.ts'
-import { hostsOf, isExtraNemesis } from '../harness/settings.ts'
-import { isOnNetwork, isOutage, type OperatorKind, slowsDisk } from '../harness/test-fault.ts'
+import { hostsOf, isExtraNemesis, nodeRolesOf } from '../harness/settings.ts'
+import {
+  isOnNetwork,
+  isOutage,
+  isPointTrigger,
+  type OperatorKind,
+  parseTestFault,
+  slowsDisk,
+} from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
 import type { TestProperty } from './test-property.ts'
@@ -16,7 +25,31 @@ export function faultCoverage(run: TestRun): TestProperty[] {
     ...syncCoverage(run),
     ...operatorCoverage(run),
     ...simulationCoverage(run),
+    ...pointCoverage(run),
   ]
+}
+
+/** After a key has been renamed, a test that waits for its crash point must not hold. */
+function pointCoverage({ plan: { settings }, crashPoints, nemesis }: TestRun): TestProperty[] {
+  const parse = (spec: string) => parseTestFault(spec, settings.nodeIds, nodeRolesOf(settings))
+  const pointsIn = (spec: string) => triggersIn(parse(spec)).filter(isPointTrigger)
+  const given = crashPoints ? settings.faults.flatMap(pointsIn) : []
+  if (given.length === 0) return []
+  const missed = nemesis.missed.flatMap(pointsIn).find((trigger) => given.includes(trigger))
+  const names = crashPoints?.all.map(({ name }) => name) ?? []
+  const name = missed?.replace(/^(before|after)-/, '')
+  const undecided =
+    name !== undefined && names.includes(name)
+      ? `no host that the fault may strike reached ${name} after the fault’s time`
+      : name &&
+        `no host reached ${name}${didYouMean(name, names) || ': --json lists the points in crashPoints'}`
+  const result = propertyResult(
+    'each given crash point is struck',
+    examined(given.length, 'point'),
+    undefined,
+    undecided,
+  )
+  return [{ ...result, needsOneSeed: true }]
 }
 
 /** A real clock stands almost still during a run, so whatever expires by it is never tested. */

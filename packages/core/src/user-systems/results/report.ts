@@ -106,11 +106,13 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
         propertyResult(ofNodes, examined(messages.clients + messages.servers, 'message')),
         ...result.properties,
         ...holderProperties(run),
-        ...(run.holders && result.properties.length === 0
+        ...(plan.isFurtherRun || (run.holders && result.properties.length === 0)
           ? []
           : missingEvidence(result, isStoredPlan)),
         ...availability(timely, plan.settings),
-        ...(plan.settings.concurrency > 0 ? [eachFunctionSucceeds(run, timely, isStoredPlan)] : []),
+        ...(plan.settings.concurrency > 0 && !plan.isFurtherRun
+          ? [eachFunctionSucceeds(run, timely, isStoredPlan)]
+          : []),
         ...runProperties(run),
         ...passMarks(plan.settings, messages.perOperation, result),
       ]
@@ -139,7 +141,7 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
 function warningsOf(run: TestRun, properties: readonly TestProperty[]): string[] {
   const { connections, failure } = run
   const isViolated = worstVerdict(properties) === 'violated'
-  const isInDoubt = worstVerdict(properties.filter((one) => !one.needsOneSeed)) !== 'held'
+  const isInDoubt = run.finalRounds.gaveUp && worstVerdict(properties) !== 'held'
   return [
     isViolated || isInDoubt ? settlingAdvice(run) : undefined,
     hungRequestOf(run),
@@ -162,7 +164,7 @@ function byFunctionOf(history: readonly HistoryEvent[]): Map<string, HistoryEven
 
 /** A violation that makes the history worthless, so that nothing else is judged. */
 function fatalViolation(
-  { failure, connections, clients, nemesis }: TestRun,
+  { failure, connections, clients, nemesis, plan }: TestRun,
   ofNodes: string,
 ): TestProperty | undefined {
   // A run that a node cut short has open operations and no final reads.
@@ -178,6 +180,7 @@ function fatalViolation(
   }
   const history = withoutLateReplies(clients.history)
   const first = history.find(({ type }) => type !== 'invoke')
+  if (plan.isFurtherRun) return undefined
   if (!connections || !first || history.some(({ type }) => type === 'ok')) return undefined
   if (first.timeMicros >= (nemesis.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY))
     return undefined

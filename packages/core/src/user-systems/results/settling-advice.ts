@@ -5,19 +5,18 @@ import type { TestRun } from '../harness/test-run.ts'
 const seconds = (micros: Micros) => secondsText(micros, { decimals: 0 })
 
 /** For a run that has not held: how the length of its waits may have decided that. */
-export function settlingAdvice({
-  finalRounds,
-  timeline,
-  failure,
-  holders,
-}: TestRun): string | undefined {
+export function settlingAdvice(run: TestRun): string | undefined {
+  const { finalRounds, timeline, failure, holders, workload } = run
   const { heldMicros, waitedMicros, gaveUp } = finalRounds
   if (heldMicros !== undefined) {
     const when =
       waitedMicros === undefined
         ? 'while it then waited'
         : `after a further wait of ${seconds(waitedMicros)}`
-    return `everything held at ${seconds(heldMicros)}, and the run failed only ${when}. If your data is meant to expire, give settleMs: 0 in the system's file`
+    const advice = workload.system?.settleMicros
+      ? ', as settleMs asks'
+      : ". If your data is meant to expire, give settleMs: 0 in the system's file"
+    return `everything held at ${seconds(heldMicros)}, and the run failed only ${when}${advice}`
   }
   // No wait would undo what a process or a holder has done.
   return gaveUp && !failure && !holders?.deferred.length

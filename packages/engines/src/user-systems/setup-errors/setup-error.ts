@@ -6,7 +6,7 @@ import { failedRequestError, noHolderError, unservedError } from './unserved-err
 
 export function setupErrorOf(run: TestRun, setup: Setup): SetupError | undefined {
   if (run.failure) return exitError(run, run.failure, setup)
-  if (!run.connections) return undefined
+  if (!run.connections || run.plan.isFurtherRun) return undefined
   if (run.clients.history.some(({ type }) => type === 'ok')) return failedRequestError(run, setup)
   return unservedError(run, setup) ?? noHolderError(run, setup)
 }

@@ -35,6 +35,31 @@ test.for([
   expect(properties.find(({ verdict }) => verdict === 'violated')?.detail).toBe(words)
 })
 
+test('a given point that no host reaches is inconclusive, and only a crash counts as one', async () => {
+  const system = ledgerService({ worker: "setInterval(() => append('tick'), 500)" })
+  const fault = [
+    'kill:it@after-worker-sends-data-tock+1s',
+    'isolate:it@after-worker-sends-data-tick+1ms',
+  ]
+  const { verdict, properties, crashPoints } = await run(system, { fault, for: '2s', seed: 2 })
+  expect([verdict, properties.at(-1)?.detail]).toEqual([
+    'inconclusive',
+    expect.stringMatching(/^no host reached worker-sends-data-tock.*worker-sends-data-tick/),
+  ])
+  expect(crashPoints?.map(({ crashes }) => crashes)).toEqual([0, 0])
+})
+
+test('a second run need not show that a system which starts slowly serves requests', async () => {
+  const members = `faults: ['reset'], finalRequests: [], client: () => ({
+    read() {
+      if (process.uptime() < 6) throw new Error('starting')
+      return []
+    },
+  })`
+  const { verdict } = await run(ledgerService({ members }), { seed: 2, runs: 1 })
+  expect(verdict).toBe('held')
+})
+
 test('only a crash can strike before a point', async () => {
   await expect(run(reportingSteps(), { fault: ['pause:it@before-new+1s'] })).rejects.toThrow(
     'only kill and power-loss can strike before a crash point',

@@ -1,9 +1,9 @@
 import { earliestMicros } from '@quorate/core/user-systems/harness/test-fault'
-import { parseTestFault, type TestPlan } from '@quorate/core/user-systems/index'
+import { parseTestFault, type TestPlan, type TestRun } from '@quorate/core/user-systems/index'
 import { expect, test } from 'vitest'
 import { optionWarnings } from '../option-warnings.ts'
 import type { TestOptions } from '../test-options.ts'
-import { earlierRuns, plansOf } from '../test-plans.ts'
+import { earlierRuns, furtherPlansOf, plansOf } from '../test-plans.ts'
 import { loadSystem } from './system-file.ts'
 import { smallService } from './testing/small-service.ts'
 
@@ -123,4 +123,17 @@ test.for<[TestOptions, number[]]>([
   const { plans } = await plansWith(roles, { ...options, faults: ['kill'] })
   const counts = plans.map((plan) => faultsLike([plan], /^crash:\d@/).length)
   expect(new Set(counts)).toEqual(new Set(stopped))
+})
+
+test('every search of a lock has the same run without faults, with the latency that is given', async () => {
+  const system = smallService({ members: 'lock: { leaseMs: 1_000 }' })
+  const loaded = await loadSystem(system)
+  const further = async (options: TestOptions) => {
+    const plan = (await plansOf({ system, ...options }, loaded))(0, true)
+    return furtherPlansOf({ system, ...options }, loaded)(0, { plan } as TestRun)
+  }
+  expect(await further({ seed: 4 })).toEqual(await further({ seed: 6 }))
+  expect(await further({ latency: 50 })).toMatchObject([
+    { faults: [], settings: { latencyMs: 50 } },
+  ])
 })

@@ -23,7 +23,7 @@ test('a busy system waits for one minute', async () => {
 
 test.for([
   ['settleMs: 0', 30_000, 'held'],
-  ['settleMs: 20_000', 60_000, 'held'],
+  ['settleMs: 900', 30_000, 'violated'],
   ['settleMs: 900_000', 900_000, 'violated'],
 ] as const)('with %s, a change after %i ms gives %s', async ([members, ms, verdict]) => {
   expect((await run(lateWordIsWrong(ms, members))).verdict).toBe(verdict)
@@ -37,7 +37,17 @@ test('a run that gives up names the setting, with which it holds', async () => {
   expect([declared.verdict, declared.warnings]).toEqual(['held', []])
 })
 
-test('a shrunk plan keeps the second look only if its failure needs it', async () => {
+test('a final request that uses up what it returns is not blamed for the second look', async () => {
+  const members = `readOnly: [], client() {
+    const words = ['only once']
+    return { read: () => words.splice(0) }
+  },`
+  const system = ledgerService({ isWrong: 'words.length === 0', members })
+  const { verdict, operations } = await run(system, { rate: 0 })
+  expect([verdict, operations.invoked]).toEqual(['held', 1])
+})
+
+test('a shrunk plan keeps the second look that its failure needs', async () => {
   const { shrunk } = await run(lateWordIsWrong(30_000), { shrink: true })
   expect(shrunk).toMatchObject({ detail: 'late', faults: [], minimal: true })
 })

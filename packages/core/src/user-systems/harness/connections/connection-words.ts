@@ -10,7 +10,7 @@ import {
   type Side,
   textOf,
 } from './segment-words.ts'
-import { type HostOutput, http2Output, plainOutput, redisOutput, routeOf } from './sent-words.ts'
+import { batchOutput, type HostOutput, http2Output, plainOutput, routeOf } from './sent-words.ts'
 
 // Node.js and browsers both have it, but ECMAScript's own types do not.
 declare function atob(base64: string): string
@@ -66,7 +66,7 @@ export class ConnectionWords {
     const span = { start: position, end: position + byteLengthOf(base64) }
     if (this.isEncrypted) return { words: 'sends TLS data' }
     const redis = this.#readers.find((reader) => reader instanceof RedisWords)
-    if (redis && side === 'client') return redis.commandsIn(span).map(redisOutput).find(Boolean)
+    if (redis && side === 'client') return batchOutput(redis.commandsIn(span))
     const [frames] = this.#readers.flatMap((reader) => reader.wordsOf(side, span))
     if (frames) return redis || frames.label.startsWith('HTTP/2') ? undefined : http2Output(frames)
     const head = headOf([base64])

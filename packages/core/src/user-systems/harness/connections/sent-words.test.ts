@@ -30,6 +30,11 @@ test('a command of Redis is named without its ids and values', () => {
   ).toEqual([undefined, 'sends HSET payments', 'sends SET lock:order:*', 'sends LREM active'])
 })
 
+test('a transaction is named by its first write', () => {
+  const pop = [['MULTI'], ['LRANGE', 'jobs', '0', '9'], ['DEL', 'jobs'], ['EXEC']]
+  expect(sent(pop.map((words) => command(...words)).join(''))).toEqual(['sends DEL jobs'])
+})
+
 test('a script has one name, whether it is sent as text or as a hash', () => {
   const [asText, asHash] = sent(
     command('EVAL', 'return 1', '1', 'jobs:7', 'now'),

@@ -12,7 +12,7 @@ export interface HostOutput {
 
 /** These set up a connection or a transaction, and have no effect on the data. */
 const connectionCommands = new Set(
-  'AUTH CLIENT COMMAND CONFIG HELLO INFO MULTI PING PSUBSCRIBE QUIT SCRIPT SELECT SUBSCRIBE'.split(
+  'AUTH CLIENT COMMAND CONFIG EXEC HELLO INFO MULTI PING PSUBSCRIBE QUIT SCRIPT SELECT SUBSCRIBE'.split(
     ' ',
   ),
 )
@@ -35,8 +35,14 @@ export function withoutIds(name: string): string {
     .join('')
 }
 
+/** No crash comes between the Redis commands of one write, so they are named by the first that changes anything. */
+export function batchOutput(commands: readonly (readonly string[])[]): HostOutput | undefined {
+  const outputs = commands.flatMap((command) => redisOutput(command) ?? [])
+  return outputs.find(({ isRead }) => !isRead) ?? outputs[0]
+}
+
 /** @returns undefined for a command that only sets up the connection */
-export function redisOutput([given = '', ...args]: readonly string[]): HostOutput | undefined {
+function redisOutput([given = '', ...args]: readonly string[]): HostOutput | undefined {
   const name = given.toUpperCase()
   if (connectionCommands.has(name) || !/^[A-Z_.]+$/.test(name)) return undefined
   const sends = (...words: (string | undefined)[]) => `sends ${words.filter(Boolean).join(' ')}`

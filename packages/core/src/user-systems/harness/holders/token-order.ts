@@ -17,10 +17,10 @@ export class TokenOrder {
   acquired(holder: ReportedHolder): HolderViolation | undefined {
     const { host, token } = holder
     if (token === undefined) return undefined
-    const same = this.#holderByToken.get(token)
+    const earlier = this.#holderByToken.get(token)
     this.#holderByToken.set(token, holder)
     // A host may learn twice of the same grant, for example after a restart.
-    if (same?.host === host) return undefined
+    const same = earlier?.host === host ? undefined : earlier
     if (this.#highest === undefined || token > this.#highest) this.#highest = token
     const other = same ?? (this.#holderByToken.get(this.#highest) as ReportedHolder)
     if (other === holder) return undefined

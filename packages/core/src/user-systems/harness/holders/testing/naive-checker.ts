@@ -28,14 +28,6 @@ export function naiveViolations({ isElection, hasFaults, grants }: History): str
   const pairs = grants.flatMap((one) =>
     grants.filter((other) => other !== one && other.name === one.name).map((other) => [one, other]),
   ) as [Grant, Grant][]
-  const isRepeated = (grant: Grant) =>
-    pairs.some(
-      ([one, other]) =>
-        other === grant &&
-        one.host === other.host &&
-        one.token === other.token &&
-        one.reported < other.reported,
-    )
   const rules: Record<string, (one: Grant, other: Grant) => boolean> = {
     'one holder at a time': (one, other) =>
       one.token === undefined || other.token === undefined
@@ -46,8 +38,7 @@ export function naiveViolations({ isElection, hasFaults, grants }: History): str
     'fencing tokens rise': (one, other) =>
       !hasFaults &&
       one.reported < other.reported &&
-      (one.token ?? -Infinity) > (other.token ?? Infinity) &&
-      !isRepeated(other),
+      (one.token ?? -Infinity) > (other.token ?? Infinity),
     'a replaced leader steps down': (one, other) =>
       isElection &&
       !hasFaults &&

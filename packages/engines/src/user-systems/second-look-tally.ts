@@ -1,0 +1,15 @@
+import { secondsText } from '@quorate/core/base/quantity'
+import { pluralize } from '@quorate/core/experiments'
+import { maxOf } from '@quorate/core/model'
+import type { FinalRounds } from '@quorate/core/user-systems/harness/final-rounds'
+
+/** How long the runs of a system have waited before they repeated the final requests. */
+export function secondLookText(runs: readonly FinalRounds[]): string {
+  const waits = runs.flatMap(({ waitedMicros }) => waitedMicros ?? [])
+  const longest = secondsText(maxOf(waits, 0), { decimals: 0 })
+  if (waits.length > 0)
+    return `${pluralize(waits.length, 'run')} checked the properties again, up to ${longest} after they first held`
+  return runs.some(({ cannotRepeat }) => cannotRepeat)
+    ? 'none, since a property fails if the final requests are merely repeated'
+    : 'none, so no run checked that the properties still hold later'
+}
