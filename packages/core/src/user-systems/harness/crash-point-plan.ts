@@ -3,7 +3,7 @@ import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Target } from '../../simulator/faults/fault.ts'
 import { type CrashPoint, newPoint, type PointSide } from './crash-points.ts'
 import { maxLeaseMicros, outlasting } from './holders/lease-outages.ts'
-import { drawPlan, type TestPlan, usualWallStartMicros } from './plan.ts'
+import { defaultWallStartMicros, drawPlan, type TestPlan } from './plan.ts'
 import { nodeFault, plannedFaults } from './planned-faults.ts'
 import { withBursts } from './request-bursts.ts'
 import { mayRestart } from './role-faults.ts'
@@ -98,7 +98,7 @@ export function drawCrashPointPlan(
     looksAgain: true,
     isFurtherRun: true,
     wallStartMicros:
-      usualWallStartMicros +
+      defaultWallStartMicros +
       hourMicros -
       1_000 * Math.round(startUpMicros / 1_000) -
       fullHourMicros,

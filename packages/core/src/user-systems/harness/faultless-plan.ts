@@ -11,7 +11,7 @@ const leasesPerRun = 4
 const requestMicros = 10 * microsPerSecond
 const bursts = 10
 /** Without latency, a client that retries at once would send thousands of requests in each second. */
-const usualLatency = { latencyMs: 10, latencyDistribution: 'uniform' } as const
+const defaultLatency = { latencyMs: 10, latencyDistribution: 'uniform' } as const
 /** Every search has the same run, whichever seeds and shard it has. */
 const seed = 1
 
@@ -30,7 +30,7 @@ export function drawFaultlessPlan(
       ? Math.max(minMicros, leasesPerRun * maxLeaseMicros(leases))
       : Math.round(given.timeLimitSeconds * microsPerSecond)
   const busyMicros = Math.min(endMicros, requestMicros)
-  const settings = { ...ofSearch, ...usualLatency, ...given, nemeses: [], faults: [] }
+  const settings = { ...ofSearch, ...defaultLatency, ...given, nemeses: [], faults: [] }
   const plan = drawPlan({ ...settings, timeLimitSeconds: busyMicros / microsPerSecond }, seed)
   const gapMicros = 1_000 * Math.floor((endMicros - busyMicros) / bursts / 1_000)
   return {

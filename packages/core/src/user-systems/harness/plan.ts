@@ -41,7 +41,7 @@ export interface TestPlan {
 }
 
 /** 1 January 2030, which is after any epoch that a program may count from. */
-export const usualWallStartMicros = 1_893_456_000_000_000
+export const defaultWallStartMicros = 1_893_456_000_000_000
 
 /** @throws RangeError for settings that do not fit together */
 export function drawPlan(settings: TestSettings, seed: number): TestPlan {

@@ -505,7 +505,7 @@ export class TestRun {
   /** A client that runs inside a server stands for that server's API, so its reply is a crash point. */
   #mayReply(host: string, { type }: JsonObject): boolean {
     const { crashPoints, workload } = this
-    const request = /^(.+)_ok$/.exec(String(type))?.[1]
+    const request = typeof type === 'string' && /^(.+)_ok$/.exec(type)?.[1]
     if (!crashPoints || !request || !this.nodes.get(host)?.isReady) return true
     const output = { words: `replies to ${request}`, isRead: workload.readOnly.includes(request) }
     return !workload.system?.servers.includes(host) || crashPoints.reach(host, output)

@@ -6,7 +6,7 @@ import type { ReportedOperation } from '../protocol/files.ts'
 import type { LockstepNode, LockstepProgram, StepOutput, WorkKind } from '../protocol/lockstep.ts'
 import { delayName } from './delays.ts'
 import type { NodeProcess, NodeUnderTest } from './node-under-test.ts'
-import { type TestPlan, usualWallStartMicros } from './plan.ts'
+import { defaultWallStartMicros, type TestPlan } from './plan.ts'
 import { needsDisk, parseTestFault } from './test-fault.ts'
 import { type RunListeners, TestRun } from './test-run.ts'
 import type { Timer } from './timeline.ts'
@@ -152,7 +152,7 @@ class VirtualProcess implements NodeProcess {
     this.#enqueue(() => {
       if (this.#isKilled) return undefined
       const monotonicMicros = this.#clock.localNow(this.#run.timeline.nowMicros)
-      const { wallStartMicros = usualWallStartMicros } = this.#run.plan
+      const { wallStartMicros = defaultWallStartMicros } = this.#run.plan
       const wallMicros = wallStartMicros + monotonicMicros + this.#jumpMicros
       const syncMicros = this.#syncMicros
       const input = { monotonicMicros, wallMicros, line, turnContinues, syncMicros }

@@ -120,8 +120,8 @@ class Shrinker {
       await this.#minimize(this.#plan.requests, (requests) => ({ requests }))
     }
     for (const index of this.#plan.faults.keys()) await this.#spareNodes(index)
-    const { wallStartMicros: _, ...atUsualTime } = this.#plan
-    await this.#fails(atUsualTime)
+    const { wallStartMicros: _, ...atDefaultTime } = this.#plan
+    await this.#fails(atDefaultTime)
     await this.#minimizeDelays()
     await this.#try({ endMicros: earlyEndOf(this.#plan) })
     await this.#tryGentlerModels(schedulesPerModel)
