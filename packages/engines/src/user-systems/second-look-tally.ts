@@ -10,6 +10,6 @@ export function secondLookText(runs: readonly FinalRounds[]): string {
   if (waits.length > 0)
     return `${pluralize(waits.length, 'run')} checked the properties again, up to ${longest} after they first held`
   return runs.some(({ cannotRepeat }) => cannotRepeat)
-    ? 'none, since a property fails if the final requests are merely repeated'
+    ? 'none, since the final requests or a property fail if those requests are merely repeated'
     : 'none, so no run checked that the properties still hold later'
 }

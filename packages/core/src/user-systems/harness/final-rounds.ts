@@ -63,7 +63,7 @@ export function retryFinalRequests(
   })
 }
 
-/** The same after a long wait, which no request can have outlasted. */
+/** The same once the system has settled, when no request is stalled any more. */
 export function repeatFinalRequests(
   run: FinalParts,
   invocations: readonly Invocation[],

@@ -37,7 +37,8 @@ function workloadHolds({ workload, clients, plan }: FinalParts): boolean {
 
 /**
  * Lets the system run on without requests, and then repeats the final rounds. A final request that writes may use up what
- * it returns, as one that drains a queue does. So it is first repeated at once, and a failure then is not the system's.
+ * it returns, as one that drains a queue does. So it is first repeated at once. If the system never settles after
+ * that, the run keeps the verdict that it had.
  */
 export function lookAgain(
   run: FinalParts,
@@ -49,9 +50,12 @@ export function lookAgain(
     return waitAndRepeat(run, invocations, done)
   const restore = clients.checkpoint()
   clients.forgetFinal()
-  clients.finish(invocations, () => {
-    if (workloadHolds(run)) return waitAndRepeat(run, invocations, done)
+  repeatFinalRequests(run, invocations, () => {
+    // A model knows what a request uses up, so a reply that it cannot explain stays a violation.
+    if (!finalRounds.gaveUp)
+      return workloadHolds(run) ? waitAndRepeat(run, invocations, done) : done()
     restore()
+    delete finalRounds.gaveUp
     finalRounds.cannotRepeat = true
     done()
   })

@@ -186,7 +186,7 @@ function interruptedWork(
   return crashes.flatMap(([number, { who }]) => {
     const last = lastWork(events, who, number)
     const inFlight = last.filter((event) => event > number)
-    return [...last, ...inFlight.flatMap((event) => around(event, end, events, causeOf))]
+    return [number, ...last, ...inFlight.flatMap((event) => around(event, end, events, causeOf))]
   })
 }
 

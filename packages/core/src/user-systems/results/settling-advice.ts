@@ -14,7 +14,7 @@ export function settlingAdvice(run: TestRun): string | undefined {
         ? 'while it then waited'
         : `after a further wait of ${seconds(waitedMicros)}`
     const advice = workload.system?.settleMicros
-      ? ', as settleMs asks'
+      ? '. The wait is never shorter than settleMs'
       : ". If your data is meant to expire, give settleMs: 0 in the system's file"
     return `everything held at ${seconds(heldMicros)}, and the run failed only ${when}${advice}`
   }

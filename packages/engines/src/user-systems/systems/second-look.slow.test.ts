@@ -47,6 +47,32 @@ test('a final request that uses up what it returns is not blamed for the second 
   expect([verdict, operations.invoked]).toEqual(['held', 1])
 })
 
+test('a final request that succeeds only once is not blamed either', async () => {
+  const members = `readOnly: [], client() {
+    let calls = 0
+    return { read: () => (++calls > 1 ? Promise.reject(new Error('closed')) : []) }
+  }`
+  expect((await run(ledgerService({ members }), { rate: 0 })).verdict).toBe('held')
+})
+
+test('a repeated final request that contradicts the model is a violation', async () => {
+  const members = `readOnly: [], client: () => ({ read: () => [1] }),
+    model: { initial: 0, step: (count) => [count + 1, [count + 1]] }`
+  expect((await run(ledgerService({ members }), { rate: 0 })).verdict).toBe('violated')
+})
+
+test('a final write that takes a moment to show does not cost the second look', async () => {
+  const members = `readOnly: [], client() {
+    const words = []
+    setTimeout(() => words.push('late'), 30_000)
+    let calls = 0
+    return { read: () => (++calls === 2 ? ['pending'] : words) }
+  }`
+  const system = ledgerService({ isWrong: 'words.length > 0', members })
+  const { properties } = await run(system, { rate: 0 })
+  expect(properties.find(({ verdict }) => verdict === 'violated')?.detail).toBe('late')
+})
+
 test('a shrunk plan keeps the second look that its failure needs', async () => {
   const { shrunk } = await run(lateWordIsWrong(30_000), { shrink: true })
   expect(shrunk).toMatchObject({ detail: 'late', faults: [], minimal: true })
