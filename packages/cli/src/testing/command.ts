@@ -81,5 +81,8 @@ export async function quorateJson(...args: readonly string[]): Promise<any> {
 
 /** A search logs its progress once it has taken two seconds, which depends on the machine. A test also announces its violation. */
 export function withoutProgress(stderr: string): string {
-  return stderr.replace(/^(after [\d,]+ s: |Seed \d+ violates ).*\n/gm, '')
+  return stderr.replace(
+    /^(after [\d,]+ s: |Seed \d+ violates [\s\S]*?^ {2}To repeat it: ).*\n/gm,
+    '',
+  )
 }
