@@ -194,6 +194,8 @@ function declareTypes() {
     join(root, 'node_modules/typescript/bin/tsc'),
     '-p',
     join(cli, 'tsconfig.library.json'),
+    // `npm run typecheck` checks these files, and the check takes two thirds of the time.
+    '--noCheck',
   ]
   const { status } = spawnSync(process.execPath, tsc, { stdio: 'inherit' })
   if (status !== 0) throw new Error('tsc failed')
