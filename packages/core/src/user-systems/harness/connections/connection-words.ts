@@ -78,8 +78,10 @@ export class ConnectionWords {
         ? plainOutput({ label: 'data', detail: textOf(head) ?? '' })
         : undefined
     if (side === 'client') this.#route = routeOf(label)
+    // A server also answers a connection on which no request has come in time.
+    if (this.#route === undefined) return { words: `answers ${label.slice(0, 3)}` }
     const words = side === 'client' ? 'sends' : `answers ${label.slice(0, 3)} to`
-    return { words: `${words} ${this.#route}`, isRead: this.#route?.startsWith('GET ') ?? false }
+    return { words: `${words} ${this.#route}`, isRead: this.#route.startsWith('GET ') }
   }
 
   /** Protocols such as PostgreSQL's start TLS after some plain text, so every write may begin a handshake. */

@@ -59,6 +59,11 @@ test('an answer in HTTP is named by its route, and a body is no output of its ow
   ])
 })
 
+test('an answer without a request is named by its status', () => {
+  const timeout = 'HTTP/1.1 408 Request Timeout\r\n\r\n'
+  expect(outputsOf(['server', timeout])).toEqual([{ words: 'answers 408' }])
+})
+
 test('a message of an unknown protocol is named by its first words', () => {
   expect(sent('{"type":"append","term":3}\n', '\x00\x01\x02')).toEqual([
     'sends data type append',
