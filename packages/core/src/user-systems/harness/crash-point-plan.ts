@@ -26,7 +26,7 @@ import type { TestRun } from './test-run.ts'
 
 const seedsPerTurn = 3
 const firstSeed = 2
-/** Of this many turns, the last has long pauses in place of crashes. */
+/** One second run in this many has long pauses in place of crashes. */
 const turnsPerPauses = 3
 /** The wall clock reaches a full hour this long after the test has begun. */
 const fullHourMicros = 3 * microsPerSecond
@@ -55,7 +55,7 @@ const it: Target = { kind: 'it' }
 /** What the faults of one second run are drawn from. */
 interface Aim {
   readonly settings: TestSettings
-  /** The points of the roles that its faults may strike, in an order that does not depend on the run. */
+  /** The crash points of the seed's first run. */
   readonly points: readonly CrashPoint[]
   readonly turn: number
   readonly random: Random
@@ -81,7 +81,7 @@ export function drawCrashPointPlan(
     { settings, points: first.crashPoints?.all ?? [], turn, random },
     limitMicros,
   )
-  // It needs to show none of the evidence that random faults must show.
+  // With `nemeses`, the report would demand evidence of random faults, which this run does not have.
   const own = { ...settings, nemeses: [], timeLimitSeconds: endMicros / microsPerSecond }
   if (own.rate * own.timeLimitSeconds > maxRequests) return undefined
   const plan = drawPlan(own, seed)
@@ -176,7 +176,7 @@ function crashes(aim: Aim, strikesMicros: Micros[]): TestFault[] {
     ...atCommon.map((trigger, i) => crash(strikesMicros[i] as Micros, trigger)),
     ...atRare.map((trigger) => crash(firstMicros, trigger)),
     ...takeover(settings, kinds[0] as Kind, strikesMicros[1] ?? firstMicros),
-    // A crash before the first step of a job has no effect, and a crash before its second step has the most.
+    // A crash before a job's first step has no effect, so these let at least one step pass.
     atNew(fullHourMicros - 100_000, 1 + (turn % 3)),
     atNew(firstMicros + gapMicros, 1 + ((turn + 1) % 2)),
   ]
@@ -196,7 +196,7 @@ function pauses(
   )
 }
 
-/** A holder that crashes for longer than its lease makes another host take over. */
+/** A leader that is down for a whole lease makes another host take over. */
 function takeover(settings: TestSettings, kind: Kind, atMicros: Micros): TestFault[] {
   const { election } = workloadNamed(settings.workload).system?.leases ?? {}
   const holder: Target = { kind: 'role', role: 'holder' }
