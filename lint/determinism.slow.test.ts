@@ -171,6 +171,33 @@ for (const source of ["v === 'held'", "v as 'held'", "['held'].indexOf('held')",
   plant(inCore, `${source} produces no verdict`, withVerdict(source))
 plant('packages/cli/src/testing', 'a test may expect held', withVerdict("'held'"))
 
+const withError = (source: string) =>
+  `export const f = (error: Error, reason: string, word: string) => ${source}`
+for (const source of [
+  '/no leader/.test(error.message)',
+  "/(\\d+)/.exec(error.stack ?? '')",
+  "error.message.includes('no leader')",
+  'error.message.toLowerCase().startsWith(word)',
+  "String(error).endsWith('leader')",
+  "reason.replace(/^.*, because /, '')",
+  "reason.split(' because ')",
+  "error.message === 'stopped'",
+  "'no leader' !== reason",
+  "{ switch (reason) { case 'no leader': return 1 } }",
+  "{ const { message: said } = error; return said.includes('leader') }",
+  "{ const [first = ''] = error.message.split('\\n'); return /leader/.test(first) }",
+])
+  plant(inCore, `${source} matches an error's text`, withError(source), 'error-text(no-matching)')
+for (const source of [
+  'error.message === word',
+  "reason === 'removed' || error.message === ''",
+  "error.message.split('\\n')[0]?.replace(/\\s+/g, ' ')",
+  "word.startsWith('no leader')",
+  "\n// oxlint-disable-next-line error-text/no-matching -- advice\nreason.includes('SSL')",
+])
+  plant(inCore, `${source.trim()} depends on no wording of ours`, withError(source))
+plant('packages/cli/src/testing', 'a test may match a text', withError("reason.includes('a')"))
+
 describe('the linter', () => {
   /** The rules that each planted file breaks, found with this repository's own configuration. */
   const findings = lintPlanted()
