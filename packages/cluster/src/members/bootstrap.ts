@@ -142,6 +142,7 @@ export function lostDataError(
       : 'Start it'
   return new NotAMemberError(
     `node ${self} has lost its data: it has run before with other data than ${directory} holds, so it must not vote.${source}${written} ${start} with its own directory, ${remedy}`,
+    { kind: 'lost data' },
   )
 }
 
@@ -149,12 +150,14 @@ export function lostDataError(
 export function addressTakenError(options: NodeOptions): NotAMemberError {
   return new NotAMemberError(
     `this node has lost its data: ${options.directory} is empty, but a running cluster has a member at its address. To found a new cluster here, stop the nodes of the old one. Otherwise start this node with its own directory, or with an empty one and ${howToRejoin(options)}`,
+    { kind: 'lost data' },
   )
 }
 
 export function removedError(node: NodeId, options: NodeOptions): NotAMemberError {
   return new NotAMemberError(
     `node ${node} was removed from its cluster: to come back as a new member, start with an empty directory and ${howToJoin(options)}`,
+    { kind: 'removed' },
   )
 }
 

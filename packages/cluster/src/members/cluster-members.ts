@@ -27,6 +27,7 @@ import type { Transport } from '../network/transport.ts'
 import { hasValidChecksum } from '../storage/checksummed-file.ts'
 import { ignoredParameter } from './bootstrap.ts'
 import { hasClientData } from './client-data.ts'
+import { failedChangeRefusal, unlistedAddressRefusal } from './join-refusals.ts'
 import { watchForLostEntries } from './lost-entries.ts'
 import { isUpgradedDirectory, memberPath, writeIdentity } from './member-identity.ts'
 import { activeEntries, Change } from './member-table.ts'
@@ -290,16 +291,14 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     const isListed = activeEntries(this.#known.identity.table).some(
       (entry) => entry.address === address,
     )
-    if (mustBeListed && !isListed) {
-      throw new Error(
-        `no member has the peer address ${address}: run 'etcdctl member add' first, and use the settings that it prints`,
-      )
-    }
+    if (mustBeListed && !isListed) throw unlistedAddressRefusal(address)
     this.#latestJoins.set(address, change)
     const isSuperseded = () => this.#latestJoins.get(address) !== change
     try {
       const self = await this.#change({ ...change, address }, isSuperseded)
       return encode(MemberIdentity, { ...this.#known.identity, self })
+    } catch (error) {
+      throw error instanceof MembershipError ? failedChangeRefusal(error) : error
     } finally {
       if (!isSuperseded()) this.#latestJoins.delete(address)
     }
@@ -418,9 +417,9 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
         this.#known.adopt({ ...answer.table, entries: [...answer.table.entries] })
         return answer.node
       }
-      const mayRetry =
-        answer.reason === 'no leader' && performance.now() < deadlineMs && !this.#isStopped
-      if (!mayRetry) throw new MembershipError(answer.reason)
+      const { reason: kind } = answer
+      const mayRetry = kind === 'no leader' && performance.now() < deadlineMs && !this.#isStopped
+      if (!mayRetry) throw new MembershipError(kind)
       await sleep(pauseMs)
     }
   }

@@ -7,6 +7,7 @@ import type { Address } from '../network/address.ts'
 import { addressText } from '../network/address.ts'
 import { type HandshakeMessage, joinTimeoutMs } from '../network/handshake.ts'
 import { sendHandshake } from '../network/handshake-request.ts'
+import type { RefusalKind } from '../network/peer-refusal.ts'
 import { sanitizePeerText } from '../network/peer-text.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { Change } from './member-table.ts'
@@ -15,6 +16,17 @@ import { peerAddressOf } from './peer-addresses.ts'
 /** Unreachable members are retried for this long, since they may be starting too. */
 const retryWindowMs = 2_000
 const pauseMs = 250
+
+/** No member has let this node join. */
+class JoinError extends NotAMemberError {
+  /** The kinds of the refusals, one for each member that has refused. */
+  readonly refusalKinds: readonly RefusalKind[]
+
+  constructor(message: string, refusalKinds: readonly RefusalKind[]) {
+    super(message)
+    this.refusalKinds = refusalKinds
+  }
+}
 
 /**
  * Requests to join the cluster through a running member, and returns the new member's identity.
@@ -27,7 +39,7 @@ export async function requestJoin(
   try {
     return await askMembers(options, join, options.etcd !== undefined)
   } catch (error) {
-    if (!(error instanceof NotAMemberError && error.message.includes('no such member'))) throw error
+    if (!isRefusedAs(error, 'no such member')) throw error
     // This node may have replaced that member already, and crashed before it stored the answer. The successor then
     // has this node's address, and is replaced in turn.
     return await askMembers(options, { ...join, replaces: undefined }, true).catch(
@@ -37,8 +49,13 @@ export async function requestJoin(
 }
 
 /** Whether a join was refused because the member to be replaced does not exist. */
-export function isUnlisted({ message }: Error): boolean {
-  return /no such member|no member has the peer address/.test(message)
+export function isUnlisted(error: Error): boolean {
+  return isRefusedAs(error, 'no such member') || isRefusedAs(error, 'unlisted address')
+}
+
+/** Whether this is the error of a join that at least one member has refused in this way. */
+export function isRefusedAs(error: unknown, kind: RefusalKind): boolean {
+  return error instanceof JoinError && error.refusalKinds.includes(kind)
 }
 
 /** @param mustBeListed whether a member must already have this node's address */
@@ -56,7 +73,7 @@ async function askMembers(
   const deadlineMs = performance.now() + retryWindowMs
   for (;;) {
     const failures: string[] = []
-    let wasRefused = false
+    const refusalKinds: RefusalKind[] = []
     for (const member of through) {
       const answer = await sendHandshake(
         options.etcd ? member : await peerAddressOf(member, tls),
@@ -65,13 +82,17 @@ async function askMembers(
         joinTimeoutMs,
       )
       if (answer.kind === 'joined') return decode(MemberIdentity, answer.identity)
-      wasRefused ||= answer.kind === 'refused'
-      const reason = answer.kind === 'welcome' ? 'its reply is not one to a join' : answer.reason
+      let reason = answer.kind === 'unanswered' ? answer.reason : 'its reply is not one to a join'
+      if (answer.kind === 'refused') {
+        reason = answer.refusal.message
+        refusalKinds.push(answer.refusal.kind)
+      }
       failures.push(`${addressText(member)}: ${sanitizePeerText(reason)}`)
     }
-    if (wasRefused || performance.now() > deadlineMs) {
-      throw new NotAMemberError(
+    if (refusalKinds.length > 0 || performance.now() > deadlineMs) {
+      throw new JoinError(
         `cannot join through ${failures.join('; ')}${openNetworkHint(protocol)}`,
+        refusalKinds,
       )
     }
     await sleep(pauseMs)

@@ -21,6 +21,13 @@ import { DataLossError, LogDamageError } from '../storage/log-format.ts'
 /** This node cannot be a member with this directory and these flags. The message says what to do. */
 export class NotAMemberError extends Error {
   override readonly name = 'NotAMemberError'
+  /** Present if the cluster has shown that a member has lost its data, or that this node was removed. */
+  readonly kind?: 'lost data' | 'removed'
+
+  constructor(message?: string, options?: ErrorOptions & Pick<NotAMemberError, 'kind'>) {
+    super(message, options)
+    if (options?.kind) this.kind = options.kind
+  }
 }
 
 export function withNewDirectory(identity: MemberIdentity): MemberIdentity {

@@ -130,7 +130,8 @@ export class RefusedPeers {
     if (2 * otherPart.length <= voters.length)
       return this.#warnOnce(`${found}. The two nodes refuse each other until it is replaced`)
     const message = `${found}, and either node may lack acknowledged writes. Stop all nodes, and run 'quorate recover' on all their data directories`
-    if (this.#accepted.has(member)) this.#parts.stop(new NotAMemberError(message))
+    if (this.#accepted.has(member))
+      this.#parts.stop(new NotAMemberError(message, { kind: 'lost data' }))
     else this.#warnOnce(message)
   }
 

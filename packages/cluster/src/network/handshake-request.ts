@@ -6,11 +6,14 @@ import {
   encodeHandshake,
   type HandshakeMessage,
   maxHandshakeBytes,
+  receivedRefusal,
 } from './handshake.ts'
+import type { PeerRefusal } from './peer-refusal.ts'
 import { dialPeer, type NodeTls } from './tls.ts'
 
 type Reply =
-  | (HandshakeMessage & { kind: 'welcome' | 'joined' | 'refused' })
+  | (HandshakeMessage & { kind: 'welcome' | 'joined' })
+  | { kind: 'refused'; refusal: PeerRefusal }
   | { kind: 'unanswered'; reason: string }
 
 /** Sends one handshake message to a peer port, and closes the connection after the reply. */
@@ -24,6 +27,7 @@ export function sendHandshake(
   return new Promise((resolve) => {
     let reason =
       'no member answers there; check the address, and that both nodes use TLS with the same authority, or neither'
+    let refusal: PeerRefusal | undefined
     const socket = dialPeer(address, tls, () => writeFrame(socket, encodeHandshake(handshake)))
     const deadline = setTimeout(() => socket.destroy(), timeoutMs)
     // This process may have been paused, so let it see first whether the connection was made.
@@ -34,8 +38,13 @@ export function sendHandshake(
       try {
         decoder.feed(chunk as Buffer, (frame) => {
           const reply = decodeHandshake(frame)
-          if (reply.kind === 'welcome' || reply.kind === 'joined' || reply.kind === 'refused')
-            resolve(reply)
+          if (refusal) refusal = receivedRefusal(refusal.message, reply)
+          else if (reply.kind === 'welcome' || reply.kind === 'joined') resolve(reply)
+          else if (reply.kind === 'refused') {
+            // Its kind follows, or an older peer ends the connection.
+            refusal = receivedRefusal(reply.reason)
+            return
+          }
           socket.destroy()
         })
       } catch {
@@ -48,7 +57,7 @@ export function sendHandshake(
     socket.on('close', () => {
       clearTimeout(deadline)
       clearTimeout(connectDeadline)
-      resolve({ kind: 'unanswered', reason })
+      resolve(refusal ? { kind: 'refused', refusal } : { kind: 'unanswered', reason })
     })
   })
 }

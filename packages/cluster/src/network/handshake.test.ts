@@ -5,9 +5,9 @@ import {
   type LocalNode,
   magic,
   refusalOf,
-  suggestsOtherCluster,
   version,
 } from './handshake.ts'
+import { kindOfOlderRefusal } from './older-refusals.ts'
 
 const local: LocalNode = {
   protocol: 'raft',
@@ -29,17 +29,17 @@ const hello: Hello = {
   challenge: new Uint8Array(challengeBytes),
 }
 
-function refusalWith(change: Partial<Hello>): string {
-  return refusalOf({ ...hello, ...change }, local, false) ?? expect.unreachable('it is accepted')
-}
-
-test.for([{ cluster: 'bank' }, { to: 1 }, { from: 2 }])(
-  'the refusal of a hello with %j suggests another cluster',
-  (change) => {
-    expect(refusalWith(change)).toSatisfy(suggestsOtherCluster)
+test.for([
+  [{ cluster: 'bank' }, 'other cluster'],
+  [{ to: 1 }, 'other cluster'],
+  [{ from: 2 }, 'other cluster'],
+  [{ protocol: 'pbft' }, 'other'],
+  [{ version: 0 }, 'other'],
+] as const)(
+  'a hello with %j is refused as "%s", in words that older peers know',
+  ([change, kind]) => {
+    const refusal =
+      refusalOf({ ...hello, ...change }, local, false) ?? expect.unreachable('it is accepted')
+    expect([refusal.kind, kindOfOlderRefusal(refusal.message)]).toEqual([kind, kind])
   },
 )
-
-test('the refusal of an old wire version does not suggest another cluster', () => {
-  expect(refusalWith({ version: 0 })).not.toSatisfy(suggestsOtherCluster)
-})

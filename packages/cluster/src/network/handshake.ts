@@ -12,6 +12,8 @@ import {
   union,
 } from '@quorate/core/model'
 import type { NodeKeys } from './node-keys.ts'
+import { kindOfOlderRefusal } from './older-refusals.ts'
+import { PeerRefusal, refusalKindNamed } from './peer-refusal.ts'
 
 /**
  * The peer handshake. The dialling node sends `hello`, with its own number and the one that it expects.
@@ -57,6 +59,8 @@ export const HandshakeMessage = union({
    * is accepted only if a member already has the node's address.
    */
   joinAsListed: { protocol: text, request: bytes },
+  /** Follows `refused`, with its `RefusalKind`. Versions up to 0.7.0 do not send it, and hang up before they read it. */
+  refusedAs: { refusalKind: text },
 })
 export type HandshakeMessage = Infer<typeof HandshakeMessage>
 export type Hello = Extract<HandshakeMessage, { kind: 'hello' }>
@@ -100,7 +104,7 @@ export interface PeerAuthorizer {
   /** Called when a node of the cluster with this name sends `hello`, whether or not it is then accepted. */
   dialled?(cluster: string, from: NodeId): void
   /**
-   * Why the peer with this identity is refused; undefined if it is accepted.
+   * Why the peer with this identity is not a member of this node's cluster; undefined if it is accepted.
    * @throws if the identity is malformed
    */
   refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined
@@ -119,22 +123,46 @@ export interface LocalNode {
   readonly keys: NodeKeys | undefined
 }
 
-/** Why this node refuses the hello, as a one-line message; undefined if it accepts. */
-export function refusalOf(hello: Hello, party: LocalNode, hasGate: boolean): string | undefined {
-  return (
-    wanted('the magic', hello.magic, magic) ??
-    versionRefusal(Math.min(hello.version, version)) ??
-    clusterRefusal(hello, party) ??
-    (hello.to === party.self
-      ? undefined
-      : `it is node ${party.self}, but node ${hello.to} was dialled`) ??
-    ((hello.from >= party.nodes && !hasGate) || hello.from === party.self
-      ? `node ${hello.from} is not a peer: there are nodes 0 to ${party.nodes - 1}`
-      : undefined) ??
-    (hello.challenge.length === challengeBytes
-      ? undefined
-      : `a challenge of ${hello.challenge.length} bytes: it must have ${challengeBytes}`)
+/** Why this node refuses the hello; undefined if it accepts. */
+export function refusalOf(
+  hello: Hello,
+  party: LocalNode,
+  hasGate: boolean,
+): PeerRefusal | undefined {
+  const mismatch =
+    wanted('the magic', hello.magic, magic) ?? versionRefusal(Math.min(hello.version, version))
+  if (mismatch !== undefined) return new PeerRefusal('other', mismatch)
+  const refusal = clusterRefusal(hello, party) ?? nodeRefusal(hello, party, hasGate)
+  if (refusal !== undefined || hello.challenge.length === challengeBytes) return refusal
+  return new PeerRefusal(
+    'other',
+    `a challenge of ${hello.challenge.length} bytes: it must have ${challengeBytes}`,
   )
+}
+
+function nodeRefusal(
+  { from, to }: Hello,
+  { self, nodes }: LocalNode,
+  hasGate: boolean,
+): PeerRefusal | undefined {
+  if (to !== self)
+    return new PeerRefusal('other cluster', `it is node ${self}, but node ${to} was dialled`)
+  if (from !== self && (from < nodes || hasGate)) return undefined
+  return new PeerRefusal(
+    'other cluster',
+    `node ${from} is not a peer: there are nodes 0 to ${nodes - 1}`,
+  )
+}
+
+/** Why this node refuses the identity that a peer has sent; undefined if it accepts. */
+export function identityRefusal(
+  gate: PeerAuthorizer | undefined,
+  peer: NodeId,
+  identity: Uint8Array,
+  isOutgoing: boolean,
+): PeerRefusal | undefined {
+  const reason = gate?.refusalOf(peer, identity, isOutgoing)
+  return reason === undefined ? undefined : new PeerRefusal('other cluster', reason)
 }
 
 export function versionRefusal(agreed: number): string | undefined {
@@ -152,20 +180,21 @@ export function downgradeRefusal(agreed: number, minVersion: number): string | u
 export function clusterRefusal(
   theirs: Pick<LocalNode, 'protocol' | 'cluster'>,
   party: LocalNode,
-): string | undefined {
-  return (
-    wanted('protocol', theirs.protocol, party.protocol) ??
-    wanted('cluster', theirs.cluster, party.cluster)
-  )
+): PeerRefusal | undefined {
+  const protocol = wanted('protocol', theirs.protocol, party.protocol)
+  if (protocol !== undefined) return new PeerRefusal('other', protocol)
+  const cluster = wanted('cluster', theirs.cluster, party.cluster)
+  return cluster === undefined ? undefined : new PeerRefusal('other cluster', cluster)
 }
 
 /**
- * Whether a refusal, by `refusalOf` or by `KnownMembers.checkPeer`, suggests that the two nodes belong to different
- * clusters. `refused` carries only text, and its encoding is fixed. Released versions send and match these phrases, so
- * they are part of the wire format and must not be reworded.
+ * The refusal that a peer has sent.
+ * @param next the message after `refused`; undefined if the peer has ended the connection instead
  */
-export function suggestsOtherCluster(reason: string): boolean {
-  return /another list of members|another cluster|dialled|is not a peer|cluster '/.test(reason)
+export function receivedRefusal(reason: string, next?: HandshakeMessage): PeerRefusal {
+  const kind =
+    next?.kind === 'refusedAs' ? refusalKindNamed(next.refusalKind) : kindOfOlderRefusal(reason)
+  return new PeerRefusal(kind, reason)
 }
 
 function wanted(what: string, theirs: string | number, ours: string | number): string | undefined {

@@ -12,6 +12,7 @@ import {
   type Hello,
   handshakeTimeoutMs,
   identityOf,
+  identityRefusal,
   isProven,
   joinTimeoutMs,
   type LocalNode,
@@ -22,6 +23,7 @@ import {
   refusalOf,
   version,
 } from './handshake.ts'
+import { PeerRefusal } from './peer-refusal.ts'
 
 export interface IncomingConnectionOptions {
   readonly party: LocalNode
@@ -135,12 +137,14 @@ export class IncomingConnection {
     const hello = this.#hello
     if (handshake.kind !== 'proof') throw new Error(`'${handshake.kind}' instead of 'proof'`)
     if (!isProven(party.keys, hello.from, 'proof', hello, this.#challenge, handshake.proof)) {
-      return this.#refuse(`you cannot prove that you are node ${hello.from}`)
+      return this.#refuse(
+        new PeerRefusal('other', `you cannot prove that you are node ${hello.from}`),
+      )
     }
-    const reason =
-      gate?.refusalOf(hello.from, handshake.identity, false) ??
+    const refusal =
+      identityRefusal(gate, hello.from, handshake.identity, false) ??
       refusalOf(hello, party, gate !== undefined)
-    if (reason !== undefined) return this.#refuse(reason)
+    if (refusal !== undefined) return this.#refuse(refusal)
     this.#isOpen = true
     this.#decoder.maxBytes = this.#options.maxFrameBytes
     clearTimeout(this.#deadline)
@@ -159,10 +163,10 @@ export class IncomingConnection {
     const to = mayBeOutdated ? party.self : hello.to
     const mayLackName = gate?.isRestored || gate?.mayBelongTo?.(hello.cluster, hello.from)
     const cluster = mayLackName ? party.cluster : hello.cluster
-    const reason =
-      refusalOf({ ...hello, to, cluster }, party, gate !== undefined) ??
-      this.#options.refuses(hello)
-    if (reason !== undefined) return this.#refuse(reason)
+    const refusal = refusalOf({ ...hello, to, cluster }, party, gate !== undefined)
+    if (refusal !== undefined) return this.#refuse(refusal)
+    const reason = this.#options.refuses(hello)
+    if (reason !== undefined) return this.#refuse(new PeerRefusal('other', reason))
     this.#hello = hello
     writeFrame(
       this.#socket,
@@ -179,9 +183,11 @@ export class IncomingConnection {
 
   async #join(handshake: HandshakeMessage & { kind: 'join' | 'joinAsListed' }): Promise<void> {
     const { party, gate } = this.#options
-    const reason = clusterRefusal({ cluster: party.cluster, ...handshake }, party)
-    if (reason !== undefined || gate === undefined)
-      return this.#refuse(reason ?? 'the members of this cluster are fixed')
+    const refusal = clusterRefusal({ cluster: party.cluster, ...handshake }, party)
+    if (refusal !== undefined || gate === undefined)
+      return this.#refuse(
+        refusal ?? new PeerRefusal('other', 'the members of this cluster are fixed'),
+      )
     this.#decoder.stop()
     clearTimeout(this.#deadline)
     this.#deadline = setTimeout(() => this.close(), joinTimeoutMs)
@@ -195,13 +201,16 @@ export class IncomingConnection {
       )
       this.#socket.end()
     } catch (error) {
-      this.#refuse((error as Error).message)
+      this.#refuse(
+        error instanceof PeerRefusal ? error : new PeerRefusal('other', (error as Error).message),
+      )
     }
   }
 
-  #refuse(reason: string): void {
+  #refuse({ kind, message }: PeerRefusal): void {
     this.#decoder.stop()
-    writeFrame(this.#socket, encodeHandshake({ kind: 'refused', reason }))
+    writeFrame(this.#socket, encodeHandshake({ kind: 'refused', reason: message }))
+    writeFrame(this.#socket, encodeHandshake({ kind: 'refusedAs', refusalKind: kind }))
     this.#socket.end()
   }
 }

@@ -11,17 +11,21 @@ import {
   decodeHandshake,
   downgradeRefusal,
   encodeHandshake,
+  type HandshakeMessage,
   type Hello,
   identityOf,
+  identityRefusal,
   isProven,
   type LocalNode,
   magic,
   maxHandshakeBytes,
   type PeerAuthorizer,
   prove,
+  receivedRefusal,
   version,
   versionRefusal,
 } from './handshake.ts'
+import { PeerRefusal, type RefusalKind } from './peer-refusal.ts'
 import { dialPeer, type NodeTls } from './tls.ts'
 
 export interface OutgoingLinkOptions {
@@ -40,8 +44,8 @@ export interface OutgoingLinkOptions {
   readonly silenceMs: number
   /** Called when the connection is ready. Clients of the peer connect to `clientPort`. */
   opened(clientPort: number): void
-  /** Called when the connection is lost or could not be made. */
-  closed(reason: string): void
+  /** Called when the connection is lost or could not be made. It gets a kind if either node has refused the other. */
+  closed(reason: string, refusalKind: RefusalKind | undefined): void
 }
 
 /** The traffic between this node and one peer, for the metrics. */
@@ -206,7 +210,8 @@ export class OutgoingLink {
       clientPort: party.clientPort,
       challenge: randomBytes(challengeBytes),
     }
-    let reason = 'the peer closed the connection'
+    let failure: Error | undefined
+    let refusal: PeerRefusal | undefined
     const decoder = new FrameDecoder(maxHandshakeBytes)
     let chunksReceived = 0
     const silence = setTimeout(() => {
@@ -216,38 +221,54 @@ export class OutgoingLink {
         if (chunksReceived === chunksBefore) socket.destroy(new Error('the peer is silent'))
       })
     }, silenceMs)
+    const onFrame = (frame: Uint8Array) => {
+      const handshake = decodeHandshake(frame)
+      if (refusal) {
+        refusal = receivedRefusal(refusal.message, handshake)
+        decoder.stop()
+        socket.destroy()
+      } else if (handshake.kind === 'refused') refusal = receivedRefusal(handshake.reason)
+      else this.#onHandshake(socket, hello, handshake)
+    }
     socket.on('data', (chunk) => {
       chunksReceived += 1
       silence.refresh()
       try {
-        decoder.feed(chunk as Buffer, (frame) => this.#onHandshake(socket, hello, frame))
+        decoder.feed(chunk as Buffer, onFrame)
       } catch (error) {
         socket.destroy(error as Error)
       }
     })
+    // An older peer sends nothing after `refused`.
+    socket.on('end', () => refusal && socket.destroy())
     socket.on('drain', () => this.#flush())
     socket.on('error', (error) => {
-      reason = error.message
+      failure = error
     })
     socket.on('close', () => {
       clearTimeout(silence)
-      if (this.#socket !== socket) return
-      this.#socket = undefined
-      this.traffic.failures += 1
-      this.#options.closed(reason)
-      this.#waitAndDial()
+      if (this.#socket === socket) this.#onClose(refusal, failure)
     })
+  }
+
+  #onClose(refusal: PeerRefusal | undefined, failure: Error | undefined): void {
+    this.#socket = undefined
+    this.traffic.failures += 1
+    if (refusal) this.#options.closed(`the peer refused: ${refusal.message}`, refusal.kind)
+    else {
+      const kind = failure instanceof PeerRefusal ? failure.kind : undefined
+      this.#options.closed(failure?.message ?? 'the peer closed the connection', kind)
+    }
+    this.#waitAndDial()
   }
 
   /**
    * Handles the peer's handshake reply.
    * @throws if the connection cannot be used
    */
-  #onHandshake(socket: Socket, hello: Hello, frame: Uint8Array): void {
+  #onHandshake(socket: Socket, hello: Hello, handshake: HandshakeMessage): void {
     const { party, peer } = this.#options
-    const handshake = decodeHandshake(frame)
     if (this.#state === 'open' && handshake.kind === 'alive') return
-    if (handshake.kind === 'refused') throw new Error(`the peer refused: ${handshake.reason}`)
     if (this.#state !== 'handshake' || handshake.kind !== 'welcome') {
       throw new Error(`the peer sent an unexpected '${handshake.kind}'`)
     }
@@ -260,14 +281,14 @@ export class OutgoingLink {
       versionRefusal(handshake.version) ??
       downgradeRefusal(handshake.version, this.#options.minVersion())
     if (mismatch !== undefined) throw new Error(mismatch)
-    const reason = gate?.refusalOf(peer, handshake.identity, true)
-    if (reason !== undefined && !gate?.mustInform?.(handshake.identity)) throw new Error(reason)
+    const refusal = identityRefusal(gate, peer, handshake.identity, true)
+    if (refusal && !gate?.mustInform?.(handshake.identity)) throw refusal
     // The peer's identity may have changed its address, which closes this link.
     if (this.#socket !== socket) return
     const ours = prove(party.keys, 'proof', hello, challenge)
     writeFrame(socket, encodeHandshake({ kind: 'proof', proof: ours, identity: identityOf(gate) }))
     // The peer refuses this node in turn, which ends the connection.
-    if (reason !== undefined) return
+    if (refusal) return
     this.#state = 'open'
     this.version = handshake.version
     this.#backoff.reset()

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -9,6 +10,7 @@ import { RawPeer, until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { writeFrame } from './frame-writer.ts'
 import { encodeHandshake, type LocalNode } from './handshake.ts'
+import { sendHandshake } from './handshake-request.ts'
 import { ensureNodeKey, readNodeKeys, writePublicKeys } from './node-keys.ts'
 import { Transport, type TransportEvent, type TransportOptions } from './transport.ts'
 
@@ -104,6 +106,7 @@ test('nodes with the wrong protocol, cluster or id are refused with a reason', a
     kind: 'disconnected',
     peer: 0,
     reason: "the peer refused: protocol 'other' is not 'test'",
+    refusalKind: 'other',
   })
   const cases = [
     [{ cluster: 'd' }, "cluster 'd' is not 'c'"],
@@ -118,8 +121,43 @@ test('nodes with the wrong protocol, cluster or id are refused with a reason', a
     const peer = rawPeer(ports[0])
     peer.hello(changes)
     await until(() => peer.isClosed)
-    expect(peer.handshakes).toEqual([{ kind: 'refused', reason }])
+    expect(peer.handshakes).toMatchObject([{ kind: 'refused', reason }, { kind: 'refusedAs' }])
   }
+})
+
+test.for([
+  ['its kind, whatever its words', 'go away', 'other cluster', 'other cluster'],
+  ['its kind, even if its words suggest another', 'it was dialled', 'other', 'other'],
+  ['no kind that this version lacks', 'it was dialled', 'a later kind', 'other'],
+  [
+    'its words, if the peer is too old to send a kind',
+    'it was dialled',
+    undefined,
+    'other cluster',
+  ],
+] as const)('a refusal is known by %s', async ([, reason, sent, expected]) => {
+  const { ends, ports } = await makeEnds()
+  const server = createServer((socket) => {
+    socket.on('error', () => {})
+    socket.once('data', () => {
+      writeFrame(socket, encodeHandshake({ kind: 'refused', reason }))
+      // The kind may arrive in a later packet.
+      setTimeout(() => {
+        if (sent) writeFrame(socket, encodeHandshake({ kind: 'refusedAs', refusalKind: sent }))
+        socket.end()
+      }, 10)
+    })
+  }).listen(ports[1], '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const [{ transport, events }] = ends
+  await transport.start()
+  await until(() => events.length > 0)
+  expect(events[0]).toMatchObject({ reason: `the peer refused: ${reason}`, refusalKind: expected })
+  const request = { kind: 'joinAsListed', protocol: 'test', request: new Uint8Array() } as const
+  expect(
+    await sendHandshake({ host: '127.0.0.1', port: ports[1] }, undefined, request, 60_000),
+  ).toMatchObject({ refusal: { kind: expected, message: reason } })
 })
 
 test('if nodes have keys, a peer that cannot sign is refused', async () => {
@@ -136,7 +174,7 @@ test('if nodes have keys, a peer that cannot sign is refused', async () => {
   const impostor = rawPeer(ports[0])
   await impostor.enter()
   await until(() => impostor.isClosed)
-  expect(impostor.handshakes.at(-1)).toEqual({
+  expect(impostor.handshakes).toContainEqual({
     kind: 'refused',
     reason: 'you cannot prove that you are node 1',
   })
@@ -192,7 +230,7 @@ for (const [name, reason, payload] of attacks) {
     const again = rawPeer(ports[0])
     again.hello({})
     await until(() => again.isClosed)
-    expect(again.handshakes).toEqual([{ kind: 'refused', reason: 'you sent garbage' }])
+    expect(again.handshakes[0]).toEqual({ kind: 'refused', reason: 'you sent garbage' })
     expect(a.received.map(({ text }) => text)).toEqual(['fine'])
     expect(a.events.filter(({ kind }) => kind === 'misbehaved')).toEqual([
       { kind: 'misbehaved', peer: 1, reason },

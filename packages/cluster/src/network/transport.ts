@@ -7,12 +7,19 @@ import { downgradeRefusal, type LocalNode, type PeerAuthorizer, version } from '
 import { IncomingConnection } from './incoming-connection.ts'
 import { OutgoingLink, type PeerTraffic } from './outgoing-link.ts'
 import { callPrefix, PeerCalls } from './peer-calls.ts'
+import type { RefusalKind } from './peer-refusal.ts'
 import { createPeerServer, type NodeTls } from './tls.ts'
 
 /** Events on the network, for the log of the node. */
 export type TransportEvent =
   | { readonly kind: 'connected'; readonly peer: NodeId }
-  | { readonly kind: 'disconnected'; readonly peer: NodeId; readonly reason: string }
+  | {
+      readonly kind: 'disconnected'
+      readonly peer: NodeId
+      readonly reason: string
+      /** Present if one of the two nodes has refused the other. */
+      readonly refusalKind?: RefusalKind
+    }
   | { readonly kind: 'misbehaved'; readonly peer: NodeId; readonly reason: string }
 
 /** The options of a `Transport`. */
@@ -232,9 +239,10 @@ export class Transport {
         this.#clientPorts.set(peer, clientPort)
         report?.({ kind: 'connected', peer })
       },
-      closed: (reason) => {
+      closed: (reason, refusalKind) => {
         // Each reason is reported once, not at every failed attempt to connect.
-        if (reason !== lastReason) report?.({ kind: 'disconnected', peer, reason })
+        if (reason !== lastReason)
+          report?.({ kind: 'disconnected', peer, reason, ...(refusalKind && { refusalKind }) })
         lastReason = reason
         this.calls.disconnected(peer)
       },

@@ -17,6 +17,7 @@ import {
   removedError,
 } from '../members/bootstrap.ts'
 import { ClusterMembers, type ProgressEvent } from '../members/cluster-members.ts'
+import { isRefusedAs } from '../members/join.ts'
 import { checkNotLastCopy } from '../members/last-copy.ts'
 import { transferLeadership } from '../members/leadership-transfer.ts'
 import { fileOwnerOf, memberPath, NotAMemberError } from '../members/member-identity.ts'
@@ -260,7 +261,7 @@ async function repaired(
   options: NodeOptions,
   events: NodeEvents,
 ): Promise<MemberIdentity> {
-  if (error instanceof NotAMemberError && /has no leader|make a majority/.test(error.message))
+  if (error instanceof NotAMemberError && isRefusedAs(error, 'no majority'))
     error.message +=
       ". Start a majority of its nodes; if they are lost for good, stop the rest and run 'quorate recover' on their data directories"
   if (!(error instanceof DataLossError)) throw error

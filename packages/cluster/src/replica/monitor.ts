@@ -1,6 +1,5 @@
 import type { NodeId } from '@quorate/core/model'
 import { allHaveMet } from '../members/unmet-voters-warning.ts'
-import { suggestsOtherCluster } from '../network/handshake.ts'
 import { sanitizePeerText } from '../network/peer-text.ts'
 import type { TransportEvent } from '../network/transport.ts'
 import type { ClusterNode, NodeEvents } from '../node/cluster-node.ts'
@@ -23,6 +22,8 @@ interface Outage {
   readonly reported: Set<string>
 }
 
+type Disconnection = Pick<TransportEvent & { kind: 'disconnected' }, 'reason' | 'refusalKind'>
+
 /** Turns a node's events, and the changes of its status, into a replica's events. */
 export class Monitor {
   readonly nodeEvents: Omit<NodeEvents, 'failed' | 'output'> = {
@@ -38,7 +39,7 @@ export class Monitor {
   }
   readonly #report: Report
   readonly #warnedMs = new Map<string, number>()
-  readonly #causes = new Map<NodeId, string>()
+  readonly #causes = new Map<NodeId, Disconnection>()
   readonly #outages = new Map<NodeId, Outage>()
   #members: readonly MemberView[] = []
   #leader = { term: -1, seenMs: 0, isMissed: false }
@@ -63,7 +64,7 @@ export class Monitor {
 
   #onNetwork(event: TransportEvent): void {
     const { kind, peer } = event
-    if (kind === 'disconnected') this.#causes.set(peer, event.reason)
+    if (kind === 'disconnected') this.#causes.set(peer, event)
     if (kind === 'misbehaved') {
       const message = `node ${peer} sent a malformed message, and was disconnected: ${event.reason}`
       this.#warnRarely('network', `${kind} ${peer}`, message)
@@ -99,11 +100,12 @@ export class Monitor {
       return
     }
     this.#outages.set(node, outage)
-    const cause = this.#causes.get(node) ?? 'it does not answer'
+    const disconnection = this.#causes.get(node) ?? { reason: 'it does not answer' }
+    const cause = disconnection.reason
     if (performance.now() - sinceMs < graceMs) return
     if (reported.has(cause) || reported.size >= maxCausesPerOutage) return
     reported.add(cause)
-    const advice = adviceFor(cause)
+    const advice = adviceFor(disconnection)
     this.#emit('network', 'warning', `cannot reach ${nameOf(member)}: ${cause.trim()}. ${advice}`)
   }
 
@@ -147,11 +149,12 @@ export class Monitor {
   }
 }
 
-function adviceFor(cause: string): string {
-  if (/certificate|SSL|TLS/.test(cause))
+function adviceFor({ reason, refusalKind }: Disconnection): string {
+  // oxlint-disable-next-line error-text/no-matching -- OpenSSL's wording only chooses the advice
+  if (/certificate|SSL|TLS/.test(reason))
     return 'Check that each replica has a certificate for its address, from the authority in tls.ca'
   // The replica is running, so removing it would only hide a second cluster.
-  if (suggestsOtherCluster(cause))
+  if (refusalKind === 'other cluster')
     return "The replica at that address is not this member, and may be serving as another cluster. Check 'members' on both replicas, and start the one with the wrong data with an empty directory and 'join: true'"
   return 'If it is gone for good, call removeMember'
 }

@@ -1,5 +1,10 @@
-import { testMixedVersions, testRollingUpgrade } from './testing/upgrade-tests.ts'
+import {
+  testJoinsAcrossVersions,
+  testMixedVersions,
+  testRollingUpgrade,
+} from './testing/upgrade-tests.ts'
 
 testRollingUpgrade('raft')
 testMixedVersions('raft', '0.3.0')
 testMixedVersions('raft', '0.6.0')
+testJoinsAcrossVersions('0.7.0')

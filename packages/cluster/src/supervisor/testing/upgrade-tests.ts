@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Client } from '../../client/client.ts'
 import { eventually } from '../../etcd/testing/eventually.ts'
 import { isUpgradedDirectory } from '../../members/member-identity.ts'
+import { freePorts } from '../../runtime/free-ports.ts'
 import { readBackup } from '../../storage/backup-file.ts'
 import { logFormatOf } from '../../storage/log-head.ts'
 import { bundleRelease, hasCommit } from '../../testing/earlier-release.ts'
@@ -51,6 +52,13 @@ async function expectEqualHashes({ endpoints }: Supervisor, client: Client): Pro
   }
   const hashes = await eventually(() => Promise.all(endpoints.map(hashOf)))
   expect(new Set(hashes).size).toBe(1)
+}
+
+async function votersOf({ endpoints }: Supervisor): Promise<number> {
+  const request = { method: 'POST', body: '{}' }
+  const response = await fetch(`http://${endpoints[0]}/v3/cluster/member/list`, request)
+  const { members } = (await response.json()) as { members: { isLearner?: boolean }[] }
+  return members.filter(({ isLearner }) => !isLearner).length
 }
 
 export function testRollingUpgrade(protocol: string): void {
@@ -111,6 +119,48 @@ export function testRollingUpgrade(protocol: string): void {
       isRunning = false
       await load
       expect(lock.signal.aborted).toBe(false)
+    },
+  )
+}
+
+export function testJoinsAcrossVersions(release: keyof typeof laterReleases): void {
+  const { commit } = laterReleases[release]
+  test.runIf(hasCommit(commit))(
+    `nodes of ${release} and of this version join each other's cluster, and understand each other's refusals (needs the git history)`,
+    async () => {
+      const program = await programOfBothVersions(commit)
+      const ports = await freePorts(12)
+      const joinAs = async (joiner: string, members: string) => {
+        const peerPorts = ports.splice(0, 3)
+        let flagsOfJoiner: string[] = []
+        const cluster = await Supervisor.start({
+          protocol: 'raft',
+          nodes: 3,
+          peerPorts,
+          clientPorts: ports.splice(0, 3),
+          program,
+          flags: (node) => (node === 2 ? [...flagsOfJoiner, joiner] : [members]),
+        })
+        const client = cluster.connect({ timeoutMs: 60_000 })
+        onTestFinished(async () => {
+          await client.close()
+          await cluster.stop()
+        })
+        await expectEqualHashes(cluster, client)
+        await cluster.stopNode(2)
+        // There is no member 9. The node replaces the one at its own address only if it understands that refusal.
+        flagsOfJoiner = ['--join', `127.0.0.1:${peerPorts[0]}`, '--replace', '9']
+        await eventually(() => {
+          rmSync(cluster.directoryOf(2), { recursive: true, force: true })
+          return cluster.startNode(2)
+        })
+        await eventually(async () => expect(await votersOf(cluster)).toBe(3))
+        // Without node 1, a write needs the vote of the node that has joined.
+        await cluster.stopNode(1)
+        await client.put('joined', joiner)
+        expect(await client.get('joined')).toBe(joiner)
+      }
+      await Promise.all([joinAs('old', 'new'), joinAs('new', 'old')])
     },
   )
 }
