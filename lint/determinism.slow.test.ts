@@ -182,6 +182,7 @@ for (const source of [
   "reason.replace(/^.*, because /, '')",
   "reason.split(' because ')",
   "error.message === 'stopped'",
+  "['stopped'].includes(error.message)",
   "'no leader' !== reason",
   "{ switch (reason) { case 'no leader': return 1 } }",
   "{ const { message: said } = error; return said.includes('leader') }",

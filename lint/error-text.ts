@@ -86,6 +86,9 @@ function matchesText({ callee, arguments: [first] }: ESTree.CallExpression, cont
   if (callee.type !== 'MemberExpression') return false
   const method = nameOf(callee)
   if (method === 'test' || method === 'exec') return isErrorText(first, context)
+  // The text is looked up in a list of wordings.
+  if (method === 'includes' && first?.type === 'MemberExpression' && nameOf(first) === 'message')
+    return true
   const isMatch = searches.test(method) || (edits.test(method) && !isLayout(first))
   return isMatch && isErrorText(callee.object, context)
 }

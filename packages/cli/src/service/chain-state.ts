@@ -1,4 +1,5 @@
 import { BadRequestError, type Client, type StateReading } from '@quorate/cluster'
+import { hasKind } from '@quorate/cluster/wire/call-error-kind'
 import { formatInteger } from '@quorate/core/experiments'
 import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import { type ConnectionFlags, print } from './connection.ts'
@@ -11,7 +12,7 @@ export interface StateFlags extends ConnectionFlags {
 
 /** Whether a node has refused a request to the store because it runs a chain with a state. */
 export function isFromChainWithState(error: unknown): boolean {
-  return error instanceof BadRequestError && error.message.endsWith('quorate get reads its state')
+  return error instanceof BadRequestError && hasKind(error.message, 'chainWithState')
 }
 
 /** Prints a key or a prefix of a chain's state. Returns false if the key is missing. */

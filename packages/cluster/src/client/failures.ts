@@ -1,4 +1,5 @@
 import { refusals } from '@quorate/core/machines/etcd'
+import { hasKind, withoutEtcdPrefix } from '../wire/call-error-kind.ts'
 import { CallError, codes, failures, maxMessageBytes } from '../wire/method.ts'
 import type { Call } from './channel.ts'
 import {
@@ -21,30 +22,31 @@ export type Failure =
   /** This attempt may have taken effect. */
   | 'unknown'
 
+/** The messages with which etcd refuses a request that it has not proposed. */
+const refusedAtOnce: ReadonlySet<string> = new Set([
+  failures.noLeader().message,
+  failures.stopped().message,
+  refusals.corrupt[1],
+])
+
 export function failureOf({ code, message }: CallError): Failure {
   switch (code) {
     case codes.invalidArgument:
     case codes.failedPrecondition:
-      return /not leader|takes no transactions in its role|revision of auth store is old/.test(
-        message,
-      )
-        ? 'retryable'
-        : 'invalid'
+      return hasKind(message, 'notLeader', 'wrongRole', 'oldAuthRevision') ? 'retryable' : 'invalid'
     case codes.notFound:
     case codes.permissionDenied:
     case codes.outOfRange:
     case codes.unimplemented:
       return 'invalid'
     case codes.resourceExhausted:
-      return message.includes('too many') ? 'retryable' : 'full'
+      return hasKind(message, 'overloaded') ? 'retryable' : 'full'
     case codes.unauthenticated:
       return 'retryable'
     case codes.aborted:
       return 'session expired'
     default:
-      return /^etcdserver: (no leader|server stopped|corrupt cluster)$/.test(message)
-        ? 'retryable'
-        : 'unknown'
+      return refusedAtOnce.has(message) ? 'retryable' : 'unknown'
   }
 }
 
@@ -57,7 +59,7 @@ export function finalError(what: string, last: CallError, mayHaveApplied: boolea
   const reason =
     last.message === refusals.userEmpty[1]
       ? 'this cluster needs a user and a password'
-      : last.message.replace(/^etcdserver: (mvcc: )?/, '')
+      : withoutEtcdPrefix(last.message)
   const options = { cause: last }
   if (mayHaveApplied) {
     return new UnknownOutcomeError(

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventTypes, type KeyValue, rangeRequest, rangeResponse } from '@quorate/core/machines/etcd'
+import { hasKind } from '../wire/call-error-kind.ts'
 import {
   methods,
   type WatchCreateRequest,
@@ -31,7 +32,7 @@ export interface Change extends Entry {
   readonly revision: number
 }
 
-const needsLogin = /invalid auth token|user name is empty/
+const needsLogin = (message: string) => hasKind(message, 'invalidToken', 'anonymous')
 const resumeMs = 50
 /** A consumer that falls further behind catches up from the store's history later. */
 const maxUnreadBytes = 4 << 20
@@ -97,7 +98,7 @@ export class Watch {
         yield* this.#changesOfOneStream()
       } catch (error) {
         if (error instanceof CallError) {
-          if (failureOf(error) === 'invalid' && !needsLogin.test(error.message))
+          if (failureOf(error) === 'invalid' && !needsLogin(error.message))
             throw finalError(this.#what, error, false)
         } else if (!isOutage(error)) throw error
       }
@@ -151,7 +152,7 @@ export class Watch {
         `'${this.#what}' needs revision ${this.#next}, but the history was compacted up to ${compactRevision}`,
       )
     }
-    if (needsLogin.test(cancelReason)) return
+    if (needsLogin(cancelReason)) return
     throw new BadRequestError(`'${this.#what}' was ended: ${cancelReason}`)
   }
 }

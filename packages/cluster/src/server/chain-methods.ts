@@ -5,6 +5,7 @@ import type { NodeOptions } from '../config/node-options.ts'
 import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
+import { errorPhrases } from '../wire/call-error-kind.ts'
 import { chainStatus, chainStatusRequest, maxRequestedHeights } from '../wire/chain-status.ts'
 import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import type { Methods } from '../wire/method.ts'
@@ -17,9 +18,9 @@ import { TransactionSubmitter } from './transaction-submitter.ts'
 /** The error message for requests to the store of a chain. */
 export function chainRefusal(protocol: Protocol): string {
   const { title } = protocol
-  // `quorate get` recognises a chain with a state by the end of this message.
+  // `quorate get` of versions up to 0.7.0 looks for the phrase at the end of the message.
   if (chainStateOf(protocol))
-    return `${title} is a chain, and only transactions change its state: quorate submit sends it a transaction, and quorate get reads its state`
+    return `${title} is a chain, and only transactions change its state: quorate submit sends it a transaction, and ${errorPhrases.chainWithState}`
   return `${title} is a chain, and has no key-value store: quorate submit sends it a transaction, and quorate status shows its blocks${openNetworkHint(protocol)}`
 }
 

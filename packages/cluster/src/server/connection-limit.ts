@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net'
 import { defaultClientLimits } from '../config/client-flags.ts'
 import { descriptorLimit } from '../runtime/descriptor-limit.ts'
+import { errorPhrases } from '../wire/call-error-kind.ts'
 
 /** Beyond the limit, this many connections are kept briefly, to answer a probe or to say why they are refused. */
 const maxExtra = 256
@@ -39,7 +40,7 @@ export class ConnectionLimit {
       this.#max === maxConnections
         ? 'raise --max-connections'
         : `raise its limit of ${descriptors} file descriptors (ulimit -n)`
-    this.#refusal = `too many connections: this node serves at most ${this.#max}. Close some, or ${remedy}`
+    this.#refusal = `${errorPhrases.overloaded} connections: this node serves at most ${this.#max}. Close some, or ${remedy}`
   }
 
   /** Counts a new connection until it closes. */

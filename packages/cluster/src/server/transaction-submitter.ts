@@ -1,9 +1,10 @@
 import { randomInt } from 'node:crypto'
 import type { Awaited, Outcome, RequestId } from '@quorate/core/model'
-import { chainStateOf, refusalReasonOf } from '@quorate/core/model/chain-state'
+import { chainStateOf, isOversizeRefusal, refusalReasonOf } from '@quorate/core/model/chain-state'
 import { serversOf } from '@quorate/core/system-model/role-assignment'
 import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { ProcessHost } from '../host/process-host.ts'
+import { errorPhrases } from '../wire/call-error-kind.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
 import { submitPollMs, submitRequest, submitResponse } from '../wire/submit-messages.ts'
 
@@ -80,7 +81,7 @@ export class TransactionSubmitter {
     if (!servers || servers.includes(self)) return
     throw new CallError(
       codes.failedPrecondition,
-      `${nodeName} takes no transactions in its role: send them to node ${servers.join(' or ')}`,
+      `${nodeName} ${errorPhrases.wrongRole}: send them to node ${servers.join(' or ')}`,
     )
   }
 
@@ -101,8 +102,7 @@ export class TransactionSubmitter {
       return outcome && { blockId: Buffer.from(outcome.result).toString() }
     const refusal = refusalReasonOf(outcome)
     if (refusal !== undefined) return { refusal }
-    if (!outcome.reason.startsWith('too large'))
-      throw new CallError(codes.resourceExhausted, outcome.reason)
+    if (!isOversizeRefusal(outcome)) throw new CallError(codes.resourceExhausted, outcome.reason)
     throw new CallError(
       codes.invalidArgument,
       `a transaction of ${transaction.length} bytes is ${outcome.reason}`,

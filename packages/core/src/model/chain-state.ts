@@ -52,6 +52,21 @@ export function submissionFor(
 }
 
 const refusalPrefix = 'the chain refuses the transaction: '
+const oversizePrefix = 'too large'
+
+function isRefusalWith(prefix: string, outcome: Outcome): outcome is Outcome & { kind: 'refused' } {
+  // oxlint-disable-next-line error-text/no-matching -- a reply has only a reason, which this file begins with the prefix
+  return outcome.kind === 'refused' && outcome.reason.startsWith(prefix)
+}
+
+/** The reason for refusing a transaction that no block can hold. */
+export function oversizeReason(maxBytes: number): string {
+  return `${oversizePrefix}: the limit is ${maxBytes} bytes`
+}
+
+export function isOversizeRefusal(outcome: Outcome): boolean {
+  return isRefusalWith(oversizePrefix, outcome)
+}
 
 /** The reply to a transaction that the chain's rules refuse. Unlike a full mempool, it answers the client for good. */
 export function transactionRefusal(reason: string): Outcome {
@@ -60,7 +75,7 @@ export function transactionRefusal(reason: string): Outcome {
 
 /** The reason that was given to `transactionRefusal`, or undefined for any other reply. */
 export function refusalReasonOf(outcome: Outcome): string | undefined {
-  return outcome.kind === 'refused' && outcome.reason.startsWith(refusalPrefix)
+  return isRefusalWith(refusalPrefix, outcome)
     ? outcome.reason.slice(refusalPrefix.length)
     : undefined
 }

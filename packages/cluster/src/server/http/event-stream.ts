@@ -34,7 +34,9 @@ export function serveEvents(call: HttpCall, service: OptionalService): void {
   const onResponse = ({ header, created, canceled, cancelReason }: WatchResponse) => {
     const { compacted } = requireService(service).store.history
     const isFromPast = created && startRevision > 0
-    if (cancelReason !== '') end(new HttpError(403, cancelReason.replace(/.* desc = /, '')))
+    // oxlint-disable-next-line error-text/no-matching -- the prefix is part of etcd's API
+    const denial = cancelReason.replace(/.* desc = /, '')
+    if (denial !== '') end(new HttpError(403, denial))
     else if (canceled || (isFromPast && startRevision < compacted))
       end(new HttpError(410, `the revisions before ${compacted} are compacted`))
     else write(`id: ${isFromPast ? startRevision - 1 : header?.revision}\n\n`)

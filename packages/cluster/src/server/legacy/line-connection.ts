@@ -7,6 +7,7 @@ import type { FieldObject, Outcome, Protocol, RequestId } from '@quorate/core/mo
 import { corruptFailure, type StoreGuard } from '../../etcd/comparison/store-guard.ts'
 import type { ProcessHost } from '../../host/process-host.ts'
 import type { Transport } from '../../network/transport.ts'
+import { withoutEtcdPrefix } from '../../wire/call-error-kind.ts'
 import {
   formatLine,
   formatSentence,
@@ -212,7 +213,7 @@ export class LineConnection implements LineReader {
       if (this.#pending.has(pending)) host.propose(action.command, pending.request, pending.answer)
     }
     const refuse = ({ message }: Error) => {
-      const reason = message.replace('etcdserver: ', '')
+      const reason = withoutEtcdPrefix(message)
       if (this.#pending.has(pending)) pending.answer({ kind: 'refused', reason, leader: undefined })
     }
     // Without a leader, the protocol refuses the line at once.

@@ -1,4 +1,5 @@
 import { utf8Bytes } from '../../base/utf8.ts'
+import { oversizeReason } from '../../model/chain-state.ts'
 import { type RequestId, sha256, toHex } from '../../model/index.ts'
 import type { ChainBlock, ChainCommand, ChainNode, WaitingClient } from './chain-node.ts'
 
@@ -17,7 +18,7 @@ export function submit(
   if (id === undefined) {
     const reason =
       transaction.length > maxTransactionBytes
-        ? `too large: the limit is ${maxTransactionBytes} bytes`
+        ? oversizeReason(maxTransactionBytes)
         : 'the mempool is full'
     node.host.reply(request, { kind: 'refused', reason, leader: undefined })
     return
