@@ -193,6 +193,7 @@ for (const source of [
   'error.message === word',
   "reason === 'removed' || error.message === ''",
   "error.message.split('\\n')[0]?.replace(/\\s+/g, ' ')",
+  '/[.?]$/.test(reason)',
   "word.startsWith('no leader')",
   "\n// oxlint-disable-next-line error-text/no-matching -- advice\nreason.includes('SSL')",
 ])

@@ -8,7 +8,8 @@
  */
 import type { Context, ESTree, Plugin, Rule, Scope } from '@oxlint/plugins'
 
-const textName = /(^|[a-z](?=[A-Z]))([mM]essage|[rR]eason|[rR]efusal|[sS]tack|[wW]arning|[wW]hy)$/
+const textName =
+  /(^|[a-z](?=[A-Z]))([mM]essage|[rR]eason|[rR]efusal|[sS]tack|[wW]arning|[wW]hy|[bB]ecause)$/
 const errorName = /(^|[a-z](?=[A-Z]))([eE]rror|[fF]ailure|[vV]iolation|[cC]ause|[pP]roblem)$/
 /** The fields in which an error that is plain data has its text. */
 const textField = /^(text|detail|description)$/
@@ -85,10 +86,11 @@ function isLayout(pattern: ESTree.Node | undefined): boolean {
 function matchesText({ callee, arguments: [first] }: ESTree.CallExpression, context: Context) {
   if (callee.type !== 'MemberExpression') return false
   const method = nameOf(callee)
+  if (method === 'test' && isLayout(callee.object)) return false
   if (method === 'test' || method === 'exec') return isErrorText(first, context)
   // The text is looked up in a list of wordings.
   if (method === 'includes' && first?.type === 'MemberExpression' && nameOf(first) === 'message')
-    return true
+    return errorName.test(nameOf(first.object))
   const isMatch = searches.test(method) || (edits.test(method) && !isLayout(first))
   return isMatch && isErrorText(callee.object, context)
 }

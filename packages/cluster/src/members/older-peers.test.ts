@@ -21,7 +21,7 @@ function identityOf(self: number, directoryIds: readonly string[], backup = ''):
   const nodes = entries.length
   return {
     self,
-    initialCluster: { protocol: 'raft', cluster: '', nodes, voters: nodes, backup },
+    initialCluster: { protocol: 'raft', cluster: '', nodes, voters: nodes, learners: 0, backup },
     table: { version: 0, nextNode: nodes, entries },
     directories: directoryIds.map((id, node) => ({ node, id })),
   }
