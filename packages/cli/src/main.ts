@@ -92,6 +92,7 @@ async function explain(error: unknown): Promise<number> {
   const command = program.commands.find((one) => [one.name(), one.alias()].includes(called ?? ''))
   if (error instanceof CommanderError) {
     if (error.exitCode === 0) return exitCodes.held
+    // oxlint-disable-next-line error-text/no-matching -- only shortens Commander's message
     const what = error.message
       .replace(/^error: /, '')
       .replace(/\.$/, '')
@@ -100,6 +101,7 @@ async function explain(error: unknown): Promise<number> {
     if (mistaken !== undefined) return wrongUse(mistaken)
     if (!command) return wrongUse(`${what}; see quorate --help`)
     const hint = typingHint(command, words) || quotingHint(command, words, error)
+    // oxlint-disable-next-line error-text/no-matching -- our hint replaces Commander's
     const said = hint === '' ? what : what.replace(/ \(Did you mean .*/, '') + hint
     return wrongUse(`${said}; see quorate ${command.name()} --help`)
   }

@@ -19,6 +19,9 @@ export class DescriptorError extends Error {
   override readonly name = 'DescriptorError'
 }
 
+/** A hardened step needs the private key. */
+export class MissingPrivateKey extends DescriptorError {}
+
 /** A key, and the path to it from the key that has this fingerprint. */
 export interface DerivedKey {
   readonly publicKey: Uint8Array
@@ -166,7 +169,7 @@ function extendedKeys(text: string, origin: Origin | undefined): KeyExpression {
     at: (index) => {
       const path = isRanged ? [...fixed, first + index] : fixed
       if (!isPrivate && path.some((step) => step >= hardened)) {
-        throw new DescriptorError('Cannot derive script without private keys')
+        throw new MissingPrivateKey('Cannot derive script without private keys')
       }
       if (root.depth + path.length > maxPathLength)
         throw new DescriptorError(`a key is at most ${maxPathLength} steps from its master key`)

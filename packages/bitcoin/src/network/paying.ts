@@ -11,7 +11,7 @@ import type { RegtestNode } from '../node/regtest-node.ts'
 import { isDustAt } from '../policy/fees.ts'
 import { maxStandardWeight } from '../policy/standard-transaction.ts'
 import { RpcError } from '../rpc-error.ts'
-import { fund, sequences } from '../wallet/funding.ts'
+import { fund, insufficientFunds, sequences } from '../wallet/funding.ts'
 import { Wallet } from '../wallet/wallet.ts'
 import { type KeyRecord, WalletKeys } from '../wallet/wallet-keys.ts'
 import { balanceOf } from './balances.ts'
@@ -63,7 +63,7 @@ export function draftPayment(
     return withNonce(fund(wallet, request).transaction, node.random.next())
   } catch (error) {
     if (!(error instanceof RpcError)) throw error
-    const isShort = error.message === 'Insufficient funds'
+    const isShort = error.message === insufficientFunds
     throw new PaymentRefused(
       isShort ? shortfallText(node, changeTo, reserved, satoshis) : error.message,
     )

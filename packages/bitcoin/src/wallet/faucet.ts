@@ -3,14 +3,15 @@ import { FaucetDry } from '../control-errors.ts'
 import { sumOf } from '../policy/fees.ts'
 import { ancestorsOf } from '../policy/mempool-graph.ts'
 import { RpcError } from '../rpc-error.ts'
-import type { WalletCoin } from './funding.ts'
+import { insufficientFunds, type WalletCoin } from './funding.ts'
 import type { Wallet } from './wallet.ts'
 
 /** The faucet mines at most this many blocks for one payment. The reward halves every 150. */
 const maxBlocks = 1_000
 /** The mempool accepts a chain of 25 transactions. The faucet leaves half of that to its recipients. */
 const maxChainLength = 12
-const fixedByMining = ['Insufficient funds', 'too-long-mempool-chain']
+/** Bitcoin Core's messages for the failures that a new block ends. */
+const fixedByMining: ReadonlySet<string> = new Set([insufficientFunds, 'too-long-mempool-chain'])
 
 /** Pays any address on request. If it lacks coins, it mines until it has some. */
 export class Faucet {
@@ -55,7 +56,7 @@ export class Faucet {
           mayAdd: (coin) => this.#maySpend(coin),
         }).id
       } catch (error) {
-        if (!(error instanceof RpcError && fixedByMining.includes(error.message))) throw error
+        if (!(error instanceof RpcError && fixedByMining.has(error.message))) throw error
       }
       wallet.node.mine({ payTo: scriptPubKey })
     }

@@ -219,7 +219,7 @@ function chooseInputs(wallet: FundingSource, request: PaymentRequest): Selection
   throw cannotFund(
     request.addsInputs === false
       ? 'The preselected coins total amount does not cover the transaction target. Please allow other inputs to be automatically selected or include more coins manually'
-      : 'Insufficient funds',
+      : insufficientFunds,
   )
 }
 
@@ -405,6 +405,9 @@ function withFeeTaken(
 }
 
 /** `sendtoaddress` in Bitcoin Core gives this code for every failure of coin selection. */
+/** Bitcoin Core's message. Its code does not tell it from the other failures to fund a payment. */
+export const insufficientFunds = 'Insufficient funds'
+
 function cannotFund(message: string): RpcError {
   return new RpcError('insufficientFunds', message)
 }

@@ -195,6 +195,7 @@ export class Wallet {
     if (refused === undefined) return transaction
     const reason = rejectReasonOf(refused)
     // Bitcoin Core notices this while it makes the payment, and gives the code of every failure there.
+    // oxlint-disable-next-line error-text/no-matching -- Bitcoin Core's reject reasons are a contract
     if (reason.includes('script-verify-flag-failed'))
       throw new RpcError('insufficientFunds', 'Signing transaction failed')
     throw new RpcError('walletError', reason)

@@ -2,7 +2,7 @@ import { unexercisedText } from '@quorate/core/checkers/specification/declared-c
 import { pluralize } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
 import { listText } from '@quorate/core/model/caption-text'
-import type { CheckReport } from '@quorate/engines/check/check-report'
+import { becauseInWorld, type CheckReport } from '@quorate/engines/check/check-report'
 import type { CheckSubject } from '@quorate/engines/check/check-subject'
 
 /** The result of a check in one or two sentences. The first follows the verdict's word. */
@@ -48,10 +48,6 @@ function coverage({ worlds, skipped, deepSearch, simulations }: CheckReport): st
 
 /** The report's reason may begin with the name of a world, which means nothing to a reader unless it is called one. */
 function reason({ because = '', worlds }: CheckReport, { protocol }: CheckSubject): string {
-  const world = worlds
-    .map(({ name }) => displayName(protocol, name))
-    .find((name) => because.startsWith(`${name}: `))
-  return world === undefined
-    ? because
-    : `in the world ‘${world}’, ${because.slice(`${world}: `.length)}`
+  const world = worlds.find((one) => because === becauseInWorld(protocol, one))
+  return world ? `in the world ‘${displayName(protocol, world.name)}’, ${world.because}` : because
 }

@@ -7,7 +7,10 @@ import {
   decodeCounterexample,
   replayCounterexample,
 } from '@quorate/core/model-checker'
-import { describeReplayedStep } from '@quorate/core/model-checker/counterexample/replay'
+import {
+  describeReplayedStep,
+  ImpossibleStep,
+} from '@quorate/core/model-checker/counterexample/replay'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import { displayNameIn } from '@quorate/engines/output/display-names'
 import { writeDiagram } from '@quorate/engines/pictures/diagram-files'
@@ -77,7 +80,7 @@ function replaySteps(found: Counterexample): CounterexampleReplay {
   try {
     return replayCounterexample(found)
   } catch (error) {
-    if (error instanceof RangeError && error.message.startsWith('cannot happen')) {
+    if (error instanceof ImpossibleStep) {
       throw new RangeError(`${error.message}: ${otherwise(found)}`)
     }
     throw error

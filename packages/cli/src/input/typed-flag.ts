@@ -1,3 +1,4 @@
+// oxlint-disable error-text/no-matching -- this file only changes how a message names an option
 import type { Command } from 'commander'
 import { AliasOption } from './alias-option.ts'
 

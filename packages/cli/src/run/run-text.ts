@@ -128,6 +128,7 @@ function becauseOf(
   shown: (identifier: string) => string,
 ): string | undefined {
   const names = properties.filter(({ held }) => !held).map(({ name }) => shown(name))
+  // oxlint-disable-next-line error-text/no-matching -- finds a property's name, whatever the reason says
   return names.find((name) => because?.startsWith(`${name}: `)) ?? because
 }
 

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { sequenceAfter } from '@quorate/core/machines'
 import { calls, decodeAnswer, putResponse } from '@quorate/core/machines/etcd'
 import { decode, encode, type RequestId, signedRequest } from '@quorate/core/model'
+import { sessionExpired } from '@quorate/core/model/output'
 import type { ClientKeys } from '../wire/client-keys.ts'
 import { methods } from '../wire/etcd-api.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
@@ -130,8 +131,7 @@ export class QuorumChannel implements Channel {
         return responseOf(call.what, outcome.result)
       }
       // The nodes may have refused a second copy of a write that they had run.
-      if (isWrite)
-        throw finalError(call.what, new CallError(codes.aborted, 'session expired'), true)
+      if (isWrite) throw finalError(call.what, new CallError(codes.aborted, sessionExpired), true)
     }
   }
 

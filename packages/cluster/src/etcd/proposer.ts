@@ -17,6 +17,7 @@ import {
   text,
   union,
 } from '@quorate/core/model'
+import { sessionExpired } from '@quorate/core/model/output'
 import { InFlightLimit } from '../client/in-flight-limit.ts'
 import {
   isFirstRequest,
@@ -42,7 +43,6 @@ const announceMs = 10
 const leaderSearchMs = 100
 /** The timeout of a request that is forwarded to the leader. */
 const forwardMs = 4_000
-const sessionExpired = 'session expired'
 /** A dummy read that forces a ReadIndex round. */
 const dummyRead = encodeCall({
   call: calls.range,

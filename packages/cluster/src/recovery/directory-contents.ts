@@ -124,6 +124,7 @@ async function readLocked(directory: string): Promise<DirectoryContents> {
 
 /** The messages about other files than the one that a message names. */
 function withoutFileOf(message: string, byPath: readonly (readonly [string, string])[]): string[] {
+  // oxlint-disable-next-line error-text/no-matching -- only keeps a report from listing a file twice
   return byPath.filter(([path]) => !message.startsWith(`${path} `)).map(([, damage]) => damage)
 }
 

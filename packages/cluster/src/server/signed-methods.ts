@@ -9,6 +9,7 @@ import {
   type RequestId,
   signedRequest,
 } from '@quorate/core/model'
+import { sessionExpired } from '@quorate/core/model/output'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
 import { headerOnly, statusResponse } from '../wire/etcd-api.ts'
@@ -83,7 +84,7 @@ function waitFor(host: ProcessHost, requestId: RequestId, ended: () => void): Wa
     }, answerTimeoutMs).unref()
     answer = (reply) => {
       clearTimeout(timer)
-      if (reply.kind === 'done' || reply.reason === 'session expired') resolve(reply)
+      if (reply.kind === 'done' || reply.reason === sessionExpired) resolve(reply)
       // Any other refusal is local to this node. The others may still execute the request.
       else reject(new CallError(codes.unavailable, reply.reason))
     }

@@ -4,6 +4,9 @@ import { didYouMean } from './nearest-name.ts'
 const probedNames =
   /^([$@_].*|then|toJSON|href|inspect|length|asymmetricMatch|nodeType|tagName|hasAttribute)$/
 
+/** A user's code has read a name that does not exist. */
+export class UnknownNameError extends RangeError {}
+
 /**
  * A prototype that throws when an object lacks the name that is read. Only such a name reaches the prototype, so
  * reading any other costs nothing more.
@@ -18,7 +21,9 @@ export function prototypeThatRefuses(
       if (typeof name === 'symbol' || name in target || probedNames.test(name))
         return Reflect.get(target, name, object)
       const known = namesOf(object)
-      throw new RangeError(message(name, known.join(', ') || 'none') + didYouMean(name, known))
+      throw new UnknownNameError(
+        message(name, known.join(', ') || 'none') + didYouMean(name, known),
+      )
     },
   })
 }

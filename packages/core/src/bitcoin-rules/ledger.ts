@@ -220,7 +220,8 @@ function feeOf(
     const outpoint = spends[i] as Outpoint
     const coin = coins.get(outpoint)
     if (coin === undefined) {
-      return violation('coin-exists', `transaction ${transaction.id} spends ${outpoint}, no coin`)
+      const message = `transaction ${transaction.id} spends ${outpoint}, no coin`
+      return { ...violation('coin-exists', message), spender: transaction.id }
     }
     if (!isMature(coin, context.height, context.parameters)) {
       return violation(

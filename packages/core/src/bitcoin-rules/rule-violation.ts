@@ -12,6 +12,8 @@ export interface RuleViolation {
   readonly permanent: boolean
   /** The body does not match the header, so the same hash may still arrive with a valid body. */
   readonly mutated: boolean
+  /** For the rule `coin-exists`: the id of the transaction that spends the missing coin, if it is known. */
+  readonly spender?: string
 }
 
 /** Creates a violation of the named rule. */

@@ -66,6 +66,9 @@ export function openingEventText(event: OpeningEvent, roles: NodeRoles): string 
   return `only the messages among ${listText(event.settle.map(name))} arrive`
 }
 
+/** The note on the lane of a twin. Any other note on a lane says how its node is Byzantine. */
+export const secondCopyNote = 'its second copy'
+
 function byzantineNote({ twins, attackers }: DrawnPath, node: NodeId): string | undefined {
   if (twins?.includes(node)) return 'Byzantine: twins'
   return attackers?.includes(node) ? 'Byzantine: attack' : undefined
@@ -82,7 +85,7 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
   )
   const { twinsWithoutSides = [] } = path
   for (const node of twinsWithoutSides) {
-    const lane = laneOf(path.roles, node, 'its second copy')
+    const lane = laneOf(path.roles, node, secondCopyNote)
     lanes.push({ ...lane, name: `${lane.name}'`, label: `${node}'` })
   }
   const builder = new DiagramBuilder(lanes)

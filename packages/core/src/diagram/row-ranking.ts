@@ -1,4 +1,5 @@
 import { ln } from '../base/exact-math.ts'
+import { faultEndWords } from '../experiments/words/run-words.ts'
 import { maxOf } from '../model/index.ts'
 import type { Row } from './diagram-rows.ts'
 import type { DiagramMoment, MarkKind, MessageDiagram } from './message-diagram.ts'
@@ -103,7 +104,7 @@ function ownScore(row: Row, isStall: boolean, isByzantine: boolean): number {
   const { marks, notes, ended, sent, changes, writes, lanes } = row
   const fault = notes.find(({ kind }) => kind === 'fault')
   // A stall comes after all faults, so it matters little when each of them ended.
-  if (fault) return isStall && fault.text.startsWith('end of') ? scores.sending : scores.fault
+  if (fault) return isStall && fault.text.startsWith(faultEndWords) ? scores.sending : scores.fault
   if (marks[0]?.kind === 'restart' && changes.some(({ durable }) => durable))
     return scores.changingRestart
   const isClient = ended.some(({ client }) => client !== undefined)
@@ -139,6 +140,7 @@ function causeBonuses(rows: readonly Row[]): Map<Row, number> {
 /** Tests whether a row's outputs or its client's request have a hash, key or value that the violation names. */
 function mentionTest(last: DiagramMoment | undefined): (row: Row) => boolean {
   const violation = last?.notes.findLast(({ kind }) => kind === 'violation')?.text ?? ''
+  // oxlint-disable-next-line error-text/no-matching -- finds hashes and quoted values, whatever the wording
   const named = new Set(violation.match(/\b[0-9a-f]{8}\b|(?<=["'])\w+(?=["'])/g))
   return ({ marks, ended }) =>
     [...marks.map(({ text }) => text), ...ended.map(({ client, detail }) => (client ? detail : ''))]

@@ -1,7 +1,8 @@
 import { timeSpan } from '../base/quantity.ts'
 import { diagramOfCounterexample } from '../diagram/counterexample-diagram.ts'
 import { type MessageDiagram, momentWords } from '../diagram/message-diagram.ts'
-import { openingEventText } from '../diagram/path-diagram.ts'
+import { openingEventText, secondCopyNote } from '../diagram/path-diagram.ts'
+import { slotOf } from '../experiments/words/output-words.ts'
 import { displayName } from '../model/display-name.ts'
 import type { CheckWorld, NodeId, Protocol } from '../model/index.ts'
 import type { NodeRoles } from '../model/roles.ts'
@@ -69,7 +70,7 @@ export function explainCounterexample(
     drawnStates: drawnInWorld(options, roles),
     faults: [
       ...diagram.lanes.flatMap(({ name, note }) =>
-        note?.startsWith('Byzantine') ? [{ text: `${name} is ${note}` }] : [],
+        note !== undefined && note !== secondCopyNote ? [{ text: `${name} is ${note}` }] : [],
       ),
       ...(world ? clockFaults(world, roles) : []),
       ...openingFaults(options.opening, roles),
@@ -150,7 +151,6 @@ function lastOutputs(
   const outputs = moments.flatMap(({ number: step, marks }) =>
     marks.filter(({ kind }) => kind === 'output').map(({ lane, text }) => ({ step, lane, text })),
   )
-  const slotOf = (text: string) => /^commits entry \d+|(?<=^finalises .*)height \d+/.exec(text)?.[0]
   const ofLastStep = outputs.filter(({ step }) => step === moments.at(-1)?.number)
   const pairs = ofLastStep.flatMap((last) => {
     const slot = slotOf(last.text)

@@ -10,6 +10,7 @@ import { advanceTo } from '../diagram/run-effects.ts'
 import { Experiment, type PropertyReport } from '../experiments/index.ts'
 import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
 import { brokenAssumptionsOf } from '../experiments/verdict/broken-assumptions.ts'
+import { messageWithoutWait } from '../experiments/verdict/progress.ts'
 import { membersOf } from '../experiments/verdict/properties.ts'
 import { displayName } from '../model/display-name.ts'
 import { nodeName } from '../model/roles.ts'
@@ -69,7 +70,7 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
     property: displayName(protocol, name),
     because:
       history?.because ??
-      withBlamed(withRoleNames(withoutWait(witness), protocol, name, roles), states),
+      withBlamed(withRoleNames(messageWithoutWait(witness), protocol, name, roles), states),
     operations: history?.operations ?? [],
     events: hasEvidence ? monitored : witnessEvents(diagram, witness.events),
     states: states?.texts ?? [],
@@ -86,11 +87,6 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
     length: last + 2 - plan.nodes,
     waits: kind === 'liveness' && witness.events.length === 0 ? waitingClient(witness) : undefined,
   })
-}
-
-/** The explanation says in its own part which client waits. */
-function withoutWait({ message, stalled }: NonNullable<PropertyReport['witness']>): string {
-  return stalled ? (message.split(`; client ${stalled.client} `)[0] as string) : message
 }
 
 function waitingClient({ stalled }: NonNullable<PropertyReport['witness']>): string[] {

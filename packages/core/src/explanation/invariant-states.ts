@@ -81,6 +81,7 @@ export function invariantStates(
 /** Adds the nodes that an invariant blames to its message, unless the message seems to name them. */
 export function withBlamed(message: string, states: InvariantStates | undefined): string {
   const { blamed = [] } = states ?? {}
+  // oxlint-disable-next-line error-text/no-matching -- only keeps an explanation from naming the nodes twice
   const isNamed = /\d/.test(message) || blamed.some((name) => message.includes(name))
   return isNamed || blamed.length === 0 || blamed.length > maxNodes
     ? message

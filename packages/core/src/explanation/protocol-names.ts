@@ -22,5 +22,6 @@ export function withRoleNames(
   const own = [...(protocol.monitors ?? []), ...protocol.invariants]
   const isOwn = own.some((one) => one.property === property) || property === 'assertion'
   if (!roles || isOwn) return message
+  // oxlint-disable-next-line error-text/no-matching -- only changes how the message names the nodes
   return message.replace(/\bnode (\d+)\b/g, (_, node) => nodeName(roles, Number(node)))
 }

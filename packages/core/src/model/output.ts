@@ -44,6 +44,9 @@ export type Output =
   // biome-ignore lint/suspicious/noExplicitAny: only the protocol knows the type, and its monitors read the value
   | { readonly kind: 'custom'; readonly name: string; readonly value?: any }
 
+/** The reason by which clients and servers know that a request's session has expired. Users' protocols give it too. */
+export const sessionExpired = 'session expired'
+
 /**
  * The reply to one client request.
  *

@@ -33,6 +33,7 @@ export function sourceLocationOf(error: Error): string | undefined {
 
 function framesOf({ stack = '', message }: Error): Frame[] {
   // A message may quote another stack.
+  // oxlint-disable-next-line error-text/no-matching -- removes the message, whatever it says
   const lines = String(stack).replace(message, '').split('\n')
   return lines.flatMap((text) => {
     const [, file, line] = framePattern.exec(text) ?? []

@@ -1,3 +1,4 @@
+import { faultEndWords } from '../experiments/words/run-words.ts'
 import type { Micros, NodeId } from '../model/index.ts'
 import type { FaultAction } from '../simulator/faults/fault.ts'
 import type { InjectedFault } from '../simulator/faults/fault-driver.ts'
@@ -74,7 +75,7 @@ export class FaultRecorder {
     const isEnd = noted.startsWith(end)
     const spec = isEnd ? noted.slice(end.length) : noted.replace(/ [\d,]*$/, '')
     const text = this.#all.findLast((fault) => fault.spec === spec)?.text ?? noted
-    return isEnd ? `end of: ${text}` : text
+    return isEnd ? `${faultEndWords}: ${text}` : text
   }
 
   /** Whether the network is partitioned at this time. */

@@ -1,3 +1,4 @@
+import { UnknownNameError } from '../base/unknown-names.ts'
 import type { NodeId, ParameterValues } from '../model/index.ts'
 import { withoutUnknownNames } from '../model/parameters.ts'
 import { thrownText } from '../model/protocol-error.ts'
@@ -20,16 +21,24 @@ export class RuleError extends Error {
   override readonly name = 'RuleError'
 }
 
+/** A rule lacks a `return` or misspells a name. It fails whenever that line is reached, so no attack is to blame. */
+export class RuleMistake extends RuleError {}
+
+class MissingResultError extends RangeError {}
+
 /** @param rule as a message names it: `the rule valid` */
 export function ruleFailure(rule: string, height: number, error: unknown): RuleError {
-  return new RuleError(`${rule} failed at height ${height}: ${thrownText(error)}`)
+  const isMistake = error instanceof UnknownNameError || error instanceof MissingResultError
+  const message = `${rule} failed at height ${height}: ${thrownText(error)}`
+  return isMistake ? new RuleMistake(message) : new RuleError(message)
 }
 
 export function wrongResult(result: unknown, expected: string): RangeError {
   if (typeof result === 'bigint')
     return new RangeError(`it returned the BigInt ${result}n, but must return ${expected}`)
   const given = result instanceof LinkedBlock ? `block ${result.height}` : describeValue(result)
-  return new RangeError(`it returned ${given}, but must return ${expected}`)
+  const message = `it returned ${given}, but must return ${expected}`
+  return result === undefined ? new MissingResultError(message) : new RangeError(message)
 }
 
 export function checkedUncles<Data>(result: unknown): readonly LinkedBlock<Data>[] {

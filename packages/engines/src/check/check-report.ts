@@ -313,9 +313,7 @@ function verdictOf(
   const { protocol } = subject
   const findings = deciding
     .filter(({ because }) => because !== nothingExercised)
-    .map(({ name, verdict, because }) =>
-      findingOf({ verdict, because: `${displayName(protocol, name)}: ${because}` }),
-    )
+    .map((world) => findingOf({ verdict: world.verdict, because: becauseInWorld(protocol, world) }))
   const open = properties.find(({ undecided, searched }) => undecided && searched)
   return judge(
     [
@@ -336,4 +334,12 @@ function verdictOf(
       ? ifUnexercised.none
       : `${nothingExercised}: give the world more requests, --timeouts or --blocks`,
   )
+}
+
+/** The reason of a whole check, if one world has decided its verdict. */
+export function becauseInWorld(
+  protocol: CheckSubject['protocol'],
+  { name, because }: CheckReport['worlds'][number],
+): string {
+  return `${displayName(protocol, name)}: ${because}`
 }

@@ -1,6 +1,7 @@
 import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import { type Plan, planOf, type Shrunk } from '@quorate/core/experiments'
 import { type CheckWorld, protocolErrorText } from '@quorate/core/model'
+import { thrownLocationOf } from '@quorate/core/model/protocol-error'
 import type { ExploredViolation } from '@quorate/core/model-checker'
 import { type FailureOutline, guidedTrials } from '@quorate/core/model-checker/deep/guided-trials'
 import { UnsoundProtocol } from '@quorate/core/model-checker/node/unsound-protocol'
@@ -112,8 +113,10 @@ function isSame(
   { because }: Shrunk,
 ): boolean {
   if (outline.property !== undefined) return property === outline.property
-  const location = /, at [^,]+:\d+$/.exec(because)?.[0]
-  return property === 'assertion' && location !== undefined && message.endsWith(location)
+  const location = thrownLocationOf(because)
+  return (
+    property === 'assertion' && location !== undefined && thrownLocationOf(message) === location
+  )
 }
 
 function isRefusal(error: unknown): boolean {

@@ -43,8 +43,7 @@ export async function checkWorldCase(
   } catch (error) {
     if (!(error instanceof UsageError && error.cause instanceof ImpossibleOpening))
       return failed(run, situation, problemFrom(error))
-    const reason = error.message.replace(/^.*, because /, '')
-    const message = `your nodes got into this situation once, but not again, because ${reason}. Look for Date, Math.random or state outside the declared fields`
+    const message = `your nodes got into this situation once, but not again, because ${error.cause.reason}. Look for Date, Math.random or state outside the declared fields`
     return failed(run, situation, { message })
   }
 }

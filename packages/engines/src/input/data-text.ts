@@ -105,11 +105,13 @@ function quietly(text: string): unknown {
 export function lineMeant(message: string, text: string): number | undefined {
   const lines = text.split(/\r\n|\r|\n/)
   if (lines.length === 1 || text.length > longText) return undefined
+  // oxlint-disable error-text/no-matching -- the names in a message only choose the line that it cites
   const [, name = '', indexes = ''] = /^'?([\w$]+)((?:\[\d+\])+)/.exec(message) ?? []
   const inside = name === '' ? undefined : lineOfPath(text, [name, ...numbersIn(indexes)])
   if (inside !== undefined) return inside
   const quoted = [...message.matchAll(/'([^']+)'/g)].map(([, words]) => words as string)
   const named = (message.match(/[\w$-]+/g) ?? []).map((word) => `${word}:`)
+  // oxlint-enable error-text/no-matching
   for (const words of [...quoted, ...named]) {
     const index = lines.findIndex((line) => plain(line).includes(plain(words)))
     if (index !== -1) return index + 1

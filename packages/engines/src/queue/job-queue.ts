@@ -9,6 +9,7 @@ import { claim, claimMs, release } from './queue-claim.ts'
 import {
   bullmqOptions,
   type JobResult,
+  lockOptions,
   type QueueId,
   queueIdOf,
   queueName,
@@ -40,8 +41,8 @@ export interface NewJob {
 }
 
 /** Whether a job failed because the workers that took it died. */
-export function hasStalled({ failedReason }: Job): boolean {
-  return /stalled/.test(failedReason)
+export function hasStalled({ stalledCounter }: Job): boolean {
+  return stalledCounter > lockOptions.maxStalledCount
 }
 
 /** The BullMQ queue of a sweep or a check, for the command that adds its jobs and collects their results. */

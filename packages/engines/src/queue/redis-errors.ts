@@ -1,3 +1,4 @@
+// oxlint-disable error-text/no-matching -- Redis puts its error codes into the text, and the other wordings only choose advice
 import { passwordVariable } from '../input/redis-address.ts'
 
 /** Whether the server has answered a request with this error. */

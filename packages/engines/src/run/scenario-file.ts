@@ -179,6 +179,7 @@ function within<T>(location: string, text: string, read: () => T): T {
     const known = [ScenarioError, UsageError, RangeError].some((kind) => error instanceof kind)
     if (!known) throw error
     const { message } = error as Error
+    // oxlint-disable-next-line error-text/no-matching -- only chooses whether the message gets a line number
     const line = /\bline \d/.test(message) ? undefined : lineMeant(message, text)
     throw new UsageError(`${location}: ${message}${line === undefined ? '' : ` (line ${line})`}`)
   }

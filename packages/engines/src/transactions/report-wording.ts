@@ -1,3 +1,4 @@
+import { hasReachedStepLimit } from '@quorate/core/checkers/transactions/verdicts'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import {
   type Anomaly,
@@ -16,7 +17,7 @@ export const verdictMarks = { held: '✓', violated: '×', inconclusive: '…' }
 export function verdictText(report: TransactionReport): { verdict: string; detail: string } {
   const { consistencyModels, anomalies } = report
   const mark = verdictMarks[report.verdict]
-  const advice = report.reason?.endsWith('limit of steps') ? '; raise --max-search-steps' : ''
+  const advice = hasReachedStepLimit(report) ? '; raise --max-search-steps' : ''
   if (report.verdict === 'inconclusive') {
     return { verdict: `${mark} inconclusive`, detail: `: ${report.reason}${advice}` }
   }

@@ -114,7 +114,7 @@ function firstConfirmed(
     const { verdict, properties } = experiment.report(0)
     const message = properties.find(({ name }) => name === attempt.property)?.witness?.message
     // A majority that slows the chain down violates the same property as one that speeds it up.
-    const isSameFailure = attempt.failure !== 'fast' || message?.includes('too fast')
+    const isSameFailure = attempt.failure !== 'fast' || experiment.pace?.lostDirection === 'fast'
     if (verdict === 'violated' && message && isSameFailure)
       return { violation: { ...attempt, message }, isConfirmed: true }
   }

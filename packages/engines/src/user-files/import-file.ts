@@ -155,6 +155,7 @@ function versionOf(path: string, { hashes, build }: Sources): string {
 
 /** Adds the file and the line to a syntax error that lacks them. */
 function withLocation(error: unknown, paths: readonly string[]): unknown {
+  // oxlint-disable-next-line error-text/no-matching -- Node.js gives the location of a syntax error only in the stack
   if (!(error instanceof SyntaxError) || /^.*:\d+(\n|$)/.test(error.stack ?? '')) return error
   for (const path of paths.filter((one) => isSourceCode(one) && !isInstalled(one))) {
     const located = locatedError(path, error.message)

@@ -1,3 +1,4 @@
+// oxlint-disable error-text/no-matching -- other people's wordings only choose the advice and the location that is shown
 import { basename } from 'node:path'
 import { isError } from '@quorate/core/base/realms'
 import { thrownText } from '@quorate/core/model'

@@ -136,7 +136,7 @@ function submitMined(node: RegtestNode, block: Block): string {
 
 function checkValidity(broken: RuleViolation | undefined): void {
   if (broken === undefined) return
-  const spender = broken.rule === 'coin-exists' && /[\da-f]{64}/.exec(broken.message)?.[0]
+  const { spender } = broken
   const details = spender ? `, CheckTxInputs: inputs missing/spent in transaction ${spender}` : ''
   throw new RpcError('verify', `TestBlockValidity failed: ${broken.core}${details}`)
 }

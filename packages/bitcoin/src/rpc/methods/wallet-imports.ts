@@ -8,7 +8,7 @@ import {
   isRanged,
   scriptsOf,
 } from '../../descriptors/descriptor.ts'
-import { DescriptorError } from '../../descriptors/key-expression.ts'
+import { MissingPrivateKey } from '../../descriptors/key-expression.ts'
 import { addressOf } from '../../keys/address.ts'
 import { decodePrivateKey, encodePrivateKey } from '../../keys/private-key.ts'
 import { RpcError } from '../../rpc-error.ts'
@@ -173,7 +173,7 @@ function expanded(descriptor: Descriptor, index: number): Uint8Array {
   try {
     return descriptor.at(index).scriptPubKey
   } catch (error) {
-    if (!(error instanceof DescriptorError && error.message.includes('private keys'))) throw error
+    if (!(error instanceof MissingPrivateKey)) throw error
     throw new RpcError(
       'walletError',
       'Cannot expand descriptor. Probably because of hardened derivations without private keys provided',

@@ -4,6 +4,7 @@
 import { randomInt } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { FieldObject, Outcome, Protocol, RequestId } from '@quorate/core/model'
+import { sessionExpired } from '@quorate/core/model/output'
 import { corruptFailure, type StoreGuard } from '../../etcd/comparison/store-guard.ts'
 import type { ProcessHost } from '../../host/process-host.ts'
 import type { Transport } from '../../network/transport.ts'
@@ -309,7 +310,7 @@ export class LineConnection implements LineReader {
 }
 
 function isSessionExpired(outcome: Outcome): boolean {
-  return outcome.kind === 'refused' && outcome.reason === 'session expired'
+  return outcome.kind === 'refused' && outcome.reason === sessionExpired
 }
 
 interface ClientSession {

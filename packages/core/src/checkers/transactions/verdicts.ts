@@ -78,7 +78,16 @@ function whyUnproved(model: ConsistencyModel, evidence: Evidence): string | unde
     return `nothing that ${model} is known to forbid was found, but only ${sufficient} would prove it, and that is violated; check ${necessaryModel(model)} instead`
   if (criterionOf(sufficient) === undefined)
     return 'reads of a list disagree, so its version order is unknown; check read-committed, which forbids that'
-  return `the search for ${sufficient} reached its limit of steps`
+  return stepLimitReason(model)
+}
+
+function stepLimitReason(model: ConsistencyModel): string {
+  return `the search for ${sufficientModel(model)} reached its limit of steps`
+}
+
+/** Whether the verdict is inconclusive because a search has reached its limit of steps. */
+export function hasReachedStepLimit({ reason, consistencyModels }: TransactionReport): boolean {
+  return consistencyModels.some((model) => reason === stepLimitReason(model))
 }
 
 /** The literature defines these models both with and without sessions, so a user may have meant the other. */

@@ -1,5 +1,5 @@
 import { displayName } from '../../model/display-name.ts'
-import { ProtocolError, protocolErrorText } from '../../model/protocol-error.ts'
+import { ProtocolError, protocolErrorText, thrownLocationOf } from '../../model/protocol-error.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { Experiment } from '../experiment.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -412,7 +412,6 @@ function violatedIn(
   return mainViolation(experiment.properties(original.name === 'linearizability').filter(isSame))
 }
 
-/** The file and line with which `thrownText` ends the message of an exception. */
 function locationOf({ name, witness }: PropertyReport): string | undefined {
-  return name === 'assertion' ? /, at [^,]+:\d+$/.exec(witness?.message ?? '')?.[0] : undefined
+  return name === 'assertion' ? thrownLocationOf(witness?.message ?? '') : undefined
 }

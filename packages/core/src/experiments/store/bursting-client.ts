@@ -2,6 +2,7 @@ import { type Answer, decodeAnswer } from '../../machines/etcd/answer.ts'
 import { calls, encodeCall } from '../../machines/etcd/calls.ts'
 import { putRequest } from '../../machines/etcd/messages.ts'
 import type { Micros, RequestId } from '../../model/index.ts'
+import { sessionExpired } from '../../model/output.ts'
 import type { World } from '../../simulator/world.ts'
 import { type Script, ScriptClient } from './script.ts'
 
@@ -47,7 +48,7 @@ export class BurstingClient extends ScriptClient {
     for (let attempt = 0; attempt < attempts; attempt += 1) {
       const outcome = yield* this.attempt(command, this.lastWrite, attempt)
       if (outcome?.kind === 'done') return decodeAnswer(outcome.result)
-      if (outcome?.reason === 'session expired') {
+      if (outcome?.reason === sessionExpired) {
         this.leaveSession()
         return mayHaveApplied ? undefined : 'expired'
       }

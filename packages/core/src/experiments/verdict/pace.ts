@@ -62,6 +62,8 @@ export class PaceChecker implements Checker {
   readonly property = paceProperty
   readonly kind = 'safety'
   violation: Violation | undefined
+  /** Which way the pace was lost, once there is a violation. */
+  lostDirection: 'slow' | 'fast' | undefined
   readonly #plan: Plan
   readonly #chain: MinedChain
   readonly #sources: PaceSources
@@ -145,6 +147,7 @@ export class PaceChecker implements Checker {
         : `the head has the difficulty ${difficultyText(difficulty)}`
     const message = `${this.#symptom(direction)}; ${cause}`
     this.violation = { property: this.property, message, nodes: [id], events: [event] }
+    this.lostDirection = direction
   }
 
   /**

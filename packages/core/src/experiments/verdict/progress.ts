@@ -126,8 +126,23 @@ function witnessOf(message: string, { node, waiting }: Stall) {
   }
 }
 
+/** A witness's message without the part about the client that waits. */
+export function messageWithoutWait({
+  message,
+  stalled,
+}: NonNullable<PropertyReport['witness']>): string {
+  if (!stalled) return message
+  const wait = `; ${sinceText(stalled.client, stalled.sinceMicros)}`
+  // oxlint-disable-next-line error-text/no-matching -- `witnessOf` has added this part, with the same function
+  return message.split(wait)[0] as string
+}
+
+function sinceText(client: number, sinceMicros: number): string {
+  return `client ${client} has waited since ${formatDuration(sinceMicros)}`
+}
+
 function waitText({ client, sinceMicros, last, roles }: WaitingClient): string {
-  const since = `client ${client} has waited since ${formatDuration(sinceMicros)}`
+  const since = sinceText(client, sinceMicros)
   if (!last) return since
   const { request, command, calledMicros, node } = last
   const id = request.client === client ? '' : ` of id ${request.client}`

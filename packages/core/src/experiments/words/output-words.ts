@@ -6,6 +6,10 @@ import type { Protocol } from '../../model/protocol.ts'
 import { type NodeRoles, nodeName } from '../../model/roles.ts'
 import type { ReadBytes } from './view-words.ts'
 
+const commits = 'commits entry'
+const finalises = 'finalises'
+const slot = new RegExp(`^${commits} \\d+|(?<=^${finalises} .* )\\d+$`)
+
 /** Describes a node's output, as the text after the node's name: `decides 02`. */
 export function outputText(output: Output, read: ReadBytes = hexText): string {
   const bytesText = (bytes: Uint8Array) => read(toHex(bytes))
@@ -16,7 +20,7 @@ export function outputText(output: Output, read: ReadBytes = hexText): string {
       const { index, term, command, request, applied } = output
       const whose = request ? ` of client ${request.client}` : ''
       const what = command.length === 0 ? '' : `: ${bytesText(command)}${whose}`
-      return `commits entry ${index}, term ${term}${what}${what && request && !applied ? ', without running it' : ''}`
+      return `${commits} ${index}, term ${term}${what}${what && request && !applied ? ', without running it' : ''}`
     }
     case 'restored':
       return `restores a snapshot up to entry ${output.index}, term ${output.term}`
@@ -29,8 +33,13 @@ export function outputText(output: Output, read: ReadBytes = hexText): string {
     case 'custom':
       return `outputs ${output.name}${output.value === undefined ? '' : ` ${plainValueWords(output.value)}`}`
     case 'finalised':
-      return `finalises ${hexEnd(output.block)} at height ${output.height}`
+      return `${finalises} ${hexEnd(output.block)} at height ${output.height}`
   }
+}
+
+/** The place in the log or the chain that a text of `outputText` is about. A diagram keeps only that text of an output. */
+export function slotOf(text: string): string | undefined {
+  return slot.exec(text)?.[0]
 }
 
 /** How a protocol's results are encoded. */

@@ -38,6 +38,9 @@ export interface FaultEvent {
   readonly fault: InjectedFault | undefined
 }
 
+/** The text for the end of a fault begins with these words. */
+export const faultEndWords = 'end of'
+
 /**
  * Finds the fault that an event begins or ends.
  * @param content the text that the world records: the fault, followed by the nodes that it hit
@@ -56,5 +59,5 @@ export function faultEventOf(
       (end !== undefined || one.nodes.join() === nodes),
   )
   if (!fault) return { text: action === undefined ? 'all faults end' : content.trim(), fault }
-  return { text: `${end ? 'end of: ' : ''}${faultText(fault, roles)}`, fault }
+  return { text: `${end ? `${faultEndWords}: ` : ''}${faultText(fault, roles)}`, fault }
 }

@@ -15,8 +15,12 @@ import type { Setting } from '../setup/setting.ts'
 
 /** Thrown if an event of a world's opening is not enabled, for example after the protocol was edited. */
 export class ImpossibleOpening extends RangeError {
+  /** Why the event is not enabled. */
+  readonly reason: string
+
   constructor(event: OpeningEvent, reason: string) {
     super(`opening: cannot happen: ${JSON.stringify(event)}, because ${reason}`)
+    this.reason = reason
   }
 }
 

@@ -1,6 +1,7 @@
 import type { Execution } from '../../machines/session.ts'
 import type { Request } from '../../machines/signed-request.ts'
 import type { RequestId } from '../../model/index.ts'
+import { sessionExpired } from '../../model/output.ts'
 import type { LogNode } from './log-node.ts'
 
 // What a node reports about a request: an output for the checkers, and a reply for the client. A committed
@@ -27,7 +28,7 @@ export function replyExecuted(
   execution: Execution,
   done = (result: Uint8Array) => replyDone(node, request, result),
 ): void {
-  if (execution.kind === 'expired') refuse(node, request, 'session expired')
+  if (execution.kind === 'expired') refuse(node, request, sessionExpired)
   else if (execution.result !== undefined) done(execution.result)
 }
 

@@ -1,4 +1,5 @@
 import type { RequestId } from '../../model/index.ts'
+import { sessionExpired } from '../../model/output.ts'
 import type { Raft } from './raft.ts'
 
 /**
@@ -24,7 +25,7 @@ export function applyWrite(
       }
       return false
     case 'expired':
-      if (term === raft.ledTerm) raft.refuse(request, 'session expired')
+      if (term === raft.ledTerm) raft.refuse(request, sessionExpired)
       return false
   }
 }

@@ -22,6 +22,7 @@ import {
   type Signature,
   signedRequest,
 } from '../../model/index.ts'
+import { sessionExpired } from '../../model/output.ts'
 import type { Workload, World } from '../world.ts'
 import { Answers } from './answers.ts'
 import { DrawnCommands } from './drawn-commands.ts'
@@ -254,7 +255,7 @@ export class KeyValueWorkload implements Workload {
       this.complete(world, state, pending, outcome.result, from)
       return
     }
-    if (outcome.reason === 'session expired') {
+    if (outcome.reason === sessionExpired) {
       this.abandon(world, state, pending)
       this.renewSession(world, state)
       return

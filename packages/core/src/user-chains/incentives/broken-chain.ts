@@ -17,8 +17,8 @@ export class BrokenChain extends Error {
   /** The height of the chain by then. */
   readonly height: number
 
-  constructor(failure: Failure, height: number, message: string) {
-    super(message)
+  constructor(failure: Failure, height: number, message: string, options?: ErrorOptions) {
+    super(message, options)
     this.failure = failure
     this.height = height
   }

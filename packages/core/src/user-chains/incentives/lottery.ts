@@ -275,7 +275,7 @@ export function mineBatches(
     )
   } catch (error) {
     if (!(error instanceof RuleError) || error instanceof PolicyError) throw error
-    throw new BrokenChain('failed rule', far.head.height, error.message)
+    throw new BrokenChain('failed rule', far.head.height, error.message, { cause: error })
   }
 }
 

@@ -2,7 +2,7 @@ import { type ParameterValues, Random } from '../../model/index.ts'
 import { Budget } from '../budget.ts'
 import type { ChainDeclaration } from '../declaration.ts'
 import { difference, type Measured, ratio } from '../measured.ts'
-import { RuleError, Rules } from '../rules.ts'
+import { RuleError, RuleMistake, Rules } from '../rules.ts'
 import { honestMining, keyOf, policyOf, type Strategy } from '../strategy.ts'
 import { BrokenChain, type Failure } from './broken-chain.ts'
 import type { Calibration } from './calibration.ts'
@@ -66,9 +66,6 @@ export const rateHashShare = 0.3
 const minRateRuns = 4
 /** A loss so rare that a sample has not seen it can still cost about this many blocks (the rule of three). */
 const unseenLossBlocks = 3
-
-/** A missing `return` or a misspelt name fails whenever its line is reached, so the attack is not to blame. */
-const mistakes = /it returned undefined|no parameter|a block has no|its last argument has only/
 
 /** Runs strategies on one chain, within a budget. */
 export class Study {
@@ -154,7 +151,8 @@ export class Study {
       if (!(error instanceof BrokenChain)) throw error
       const { failure, message, height } = error
       // What fails without an attack is a mistake in the file too.
-      if (strategy === honestMining || mistakes.test(message)) throw new RuleError(message)
+      if (strategy === honestMining || error.cause instanceof RuleMistake)
+        throw new RuleError(message)
       this.blocks += height
       // A majority can slow, stop or split any chain, but sound rules keep it from making blocks faster.
       if (hashShare < 0.5 || failure === 'fast')

@@ -1,3 +1,4 @@
+import { faultEndWords } from '../../experiments/words/run-words.ts'
 import { listText } from '../../model/caption-text.ts'
 import { type NodeRoles, nodeName } from '../../model/roles.ts'
 import { faultText } from '../../simulator/faults/fault-table.ts'
@@ -43,7 +44,7 @@ export function faultWords(fault: TestFault, isEnd = false, roles?: NodeRoles): 
     ? `${ownWords[action.kind]} ${whom}`
     : faultText({ ...fault, action, nodes }, roles)
   const text = fault.losesPower ? plain.replace(/^crash/, 'cut the power of') : plain
-  if (isEnd) return `end of: ${text}`
+  if (isEnd) return `${faultEndWords}: ${text}`
   return fault.moment === undefined ? text : `${text} ${fault.moment}`
 }
 

@@ -48,7 +48,8 @@ export class Cluster<Node extends AnyNode, Message> extends ScriptedNodes<
   readonly accomplices: readonly NodeId[]
   readonly signatures: IdealSignatures
   /** The nodes that threw, as one with a planted bug may. Each has crashed at that point. */
-  readonly failures: { readonly node: NodeId; readonly message: string }[] = []
+  readonly failures: { readonly node: NodeId; readonly message: string; readonly state: Node }[] =
+    []
   readonly #nodeClass: AnyNodeClass<Node>
   readonly #parameters: ParameterValues
   readonly #checkers: readonly Checker<Node>[]
@@ -104,7 +105,7 @@ export class Cluster<Node extends AnyNode, Message> extends ScriptedNodes<
     try {
       act(node)
     } catch (error) {
-      this.failures.push({ node: id, message: errorText(error) })
+      this.failures.push({ node: id, message: errorText(error), state: node })
       this.crash(id)
       return
     }

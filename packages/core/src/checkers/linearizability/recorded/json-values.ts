@@ -101,9 +101,15 @@ function valueAt(
   const own = parsedOrError(text.slice(offset, end))
   if (!(own instanceof Error)) return { value: own.value, end }
   if (own instanceof RangeError) throw new HistoryError(`line ${line} is nested too deeply`)
-  const [position, lineWithin = 1] = / \(line (\d+) column \d+\)/.exec(own.message) ?? []
-  const what = position === undefined ? own.message : own.message.replace(position, '')
-  throw new HistoryError(`line ${line + Number(lineWithin) - 1} is not valid JSON: ${what}`)
+  const { what, lineWithin } = jsonMistakeOf(own)
+  throw new HistoryError(`line ${line + lineWithin - 1} is not valid JSON: ${what}`)
+}
+
+/** An error of `JSON.parse` without its position, and the line of the parsed text that it names. */
+export function jsonMistakeOf({ message }: Error): { what: string; lineWithin: number } {
+  // oxlint-disable-next-line error-text/no-matching -- V8 gives the position only in its message
+  const [before = '', line = 1, after = ''] = message.split(/ \(line (\d+) column \d+\)/)
+  return { what: before + after, lineWithin: Number(line) }
 }
 
 /** The end of the object or array at an offset. For any other value, the next comma or bracket. */

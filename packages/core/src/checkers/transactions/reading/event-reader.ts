@@ -2,7 +2,7 @@ import { HistoryError } from '../../history.ts'
 import { plainDatum } from '../../linearizability/recorded/datum.ts'
 import { EdnReader } from '../../linearizability/recorded/edn-reader.ts'
 import { jepsenEventIn } from '../../linearizability/recorded/jepsen-log.ts'
-import { parsedOrError } from '../../linearizability/recorded/json-values.ts'
+import { jsonMistakeOf, parsedOrError } from '../../linearizability/recorded/json-values.ts'
 import type { TransactionEvent } from '../event-recorder.ts'
 import { shortened } from '../wording.ts'
 import { PlainEdn } from './plain-edn.ts'
@@ -167,9 +167,9 @@ export class EventReader {
   private jsonEvent(source: string): unknown {
     const parsed = parsedOrError(source)
     if (!(parsed instanceof Error)) return parsed.value
-    const reason = parsed.message.replace(/ \(line \d+ column \d+\)/, '')
+    const { what } = jsonMistakeOf(parsed)
     throw this.error(
-      parsed instanceof RangeError ? 'is nested too deeply' : `is not valid JSON: ${reason}`,
+      parsed instanceof RangeError ? 'is nested too deeply' : `is not valid JSON: ${what}`,
     )
   }
 

@@ -8,6 +8,7 @@ import {
   type TransactionReport,
 } from '../../../checkers/transactions/index.ts'
 import { decidedModels } from '../../../checkers/transactions/isolation-levels.ts'
+import { hasReachedStepLimit } from '../../../checkers/transactions/verdicts.ts'
 import { listText } from '../../../model/caption-text.ts'
 import { maxOf } from '../../../model/index.ts'
 import { examined } from '../../../model/verdict.ts'
@@ -93,7 +94,9 @@ function isolation(report: TransactionReport, history: readonly HistoryEvent[]):
     )
   const checked = examined(reads.length, 'non-empty read')
   if (!anomaly || !example) {
-    const reason = report.reason?.replace(/limit of steps$/, '$&; lower --for or --rate')
+    const reason = hasReachedStepLimit(report)
+      ? `${report.reason}; lower --for or --rate`
+      : report.reason
     return propertyResult(name, checked, undefined, reason)
   }
   const hint = anomaly.type === 'garbage-read' ? ' (a key without writes must read as null)' : ''
@@ -115,6 +118,7 @@ function sentenceOf(example: AnomalyExample, history: readonly HistoryEvent[]): 
       ? example.explanation
       : `every order of the writes of ${listText(names)} gives a cycle`
   const reasons = cycle?.map(({ explanation }) => explanation) ?? [summary]
+  // oxlint-disable-next-line error-text/no-matching -- only shortens the sentence that is shown
   let sentence = reasons.map((reason) => reason.replace(/ \(line \d+\)|\.$/g, '')).join('; ')
   for (const { name, invocationLine } of transactions) {
     const invocation = history[(invocationLine ?? 0) - 1]

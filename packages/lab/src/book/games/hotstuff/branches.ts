@@ -64,7 +64,8 @@ export class Branches {
 
   /** The node that stopped because a second branch was committed after the one that it had executed. */
   get witness(): NodeId | undefined {
-    return this.cluster.failures.find(({ message }) => message.includes('does not descend'))?.node
+    // That is HotStuff's only assertion.
+    return this.cluster.failures[0]?.node
   }
 
   get isForked(): boolean {

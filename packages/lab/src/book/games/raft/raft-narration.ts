@@ -2,7 +2,7 @@ import type { NodeId } from '@quorate/core/model'
 import type { Entry } from '@quorate/core/protocols/raft/raft.messages'
 import type { Value } from '../../kit/values.ts'
 import { raftRules } from './raft-rules.ts'
-import { maxTerm, parseMove, type RaftServers, writeIn } from './raft-servers.ts'
+import { isRefusedErasure, maxTerm, parseMove, type RaftServers, writeIn } from './raft-servers.ts'
 import { holdersOf, isCommitted, lostWrite } from './raft-verdicts.ts'
 
 /** Makes a move, and says what it did. */
@@ -23,7 +23,7 @@ export function playAndNarrate(servers: RaftServers, move: string): string {
   const lost = lostWrite(servers)
   if (lost && !before.lost) return winText(servers, lost, failure?.node)
   if (failure) {
-    const cause = /commit/.test(failure.message)
+    const cause = isRefusedErasure(failure)
       ? 'is told to erase an empty entry that is committed'
       : 'hears of a second leader in its own term'
     return `Server ${failure.node} ${cause}. Correct Raft rules that out, so it {fault:stops with an error}. Restart it, and go on.`

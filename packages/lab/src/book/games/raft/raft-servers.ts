@@ -180,7 +180,8 @@ export class RaftServers {
 
   #noteRefusedErasures(leader: NodeId, follower: NodeId): void {
     const { cluster } = this
-    if (!cluster.failures.at(-1)?.message.includes('committed')) return
+    const failure = cluster.failures.at(-1)
+    if (!failure || !isRefusedErasure(failure)) return
     const has = (id: NodeId, write: Value) =>
       cluster.stateOf(id).log.some((entry) => writeIn(entry) === write)
     this.refusedErasures = this.writes.filter(
@@ -214,6 +215,11 @@ function nextEntry(leader: Raft, follower: Raft, to: NodeId): Entry {
   while (previous > acknowledged && !follower.matchesLog(previous, leader.termAt(previous)))
     previous -= 1
   return leader.entryAt(Math.min(previous + 1, leader.lastIndex))
+}
+
+/** Raft has two assertions. Only a leader can fail the other one, by hearing of a second leader in its term. */
+export function isRefusedErasure({ state }: { readonly state: Raft }): boolean {
+  return state.role !== 'leader'
 }
 
 export function parseMove(move: string): { verb: string; id: NodeId; other: NodeId } {

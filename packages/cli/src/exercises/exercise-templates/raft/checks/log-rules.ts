@@ -294,8 +294,10 @@ const persisting: Rule[] = [
 ]
 
 /** `applyCommitted` throws this. */
+// oxlint-disable-next-line error-text/no-matching -- a learner's copy throws it, and it only chooses the advice
 const isBeyondLog = (error: string) => error.startsWith('commitIndex is ')
 /** The host throws this for an index that is negative or not a number. */
+// oxlint-disable-next-line error-text/no-matching -- only chooses the advice
 const isBadIndex = (error: string) => error.includes('prevLogIndex')
 
 // Some mistakes end in an exception before the step can be compared with the rules.
