@@ -7,9 +7,16 @@ import {
 } from 'node:worker_threads'
 import { setCurrentJob } from '@quorate/core/user-protocols/registry'
 
+interface JobFile {
+  readonly realPath: string
+  readonly version: string
+  /** The real paths of this file, and of those of the user's source files that it imports. */
+  readonly ownFiles: readonly string[]
+}
+
 /** The user's files that a job has loaded, under the names by which it was given them. */
 interface JobCode {
-  readonly files: Map<string, { readonly realPath: string; readonly version: string }>
+  readonly files: Map<string, JobFile>
   /** The names of the files that are protocols. */
   readonly protocols: Set<string>
 }

@@ -1,7 +1,7 @@
 import { protocolFile } from '@quorate/core/user-protocols'
+import { impureCallWarning } from '@quorate/engines/user-files/impure-call-warning'
 import { loadedFiles, loadProtocols } from '@quorate/engines/user-files/user-protocol'
 import { printNotice } from '../process/terminal-job.ts'
-import { impureCallWarning } from './impure-calls.ts'
 
 /** Loads those of a command's protocols that are in files, and prints the warnings of each file once. */
 export async function loadNamedProtocols(names: readonly string[]): Promise<void> {

@@ -5,13 +5,14 @@ import { maxOf } from '@quorate/core/model'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
 import { userProtocolNamed } from '@quorate/core/user-protocols/registry'
 import type { CompiledFile } from './build.ts'
-import { withoutComments } from './code-text.ts'
 import { isInstalled } from './file-kinds.ts'
 import { compiledCode, jobFiles } from './job-files.ts'
 import type { LinesNeverRun } from './lines-never-run.ts'
 import { coveredQuery } from './module-copies.ts'
-import { requiredCode, specificationFunctionsOf } from './specification-code.ts'
-import { exportsOf, loadedFiles } from './user-protocol.ts'
+import { specificationFunctionsOf } from './specification-functions.ts'
+import { factsOf, functionsIn } from './syntax/cached-facts.ts'
+import { covers } from './syntax/syntax-tree.ts'
+import { exportsOf, loadedFiles, ownFilesOf } from './user-protocol.ts'
 
 /** A line with code, and the offsets of its words in the text that V8 compiled. */
 interface CodeLine {
@@ -38,6 +39,8 @@ export type TakeCoverage = () => LinesNeverRun
  */
 export async function startCoverage(): Promise<TakeCoverage> {
   if (loadedFiles().length === 0 || !process.features.inspector) return () => ({})
+  // The parser, if it is needed, must not get counters.
+  for (const path of loadedFiles().flatMap(ownFilesOf)) factsOf(compiledCode(path))
   const { Session } = await import('node:inspector')
   const session = new Session()
   session.connect()
@@ -109,20 +112,18 @@ function notRunIn(
 
 /** The lines that have more than punctuation, comments, types, empty methods and a specification's optional code. */
 function codeLinesOf(path: string): CodeLine[] {
-  const code = loadedFiles()
+  const code = compiledCode(path)
+  const optional = loadedFiles()
     .flatMap((file) => specificationFunctionsOf(userProtocolNamed(file) ?? {}))
-    .reduce((text, one) => text.replaceAll(one.source, () => requiredCode(one)), compiledCode(path))
-  let start = 0
-  return withoutComments(code)
-    .split('\n')
-    .flatMap((line, index) => {
-      const offsets = [...line.matchAll(word)].map((one) => start + one.index)
-      start += line.length + 1
-      return offsets.length > 0 && !emptyMethod.test(line) ? [{ number: index + 1, offsets }] : []
-    })
+    .flatMap(({ source, purpose }) =>
+      functionsIn(code, source).flatMap((one) => one.optional[purpose]),
+    )
+  const words = factsOf(code).words.filter((word) => !covers(optional, word))
+  let [end, next] = [0, 0]
+  return code.split('\n').flatMap((line, index) => {
+    end += line.length + 1
+    const first = next
+    while ((words[next] ?? end) < end) next += 1
+    return next > first ? [{ number: index + 1, offsets: words.slice(first, next) }] : []
+  })
 }
-
-/** A node must have every handler, even one that it has no use for. */
-const emptyMethod = /^\s*\w+\([^()]*\)\s*\{\s*\}\s*$/
-
-const word = /[\p{L}\d_$]+/gu

@@ -27,6 +27,8 @@ export interface LoadedFile {
   readonly warnings: readonly string[]
   /** The relative paths and the hashes of the files, which are the same on every machine. */
   readonly version: string
+  /** The real paths of its source files, except those of installed packages. */
+  readonly ownFiles: readonly string[]
   /** Loads the user's own files once more, as a further copy with this query. */
   copy(query: string): Promise<Exports>
 }
@@ -130,7 +132,8 @@ async function loadCopy(path: string, unusedImports: UnusedImports): Promise<Loa
     return import(url + further)
   }
   const version = versionOf(path, sources)
-  return { ...sources, exports, version, warnings: build?.warnings ?? [], copy }
+  const ownFiles = [...hashes.keys()].filter((one) => isSourceCode(one) && !isInstalled(one))
+  return { ...sources, exports, version, ownFiles, warnings: build?.warnings ?? [], copy }
 }
 
 function compileCopy(query: string, entry: string, unusedImports: UnusedImports) {

@@ -18,6 +18,11 @@ export function loadedFiles(): readonly string[] {
   return [...jobCode().protocols]
 }
 
+/** The real paths of a loaded file, and of those of the user's source files that it imports. */
+export function ownFilesOf(file: string): readonly string[] {
+  return jobCode().files.get(file)?.ownFiles ?? []
+}
+
 /**
  * Resolves the protocols of the current job, also for the threads that it starts. Names and paths are resolved before the
  * first `await`. The name of a protocol in a file is that file, as it was typed.
@@ -84,9 +89,9 @@ export async function exportsOf(file: string, options: LoadOptions = {}): Promis
   const realPath = first?.realPath ?? realpathSync(file)
   try {
     const copy = query && (await (await loadFile(realPath, unusedImports)).copy(query))
-    const { exports, version, warnings } = await loadFile(realPath, unusedImports)
+    const { exports, version, ownFiles, warnings } = await loadFile(realPath, unusedImports)
     for (const warning of first ? [] : warnings) notify?.(warning)
-    if (!first) files.set(file, { realPath, version })
+    if (!first) files.set(file, { realPath, version, ownFiles })
     if (!first || first.version === version) return copy || exports
   } catch (error) {
     throw new UsageError(`${file} cannot be loaded: ${oneLine(loadErrorText(error))}`)

@@ -1,15 +1,18 @@
 import { isPlainObject } from '@quorate/core/base/realms'
+import { factsOfFunction } from '../../user-files/syntax/cached-facts.ts'
 
 /** The fields that a monitor or a goal has read from events, by their paths, such as `output.value.term`. */
 export class FieldReads {
   /** By path: whether the field existed in any of the reads. */
   readonly exists = new Map<string, boolean>()
-  /** The source of the methods that read. */
-  readonly #source: string
+  /** The source of each method that reads. */
+  readonly #sources: readonly string[]
+  /** By the path of a value: the fields that those methods spell out for it. */
+  readonly #speltFields = new Map<string, readonly string[]>()
   readonly #watched = new WeakMap<object, object>()
 
-  constructor(source: string) {
-    this.#source = source
+  constructor(sources: readonly string[]) {
+    this.#sources = sources
   }
 
   /** A proxy for the value at a path, which notes the reads of its fields at any depth. */
@@ -47,9 +50,17 @@ export class FieldReads {
   /** A number or a string can have no proxy, so only the source shows which of its fields are read. */
   #noteReadsInSource(value: unknown, path: string): void {
     if (path !== 'result' && path !== 'output.value') return
-    const reads = new RegExp(`(?<![\\w.])${path}\\??\\.(\\w+)`, 'g')
-    for (const [, field = ''] of this.#source.matchAll(reads))
-      this.#note(`${path}.${field}`, field in Object(value))
+    const fields = this.#speltFields.get(path) ?? this.#fieldsSpeltFor(path)
+    this.#speltFields.set(path, fields)
+    for (const field of fields) this.#note(`${path}.${field}`, field in Object(value))
+  }
+
+  #fieldsSpeltFor(path: string): string[] {
+    return this.#sources
+      .filter((source) => path.split('.').every((name) => source.includes(name)))
+      .flatMap((source) => factsOfFunction(source)?.paths ?? [])
+      .filter((one) => one.slice(0, one.lastIndexOf('.')) === path)
+      .map((one) => one.slice(path.length + 1))
   }
 
   #note(path: string, exists: boolean): void {

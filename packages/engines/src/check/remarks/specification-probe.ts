@@ -6,7 +6,6 @@ import type { Checker, GoalView, LivenessGoal, Monitor } from '@quorate/core/mod
 import { observerMethods } from '@quorate/core/model/specification'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import { InvariantChecker } from '@quorate/core/user-protocols/invariant-checker'
-import { withoutStrings } from '../../user-files/code-text.ts'
 import { FieldReads } from './field-reads.ts'
 
 /** What a monitor or a goal has done in some simulations. */
@@ -56,7 +55,7 @@ class PropertyProbe {
   constructor(declared: Monitor | LivenessGoal) {
     this.#declared = declared
     const sources = observerMethods.map((name) => String(declared[name] ?? ''))
-    this.#reads = new FieldReads(withoutStrings(sources.join('\n')))
+    this.#reads = new FieldReads(sources)
   }
 
   observersOf(plan: Plan): Checker[] {

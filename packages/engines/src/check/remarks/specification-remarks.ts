@@ -6,10 +6,10 @@ import { goalsOf } from '@quorate/core/checkers/specification/goals'
 import type { Monitor, Protocol, Type } from '@quorate/core/model'
 import { listText } from '@quorate/core/model/caption-text'
 import { observerMethods } from '@quorate/core/model/specification'
-import { withoutStrings } from '../../user-files/code-text.ts'
 import { compiledCode } from '../../user-files/job-files.ts'
 import { type LinesNeverRun, linesNeverRunText } from '../../user-files/lines-never-run.ts'
-import { specificationFunctionsOf } from '../../user-files/specification-code.ts'
+import { specificationFunctionsOf } from '../../user-files/specification-functions.ts'
+import { factsOf, factsOfFunction } from '../../user-files/syntax/cached-facts.ts'
 import type { PropertyBehaviour } from './specification-probe.ts'
 
 /** A sign that a property of the user's own specification is mistaken, so that it holds for the wrong reason. */
@@ -31,16 +31,18 @@ export function specificationRemarks(
   const goals = goalsOf(protocol)
   const files = new Map(Object.keys(linesNeverRun).map((file) => [file, codeIfReadable(file)]))
   const sources = specificationFunctionsOf(protocol).map(({ source }) => source)
-  const code = [...files.values(), ...sources].map(withoutStrings).join('\n')
+  const isSpelt = (field: string) =>
+    [...files.values()].some((code) => factsOf(code).properties.includes(field)) ||
+    sources.some((one) => one.includes(field) && factsOfFunction(one)?.properties.includes(field))
   const of = ({ property }: { readonly property: string }) =>
     behaviours.filter((one) => one.property === property)
   return [
     ...monitors.flatMap((one) => [
       ...falseReturns(one, of(one)),
-      ...unknownFields(protocol, 'monitor', of(one), code),
+      ...unknownFields(protocol, 'monitor', of(one), isSpelt),
     ]),
     ...goals.flatMap((one) => [
-      ...unknownFields(protocol, 'goal', of(one), code),
+      ...unknownFields(protocol, 'goal', of(one), isSpelt),
       ...neverFalse(one.property, one.whenever !== undefined, of(one)),
     ]),
     ...unrunLines(protocol, linesNeverRun, files),
@@ -63,13 +65,10 @@ function falseReturns(
 ): SpecificationRemark[] {
   const { property } = monitor
   return observerMethods.flatMap((method) => {
-    const code = withoutStrings(String(monitor[method] ?? ''))
-    const isLiteral = /\breturn\s+false\b/.test(code)
-    const hasInnerFunction = /\{[\s\S]*(?:=>\s*\{|\bfunction\b)/.test(code.replace(/^[^)]*\)/, ''))
+    const source = String(monitor[method] ?? '')
     const wasSeen = behaviours.some(({ returnedFalse }) => returnedFalse.includes(method))
-    const isSuspect =
-      (isLiteral && !hasInnerFunction) ||
-      (wasSeen && (isLiteral || !/&&|['}]\s*:\s*false/.test(code)))
+    const facts = wasSeen || source.includes('false') ? factsOfFunction(source) : undefined
+    const isSuspect = facts?.returnsFalse || (wasSeen && !facts?.hasFalseAsAlternative)
     if (!isSuspect) return []
     const message = `${method}() of the monitor '${property}' returns false, which does not report a violation. Return a sentence for a violation, and nothing otherwise.`
     return { property, kind: 'returns false', message }
@@ -84,7 +83,7 @@ function unknownFields(
   { result, node }: Protocol,
   owner: 'monitor' | 'goal',
   behaviours: readonly PropertyBehaviour[],
-  code: string,
+  isSpelt: (field: string) => boolean,
 ): SpecificationRemark[] {
   const [first] = behaviours
   if (!first || behaviours.some(({ hasThrown }) => hasThrown)) return []
@@ -96,7 +95,7 @@ function unknownFields(
     if (path.startsWith('result') && hasField(result, field)) return false
     if (path.startsWith('command') && hasField(node.schema.command as Type<unknown>, field))
       return false
-    return new RegExp(`\\.${field}\\b|[{,]\\s*${field}\\s*[,}:=]`).test(code)
+    return isSpelt(field)
   }
   const paths = [...new Set(reads.map(([path]) => path))].filter(isUnknown)
   if (paths.length === 0) return []

@@ -1,5 +1,5 @@
 import { SourceMap } from 'node:module'
-import { withoutStrings } from '../../user-files/code-text.ts'
+import { factsOf } from '../../user-files/syntax/cached-facts.ts'
 import type { CoverageFact } from './coverage-facts.ts'
 import type { RecordedFunction } from './function-recorder.ts'
 
@@ -8,9 +8,9 @@ const endOfHead = /=>|\)\s*\{/g
 const inlineSourceMap = /\n\/\/# sourceMappingURL=data:application\/json;base64,(\S+)$/
 const emptyFunction = /^[^{]*\{\s*\}$/
 
-/** TypeScript declares functions such as `__importStar` and `__decorate` in this way. */
-const compilerHelper = /\bvar (__\w+) = \(this && this\.\1\) \|\| /g
-/** What it writes for a re-export, for `import()` in CommonJS, and for the accessors of a decorator. */
+/** Only code with this text can have a helper such as `__importStar`, so other code is not parsed. */
+const signOfHelper = '(this && this.__'
+/** What TypeScript writes for a re-export, for `import()` in CommonJS, and for the accessors of a decorator. */
 const compilerFunction =
   /^(function \(\) \{ return \w+\.[\w$]+; \}$|(\(\)|s) => (__importStar\()?require\(|obj => (".+" in obj$|obj\b)|\(obj, value\) => \{ obj\b)/
 
@@ -31,7 +31,7 @@ export class CompiledText {
     this.#code = code
     this.#lineStarts = [0, ...offsetsOf(/\n/g).map((offset) => offset + 1)]
     this.#heads = offsetsOf(endOfHead)
-    this.#helpers = offsetsOf(compilerHelper).map((start) => [start, endOfStatement(code, start)])
+    this.#helpers = code.includes(signOfHelper) ? factsOf(code).compilerHelpers : []
     this.#sourceMap = map ? new SourceMap(JSON.parse(atob(map))) : undefined
   }
 
@@ -67,15 +67,6 @@ export class CompiledText {
     const entry = this.#sourceMap?.findEntry(index, offset - this.#lineStarts[index]!)
     return (entry && 'originalLine' in entry ? entry.originalLine : index) + 1
   }
-}
-
-function endOfStatement(code: string, start: number): number {
-  let depth = 0
-  for (const { 0: mark, index } of withoutStrings(code.slice(start)).matchAll(/[{};]/g)) {
-    if (mark === ';' && depth === 0) return start + index
-    if (mark !== ';') depth += mark === '{' ? 1 : -1
-  }
-  return code.length
 }
 
 function countBelow(sorted: readonly number[], limit: number): number {

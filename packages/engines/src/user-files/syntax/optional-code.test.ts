@@ -1,13 +1,19 @@
 import { expect, test } from 'vitest'
-import { requiredCode } from './specification-code.ts'
+import { factsOf, functionsIn } from './cached-facts.ts'
+import type { Purpose } from './optional-code.ts'
+import { covers } from './syntax-tree.ts'
 
 /** For each line of a function's body, the words of which one has to run. */
-function requiredWords(owner: 'monitor' | 'goal' | 'model', body: readonly string[]): string[] {
+function requiredWords(purpose: Purpose, body: readonly string[]): string[] {
   const source = ['method(state) {', ...body, '}'].join('\n')
-  const code = requiredCode({ owner, property: 'p', source })
-  expect(code).toHaveLength(source.length)
-  const lines = code.split('\n').slice(1, -1)
-  return lines.map((line) => line.match(/\w+/g)?.join(' ') ?? '')
+  const code = `({${source}})`
+  const optional = functionsIn(code, source).flatMap((one) => one.optional[purpose])
+  const lines = code.split('\n').map((): string[] => [])
+  for (const word of factsOf(code).words.filter((one) => !covers(optional, one)))
+    lines[code.slice(0, word).split('\n').length - 1]?.push(
+      /^\w*/.exec(code.slice(word))?.[0] ?? '',
+    )
+  return lines.slice(1, -1).map((words) => words.join(' ').trim())
 }
 
 test.for<[string, string[], string[]]>([
@@ -31,17 +37,18 @@ test.for<[string, string[], string[]]>([
     ['if a', 'const b f a', 'return', '', ''],
   ],
   ['a sentence in a variable', ["if (a) problem = 'it is wrong'"], ['if a']],
+  ['a quote in a regular expression', ["a(/'/)", "if (b) return 'no'"], ['a', 'if b']],
   ['a keyword in a string or a comment', ["a('return') // return", 'b()'], ['a', 'b']],
 ])('the code of a monitor that has to run: %s', ([, body, words]) => {
-  expect(requiredWords('monitor', body)).toEqual(words)
+  expect(requiredWords('reports', body)).toEqual(words)
 })
 
 test('each answer of a model has to run, but not an exception', () => {
   const body = ['if (a) return [state, b]', 'if (c) return undefined', 'if (d) throw new Error(e)']
-  expect(requiredWords('model', body)).toEqual(['return state b', 'return undefined', 'if d'])
+  expect(requiredWords('answers', body)).toEqual(['return state b', 'return undefined', 'if d'])
 })
 
 test('the test of a goal has to run, but not its guard', () => {
   const body = ['if (!a) return false', 'return a.b']
-  expect(requiredWords('goal', body)).toEqual(['if a', 'return a b'])
+  expect(requiredWords('tests', body)).toEqual(['if a', 'return a b'])
 })
