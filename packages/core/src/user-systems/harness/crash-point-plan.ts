@@ -1,6 +1,7 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Target } from '../../simulator/faults/fault.ts'
+import { servicesOf } from '../protocol/workload.ts'
 import { type CrashPoint, newPoint, type PointSide } from './crash-points.ts'
 import { maxLeaseMicros, outlasting } from './holders/lease-outages.ts'
 import { defaultWallStartMicros, drawPlan, type TestPlan } from './plan.ts'
@@ -107,9 +108,9 @@ export function drawCrashPointPlan(
 
 /** The hosts that run the user's code, and that faults are aimed at. With a lock or an election, clients are among them. */
 function hostsToStrike(settings: TestSettings): string[] {
-  const { leases, services = [] } = workloadNamed(settings.workload).system ?? {}
-  const hosts = leases ? settings.nodeIds : hostsOf(settings).servers
-  return hosts.filter((host) => !services.includes(host))
+  const workload = workloadNamed(settings.workload)
+  const hosts = workload.system?.leases ? settings.nodeIds : hostsOf(settings).servers
+  return hosts.filter((host) => !servicesOf(workload).includes(host))
 }
 
 export function hostsToCrash(settings: TestSettings): string[] {

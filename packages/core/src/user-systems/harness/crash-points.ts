@@ -1,5 +1,6 @@
 import type { FileOperation } from '../protocol/files.ts'
 import type { SystemHosts } from '../protocol/workload.ts'
+import { servicesOf } from '../protocol/workload.ts'
 import { type HostOutput, withoutIds } from './connections/sent-words.ts'
 import type { TestFault } from './test-fault.ts'
 
@@ -50,7 +51,7 @@ export class CrashPoints {
 
   /** Whether a host runs the user's code. */
   follows(host: string): boolean {
-    return !this.#context.system.services?.includes(host)
+    return !servicesOf(this.#context).includes(host)
   }
 
   /**

@@ -1,5 +1,6 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { servicesOf } from '../protocol/workload.ts'
 import { outlasting } from './holders/lease-outages.ts'
 import type { LongOutage } from './long-outage.ts'
 import { nodeFault } from './planned-faults.ts'
@@ -76,7 +77,7 @@ export function drawLongPauses(
 /** Leases are held by the clients, or by servers that share the work. */
 function victimsOf(settings: TestSettings, random: Random): readonly string[] {
   const { servers, clients } = hostsOf(settings)
-  const { services = [] } = workloadNamed(settings.workload).system ?? {}
+  const services = servicesOf(workloadNamed(settings.workload))
   const others = servers.filter((host) => !clients.includes(host) && !services.includes(host))
   return clients.length === 0 || (others.length > 1 && random.bernoulli(1 / 3)) ? others : clients
 }

@@ -1,6 +1,7 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Target } from '../../simulator/faults/fault.ts'
+import { servicesOf } from '../protocol/workload.ts'
 import { timingOf } from './planned-faults.ts'
 import { hostsInRoleOf, mayRestart } from './role-faults.ts'
 import {
@@ -63,7 +64,8 @@ export function drawShutdowns(
   toMicros: Micros,
   random: Random,
 ): TestFault[] {
-  const { services = [], leases } = workloadNamed(settings.workload).system ?? {}
+  const workload = workloadNamed(settings.workload)
+  const [services, leases] = [servicesOf(workload), workload.system?.leases]
   const hosts = hostsToShutDown(settings)
   const own = hosts.filter((host) => !services.includes(host))
   const faults: TestFault[] = []

@@ -9,6 +9,7 @@ import { type JsonObject, jsonText } from '../protocol/json.ts'
 import type { OwnDisk } from '../protocol/lockstep.ts'
 import type { SocketCall } from '../protocol/sockets.ts'
 import type { Invocation, Service, SystemHosts, Workload } from '../protocol/workload.ts'
+import { servicesOf } from '../protocol/workload.ts'
 import { backoffMicrosOf, probingMicrosOf } from './backoff.ts'
 import { CatchUp } from './catch-up.ts'
 import { ClientCalls } from './client-calls.ts'
@@ -283,7 +284,7 @@ export class TestRun {
       exited: (node, why) => !this.isOver && this.supervisor.exited(node, why),
       printed: (node, line) => this.#printed(node, line),
       reported: (node, text) => this.#reported(node, text),
-      isService: ({ name }) => this.workload.system?.services?.includes(name) ?? false,
+      isService: ({ name }) => servicesOf(this.workload).includes(name),
       logEndsInOldTerm: ({ name }) => this.facts.replicas.endsInOldTerm(name),
       resumeOrder: ({ name }, messages) =>
         plan.resumesInAnyOrder
@@ -308,11 +309,7 @@ export class TestRun {
   /** In a system, the ready roles start first, then the other servers, and then the clients. Each group waits for the one before it. */
   #startNextGroup(): void {
     const { settings } = this.plan
-    const groups = [
-      this.workload.system?.services ?? [],
-      hostsOf(settings).servers,
-      settings.nodeIds,
-    ]
+    const groups = [servicesOf(this.workload), hostsOf(settings).servers, settings.nodeIds]
     const { size: ready } = this.#readyNodes
     if (ready > 0 && !groups.some(({ length }) => length === ready)) return
     for (const name of groups.find(({ length }) => length > ready) ?? []) this.nemesis.refresh(name)

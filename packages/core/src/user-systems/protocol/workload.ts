@@ -96,6 +96,15 @@ export interface SystemHosts {
   readonly deployments?: ReadonlyMap<string, HostDeployment>
 }
 
+/** The servers that have a ready role. A program that is not a system has none. */
+export function servicesOf({
+  system,
+}: {
+  readonly system?: SystemHosts | undefined
+}): readonly string[] {
+  return system?.services ?? []
+}
+
 /** @internal What the role of a host says about its crashes and restarts. */
 export interface HostDeployment {
   readonly crashes: 'recover' | 'stop' | 'never'

@@ -7,9 +7,10 @@ import type { TracedMessage } from '../harness/traced-message.ts'
 import type { Operation } from '../history/operations.ts'
 import { operationsOf } from '../history/operations.ts'
 import type { PropertyResult } from '../protocol/workload.ts'
+import { servicesOf } from '../protocol/workload.ts'
 import { faultNodes } from './event-words.ts'
 import { idsOf, mentions } from './evidence-ids.ts'
-import type { HolderEvidence } from './holder-evidence.ts'
+import { type HolderEvidence, holderEvidenceOf } from './holder-evidence.ts'
 
 /** The events of a test that explain its violation, by their numbers in the trace. */
 export interface CausalEvents {
@@ -84,6 +85,8 @@ export function causalEvents(
   evidence: readonly Operation[],
   isSufficient = false,
 ): CausalEvents {
+  const ofHolders = holderEvidenceOf(run, violation.name)
+  if (ofHolders) return causesOfHolders(run, ofHolders)
   const { events } = run.trace
   const { history } = run.clients
   const causeOf = causesIn(run)
@@ -180,7 +183,7 @@ function interruptedWork(
   const { system, userProperties } = workload
   if (!system || !userProperties?.includes(name)) return []
   const crashes = [...events.slice(0, end + 1).entries()].filter(
-    ([, { kind, who }]) => kind === 'crash' && !system.services?.includes(who),
+    ([, { kind, who }]) => kind === 'crash' && !servicesOf(workload).includes(who),
   )
   if (crashes.length > maxExplainedCrashes) return []
   return crashes.flatMap(([number, { who }]) => {
@@ -213,7 +216,7 @@ function around(
 }
 
 /** The same for the acquisitions and actions of holders. Each is followed back to the request that it began with. */
-export function causesOfHolders(
+function causesOfHolders(
   run: TestRun,
   { property, holders, actions, endMicros = Infinity }: HolderEvidence,
 ): CausalEvents {
@@ -335,7 +338,7 @@ function endOf(
  * sends after some work of its own is taken for the reply to the receiver's last data.
  */
 function causesIn({ trace: { events }, workload }: TestRun): number[] {
-  const services = workload.system?.services ?? []
+  const services = servicesOf(workload)
   const latest = new Map<string, number>()
   const requests = new Map<string, number>()
   return events.map(({ kind, who, message, work }, number) => {

@@ -52,7 +52,10 @@ export function faultNodes({ action }: TestFault): readonly number[] {
   return 'target' in action && action.target.kind === 'nodes' ? action.target.nodes : []
 }
 
-/** `n1 gets the request broadcast 3`, `n1 replies to read: [3]`. */
+/**
+ * `n1 gets the request broadcast 3`, `n1 replies to read: [3]`.
+ * @deprecated Reports no longer use it. `diagramOfTest` describes a run's requests and replies.
+ */
 export function historyWords({
   node,
   type,

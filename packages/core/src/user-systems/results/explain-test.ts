@@ -10,7 +10,7 @@ import type { TraceEvent } from '../harness/test-trace.ts'
 import { plainWords, wordedOperation } from '../history/operation-words.ts'
 import { type Operation, operationsOf } from '../history/operations.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
-import { type CausalEvents, causalEvents, causesOfHolders } from './causal-events.ts'
+import { type CausalEvents, causalEvents } from './causal-events.ts'
 import { faultWords } from './event-words.ts'
 import { holderEvidenceOf, holderOperations, unfencedRemarks } from './holder-evidence.ts'
 import { HostNames } from './host-names.ts'
@@ -53,9 +53,7 @@ export function explainTest(
       )
     : operationsInEvidence(checked).slice(-maxOperations)
   const ofHolders = holderEvidenceOf(run, name)
-  const causal = ofHolders
-    ? causesOfHolders(run, ofHolders)
-    : causalEvents(run, violation, evidence, found !== undefined)
+  const causal = causalEvents(run, violation, evidence, found !== undefined)
   const builder = drawEvents(run, drawnEvents(causal), causal)
   builder.note('violation', detail)
   const isSystem = run.connections !== undefined

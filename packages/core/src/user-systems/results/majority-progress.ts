@@ -10,6 +10,7 @@ import {
 import { hostsOf } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
+import { servicesOf } from '../protocol/workload.ts'
 import type { TestProperty } from './test-property.ts'
 
 const name = 'a majority makes progress during the faults'
@@ -43,7 +44,7 @@ function whyUnchecked({ plan, workload, nemesis, facts }: TestRun): string | und
   const hasOutage = nemesis.longestOutageMicros > 0 || nemesis.hasLastingCrash
   const { servers } = hostsOf(plan.settings)
   const roles = new Set(servers.map((node) => workload.system?.roles.get(node)))
-  const isCluster = servers.length > 2 && roles.size === 1 && !workload.system?.services?.length
+  const isCluster = servers.length > 2 && roles.size === 1 && servicesOf(workload).length === 0
   if (!hasOutage || !isCluster) return undefined
   if (facts.leader === undefined)
     return workload.probes || workload.system ? 'no node logged "[quorate] leader TERM"' : undefined

@@ -7,17 +7,16 @@ import type { TestRun } from '../harness/test-run.ts'
 import type { FileUse, TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
 import { isObject, parseJson } from '../protocol/json.ts'
+import { servicesOf } from '../protocol/workload.ts'
 import {
   type CausalEvents,
   causalEvents,
-  causesOfHolders,
   isControl,
   isHandshake,
   isInsideService,
   isSetUp,
 } from './causal-events.ts'
 import { faultWords, workWords } from './event-words.ts'
-import { holderEvidenceOf } from './holder-evidence.ts'
 import { HostNames } from './host-names.ts'
 import { firstViolation } from './report.ts'
 import { type CheckedRun, operationsInEvidence } from './shrink.ts'
@@ -31,18 +30,12 @@ export function diagramOfTest(checked: CheckedRun, maxMoments: number): MessageD
   const { run, report } = checked
   const { events } = run.trace
   const violation = firstViolation(report)
-  const services = run.workload.system?.services ?? []
+  const services = servicesOf(run.workload)
   const isTold = (event: TraceEvent) =>
     !isSetUp(event) && !isHandshake(event) && !isInsideService(event, services)
-  const ofHolders = holderEvidenceOf(run, violation?.name)
   const first = events.findIndex(({ kind }) => kind === 'propose' || kind === 'fault')
   const chosen = violation
-    ? [
-        ...(ofHolders
-          ? causesOfHolders(run, ofHolders)
-          : causalEvents(run, violation, operationsInEvidence(checked))
-        ).causes,
-      ].sort((a, b) => a - b)
+    ? [...causalEvents(run, violation, operationsInEvidence(checked)).causes].sort((a, b) => a - b)
     : [...events.keys()].slice(Math.max(0, first), Math.max(0, first) + 20 * maxMoments)
   const told = chosen.filter((number) => isTold(events[number] as TraceEvent))
   const shown = violation ? told.slice(-maxMoments) : told.slice(0, maxMoments)
@@ -93,7 +86,7 @@ class TestDrawing {
   constructor(run: TestRun, numbers: readonly number[], causal: CausalEvents | undefined) {
     this.#events = run.trace.events
     this.#isSystem = run.connections !== undefined
-    this.#services = run.workload.system?.services ?? []
+    this.#services = servicesOf(run.workload)
     this.#failure = /^\S+ exited/.test(run.failure?.text ?? '') ? 'exits' : ''
     this.#names = new HostNames(run)
     this.#causal = causal

@@ -1,6 +1,8 @@
 /** The setup errors with which a system keeps running, but does not do its work. */
+
 import type { NodeUnderTest } from '@quorate/core/user-systems/harness/node-under-test'
 import { type TestRun, testReportOf } from '@quorate/core/user-systems/index'
+import { servicesOf } from '@quorate/core/user-systems/protocol/workload'
 import { exceptionsIn, type LoggedException } from '@quorate/core/user-systems/results/exceptions'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { adviceFor } from '../../user-files/load-error.ts'
@@ -72,7 +74,7 @@ export function failedRequestError(run: TestRun, setup: Setup): SetupError | und
 
 /** Nobody has acquired a lock or has been elected, since the hosts have reached nothing but a wrong address. */
 export function noHolderError(run: TestRun, setup: Setup): SetupError | undefined {
-  const services = run.workload.system?.services ?? []
+  const services = servicesOf(run.workload)
   const hosts = [...run.nodes.values()].filter(({ name }) => !services.includes(name))
   if (!run.holders || hasWorked(run) || !hosts.every(hasHeardNobody)) return undefined
   const missing = missingOutside(run, setup).filter(({ kind }) => kind === 'service')

@@ -1,6 +1,7 @@
 import type { Random } from '../../../base/random.ts'
 import type { Target } from '../../../simulator/faults/fault.ts'
 import type { Leases } from '../../protocol/workload.ts'
+import { servicesOf } from '../../protocol/workload.ts'
 import { nodeFault } from '../planned-faults.ts'
 import { mayRestart } from '../role-faults.ts'
 import { numberOf, type TestSettings, workloadNamed } from '../settings.ts'
@@ -87,7 +88,7 @@ export function outagesOfOthers(
 
 function partsOf(settings: TestSettings) {
   const { nemeses, workload, nodeIds } = settings
-  const { services = [] } = workloadNamed(workload).system ?? {}
+  const services = servicesOf(workloadNamed(workload))
   const crash = nemeses.find((name) => name === 'kill' || name === 'power-loss')
   const mayCrashHolder = nodeIds.some((one) => !services.includes(one) && mayRestart(settings, one))
   return { nemeses, services, crash, mayCrashHolder }
