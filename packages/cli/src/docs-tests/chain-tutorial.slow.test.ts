@@ -1,14 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
+import { blocksOf, runInShell, shellBlocksOf, textOf } from '../testing/page-shell.ts'
 
-const page = readFileSync(new URL('../../../../docs/design/blockchain.md', import.meta.url), 'utf8')
+const page = textOf('docs/design/blockchain.md')
 const [mining = '', coin = ''] = page.split('\n## Spend a coin twice\n')
-const blocksOf = (language: string, text = mining) =>
-  Array.from(
-    text.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')),
-    ([, code = '']) => code,
-  )
 
 // On a busy machine, no fixed time is enough.
 const waitFor = (condition: string) =>
@@ -20,7 +14,7 @@ test('the tutorial prints what it says, and its nodes agree again after kill -9'
   const [create, run, search, searchAgain, up = '', kill = ''] = shellBlocksOf(
     'docs/design/blockchain.md',
   )
-  const [starter = '', rule = ''] = blocksOf('ts')
+  const [starter = '', rule = ''] = blocksOf('ts', mining)
   const printed = await runInShell(`${create}cat my-chain.ts
 ${run}${search}cp my-chain.ts starter.ts
 cat > my-chain.ts <<'END'
@@ -30,7 +24,8 @@ ${up}${kill.replace('sleep 10', agreeAt(12))}`)
 
   const output = printed.join('\n')
   expect(output).toContain(starter)
-  for (const line of blocksOf('text').join('').trimEnd().split('\n')) expect(output).toContain(line)
+  for (const line of blocksOf('text', mining).join('').trimEnd().split('\n'))
+    expect(output).toContain(line)
 })
 
 /** Chance decides the heights and which side wins, and the test has other ports than a reader. */
@@ -43,7 +38,7 @@ const withoutChance = (text: string) =>
     )
 
 test('both payments of one coin become final, and one vanishes after the partition', async () => {
-  const [starter = ''] = blocksOf('ts')
+  const [starter = ''] = blocksOf('ts', mining)
   const [balances = ''] = blocksOf('ts', coin)
   const commands = blocksOf('sh', coin)
     .join('')

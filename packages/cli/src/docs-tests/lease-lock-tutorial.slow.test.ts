@@ -1,20 +1,14 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { blocksOf, textOf } from '../testing/page-shell.ts'
 
-const read = (path: string) => readFileSync(new URL(`../../../../${path}`, import.meta.url), 'utf8')
-const blocksOf = (language: string) =>
-  Array.from(
-    read('docs/design/lease-lock.md').matchAll(
-      new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms'),
-    ),
-    ([, code = '']) => code,
-  )
+const page = textOf('docs/design/lease-lock.md')
 
-const [schema, declaration, node, monitor = '', fix = '', goal = ''] = blocksOf('ts')
-const [firstCheck = '', secondCheck = '', thirdCheck = '', lastCheck = ''] = blocksOf('sh')
-const [counterexample = '', verdict = ''] = blocksOf('text')
+const [schema, declaration, node, monitor = '', fix = '', goal = ''] = blocksOf('ts', page)
+const [firstCheck = '', secondCheck = '', thirdCheck = '', lastCheck = ''] = blocksOf('sh', page)
+const [counterexample = '', verdict = ''] = blocksOf('text', page)
 
 const withMember = (file: string, member: string) => file.replace(/\}\)\n$/, `\n${member}})\n`)
 const modelled = [schema, node, declaration].join('\n')
@@ -41,7 +35,7 @@ test('the monitor finds the counterexample that the page shows', async () => {
 })
 
 test('the finished lock is the example, and holds', async () => {
-  expect(read('examples/protocols/lease-lock.ts').replace(/^(\/\/.*\n)+/, '')).toBe(finished)
+  expect(textOf('examples/protocols/lease-lock.ts').replace(/^(\/\/.*\n)+/, '')).toBe(finished)
   expectPrinted((await runOn(finished, thirdCheck)).stdout, verdict)
 })
 

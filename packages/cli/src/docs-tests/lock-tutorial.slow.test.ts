@@ -3,18 +3,16 @@ import { join } from 'node:path'
 import { redisFound, unlessRedis } from '@quorate/engines/testing/redis-server'
 import { expect, test } from 'vitest'
 import { quorateIn, shrinkToEnd, temporaryFolder } from '../testing/command.ts'
+import { blocksOf, textOf } from '../testing/page-shell.ts'
 
 const root = join(import.meta.dirname, '../../../..')
-const page = readFileSync(join(root, 'docs/test/locks.md'), 'utf8')
-const blocksOf = (language: string) =>
-  Array.from(
-    page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')),
-    ([, code = '']) => code,
-  )
+const page = textOf('docs/test/locks.md')
 
-const [newCommand = '', testCommand = ''] = blocksOf('sh').map((block) => block.split('\n')[0])
-const [report = '', redisReport = ''] = blocksOf('text')
-const [roles = '', job = '', ...edits] = blocksOf('ts')
+const [newCommand = '', testCommand = ''] = blocksOf('sh', page).map(
+  (block) => block.split('\n')[0],
+)
+const [report = '', redisReport = ''] = blocksOf('text', page)
+const [roles = '', job = '', ...edits] = blocksOf('ts', page)
 /** The page wraps a long line. */
 const unwrapped = (text: string) => text.replace(/\s+/g, ' ')
 

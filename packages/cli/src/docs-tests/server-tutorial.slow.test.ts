@@ -8,17 +8,13 @@ import {
 } from '@quorate/engines/output/testing/printed-evidence'
 import { expect, test } from 'vitest'
 import { quorateIn, shrinkToEnd, temporaryFolder } from '../testing/command.ts'
+import { blocksOf, textOf } from '../testing/page-shell.ts'
 
-const page = readFileSync(new URL('../../../../docs/test/node-server.md', import.meta.url), 'utf8')
-const blocksOf = (language: string) =>
-  Array.from(
-    page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')),
-    ([, code = '']) => code,
-  )
+const page = textOf('docs/test/node-server.md')
 
-const [newCommand = '', testCommand = ''] = blocksOf('sh')
-const [report = ''] = blocksOf('text')
-const [flaw = '', fix = ''] = blocksOf('ts')
+const [newCommand = '', testCommand = ''] = blocksOf('sh', page)
+const [report = ''] = blocksOf('text', page)
+const [flaw = '', fix = ''] = blocksOf('ts', page)
 /** The earlier seeds hold, and would only take time. */
 const failingSeed = ['--seed', /seed\s(\d+)\sfound\sit/.exec(page)?.[1] ?? '', '--runs', '1']
 
@@ -33,7 +29,7 @@ async function starter() {
 test('the page shows the starter’s file, whose test finds and shrinks the flaw', async () => {
   const { run, pathOf } = await starter()
   const system = readFileSync(pathOf('store.system.ts'), 'utf8')
-  for (const block of blocksOf('ts').slice(2, 6)) expect(system).toContain(block)
+  for (const block of blocksOf('ts', page).slice(2, 6)) expect(system).toContain(block)
   const { exitCode, stdout } = await run(testCommand, ...failingSeed, ...shrinkToEnd)
   expect(exitCode).toBe(1)
   // The page wraps a long line.

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { shellBlocksOf } from '../testing/page-shell.ts'
 import { lacksPrograms, outputOf } from './testing/etcd-pages.ts'
-import { scriptOfSection } from './testing/page-section.ts'
 
 describe.skipIf(lacksPrograms)('the pages run as printed (needs etcdctl and curl)', () => {
   test('a certificate names its user, and nobody gets in without one', async () => {
@@ -23,7 +23,8 @@ ask --cert tls/client.pem --key tls/client-key.pem`)
 
   test("the page on etcd's API writes and locks, and the runbook compacts", async () => {
     const script =
-      scriptOfSection('reference/etcd.md') + scriptOfSection('run/operate.md', 'The store is full')
+      shellBlocksOf('docs/reference/etcd.md', '').join('') +
+      shellBlocksOf('docs/run/operate.md', 'The store is full').join('')
     expect(await outputOf(script)).toMatch(
       /hello\nonly one at a time\n.*3\.6\..*compacted revision 5/s,
     )
@@ -31,7 +32,7 @@ ask --cert tls/client.pem --key tls/client-key.pem`)
 
   test('the sections on HTTP write, watch and read the metrics', async () => {
     const sections = ['HTTP', 'Health and metrics'].map((heading) =>
-      scriptOfSection('reference/etcd.md', heading),
+      shellBlocksOf('docs/reference/etcd.md', heading).join(''),
     )
     expect(await outputOf(`npx quorate up --detach\n${sections.join('')}`)).toMatch(
       /hello{.*does not hold.*event: delete\nid: 3\n.*"revision":"4".*has_leader 1$/s,

@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { runInShell } from '../testing/page-shell.ts'
-import { scriptOfSection } from './testing/page-section.ts'
+import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
 
 const hasPrograms =
   /^etcd Version: 3\.6.*\nGit SHA/.test(`${spawnSync('etcd', ['--version']).stdout}`) &&
@@ -28,10 +27,9 @@ test.runIf(hasPrograms).for([
 ] as const)(
   'the section on moving from etcd %s (needs etcd 3.6, etcdctl and curl)',
   async ([, setup]) => {
-    const script = scriptOfSection('reference/etcd.md', 'Move from etcd').replaceAll(
-      /:(2379|2380|2381)/g,
-      (_, port) => `:$((QUORATE_PORT + ${port - 2379}))`,
-    )
+    const script = shellBlocksOf('docs/reference/etcd.md', 'Move from etcd')
+      .join('')
+      .replaceAll(/:(2379|2380|2381)/g, (_, port) => `:$((QUORATE_PORT + ${port - 2379}))`)
     expect((await runInShell(setup + script)).join('\n')).toMatch(
       /Restored.*\ngreeting\nhello\n.*, started, a, http.*\netcd_server_has_leader 1\n.*Restored/s,
     )

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
-import { scriptOfSection } from './testing/page-section.ts'
 
 test('the page on the store runs as printed: a value survives a leader crash, and is restored from a backup', async () => {
   const lines = await runInShell(`${shellBlocksOf('docs/run/store.md').join('')}
@@ -18,7 +17,7 @@ test('the README prints the same first steps', () => {
 })
 
 test('the section on TLS runs as printed, and the cluster still requires certificates after a restart', async () => {
-  const lines = await runInShell(`${scriptOfSection('run/secure.md', 'TLS')}
+  const lines = await runInShell(`${shellBlocksOf('docs/run/secure.md', 'TLS').join('')}
 npx quorate up --detach
 npx quorate get greeting
 npx quorate get greeting --port $QUORATE_PORT --ca tls/ca.pem --timeout 1s || echo refused`)

@@ -6,9 +6,24 @@ import { firstOfFreePorts } from './consecutive-ports.ts'
 
 const root = new URL('../../../../', import.meta.url)
 
-/** Returns the shell blocks of a page, given its path from the repository root. */
-export function shellBlocksOf(page: string): string[] {
-  return Array.from(textOf(page).matchAll(/^```sh\n(.*?)^```$/gms), ([, code = '']) => code)
+/** Returns the code blocks of one language in a Markdown text. */
+export function blocksOf(language: string, text: string): string[] {
+  const block = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms')
+  return Array.from(text.matchAll(block), ([, code = '']) => code)
+}
+
+/**
+ * Returns the shell blocks of a page, given its path from the repository root.
+ * @param heading takes only the blocks below this second-level heading, or above the first one if it is empty
+ * @throws if that section has no shell block
+ */
+export function shellBlocksOf(page: string, heading?: string): string[] {
+  if (heading === undefined) return blocksOf('sh', textOf(page))
+  const [top, ...sections] = textOf(page).split(/^## /m)
+  const section = heading ? sections.find((each) => each.startsWith(`${heading}\n`)) : top
+  const blocks = blocksOf('sh', section ?? '')
+  if (blocks.length === 0) throw new Error(`${page} has no shell block in ${heading || 'its top'}`)
+  return blocks
 }
 
 /**
