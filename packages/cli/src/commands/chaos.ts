@@ -6,6 +6,7 @@ import { secondsText } from '@quorate/core/base/quantity'
 import { shellWord } from '@quorate/core/experiments'
 import type { Protocol } from '@quorate/core/model'
 import { channelFaultsOf } from '@quorate/core/model/channels'
+import { hasDelayBound } from '@quorate/core/model/delay-bound'
 import type { Variant } from '@quorate/core/protocols'
 import { randomFaultKinds, randomFaultNames } from '@quorate/core/simulator/faults/fault-names'
 import { hasNodesThat } from '@quorate/core/system-model/node-faults'
@@ -217,7 +218,7 @@ async function chaosOptions(
 function refuseBrokenAssumptions(name: string, protocol: Protocol): void {
   const { lose } = channelFaultsOf(protocol)
   // A synchronous chain must still converge after a partition, though it may undo final blocks.
-  if (!lose || (protocol.synchrony === 'synchronous' && protocol.shape !== 'chain')) {
+  if (!lose || hasDelayBound(protocol)) {
     throw new UsageError(
       `${name} assumes that messages arrive${lose ? ' in time' : ''}, and these faults lose them: test it with quorate sweep --chaos, which keeps its assumptions`,
     )

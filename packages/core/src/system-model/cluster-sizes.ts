@@ -14,6 +14,9 @@ const maxNodesWithoutFaults = 5
 /** Larger clusters are tried only if they are declared, since they are too slow. */
 const maxUndeclaredNodes = 16
 
+/** A larger cluster with a Byzantine node has too many states. This size is enough for n > 5f. */
+const maxNodesWithTwins = 6
+
 /** The searches of the model checker take clusters up to this size. Larger ones are only simulated. */
 export const maxSearchedNodes = 12
 
@@ -69,6 +72,11 @@ export class ClusterSizes {
     const length = Math.max(maxUndeclaredNodes, declared[0] as number) - smallest + 1
     const sizes = this.areFixed ? declared : Array.from({ length }, (_, i) => smallest + i)
     return sizes.filter((nodes) => this.#maxFaulty(nodes) >= faults)
+  }
+
+  /** The sizes that tolerate a faulty node, and are small enough to be searched with twins, in ascending order. */
+  get withTwins(): number[] {
+    return this.tolerating(1).filter((nodes) => nodes <= Math.max(maxNodesWithTwins, this.smallest))
   }
 
   /**

@@ -17,9 +17,6 @@ export type ChainDeclaration = SizeDeclaration &
     }
   }
 
-/** Enough for n > 5f. */
-const maxSigners = 6
-
 export function mines({ family, expectedHashes }: ChainDeclaration): boolean {
   return family === 'proof-of-work' || expectedHashes !== undefined
 }
@@ -49,8 +46,7 @@ export function hasLeaderLottery(chain: ChainDeclaration): boolean {
 
 /** The sizes that tolerate a fault, smallest first. A chain that tolerates none gets them all. */
 export function signerSizesOf(sizes: ClusterSizes): number[] {
-  const maxNodes = Math.max(maxSigners, sizes.smallest)
-  const tolerant = sizes.tolerating(1).filter((nodes) => nodes <= maxNodes)
+  const tolerant = sizes.withTwins
   return tolerant.length > 0 ? tolerant : sizes.tolerating(0).filter((nodes) => sizes.allows(nodes))
 }
 

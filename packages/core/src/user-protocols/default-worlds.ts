@@ -31,8 +31,6 @@ type Fault = readonly [words: string, bounds: WorldBounds]
 
 const oneDuplicate: Fault = ['a message duplicated', { duplications: 1 }]
 
-/** A larger cluster with twins has too many states. This size is enough for n > 5f. */
-const maxNodesWithTwins = 6
 /** Enough for f + 1 rounds, with one before and one after. */
 const maxRounds = 4
 
@@ -141,7 +139,7 @@ function worldsWithoutRequests(declaration: Declaration, nodes: number): CheckWo
 function worldsWithClients(declaration: Declaration, sizes: ClusterSizes): CheckWorld[] {
   if (!hasOwnCommands(declaration)) return []
   const isByzantine = declaration.family === 'byzantine'
-  const nodes = (isByzantine && sizesWithTwins(sizes)[0]) || sizes.smallest
+  const nodes = (isByzantine && sizes.withTwins[0]) || sizes.smallest
   const timeouts = timeoutsOf(declaration)
   const world = (name: string, requests: number[], maxTimeouts = timeouts): CheckWorld => ({
     name,
@@ -180,11 +178,6 @@ function worldsWithClientsAndTwins(declaration: Declaration, nodes: number): Che
       nodes,
     }
   })
-}
-
-/** The sizes of the clusters that tolerate a Byzantine node, smallest first. */
-function sizesWithTwins(sizes: ClusterSizes): number[] {
-  return sizes.tolerating(1).filter((nodes) => nodes <= Math.max(maxNodesWithTwins, sizes.smallest))
 }
 
 /** A synchronous protocol may assume that no message is late. */
@@ -277,24 +270,22 @@ function worldsWithTwins(declaration: Declaration, sizes: ClusterSizes): CheckWo
   const [a = 'a', b = 'b'] = proposedValues
   if (!requests.propose && !requests.write) return []
   const ask = (text: string) => (requests.propose ? { propose: text } : { write: text })
-  return sizesWithTwins(sizes)
-    .slice(0, 2)
-    .flatMap((nodes) =>
-      byzantineCandidates(declaration, nodes).map((node): CheckWorld => {
-        const correct = Array.from({ length: nodes }, (_, id) => id).filter((id) => id !== node)
-        const servers = requestedNodes(declaration, nodes)
-        const other = servers.find((id) => id !== node)
-        const toOther = other === undefined ? [] : [{ ...ask(a), node: other }]
-        return {
-          name: `${nodes} nodes, node ${node} equivocates`,
-          nodes,
-          twins: [{ node, second: correct.slice(Math.ceil(correct.length / 2)), hears: 'at once' }],
-          commands: servers.includes(node)
-            ? [{ ...ask(a), node }, { ...ask(b), node, copy: 'second' }, ...toOther]
-            : [...toOther, ask(b)],
-        }
-      }),
-    )
+  return sizes.withTwins.slice(0, 2).flatMap((nodes) =>
+    byzantineCandidates(declaration, nodes).map((node): CheckWorld => {
+      const correct = Array.from({ length: nodes }, (_, id) => id).filter((id) => id !== node)
+      const servers = requestedNodes(declaration, nodes)
+      const other = servers.find((id) => id !== node)
+      const toOther = other === undefined ? [] : [{ ...ask(a), node: other }]
+      return {
+        name: `${nodes} nodes, node ${node} equivocates`,
+        nodes,
+        twins: [{ node, second: correct.slice(Math.ceil(correct.length / 2)), hears: 'at once' }],
+        commands: servers.includes(node)
+          ? [{ ...ask(a), node }, { ...ask(b), node, copy: 'second' }, ...toOther]
+          : [...toOther, ask(b)],
+      }
+    }),
+  )
 }
 
 function timeoutsOf({ node }: Declaration): number {

@@ -3,6 +3,7 @@ import { promisesResults } from '@quorate/core/checkers/standard-properties'
 import { pluralize } from '@quorate/core/experiments'
 import type { LivenessGoal } from '@quorate/core/model'
 import { displayName, type Goal, type Protocol } from '@quorate/core/model'
+import { hasDelayBound } from '@quorate/core/model/delay-bound'
 import { isDerived } from '@quorate/core/model/derived-members'
 import { refusesSize, withWorldDefaults } from '@quorate/core/model/world-parameters'
 import {
@@ -315,7 +316,7 @@ function goalOf(
   { properties }: ExploreOptions,
   isAsked: boolean,
 ): Pick<CheckedWorld, 'goal' | 'goals' | 'progress' | 'asked'> {
-  const { eventually, shape, synchrony, title } = protocol
+  const { eventually, title } = protocol
   const declared = goalsOf(protocol)
   const hasProgress = promisesResults(protocol) && Boolean(world.clients?.length)
   if (declared.length > 0 || hasProgress) {
@@ -330,8 +331,7 @@ function goalOf(
   if (!isAsked && !world.liveness) return {}
   if (eventually) return { goal: eventually, asked: isAsked }
   // The deep search checks the standard properties.
-  const hasStandard =
-    livenessPropertiesOf(protocol).length > 0 && (shape === 'chain' || synchrony !== 'synchronous')
+  const hasStandard = livenessPropertiesOf(protocol).length > 0 && !hasDelayBound(protocol)
   if (hasStandard && !world.liveness) return {}
   throw new UsageError(`${title} declares no liveness goal`)
 }

@@ -1,5 +1,6 @@
 import type { Random } from '../../base/random.ts'
 import { channelFaultsOf } from '../../model/channels.ts'
+import { hasDelayBound } from '../../model/delay-bound.ts'
 import type { Micros, NodeId, Protocol } from '../../model/index.ts'
 import type { Fault, FaultAction, Target } from './fault.ts'
 
@@ -109,8 +110,8 @@ export function kindsWithin({
   maxClockJumpMicros,
 }: Pick<ChaosLimits, 'assumes' | 'restarting' | 'maxClockJumpMicros'>): string[] {
   const { lose, duplicate, reorder } = channelFaultsOf(assumes)
-  // In a synchronous protocol, a late node counts as failed. (A chain makes a different timing assumption.)
-  const mayBeLate = assumes.synchrony !== 'synchronous' || assumes.shape === 'chain'
+  // In a synchronous protocol, a late node counts as failed.
+  const mayBeLate = !hasDelayBound(assumes)
   return Object.keys(generators).filter((kind) => {
     switch (kind) {
       case 'crash':
