@@ -1,3 +1,4 @@
+import { shortened } from '@quorate/core/base/shortened-text'
 import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
 import { type Content, html } from '@quorate/core/diagram/html'
 import { capitalize } from '@quorate/core/model/caption-text'
@@ -118,8 +119,5 @@ function outputCells(view: ChainView, output: TransactionOutput | undefined): Co
   if (address !== undefined)
     return [html`<a class="mono" href="/address/${address}">${address}</a>`, value]
   const text = scriptText(output.lockingScript)
-  return [
-    html`<code>${text.slice(0, maxScriptText)}${text.length > maxScriptText && '…'}</code>`,
-    value,
-  ]
+  return [html`<code>${shortened(text, maxScriptText)}</code>`, value]
 }

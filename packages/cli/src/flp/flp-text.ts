@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import { shortened } from '@quorate/core/base/shortened-text'
 import { formatInteger, formatNumber, pluralize, wallTime } from '@quorate/core/experiments'
 import type {
   CoinReport,
@@ -125,8 +126,7 @@ function numbered(index: number): string {
 
 /** A step in one line; certificates and the like are cut short. */
 function stepText(step: Step): string {
-  const text = describeStep(step)
-  return text.length > maxStepLength ? `${text.slice(0, maxStepLength)}…` : text
+  return shortened(describeStep(step), maxStepLength)
 }
 
 function scheduleLines(report: FlpReport, schedule: ScheduleReport, columns: number): string[] {

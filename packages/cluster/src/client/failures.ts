@@ -1,3 +1,4 @@
+import { fitted } from '@quorate/core/base/shortened-text'
 import { refusals } from '@quorate/core/machines/etcd'
 import { hasKind, withoutEtcdPrefix } from '../wire/call-error-kind.ts'
 import { CallError, codes, failures, maxMessageBytes } from '../wire/method.ts'
@@ -55,7 +56,7 @@ export function failureOf({ code, message }: CallError): Failure {
  * @param mayHaveApplied whether any attempt of it may have taken effect
  */
 export function finalError(what: string, last: CallError, mayHaveApplied: boolean): Error {
-  const request = what.length > 80 ? `${what.slice(0, 77)}...` : what
+  const request = fitted(what, 80)
   const reason =
     last.message === refusals.userEmpty[1]
       ? 'this cluster needs a user and a password'

@@ -1,4 +1,5 @@
 import { didYouMean } from './nearest-name.ts'
+import { fitted } from './shortened-text.ts'
 
 /** The part of JSON Schema that `checkShape` understands. */
 export interface JsonShape {
@@ -120,7 +121,7 @@ function article(type: string): string {
 
 function fail(path: string, rule: string, value: unknown, hint = ''): never {
   const shown = textOf(value)
-  const short = shown.length > 60 ? `${shown.slice(0, 57)}...` : shown
+  const short = fitted(shown, 60)
   throw new RangeError(`${path} ${rule}, not ${short}${hint}`)
 }
 

@@ -1,3 +1,4 @@
+import { shortened } from '../base/shortened-text.ts'
 import { isUtf8, readUtf8 } from '../base/utf8.ts'
 import { decodeCommand } from '../machines/key-value-command.ts'
 import { fromHex, toHex } from '../model/index.ts'
@@ -29,8 +30,7 @@ export function commandWords(hex: string): string {
 /** Formats hex-encoded bytes as text if all are printable. Long values are truncated. */
 export function hexText(hex: string): string {
   const text = readableText(hex)
-  if (text !== undefined)
-    return text.length <= maxTextLength ? `'${text}'` : `'${text.slice(0, maxTextLength)}…'`
+  if (text !== undefined) return `'${shortened(text, maxTextLength)}'`
   return hex.length <= maxTextLength ? hex : `${hex.slice(0, 8)}…`
 }
 

@@ -1,3 +1,4 @@
+import { fitted } from '../base/shortened-text.ts'
 import { decodeCommand } from './key-value-command.ts'
 
 /** The number of characters that fit in a cell of a log diagram. */
@@ -8,8 +9,7 @@ const maxCellLength = 8
  * Simulated clients write numbered values such as `v5`, so the number is enough.
  */
 export function commandCell(body: Uint8Array): string {
-  const text = cellText(body)
-  return text.length <= maxCellLength ? text : `${text.slice(0, maxCellLength - 1)}…`
+  return fitted(cellText(body), maxCellLength)
 }
 
 function cellText(body: Uint8Array): string {

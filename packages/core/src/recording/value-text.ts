@@ -1,5 +1,6 @@
 import { toHex } from '../base/hex.ts'
 import { isMap, isSet } from '../base/realms.ts'
+import { fitted } from '../base/shortened-text.ts'
 import { hexText } from '../checkers/value-text.ts'
 import { viewText } from '../experiments/words/view-words.ts'
 import type { Type } from '../model/schema/type.ts'
@@ -58,5 +59,5 @@ function shortened(whole: string): string {
     /[0-9a-f]{64,}/g,
     (hash) => `${(hash.replace(/^0+/, '') || hash).slice(0, 8)}…`,
   )
-  return text.length <= maxTextLength ? text : `${text.slice(0, maxTextLength - 1)}…`
+  return fitted(text, maxTextLength)
 }

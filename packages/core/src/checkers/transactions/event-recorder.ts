@@ -1,3 +1,4 @@
+import { shortened } from '../../base/shortened-text.ts'
 import { HistoryError } from '../history.ts'
 import {
   eventTypeOf,
@@ -9,7 +10,6 @@ import type { TransactionModel } from './report.ts'
 import { IntList } from './storage/int-list.ts'
 import { operationKinds, outcomes, type TransactionTable } from './storage/transaction-table.ts'
 import { jsonText, nil } from './storage/value-codes.ts'
-import { shortened } from './wording.ts'
 
 /** An event of a history, as Jepsen records it. Other fields are ignored. */
 export interface TransactionEvent {

@@ -1,3 +1,4 @@
+import { shortened } from '../../base/shortened-text.ts'
 import type { MicroOperation, Scalar } from './report.ts'
 
 const maxShownElements = 16
@@ -9,10 +10,6 @@ export function scalarText(value: Scalar | null): string {
   if (typeof value !== 'string') return String(value)
   const isWord = /^[a-z_][\w./-]*$/i.test(value) && !['nil', 'true', 'false'].includes(value)
   return shortened(isWord ? value : JSON.stringify(value), maxScalarLength)
-}
-
-export function shortened(text: string, maxLength: number): string {
-  return text.length > maxLength ? `${text.slice(0, maxLength).toWellFormed()}…` : text
 }
 
 /** A list without the beginning, if it is long: dependencies follow from the end of a list. */

@@ -1,3 +1,4 @@
+import { shortened } from '../../base/shortened-text.ts'
 import type { Type } from './type.ts'
 import { Writer } from './writer.ts'
 
@@ -14,7 +15,7 @@ export function checkMatches(type: Type<unknown>, value: unknown, path: string):
 
 /** Any JavaScript value in a few words, for an error message. */
 export function describeValue(value: unknown): string {
-  if (typeof value === 'string') return `'${value.length > 20 ? `${value.slice(0, 20)}…` : value}'`
+  if (typeof value === 'string') return `'${shortened(value, 20)}'`
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return String(value)
   if (value instanceof Uint8Array) return 'a Uint8Array'

@@ -1,4 +1,5 @@
 import { didYouMean } from '../../base/nearest-name.ts'
+import { fitted } from '../../base/shortened-text.ts'
 import { halved, measuredLatencies } from './latency.ts'
 import type { NetworkProfile, Placement, Topology } from './profile.ts'
 
@@ -207,6 +208,6 @@ function checkLength(list: readonly unknown[], path: string, length: number): vo
 function check(right: boolean, path: string, value: unknown, wanted: string): asserts right {
   if (right) return
   const shown = JSON.stringify(value) ?? 'missing'
-  const short = shown.length > 60 ? `${shown.slice(0, 57)}...` : shown
+  const short = fitted(shown, 60)
   throw new RangeError(`'${path}' of the network file is ${short}: it must be ${wanted}`)
 }

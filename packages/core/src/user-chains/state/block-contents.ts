@@ -1,3 +1,4 @@
+import { shortened } from '../../base/shortened-text.ts'
 import type { BlockContents } from '../../model/presentation.ts'
 import { type NodeBlock, sealedOf } from '../messages.ts'
 import { RuleError } from '../rules.ts'
@@ -40,5 +41,5 @@ function stateIfAny(node: StateNode, block: NodeBlock): State {
 }
 
 function clipped(text: string): string {
-  return text.length > maxShownCharacters ? `${text.slice(0, maxShownCharacters)}…` : text
+  return shortened(text, maxShownCharacters)
 }

@@ -1,3 +1,4 @@
+import { shortened } from '../../base/shortened-text.ts'
 import { isUtf8, readUtf8 } from '../../base/utf8.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { Block } from '../block.ts'
@@ -48,13 +49,13 @@ export class StateTransition {
         text.replace(nonce, ''),
         this.#context,
       )
-      if (typeof result === 'string' && result !== '') return shortened(result)
+      if (typeof result === 'string' && result !== '') return encodable(result)
       if (result !== undefined)
         throw wrongResult(result, 'nothing to accept the transaction, or a sentence to refuse it')
       draft.commit()
       return undefined
     } catch (error) {
-      return shortened(this.#fail(`the rule apply, given ${quoted(text)},`, error))
+      return encodable(this.#fail(`the rule apply, given ${quoted(text)},`, error))
     }
   }
 
@@ -75,7 +76,7 @@ export class StateTransition {
     if (first === second) return undefined
     const problem =
       'two calls with the same state had different results, so it uses Math.random, Date or a variable that changes'
-    return shortened(
+    return encodable(
       this.#fail(
         `the rule apply, given ${quoted(textOf(transaction) ?? '')},`,
         new RangeError(problem),
@@ -113,10 +114,10 @@ export function textOf(transaction: Uint8Array): string | undefined {
 }
 
 export function quoted(text: string): string {
-  return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text)
+  return JSON.stringify(shortened(text, 60))
 }
 
 /** Half of a surrogate pair cannot be encoded in a reply. */
-function shortened(reason: string): string {
+function encodable(reason: string): string {
   return reason.slice(0, maxReasonCharacters).replace(/\p{Surrogate}/gu, '\uFFFD')
 }

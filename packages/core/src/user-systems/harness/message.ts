@@ -1,3 +1,4 @@
+import { shortened as shortenedTo } from '../../base/shortened-text.ts'
 import type { Micros } from '../../model/index.ts'
 import { isObject, type JsonObject, parseJson } from '../protocol/json.ts'
 
@@ -62,7 +63,7 @@ export function parseLine(
 }
 
 export function shortened(text: string): string {
-  return text.length > maxQuotedLength ? `${text.slice(0, maxQuotedLength)}…` : text
+  return shortenedTo(text, maxQuotedLength)
 }
 
 export function typeOf({ body: { type } }: Pick<Message, 'body'>): string {

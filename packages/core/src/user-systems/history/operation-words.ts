@@ -1,3 +1,4 @@
+import { shortened } from '../../base/shortened-text.ts'
 import { plainValueWords } from '../../checkers/specification/request-text.ts'
 import { truncated } from '../../diagram/value-words.ts'
 import type { WordedOperation } from '../../explanation/explained-operations.ts'
@@ -20,7 +21,7 @@ export function plainWords(
   const { f, value } = invocation
   const textOf = (json: Json) => {
     const text = jsonText(json)
-    return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text
+    return shortened(text, maxValueLength)
   }
   const request =
     isOfSystem && isObject(value)

@@ -1,3 +1,4 @@
+import { shortened } from '../../base/shortened-text.ts'
 import { withoutColours } from '../harness/colours.ts'
 
 const lastLogLines = 12
@@ -31,11 +32,9 @@ export function logExcerpt(name: string, log: string, isSystem: boolean): string
   if (lines.length === 0) return [`${name} wrote nothing${isSystem ? '' : ' to standard error'}.`]
   const error = errorIn(log, maxErrorLines)
   const cutOff = error === undefined || errorIn(log) === error ? [] : [error, '…']
-  const shortened = (line: string) =>
-    line.length > maxLogColumns ? `${line.slice(0, maxLogColumns)}…` : line
   return [
     `The end of ${name}’s ${isSystem ? 'output' : 'standard error'}:`,
-    ...[...cutOff, ...lines].map((line) => `│ ${shortened(line)}`),
+    ...[...cutOff, ...lines].map((line) => `│ ${shortened(line, maxLogColumns)}`),
   ]
 }
 

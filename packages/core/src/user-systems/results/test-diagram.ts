@@ -1,3 +1,4 @@
+import { shortened } from '../../base/shortened-text.ts'
 import { plainValueWords } from '../../checkers/specification/request-text.ts'
 import { DiagramBuilder } from '../../diagram/diagram-builder.ts'
 import type { Lane, MessageDiagram } from '../../diagram/message-diagram.ts'
@@ -87,7 +88,7 @@ class TestDrawing {
     this.#events = run.trace.events
     this.#isSystem = run.connections !== undefined
     this.#services = servicesOf(run.workload)
-    this.#failure = /^\S+ exited/.test(run.failure?.text ?? '') ? 'exits' : ''
+    this.#failure = run.failure?.kind === 'exit' ? 'exits' : ''
     this.#names = new HostNames(run)
     this.#causal = causal
     const events = numbers.map((number) => this.#events[number] as TraceEvent)
@@ -233,11 +234,7 @@ class TestDrawing {
       mark('output', type === 'init' ? 'loads its program' : 'is ready')
     else if (isClient(from)) mark('command', `sends the request ${requestWords(type, value)}`)
     else if (type === 'error') mark('reply', `fails with ${value}`)
-    else
-      mark(
-        'reply',
-        `gets the reply ${value.length > maxReplyLength ? `${value.slice(0, maxReplyLength)}…` : value || 'null'}`,
-      )
+    else mark('reply', `gets the reply ${shortened(value, maxReplyLength) || 'null'}`)
   }
 
   #laneOf(id: string): number {

@@ -1,3 +1,4 @@
+import { fitted } from '@quorate/core/base/shortened-text'
 import type { Player } from '../../state/player.ts'
 import { NodeMark } from '../network/node-mark.tsx'
 import type { Lanes } from './lanes.ts'
@@ -20,7 +21,7 @@ export function LaneHeads({ player, lanes }: { readonly player: Player; readonly
           <Head player={player} node={node} radius={radius} />
           {roles && maxLength >= minRoleLength && (
             <text class="lane-role" y="29">
-              {shortened(roles[node] ?? '', maxLength)}
+              {fitted(roles[node] ?? '', maxLength)}
             </text>
           )}
         </g>
@@ -38,17 +39,13 @@ export function LaneHeads({ player, lanes }: { readonly player: Player; readonly
           {radius >= 9 && <text dy="0.36em">{label}</text>}
           {roles && maxLength >= minRoleLength && (
             <text class="lane-role" y="29">
-              {shortened(label === 'c' ? 'clients' : 'client', maxLength)}
+              {fitted(label === 'c' ? 'clients' : 'client', maxLength)}
             </text>
           )}
         </g>
       ))}
     </svg>
   )
-}
-
-function shortened(role: string, maxLength: number): string {
-  return role.length > maxLength ? `${role.slice(0, maxLength - 1)}…` : role
 }
 
 function Head({

@@ -1,3 +1,4 @@
+import { fitted } from '@quorate/core/base/shortened-text'
 import type { Micros } from '@quorate/core/model'
 import type { ClientMessage } from '@quorate/core/recording/field-recording'
 import type { DiagramLayout } from './diagram-layout.ts'
@@ -62,7 +63,7 @@ export function paintClientMessage(
   paintHead(ctx, isRequest ? 'heartbeat' : 'response', palette.paper)
   ctx.restore()
   const maxLength = Math.floor((atClient.x - lanes.left - 8) / letterWidth)
-  const label = text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text
+  const label = fitted(text, maxLength)
   const labelY = atClient.y + (isRequest ? -3 : 12)
   ctx.save()
   ctx.font = '11px system-ui, sans-serif'

@@ -1,3 +1,4 @@
+import { shortened } from '../../../base/shortened-text.ts'
 import { HistoryError } from '../../history.ts'
 import { type Datum, datumText } from './datum.ts'
 
@@ -157,7 +158,7 @@ export class EdnReader {
     }
     const keys = new Set<string>()
     for (const key of entries.map(([one]) => datumText(one))) {
-      if (keys.has(key)) throw new HistoryError(`line ${from} has ${shortened(key)} twice`)
+      if (keys.has(key)) throw new HistoryError(`line ${from} has ${shortened(key, 40)} twice`)
       keys.add(key)
     }
     return { kind: 'map', entries }
@@ -268,7 +269,7 @@ export class EdnReader {
     if (decimal.test(text)) return Number(text.replace(/M$/, ''))
     const [, numerator, denominator] = ratio.exec(text) ?? []
     if (numerator === undefined || denominator === undefined || BigInt(denominator) === 0n) {
-      throw this.error(`has ${shortened(text)}, which is not a number`)
+      throw this.error(`has ${shortened(text, 40)}, which is not a number`)
     }
     return reduced(BigInt(numerator), BigInt(denominator))
   }
@@ -311,8 +312,4 @@ function reduced(numerator: bigint, denominator: bigint): Datum {
   while (b > 0n) [a, b] = [b, a % b]
   if (denominator === a) return exactInteger(numerator / a)
   return { kind: 'ratio', text: `${numerator / a}/${denominator / a}` }
-}
-
-function shortened(text: string): string {
-  return text.length > 40 ? `${text.slice(0, 40)}…` : text
 }

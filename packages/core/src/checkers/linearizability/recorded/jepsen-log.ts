@@ -1,3 +1,4 @@
+import { shortened } from '../../../base/shortened-text.ts'
 import { HistoryError } from '../../history.ts'
 import type { Datum } from './datum.ts'
 import { EdnReader } from './edn-reader.ts'
@@ -67,7 +68,7 @@ export function jepsenEventIn(content: string, line: number): RecordedEvent | un
   if (process === undefined || type === undefined || f === undefined) {
     if (!nearlyEvents.some((pattern) => pattern.test(content))) return undefined
     throw new HistoryError(
-      `line ${line}: ${JSON.stringify(shortened(content))} is not an event; expected a line such as ${JSON.stringify(example)}`,
+      `line ${line}: ${JSON.stringify(shortened(content, 100))} is not an event; expected a line such as ${JSON.stringify(example)}`,
     )
   }
   const isClient = !process.startsWith(':')
@@ -120,10 +121,6 @@ function fieldsAfterValue(text: string, type: EventType, line: number): readonly
   }
   if (type !== 'invoke') return [['error', text]]
   throw new HistoryError(
-    `line ${line} has ${JSON.stringify(shortened(text))} after its value; several values go into brackets, such as [key value]`,
+    `line ${line} has ${JSON.stringify(shortened(text, 100))} after its value; several values go into brackets, such as [key value]`,
   )
-}
-
-function shortened(text: string): string {
-  return text.length > 100 ? `${text.slice(0, 100)}…` : text
 }

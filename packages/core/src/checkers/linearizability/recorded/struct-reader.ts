@@ -1,3 +1,4 @@
+import { shortened } from '../../../base/shortened-text.ts'
 import { HistoryError } from '../../history.ts'
 import { type Datum, datumText } from './datum.ts'
 import { type ErrorMeaning, errorMeaning } from './error-codes.ts'
@@ -108,5 +109,5 @@ export function refuseField(
 
 function shortText(value: Datum): string {
   const text = datumText(value)
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text
+  return shortened(text, 60)
 }

@@ -1,3 +1,4 @@
+import { fitted } from '../../../base/shortened-text.ts'
 import { listText } from '../../../model/caption-text.ts'
 import { isObject, type Json, type JsonObject, jsonText } from '../../protocol/json.ts'
 import { MalformedReply } from '../errors.ts'
@@ -85,6 +86,5 @@ const maxTextLength = 60
 
 /** A node's value in a sentence. */
 export function briefText(value: Json): string {
-  const text = jsonText(value)
-  return text.length <= maxTextLength ? text : `${text.slice(0, maxTextLength - 1)}…`
+  return fitted(jsonText(value), maxTextLength)
 }
