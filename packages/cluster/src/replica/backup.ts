@@ -1,7 +1,7 @@
 import { createReadStream, statSync } from 'node:fs'
 import { BadRequestError } from '../client/client-errors.ts'
 import { BackupWriteError, readBackupFile, writeBackupFile } from '../recovery/backup-files.ts'
-import { BackupFormatError, backupFile } from '../storage/backup-file.ts'
+import { BackupFormatError, backupFile, type InitialFields } from '../storage/backup-file.ts'
 
 const readBytes = 4 << 20
 
@@ -10,11 +10,18 @@ const readBytes = 4 << 20
  * @returns its length
  * @throws BadRequestError
  */
-export async function writeBackup(path: string, snapshot: Iterable<Uint8Array>): Promise<number> {
+export async function writeBackup(
+  path: string,
+  snapshot: Iterable<Uint8Array>,
+  initialFields: InitialFields,
+): Promise<number> {
   try {
     if (statSync(path, { throwIfNoEntry: false })?.isFile() === false)
       throw new BadRequestError(`cannot write the backup ${path}: it is not a regular file`)
-    const chunks = backupFile({ cluster: '', isLocal: false, isReplica: true }, snapshot)
+    const chunks = backupFile(
+      { cluster: '', isLocal: false, isReplica: true, initialFields },
+      snapshot,
+    )
     return await writeBackupFile(path, chunks)
   } catch (error) {
     const cause = error instanceof BackupWriteError ? error.cause : error
@@ -22,13 +29,15 @@ export async function writeBackup(path: string, snapshot: Iterable<Uint8Array>):
   }
 }
 
-/** Verifies a replica's backup, and returns its snapshot. @throws BadRequestError */
-export async function readReplicaBackup(path: string): Promise<Uint8Array[]> {
+/** Verifies a replica's backup, and returns its content. @throws BadRequestError */
+export async function readReplicaBackup(
+  path: string,
+): Promise<{ readonly snapshot: Uint8Array[]; readonly initialFields: InitialFields }> {
   const notOfReplica = "was not written by a replica's backup()"
   try {
     const file = createReadStream(path, { highWaterMark: readBytes })
     const { info, snapshot } = await readBackupFile(file, () => notOfReplica)
-    if (info.isReplica) return snapshot
+    if (info.isReplica) return { snapshot, initialFields: info.initialFields ?? {} }
     throw new BackupFormatError(`${notOfReplica}: use 'quorate restore'`)
   } catch (error) {
     if (error instanceof BackupFormatError) throw new BadRequestError(`${path} ${error.message}`)

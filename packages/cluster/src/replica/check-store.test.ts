@@ -1,47 +1,45 @@
 import { expect, test } from 'vitest'
+import type { InitialFields } from '../storage/backup-file.ts'
 import { checkStore } from './check-store.ts'
 import type { AnyMachine } from './machine.ts'
 import { MachineStore } from './machine-store.ts'
 
 type Command = AnyMachine['commands'][string]
 
-function check(state: object, initial: object, command: Command, more = {}): string[] {
-  const store = new MachineStore<object>({ state: initial, commands: { command, ...more } })
+function check(
+  state: object,
+  initial: object,
+  command: Command,
+  records: InitialFields[] = [],
+): string[] {
+  const store = new MachineStore<object>({ state: initial, commands: { command } })
   store.machine.adopt({ version: 1, state }, 1)
-  return checkStore(store)
+  return checkStore(store, records)
 }
 
 const pay: Command = (state) => (state.euros += 1)
-const paid = (state: { euros: number }) => state.euros
 
 test('the state of another machine is refused', () => {
-  expect(() => check({ books: [] }, { euros: 0 }, pay)).toThrow(
+  expect(() => check({ books: [] }, { euros: 0 }, pay, [{ 1: ['books'] }])).toThrow(
     "its state has 'books', but version 1 of this machine has 'euros'",
   )
 })
 
-test('a state whose fields a called function may have replaced is refused only if a command needs them', () => {
-  const replace = (state: Record<string, number>, name: string) => {
-    for (const key of Object.keys(state)) delete state[key]
-    state[name] = 0
-  }
-  const rename: Command = (state, name) => replace(state, name)
-  const checkWith = (command: Command) => check({ pounds: 0 }, { euros: 0 }, command, { rename })
-  expect(checkWith(paid)).toEqual([expect.stringContaining("lacks 'euros'")])
-  expect(() => checkWith(pay)).toThrow('another machine')
+test.each<[string, InitialFields[]]>([
+  ['this machine has written it', [{ 1: ['euros'] }]],
+  ['one directory says that this machine has written it', [{ 1: ['books'] }, { 1: ['euros'] }]],
+  ['an earlier release has written it', []],
+  ['only another version is recorded', [{ 2: ['books'] }]],
+])('a state without its initial fields only causes a warning if %s', (_, records) => {
+  expect(check({ pounds: 0 }, { euros: 0 }, pay, records)).toEqual([
+    expect.stringContaining("lacks 'euros'"),
+  ])
 })
 
 test.each<[string, object, object, Command, string]>([
   ['a field was added', { cars: [] }, { cars: [], euros: 0 }, pay, "the state lacks 'euros'"],
   ['a field has another type', { cars: [] }, { cars: new Map() }, pay, 'state.cars is an array'],
   ['a field is NaN', { euros: Number.NaN }, { euros: 0 }, pay, 'state.euros is NaN'],
-  [
-    'the commands do not show what they need',
-    { books: [] },
-    { euros: 0 },
-    (state) => paid(state),
-    "lacks 'euros'",
-  ],
 ])('there is a warning if %s', (_, state, initial, command, message) => {
   expect(check(state, initial, command)).toEqual([expect.stringContaining(message)])
 })

@@ -6,6 +6,7 @@ import { wholeNumber } from '../client/entries.ts'
 import type { ClientOptions } from '../config/client-flags.ts'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
 import { isSeeded, readableIdentity } from '../members/member-identity.ts'
+import { howToRejoin } from '../members/remedies.ts'
 import { addressText, isLoopback } from '../network/address.ts'
 import type { ReplicaEvent } from './events.ts'
 
@@ -152,16 +153,16 @@ function listsInitialMembers(directory: string, addresses: string[], index: numb
   )
 }
 
-/** Rewrites the command-line flags in a node's message to the corresponding option names. */
+/** Translates the flags and the commands that a node's advice names into the library's options and functions. */
 export function inOptionNames(text: string): string {
   const names: Record<string, string> = { join: 'join: true', id: 'self', nodes: 'members' }
   return text
-    .replace(' HOST:PORT of a running peer', '')
-    .replace(', or --initial-cluster-state existing', '')
+    .replace(howToRejoin({}), '--join')
+    .replace(/(, or )?--initial-cluster-state existing/, '')
     .replaceAll(/(?<= )--(join|id|nodes)\b/g, (_, flag) => `'${names[flag]}'`)
     .replace(/--param (\w+)=(\d+)/, "'parameters: { $1: $2 }'")
-    .replace(/run 'quorate recover[^']*'/, 'call recoverReplica')
-    .replace("run 'etcdctl member update'", 'call moveMember')
+    .replace(/(run )?'quorate recover[^']*'/, 'call recoverReplica')
+    .replace(/(run )?'etcdctl member update'/, 'call moveMember')
 }
 
 export function withOptionNames(error: Error): Error {

@@ -6,6 +6,7 @@ import { StoreWithMembers } from '../client/members.ts'
 import type { EtcdService } from '../etcd/etcd-service.ts'
 import { addressText, parseAddress } from '../network/address.ts'
 import type { ClusterNode } from '../node/cluster-node.ts'
+import type { InitialFields } from '../storage/backup-file.ts'
 import { methods } from '../wire/etcd-api.ts'
 import { writeBackup } from './backup.ts'
 import { DrainingChannel } from './draining-channel.ts'
@@ -73,7 +74,7 @@ export class ReplicaOperations extends StoreWithMembers {
       const { revision } = store
       const snapshot = store.pieces()
       await this.confirmBackup()
-      return { revision, bytes: await writeBackup(path, snapshot) }
+      return { revision, bytes: await writeBackup(path, snapshot, this.initialFields()) }
     }
     return await this.#calls.track(save())
   }
@@ -91,6 +92,10 @@ export class ReplicaOperations extends StoreWithMembers {
   }
 
   protected machineStatus(): Pick<ReplicaStatus, 'machine'> {
+    return {}
+  }
+
+  protected initialFields(): InitialFields {
     return {}
   }
 

@@ -87,7 +87,7 @@ export async function recoverReplica<
       ...(replay.isChecked
         ? []
         : ['the replay was not checked, since no directory has a hash of its state']),
-      ...checkStore(store),
+      ...checkStore(store, replay.initialFields),
     ].join('; ') || undefined
   // A program may ignore the result, and would then go on with its initial state.
   if (countWrites(store) === 0) throw new LogDamageError(`nothing can be recovered: ${damage}`)
@@ -140,11 +140,11 @@ export async function restoreReplica<
   if (!(from && directory))
     throw new BadRequestError('restoreReplica needs from, a backup file, and a new directory')
   const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
-  const saved = await readReplicaBackup(from)
+  const { snapshot: saved, initialFields } = await readReplicaBackup(from)
   try {
     // A backup that this machine cannot load must fail now, and not when the replica starts.
     withoutPauses(store.restoring(saved))()
-    for (const message of checkStore(store))
+    for (const message of checkStore(store, [initialFields]))
       printWarning({ kind: 'machine', level: 'warning', message })
   } catch (cause) {
     throw new BadRequestError(`cannot restore ${from}: ${(cause as Error).message}`, { cause })

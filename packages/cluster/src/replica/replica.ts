@@ -3,7 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { RefusedError } from '../client/client-errors.ts'
 import { counter, gauge } from '../etcd/prometheus-text.ts'
+import type { InitialFields } from '../storage/backup-file.ts'
 import { CommandCalls } from './machine/command-calls.ts'
+import { initialFieldsOf } from './machine/initial-fields.ts'
 import type { MachineCoordinator } from './machine/machine-coordinator.ts'
 import { ReadCalls } from './machine/read-calls.ts'
 import type { Commands, Runners } from './machine.ts'
@@ -174,6 +176,10 @@ export class Replica<
   protected override async catchUp(what: string): Promise<void> {
     await super.catchUp(what)
     await this.#coordinator.permission(what)
+  }
+
+  protected override initialFields(): InitialFields {
+    return initialFieldsOf(this.#coordinator.machine.versions)
   }
 
   protected override async confirmBackup(): Promise<void> {

@@ -16,6 +16,9 @@ const heading = 'quorate backup '
 const sectorBytes = 512
 const hashBytes = 32
 
+/** The top-level fields of a machine's initial state, by the version of the machine. */
+export type InitialFields = { readonly [version: string]: readonly string[] }
+
 /** What a backup says about its origin. */
 export interface BackupInfo {
   /** The `--cluster` name; empty if it has none. */
@@ -24,6 +27,8 @@ export interface BackupInfo {
   readonly isLocal: boolean
   /** Set if a replica inside a program wrote it. Its snapshot then has the state of the program's machine too. */
   readonly isReplica?: true
+  /** Those of that machine. Earlier releases leave them out. */
+  readonly initialFields?: InitialFields
 }
 
 /** The file is not a backup, or is corrupt. The message continues a sentence that begins with the file's name. */
@@ -88,8 +93,14 @@ export function readBackupHeader(firstBytes: Uint8Array): {
     return { version: 1, info: { cluster: '', isLocal: false }, start: secondLine }
   const start = bytes.indexOf('\n', secondLine) + 1
   try {
-    const { cluster, isLocal, isReplica } = JSON.parse(bytes.toString('utf8', secondLine, start))
-    const info = { cluster, isLocal: isLocal === true, ...(isReplica === true && { isReplica }) }
+    const line = bytes.toString('utf8', secondLine, start)
+    const { cluster, isLocal, isReplica, initialFields } = JSON.parse(line)
+    const info = {
+      cluster,
+      isLocal: isLocal === true,
+      ...(isReplica === true && { isReplica }),
+      ...(initialFields && { initialFields }),
+    }
     if (typeof cluster === 'string') return { version: 2, info, start }
   } catch {
     // Reported below.

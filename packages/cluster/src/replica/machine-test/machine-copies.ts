@@ -11,7 +11,8 @@ import type { AnyMachine } from '../machine.ts'
 import { MachineStore } from '../machine-store.ts'
 import { type StateSummary, summarizing } from '../values/hash.ts'
 import { copyOf } from '../values/read-only.ts'
-import { checkSame } from './compared-values.ts'
+import { checkSame, DifferenceError } from './compared-values.ts'
+import { isThrownByEngine } from './engine-errors.ts'
 import { type OtherHost, onHost } from './other-host.ts'
 import { checkAcrossSwitch, migratedCopy } from './switch-check.ts'
 
@@ -35,8 +36,12 @@ export interface CopiesOptions {
   readonly inexact: readonly PropertyKey[]
 }
 
-/** A command may throw on purpose, but not these. */
-const thrownByEngine = /^(ReferenceError|TypeError: (Cannot |.* is not (a function|iterable)))/
+/** Why a step has failed. */
+export interface Failure {
+  /** The copies differ, or something else is wrong. */
+  readonly kind: 'difference' | 'other'
+  readonly message: string
+}
 
 /** Two replicas: one keeps running, and the other is on another host, takes snapshots and restarts. */
 export class MachineCopies {
@@ -50,7 +55,7 @@ export class MachineCopies {
   #snapshot: Uint8Array | undefined
   #log: Uint8Array[] = []
   #latestStamp: Stamp = {}
-  readonly #migrationWarnings: string[] = []
+  readonly #warnings = new Set<string>()
 
   constructor(options: CopiesOptions) {
     this.#options = options
@@ -88,20 +93,21 @@ export class MachineCopies {
     return oldName !== undefined && this.machine.version.commands.has(oldName)
   }
 
-  failureIn(steps: readonly Step[]): string | undefined {
+  failureIn(steps: readonly Step[]): Failure | undefined {
     try {
       for (const step of steps) this.#take(step)
       return undefined
     } catch (error) {
-      return error instanceof Error ? error.message : String(error)
+      const kind = error instanceof DifferenceError ? 'difference' : 'other'
+      return { kind, message: error instanceof Error ? error.message : String(error) }
     }
   }
 
-  /** What a replica would warn of: commands that have returned a new state, a suspicious migration, and NaN in the current state. */
+  /** About commands that have returned a new state, suspicious errors and migrations, and NaN in the current state. */
   warnings(): string[] {
     const { reducers, version } = this.machine
     const [notANumber] = notANumberWarnings(this.#summary(), version).values()
-    return [...reducers.warnings, ...this.#migrationWarnings, ...(notANumber ? [notANumber] : [])]
+    return [...reducers.warnings, ...this.#warnings, ...(notANumber ? [notANumber] : [])]
   }
 
   #summary(): StateSummary {
@@ -148,7 +154,7 @@ export class MachineCopies {
     // As in a cluster, a trial comes first.
     const trial = { state, from: version, to, newContext: () => new CommandContext(stamp, timeMs) }
     const warning = withoutPauses(findingWarning(trial, migratedCopy(trial)))
-    if (warning) this.#migrationWarnings.push(warning)
+    if (warning) this.#warnings.add(warning)
     this.#apply({ kind: 'migrate', from: version.number, to: to.number, ...stamp })
   }
 
@@ -164,18 +170,46 @@ export class MachineCopies {
     const bytes = encodeEntry(entry)
     this.#latestStamp = { timeMs: entry.timeMs ?? 0 }
     this.#log.push(bytes)
-    const outcomeOf = (answer: Uint8Array) => unpack(decodeAnswer(answer).body) as Outcome
-    const one = outcomeOf(this.#live.apply(bytes))
-    const other = outcomeOf(onHost(this.#options.otherHost, () => this.#other.apply(bytes)))
-    this.hasThrown = !('result' in one)
-    if ('thrown' in one) {
-      // A result that is not plain data comes back as an error without a class.
-      if (one.type === undefined && / is not plain data: /.test(one.thrown))
-        throw new Error(one.thrown)
-      if (thrownByEngine.test(`${one.type}: ${one.thrown}`))
-        throw new Error(`a command has a bug: ${one.type}: ${one.thrown}`)
+    const one = applyTo(this.#live, bytes)
+    let other = one
+    const repeat = () => {
+      other = onHost(this.#options.otherHost, () => applyTo(this.#other, bytes))
+      return other.thrown
     }
-    if ('result' in one || 'result' in other)
-      checkSame('the replicas have different results', one, other)
+    const isOfEngine = isThrownByEngine(one.thrown, repeat)
+    this.hasThrown = !('result' in one.outcome)
+    if (one.notPlain) throw one.notPlain
+    if (isOfEngine !== false) this.#judge(one.thrown as Error, isOfEngine)
+    if ('result' in one.outcome || 'result' in other.outcome)
+      checkSame('the replicas have different results', one.outcome, other.outcome)
   }
+
+  /** @throws Error if a command's error shows a bug */
+  #judge(error: Error, isOfEngine: true | undefined): void {
+    // `JSON.parse` and the like throw these to refuse their input, which a correct command may rely on.
+    const isOfParser = error instanceof SyntaxError || error instanceof URIError
+    const advice = 'If the command is meant to refuse this call, throw an error of your own'
+    if (isOfParser) this.#warnings.add(`a command lets a ${error.name} escape. ${advice}`)
+    else if (isOfEngine) throw new Error(`a command has a bug: ${String(error)}\n${advice}`)
+    else
+      throw new Error(
+        `the test is inconclusive: without the inspector of Node.js, it cannot tell whether a command has thrown this on purpose: ${String(error)}\nIf so, throw an Error, or an error of a class of your own`,
+      )
+  }
+}
+
+interface Applied {
+  readonly outcome: Outcome
+  readonly thrown?: unknown
+  readonly notPlain?: Error
+}
+
+function applyTo(store: MachineStore<object>, entry: Uint8Array): Applied {
+  const seen: { thrown?: unknown; notPlain?: Error } = {}
+  store.machine.observer = {
+    threw: (thrown) => Object.assign(seen, { thrown }),
+    returnedNotPlain: (notPlain) => Object.assign(seen, { notPlain }),
+  }
+  const outcome = unpack(decodeAnswer(store.apply(entry)).body) as Outcome
+  return { outcome, ...seen }
 }

@@ -33,9 +33,23 @@ export function onHost<T>(host: OtherHost, step: () => T): T {
   }
 }
 
+/** Runs steps while `Date` stands still, so that two copies read the same time. */
+export function withStoppedClock<T>(steps: () => T): T {
+  const nowMs = Date.now()
+  const undo = setClock(() => nowMs)
+  try {
+    return steps()
+  } finally {
+    undo()
+  }
+}
+
 function shiftClock(aheadMs: number): Undo {
   const RealDate = Date
-  const now = () => RealDate.now() + aheadMs
+  return setClock(() => RealDate.now() + aheadMs)
+}
+
+function setClock(now: () => number): Undo {
   return replace(globalThis, 'Date', {
     get: (target, key) => (key === 'now' ? now : Reflect.get(target, key)),
     construct: (target, given, Class) =>

@@ -3,12 +3,11 @@ import { minimize } from '@quorate/core/shrinking/delta-debugging'
 import { BadRequestError } from '../../client/client-errors.ts'
 import { wholeNumber } from '../../client/entries.ts'
 import { printWarning } from '../events.ts'
-import { nondeterminismIn } from '../machine/current-command.ts'
 import { versionsOf } from '../machine/versions.ts'
 import type { AnyMachine, Commands, Machine, Runners } from '../machine.ts'
 import { show } from './compared-values.ts'
-import { type CopiesOptions, MachineCopies, type Step } from './machine-copies.ts'
-import { type OtherHost, otherHosts } from './other-host.ts'
+import { type CopiesOptions, type Failure, MachineCopies, type Step } from './machine-copies.ts'
+import { type OtherHost, otherHosts, withStoppedClock } from './other-host.ts'
 
 /** The options of `testMachine`. */
 export interface MachineTestOptions<State extends object, UserCommands> {
@@ -44,6 +43,8 @@ const startTimeMs = Date.UTC(2030, 0, 1)
 /** The time between two commands has up to this many digits, in milliseconds. So short and long deadlines both pass. */
 const maxPauseDigits = 9
 const maxWarnings = 5
+/** A command that tosses a coin gives equal copies in half of the attempts. */
+const attemptsPerCause = 20
 
 /**
  * Tests a state machine without a network. The test runs random commands on two copies of the state machine, whose
@@ -169,14 +170,14 @@ function stepsFor(
 function shrunkFailure(
   setup: CopiesOptions,
   steps: readonly Step[],
-  failure: string,
+  failure: Failure,
   where: string,
 ): Error {
   const fails = (part: readonly Step[]) => new MachineCopies(setup).failureIn(part) !== undefined
   const { kept } = minimize(steps, fails, { maxTests: 5_000 })
   const copies = new MachineCopies(setup)
   const { versions, version } = copies.machine
-  const message = copies.failureIn(kept) ?? failure
+  const { kind, message } = copies.failureIn(kept) ?? failure
   const hasTime = copies.machine.timeMs > 0
   const lines = kept.map((step) => {
     if (step.kind !== 'run') return stepTexts[step.kind]
@@ -184,7 +185,7 @@ function shrunkFailure(
     return `${step.name}(${step.operands.map(show).join(', ')})${time}`
   })
   const start = versions.length > 1 ? `, from version ${version.number}` : ''
-  const cause = message.startsWith('the replicas have different') ? causeOf(setup, kept) : undefined
+  const cause = kind === 'difference' ? causeOf(setup, kept) : undefined
   return new Error(
     [
       message,
@@ -209,14 +210,13 @@ const remedies: Record<keyof OtherHost, string> = {
 
 /** Finds the difference between the hosts without which the copies stay equal. */
 function causeOf(setup: CopiesOptions, steps: readonly Step[]): string | undefined {
+  const holdsOnce = (otherHost: OtherHost) =>
+    withStoppedClock(() => new MachineCopies({ ...setup, otherHost }).failureIn(steps)) ===
+    undefined
   const holdsOn = (otherHost: OtherHost) =>
-    new MachineCopies({ ...setup, otherHost }).failureIn(steps) === undefined
-  const named = steps.flatMap((step) =>
-    step.kind === 'run'
-      ? (nondeterminismIn(step.name, setup.machine.commands[step.name]) ?? [])
-      : [],
-  )
-  if (named.length > 0 || !holdsOn({})) return named[0]
+    Array.from({ length: attemptsPerCause }, () => otherHost).every(holdsOnce)
+  if (!holdsOn({}))
+    return 'the copies differ even on one host. Keep all that a command needs in the state. If a command draws random numbers, use currentCommand().random'
   const differences = Object.keys(remedies) as (keyof OtherHost)[]
   const cause = differences.find((one) => !holdsOn({ [one]: setup.otherHost[one] }))
   return cause && `a command depends on the host's ${cause}: ${remedies[cause]}`

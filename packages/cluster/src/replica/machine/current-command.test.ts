@@ -1,7 +1,7 @@
 import { decodeAnswer } from '@quorate/core/machines/etcd'
 import { expect, test } from 'vitest'
 import { MachineStore } from '../machine-store.ts'
-import { currentCommand, newSeed, nondeterminismIn } from './current-command.ts'
+import { currentCommand, newSeed } from './current-command.ts'
 import { type Entry, encodeEntry, unpack } from './formats.ts'
 
 const first = {
@@ -59,14 +59,4 @@ test("random numbers follow the entry's seed", () => {
 test('outside a command, it says what to use', () => {
   run(new MachineStore(first), 'time', {})
   expect(currentCommand).toThrow('Elsewhere, use Date.now()')
-})
-
-test.each([
-  ['() => Date.now()', 'currentCommand().timeMs'],
-  ['() => new Date().getTime()', 'currentCommand().timeMs'],
-  ['() => crypto.randomUUID()', 'currentCommand().random'],
-  ['(s, ms) => new Date(ms)', undefined],
-  ['() => { /* Date.now() */ } // Math.random()', undefined],
-])('the advice for %s is %s', (source, advice) => {
-  expect(nondeterminismIn('add', source)?.split('use ')[1]).toBe(advice)
 })

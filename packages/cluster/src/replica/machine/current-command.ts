@@ -1,6 +1,5 @@
 import { Random } from '@quorate/core/model'
 import { secureRandom } from '../../runtime/secure-random.ts'
-import { sourceOf } from './command-source.ts'
 
 /**
  * The time and the random numbers that a command may use in place of the clock and `Math.random`. They are the same on
@@ -70,20 +69,4 @@ export function runAsCommand<T>(context: CommandContext, run: () => T): T {
   } finally {
     current = outer
   }
-}
-
-const replacements = [
-  [/\b(Date\.now\(\)|new Date\(\)|performance\.now\(\))/, 'currentCommand().timeMs'],
-  [/\b(Math\.random\(\)|randomUUID\(\))/, 'currentCommand().random'],
-] as const
-
-/** A warning if a function's own source reads the clock or draws random numbers. It does not see into what that calls. */
-export function nondeterminismIn(name: string, command: unknown): string | undefined {
-  const source = sourceOf(command)
-  for (const [pattern, replacement] of replacements) {
-    const [call] = pattern.exec(source) ?? []
-    if (call)
-      return `'${name}' calls ${call}, which differs between replicas. If that reaches the state, the cluster stops: use ${replacement}`
-  }
-  return undefined
 }

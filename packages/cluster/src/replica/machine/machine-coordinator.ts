@@ -21,6 +21,7 @@ import {
   unpack,
 } from './formats.ts'
 import { HashRounds } from './hash-rounds.ts'
+import { initialFieldsOf } from './initial-fields.ts'
 import { MachineFile } from './machine-file.ts'
 import { DivergedError } from './on-divergence.ts'
 import { Rollout } from './rollout.ts'
@@ -78,6 +79,7 @@ export class MachineCoordinator implements StoreCoordinator {
       commit: (entry: Entry, what: string) => this.#commit(entry, what),
       requestHash: (what: string) => this.#requestHash(what),
     }
+    parts.file.initialFields = initialFieldsOf(this.machine.versions)
     this.clock = new ClusterClock(parts)
     this.rollout = new Rollout(parts)
     this.#versionSwitch = new VersionSwitch(parts, this.rollout, this.clock)

@@ -5,6 +5,7 @@ import { checkShape } from '@quorate/core/base/json-shape'
 import { directoryIdOf } from '@quorate/core/members/member-identity'
 import { readableIdentity } from '../../members/member-identity.ts'
 import { writeFileAtomically } from '../../storage/atomic-file.ts'
+import type { InitialFields } from '../../storage/backup-file.ts'
 import { isMediaError } from '../../storage/checksummed-file.ts'
 import { Disk } from '../../storage/disk.ts'
 import type { SavedHash } from './divergence-detector.ts'
@@ -27,6 +28,8 @@ interface Content {
 interface StoredContent extends Content {
   /** The id of the data directory, as in the file `member`. */
   readonly directory?: string | undefined
+  /** Those of the machine that last ran in the directory. */
+  readonly initialFields?: InitialFields | undefined
   readonly checksum?: number
 }
 
@@ -47,6 +50,7 @@ const shape = {
     agreed: hashShape,
     hashes: { type: 'array', items: hashShape },
     members: { type: 'object', additionalProperties: capabilitiesShape },
+    initialFields: capabilitiesShape,
   },
 }
 
@@ -54,6 +58,8 @@ const shape = {
 export class MachineFile {
   /** What was wrong with the file when it was opened. Its content was then ignored. */
   readonly damage: string | undefined
+  /** What the next write records. Until it is set, it is what the file had. */
+  initialFields: InitialFields | undefined
   #content: Content = { members: {} }
   /** What the file should hold; undefined if it has never been written. */
   #text: string | undefined
@@ -76,10 +82,10 @@ export class MachineFile {
       this.damage = `${this.#path} is damaged`
       return
     }
-    const { directory: owner, checksum: _, ...content } = stored
+    const { directory: owner, checksum: _, initialFields, ...content } = stored
     if (owner && this.#directoryId && owner !== this.#directoryId)
       this.damage = `${this.#path} belongs to another data directory`
-    else this.#content = content
+    else [this.#content, this.initialFields] = [content, initialFields]
   }
 
   /** Call `save` after a change. */
@@ -105,7 +111,8 @@ export class MachineFile {
     this.#writing = this.#writing
       .then(async () => {
         this.#isQueued = false
-        const text = textOf({ ...this.#content, directory: this.#directoryId })
+        const { initialFields } = this
+        const text = textOf({ ...this.#content, directory: this.#directoryId, initialFields })
         await writeFileAtomically(this.#disk, this.#path, [Buffer.from(text)])
         this.#text = text
       })

@@ -41,6 +41,12 @@ test.each<[string, Migrate, string]>([
   ['a property of an array', (old) => ({ cents: 100 * old.cars.size }), "'size'"],
   ['a text that is parsed', (old) => ({ cents: Number.parseFloat(old.prise) }), "'prise'"],
   ['a misspelt field beside NaN', (old) => ({ cents: 100 * old.euro, mean: Number.NaN }), "'euro'"],
+  ['a misspelt divisor of 0', (old) => ({ cents: (old.euros - 3) / old.cuont }), "'cuont'"],
+  [
+    'a misspelt field beside NaN as a default',
+    (old) => ({ cents: old.euro * old.rate, fee: 1 * (old.fee ?? Number.NaN) }),
+    "properties 'euro', 'rate', which",
+  ],
   ['a number in a record', withCars((car) => (car.since as number) / 1_000), "'since'"],
   ['a date in a record', withCars((car) => new Date(car.since as number)), "'since'"],
   ['a change in place', (old) => Object.assign(old, { cents: 100 * old.euro }), "'euro'"],
@@ -81,7 +87,7 @@ test.each<[string, Migrate, object?, object?]>([
   ['a NaN beside a default', (old) => ({ cents: old.tips ?? 0, mean: Number(old.price) })],
   ['NaN as a default', (old) => ({ cents: 100 * (old.fee ?? Number.NaN) })],
   ['NaN as a default in a function that it calls', withCars((car) => car.fee ?? Number.NaN)],
-  ['NaN as the default of a parameter', ({ fee = Number.NaN }) => ({ cents: 100 * fee })],
+  ['NaN after a test', ({ fee }) => ({ cents: fee ? Number.parseFloat(fee) : Number.NaN })],
   [
     'an old NaN that an optional property would replace',
     (old) => ({ cents: 0, mean: old.override ?? old.mean }),

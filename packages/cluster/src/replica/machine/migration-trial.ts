@@ -8,7 +8,6 @@ import {
   runningWithDefaults,
   type Trial,
 } from './absent-properties.ts'
-import { mentions, mentionsProperty, testsForValue } from './command-source.ts'
 import { migrating, type Version } from './versions.ts'
 
 // A migration that misspells a property does not throw. It puts NaN or undefined in the place of the data, and after
@@ -35,23 +34,42 @@ export function* checkingMigration(trial: Trial, migrated: object): Steps {
   if (notANumber === 0) return
   const { from, to } = trial
   const names = yield* listingNames(trial.state)
-  const isIntended = (name: string) =>
-    mentions(to.migrationSource, 'NaN') && testsForValue(to.migrationSource, name)
-  const absent = (yield* listingAbsentNames(trial)).filter((name) => !isIntended(name))
-  const unknown = absent.filter((name) => !isKnown(name, names, from))
+  const absent = yield* listingAbsentNames(trial)
+  const unknown = absent.filter((name) => !names.has(name))
   const lost = lostNumbersIn(migrated, to).length
-  // A name that the old version has elsewhere may be optional here. It counts only if a whole field is lost.
-  const known = lost > 0 ? absent.filter((name) => isKnown(name, names, from)) : []
-  for (const suspects of [...groupsOf(unknown), ...groupsOf(known)]) {
-    const left = yield* countingWith(trial, suspects, 1)
-    if (left === undefined || left.notANumber >= notANumber) continue
-    if (known.includes(suspects[0] as string) && left.lost >= lost) continue
-    const control = yield* countingWith(trial, suspects, Number.NaN)
-    if (control === undefined || control.notANumber <= left.notANumber) continue
+  // A name that the old state has elsewhere may be optional here. It counts only if a whole field is lost.
+  const known = lost > 0 ? absent.filter((name) => names.has(name)) : []
+  function* causingNotANumber(suspects: readonly string[]): Steps<boolean> {
+    const left = yield* countingWith(trial, suspects, boxed(1))
+    if (left === undefined || left.notANumber >= notANumber) return false
+    if (known.includes(suspects[0] as string) && left.lost >= lost) return false
+    const control = yield* countingWith(trial, suspects, boxed(Number.NaN))
+    return control !== undefined && control.notANumber > left.notANumber
+  }
+  for (const group of [...groupsOf(unknown), ...groupsOf(known)]) {
+    if (!(yield* causingNotANumber(group))) continue
+    const suspects = yield* withoutIntended(trial, group)
+    if (suspects.length === 0) continue
+    if (suspects.length < group.length && !(yield* causingNotANumber(suspects))) continue
     throw new BadRequestError(
       `${readingOf(suspects, names, from)}, and so puts NaN into the new state. If the property is optional, give it a default in migrate, as in '?? 0' or '?? NaN'`,
     )
   }
+}
+
+/**
+ * Leaves out the names for whose absence the migration chooses NaN itself, as in `old.fee ?? NaN`. Such a migration
+ * treats null or 0 as absent, but not an object that converts to the same value. Arithmetic treats both alike.
+ */
+function* withoutIntended(trial: Trial, names: readonly string[]): Steps<string[]> {
+  const intended = new Set<string>()
+  for (const name of names.slice(0, 2 * maxSuspects))
+    for (const value of [null, 0]) {
+      const plain = yield* countingWith(trial, [name], value)
+      const wrapped = yield* countingWith(trial, [name], boxed(value))
+      if (plain && wrapped && plain.notANumber > wrapped.notANumber) intended.add(name)
+    }
+  return names.filter((name) => !intended.has(name))
 }
 
 /** A warning about a migration that has passed its trial, if the result may have lost a value all the same. */
@@ -63,7 +81,7 @@ export function* findingWarning(trial: Trial, migrated: object): Steps<string | 
 
 function* findingLostNumber({ state, to }: Trial, migrated: object): Steps<string | undefined> {
   const [field] = lostNumbersIn(migrated, to)
-  if (field === undefined || to.mentionsNotANumber) return undefined
+  if (field === undefined || to.hints.expectsNotANumber) return undefined
   if ((yield* countingMissingValues(state)).notANumber > 0) return undefined
   return `the migrated state has NaN in '${field}', where the initial state has a number`
 }
@@ -75,7 +93,7 @@ function* findingLostValue(trial: Trial, migrated: object): Steps<string | undef
   const [names, newNames] = [yield* listingNames(state), yield* listingNames(migrated)]
   // If the result has a property of the same name, the migration probably copies an optional property.
   const suspects = (yield* listingAbsentNames(trial)).filter(
-    (name) => !(isKnown(name, names, from) || newNames.has(name)),
+    (name) => !(names.has(name) || newNames.has(name) || from.hints.mentionsProperty(name)),
   )
   const lostFields = [...to.fields.keys()].filter((key) => Reflect.get(migrated, key) === undefined)
   for (const suspect of suspects.slice(0, maxSuspects)) {
@@ -88,18 +106,20 @@ function* findingLostValue(trial: Trial, migrated: object): Steps<string | undef
   return undefined
 }
 
-/**
- * Counts NaN in the result that the migration gives if the absent suspects have this value. An object wraps the value, so
- * that a test such as `!record.deleted` goes the same way for 1 and for NaN. Only arithmetic then tells the two apart.
- */
+/** A test such as `!record.deleted` goes the same way for every such object. Only arithmetic tells them apart. */
+function boxed(value: number | null): object {
+  return { [Symbol.toPrimitive]: () => value }
+}
+
+/** Counts NaN in the result that the migration gives if the absent suspects have this value. */
 function* countingWith(
   trial: Trial,
   suspects: readonly string[],
-  value: number,
+  value: unknown,
 ): Steps<{ notANumber: number; lost: number } | undefined> {
-  const [supplied, boxed] = [new Set(suspects), { [Symbol.toPrimitive]: () => value }]
+  const supplied = new Set(suspects)
   const result = yield* runningWithDefaults(trial, (name) =>
-    supplied.has(name) ? boxed : undefined,
+    supplied.has(name) ? value : undefined,
   )
   if (result === undefined) return undefined
   const { notANumber } = yield* countingMissingValues(result)
@@ -110,11 +130,6 @@ function* countingWith(
 function groupsOf(names: readonly string[]): (readonly string[])[] {
   const single = names.slice(0, maxSuspects).map((name) => [name])
   return names.length > 1 ? [...single, names] : single
-}
-
-/** Whether some object of the old state has a property of this name, or an old command uses such a property. */
-function isKnown(name: string, names: ReadonlySet<string>, from: Version): boolean {
-  return names.has(name) || [...from.sources.values()].some((one) => mentionsProperty(one, name))
 }
 
 /** The fields that are NaN, although the initial state has a number there. */

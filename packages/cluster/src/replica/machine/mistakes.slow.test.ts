@@ -98,15 +98,18 @@ test('a migration that renames an optional property which no record has yet only
   await poll(() => replica.warnings('machine').join()).toContain("reads the property 'line2'")
 })
 
-test("another application's backup is refused", async () => {
-  const commands = { add: (state: { books: number }) => (state.books += 1) }
+test("another application's backup and directory are refused", async () => {
+  const commands = { pay: (state: { books: number }) => (state.books += 1) }
   const { start, folder } = await prepareReplicas(1, { state: { books: 0 }, commands })
   const replica = await start(0)
-  await replica.run.add()
+  // The log then holds the state itself, as a snapshot does.
+  await replica.keepThisState()
   await replica.backup(`${folder}/backup`)
-  await expect(
-    restoreReplica({ from: `${folder}/backup`, directory: `${folder}/new`, machine: till }),
-  ).rejects.toThrow('the data is of another machine')
+  await replica.close()
+  const options = { directory: `${folder}/new`, machine: till }
+  const refusal = 'the data is of another machine'
+  await expect(restoreReplica({ from: `${folder}/backup`, ...options })).rejects.toThrow(refusal)
+  await expect(recoverReplica({ from: `${folder}/0`, ...options })).rejects.toThrow(refusal)
 })
 
 describe('machine.json', () => {

@@ -1,5 +1,6 @@
 import { maxOf } from '@quorate/core/base/long-lists'
 import { withoutPauses } from '@quorate/core/machines'
+import type { InitialFields } from '../../storage/backup-file.ts'
 import type { SavedHash } from './divergence-detector.ts'
 import { MachineFile } from './machine-file.ts'
 import type { RunningMachine } from './running-machine.ts'
@@ -13,6 +14,8 @@ export interface ReplayCheck {
   readonly isChecked: boolean
   /** What is wrong with each file of hashes that was ignored. */
   readonly problems: readonly string[]
+  /** What the directories have recorded of their machine. */
+  readonly initialFields: readonly InitialFields[]
 }
 
 interface Comparison extends SavedHash {
@@ -62,6 +65,7 @@ export function watchReplay(
         machine.commandsRun === loadedAt ||
         compared.some(({ commandsRun }) => commandsRun > loadedAt),
       problems: files.flatMap(({ damage }) => damage ?? []),
+      initialFields: files.map(({ initialFields = {} }) => initialFields),
     }
   }
 }

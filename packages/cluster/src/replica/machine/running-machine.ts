@@ -37,7 +37,10 @@ export interface MachineObserver {
   replaced?(commandsRun: number): void
   /** A snapshot has replaced the state. */
   adopted?(): void
+  threw?(error: unknown): void
   returnedMuch?(name: string): void
+  /** The caller gets this error in place of the result. */
+  returnedNotPlain?(error: Error): void
   /** A command has returned a new state instead of changing the state. */
   foundReducer?(warning: string): void
 }
@@ -171,12 +174,13 @@ export class RunningMachine {
         `the log has the command '${entry.name}', which this program's machine lacks in version ${number}: run a release that has it there`,
       )
     this.usedCommands.add(entry.name)
-    const check = this.reducers.watch(this.version, entry.name, this.state)
+    const check = this.reducers.watch(this.version, entry, this)
     const context = new CommandContext(entry, this.timeMs)
     let result: unknown
     try {
       result = runAsCommand(context, () => command(this.state, ...entry.arguments))
     } catch (error) {
+      this.observer.threw?.(error)
       return this.#thrown(error)
     } finally {
       this.timeMs = context.latestTimeMs
@@ -282,6 +286,7 @@ export class RunningMachine {
       const hash = 'result' in outcome ? crc32(encoded.bytes) : 0
       return { bytes: isLegacy ? packLegacy(outcome) : pack(encoded), hash }
     } catch (error) {
+      this.observer.returnedNotPlain?.(error as Error)
       return this.#packed({ thrown: (error as Error).message }, name, isLegacy)
     }
   }

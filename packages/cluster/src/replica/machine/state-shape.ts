@@ -1,10 +1,5 @@
-import {
-  mentions,
-  needsField,
-  passesStateOn,
-  treatsAsOptional,
-  usesStateAsDictionary,
-} from './command-source.ts'
+import type { InitialFields } from '../../storage/backup-file.ts'
+import { isOfOtherMachine } from './initial-fields.ts'
 import type { Version } from './versions.ts'
 
 // Compares the top level of a state that was loaded with the initial state of its version. Commands may add and delete
@@ -17,7 +12,9 @@ export function shapeWarnings(state: object, version: Version): string[] {
   const remedy =
     'If a release has changed the initial state, give the machine a new version, and convert the state in migrate. Otherwise, check that the data is of this application'
   const initial = `the initial state of version ${version.number}`
-  const missing = missingFields(state, version)
+  const missing = [...version.fields.keys()].filter(
+    (field) => !(field in state || version.hints.mayLack(field)),
+  )
   const changed = [...version.fields].flatMap(([field, value]) => {
     const [found, expected] = [containerOf(Reflect.get(state, field)), containerOf(value)]
     return found && expected && found !== expected
@@ -29,27 +26,14 @@ export function shapeWarnings(state: object, version: Version): string[] {
 }
 
 /** Why a state must be that of another machine; undefined if it may be of this one. */
-export function reasonToRejectState(state: object, version: Version): string | undefined {
+export function reasonToRejectState(
+  state: object,
+  version: Version,
+  records: readonly InitialFields[],
+): string | undefined {
+  if (!isOfOtherMachine(state, version, records)) return undefined
   const { fields, number } = version
-  const sources = [...version.sources.values()]
-  const isUsed = (field: string) => sources.some((source) => mentions(source, field))
-  const missing = missingFields(state, version)
-  if ([...fields.keys()].some((field) => field in state) || !missing.some(isUsed)) return undefined
-  // A function that a command calls may have deleted the fields, unless another command cannot do without them.
-  const isNeeded = (field: string) =>
-    sources.some((source) => !passesStateOn(source) && needsField(source, field))
-  if (sources.some(passesStateOn) && !missing.some(isNeeded)) return undefined
-  const found = Object.keys(state)
-  if (found.length === 0 || found.slice(0, 100).some(isUsed)) return undefined
-  return `the data is of another machine: its state has ${listOf(found)}, but version ${number} of this machine has ${listOf([...fields.keys()])}. Pass the machine that wrote the data. If this release has changed the state's fields, give it a new version, with the old machine as 'previous'`
-}
-
-function missingFields(state: object, { fields, sources }: Version): string[] {
-  const all = [...sources.values()]
-  if (all.some(usesStateAsDictionary)) return []
-  return [...fields.keys()].filter(
-    (field) => !(field in state || all.some((source) => treatsAsOptional(source, field))),
-  )
+  return `the data is of another machine: its state has ${listOf(Object.keys(state))}, but version ${number} of this machine has ${listOf([...fields.keys()])}. Pass the machine that wrote the data. If this release has changed the state's fields, give it a new version, with the old machine as 'previous'`
 }
 
 /** Undefined for a value that is not one of the four common containers. */

@@ -27,7 +27,7 @@ export function notANumberWarnings(
   { notANumber }: StateSummary,
   version: Version,
 ): Map<string, string> {
-  if (notANumber === undefined || version.mentionsNotANumber) return new Map()
+  if (notANumber === undefined || version.hints.expectsNotANumber) return new Map()
   const initial = withoutPauses(summarizing(decodeValue(version.initialState.bytes) as object))
   const unexpected = [...notANumber].filter(([field]) => !initial.notANumber?.has(field))
   return new Map(

@@ -5,8 +5,8 @@ import type { AnyMachine, OldCommand } from '../machine.ts'
 import { copying } from '../values/decode.ts'
 import { type Encoded, encoding } from '../values/encode.ts'
 import { copyingLeniently } from '../values/lenient-copy.ts'
-import { mentions, sourceOf } from './command-source.ts'
-import { type CommandContext, nondeterminismIn, runAsCommand } from './current-command.ts'
+import { type CommandContext, runAsCommand } from './current-command.ts'
+import { SourceHints } from './source-hints.ts'
 
 type SwitchRule = 'same arguments' | 'wait' | OldCommand
 
@@ -15,11 +15,7 @@ export interface Version {
   readonly number: number
   readonly initialState: Encoded
   readonly commands: ReadonlyMap<string, (state: object, ...operands: unknown[]) => unknown>
-  /** The source text of each command. */
-  readonly sources: ReadonlyMap<string, string>
-  readonly migrationSource: string
-  /** Whether a command or the migration has the word, which suggests that the state holds NaN on purpose. */
-  readonly mentionsNotANumber: boolean
+  readonly hints: SourceHints
   readonly migrate: ((state: object) => unknown) | undefined
   /** The fields of the initial state, which a migration must not leave out, with their values. */
   readonly fields: ReadonlyMap<string, unknown>
@@ -68,11 +64,7 @@ export function versionsOf(machine: AnyMachine): Version[] {
       number: version,
       initialState,
       commands: new Map(bound),
-      sources: new Map(Object.entries(commands).map(([name, one]) => [name, sourceOf(one)])),
-      migrationSource: sourceOf(migrate ?? ''),
-      mentionsNotANumber: [...Object.values(commands), migrate].some((one) =>
-        mentions(sourceOf(one), 'NaN'),
-      ),
+      hints: new SourceHints([...Object.values(commands), migrate]),
       migrate: toThis,
       fields: new Map(Object.entries(state).filter(([, value]) => value !== undefined)),
       untilSwitch: new Map([...rulesForReusedNames(machine, earlier), ...rulesOf(machine)]),
@@ -139,14 +131,10 @@ export function versionsBetween(all: readonly Version[], from: Version, to: Vers
 
 /** Likely mistakes in a machine's newest version, as warnings for a replica's start. */
 export function warningsAbout(machine: AnyMachine): string[] {
-  const { commands, migrate, version = 1 } = machine
-  const warnings = Object.entries({ ...commands, migrate }).flatMap(
-    ([name, command]) => nondeterminismIn(name, command) ?? [],
-  )
+  const { version = 1 } = machine
   const changed = undeclaredChangesOf(machine).map((name) => `'${name}'`)
-  if (changed.length === 0) return warnings
+  if (changed.length === 0) return []
   return [
-    ...warnings,
     `version ${version} changes ${changed.join(', ')}. Until every replica has it, a call runs the old command with the new arguments. Say in untilSwitch whether that is right ('same arguments'), how to convert them, or that callers must 'wait'`,
   ]
 }

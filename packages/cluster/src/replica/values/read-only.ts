@@ -15,18 +15,20 @@ export function selectFrom<State, Result>(
   changed: () => void,
 ): Result {
   const views = new ReadOnlyViews()
+  let hasReturned = false
   try {
     const result = select(views.of(state))
+    hasReturned = true
     checkComplete(result)
     const copy = isObject(result)
       ? withoutPauses(copying(result, 'the result', views.real))
       : result
     if (!views.wasChanged) return copy
   } catch (error) {
-    const { name, message } = (error ?? {}) as Partial<Error>
-    const isProxyRefused =
-      name === 'DataCloneError' || /incompatible receiver|Proxy/.test(message ?? '')
-    if (!(views.wasChanged || isProxyRefused || error instanceof BadRequestError)) throw error
+    const { name } = (error ?? {}) as Partial<Error>
+    // A built-in function refuses a proxy with one of these. If the reader itself is at fault, it throws again.
+    const mayBeRefusal = !hasReturned && (name === 'DataCloneError' || name === 'TypeError')
+    if (!(views.wasChanged || mayBeRefusal || error instanceof BadRequestError)) throw error
   }
   if (views.wasChanged) changed()
   return copyOf(select(copyOf(state)))
