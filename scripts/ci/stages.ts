@@ -375,6 +375,13 @@ export const stages: { readonly [name: string]: Stage } = {
     uses: [],
     usesAllCode: true,
   },
+  rewrites: {
+    description:
+      "the same verdicts for users' programs that are renamed, reworded, split or minified",
+    owns: ['tests/rewrites/'],
+    uses: [],
+    usesAllCode: true,
+  },
   [manualStage]: {
     description: "the manual's links, search and reference, and the commands that it prints",
     owns: ['packages/lab/src/site/', ...cli('docs-tests'), 'scripts/reference/'],
