@@ -27,7 +27,6 @@ import type { Transport } from '../network/transport.ts'
 import { hasValidChecksum } from '../storage/checksummed-file.ts'
 import { ignoredParameter } from './bootstrap.ts'
 import { hasClientData } from './client-data.ts'
-import { failedChangeRefusal, unlistedAddressRefusal } from './join-refusals.ts'
 import { watchForLostEntries } from './lost-entries.ts'
 import { isUpgradedDirectory, memberPath, writeIdentity } from './member-identity.ts'
 import { activeEntries, Change } from './member-table.ts'
@@ -37,6 +36,7 @@ import {
   MembershipError,
   membershipReasons,
   type PeerVersions,
+  unlistedAddressRefusal,
 } from './membership.ts'
 import { checkAddressAtPeer } from './own-address.ts'
 import { unknownNode } from './peer-probe.ts'
@@ -297,8 +297,6 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     try {
       const self = await this.#change({ ...change, address }, isSuperseded)
       return encode(MemberIdentity, { ...this.#known.identity, self })
-    } catch (error) {
-      throw error instanceof MembershipError ? failedChangeRefusal(error) : error
     } finally {
       if (!isSuperseded()) this.#latestJoins.delete(address)
     }

@@ -1,4 +1,5 @@
 import type { NodeId } from '@quorate/core/model'
+import { PeerRefusal, type RefusalKind } from '../network/peer-refusal.ts'
 
 /** One member of a cluster. */
 export interface Member {
@@ -56,13 +57,28 @@ const explanations = {
 type Reason = keyof typeof explanations
 export const membershipReasons = Object.keys(explanations) as [Reason, ...Reason[]]
 
+/** The reasons that a joining node tells apart. */
+const refusalKinds: { readonly [Name in Reason]?: RefusalKind } = {
+  'not found': 'no such member',
+  'no leader': 'no majority',
+  'no quorum left': 'no majority',
+}
+
 /** A membership change failed. Nothing has changed, unless the reason is `timed out`. */
-export class MembershipError extends Error {
+export class MembershipError extends PeerRefusal {
   override readonly name = 'MembershipError'
   readonly reason: Reason
 
   constructor(reason: Reason) {
-    super(explanations[reason])
+    super(refusalKinds[reason] ?? 'other', explanations[reason])
     this.reason = reason
   }
+}
+
+/** Refuses a joining node that must already be listed as a member. */
+export function unlistedAddressRefusal(address: string): PeerRefusal {
+  return new PeerRefusal(
+    'unlisted address',
+    `no member has the peer address ${address}: run 'etcdctl member add' first, and use the settings that it prints`,
+  )
 }

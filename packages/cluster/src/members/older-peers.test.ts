@@ -3,12 +3,11 @@ import { KnownMembers } from '@quorate/core/members/known-members'
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import { expect, test } from 'vitest'
 import { kindOfOlderRefusal } from '../network/older-refusals.ts'
-import { failedChangeRefusal, unlistedAddressRefusal } from './join-refusals.ts'
-import { MembershipError, membershipReasons } from './membership.ts'
+import { MembershipError, membershipReasons, unlistedAddressRefusal } from './membership.ts'
 
 test.for([
   unlistedAddressRefusal('127.0.0.1:2380'),
-  ...membershipReasons.map((reason) => failedChangeRefusal(new MembershipError(reason))),
+  ...membershipReasons.map((reason) => new MembershipError(reason)),
 ])('an older peer knows the kind of the refusal $message', ({ kind, message }) => {
   expect(kindOfOlderRefusal(message)).toBe(kind)
 })

@@ -12,9 +12,9 @@ const refusalKinds = [
 
 export type RefusalKind = (typeof refusalKinds)[number]
 
-/** A node refuses a handshake or a join. Code decides by `kind`, and the message is for people. */
+/** A node refuses a handshake, or a change of the membership such as a join. Code decides by `kind`, and the message is for people. */
 export class PeerRefusal extends Error {
-  override readonly name = 'PeerRefusal'
+  override readonly name: string = 'PeerRefusal'
   readonly kind: RefusalKind
 
   constructor(kind: RefusalKind, message: string) {
