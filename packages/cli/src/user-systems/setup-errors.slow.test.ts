@@ -84,12 +84,44 @@ describe('a program that cannot be loaded gets exit code 2, the cause and the re
     )
   })
 
+  test.for<[string, string, number, RegExp]>([
+    [
+      'in another file',
+      "import('./get.mjs')",
+      2,
+      /get\(\): ReferenceError: mistyped .* get\.mjs:1/,
+    ],
+    [
+      'only after a fault',
+      "({ get: () => fetch('http://127.0.0.1:' + server.port).then((one) => one.text(), () => mistyped) })",
+      3,
+      /client has a mistake in the client's get\(\)/,
+    ],
+    [
+      'not if it throws a ReferenceError on purpose',
+      "({ get() { if (Math.random() < 0.5) throw new ReferenceError('x is not defined'); return '42' } })",
+      0,
+      /held/,
+    ],
+  ])('a mistyped name in a client: %s', async ([, client, code, message]) => {
+    const main = `import './server'; ${setAnswer}`
+    const files = { 'main.ts': main, 'get.mjs': 'export const get = () => mistyped' }
+    const folder = systemWith(['main.ts'], files, `client: ({ server }) => ${client}`)
+    const { exitCode, stdout, stderr } = await quorateIn(
+      folder,
+      ...oneRun,
+      '--fault',
+      'kill:0@1s+0.5s',
+    )
+    expect([exitCode, stdout + stderr]).toEqual([code, expect.stringMatching(message)])
+  })
+
   test('a function of a client', async () => {
     const files = { 'main.ts': "import './server'" }
     const folder = systemWith(['main.ts'], files, "client: () => ({ get: () => import('absent') })")
     expect(await quorateIn(folder, ...withoutFaults)).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringMatching(/in the client's get\(\): Cannot find package 'absent'/),
+      stderr: expect.stringMatching(/in the client's get\(\): .*Cannot find package 'absent'/),
     })
   })
 
@@ -141,18 +173,19 @@ describe('a server that lacks what it needs gets exit code 2, the cause and the 
     ['listen(() => connect())', noDatabase],
     ["listen(() => fetch('http://localhost:5432'))", noDatabase],
     [
-      "listen((response) => { console.error('\\x1b[31m[App] ERROR [Api] \\x1b[39m' + new TypeError('no key').stack); response.destroy() })",
-      /^quorate: no request succeeds.* server logged TypeError: no key\. Check the client/,
+      "fs.existsSync('config.json'); listen((response) => { console.error('\\x1b[31m[App] ERROR [Api] \\x1b[39m' + new TypeError('no key').stack); response.destroy() })",
+      /^quorate: no request succeeds.* server logged TypeError: no key\. server looked for 'config/,
     ],
     ['await retry(Infinity); listen()', /^quorate: no request succeeds.* tried port 5432/],
     [
-      "listen(); retry(2, 'db').catch(() => process.exit(1))",
-      /without any request or fault, and printed nothing\. server looked up db,/,
+      "listen(() => connect('db').catch(() => process.exit(1)))",
+      /without any fault, and printed nothing\. server looked up db,/,
     ],
     [
-      "await sleep(7_000); throw new Error('no key')",
-      /without any request or fault: Error: no key/,
+      "listen(); await retry(1, 'db').catch((parent) => Promise.reject(Object.assign(new Error('no'), { parent })))",
+      /without any fault: Error: no: getaddrinfo ENOTFOUND db.* server looked up db,/,
     ],
+    ["await sleep(7_000); throw new Error('no key')", /without any fault: Error: no key/],
     ["listen(() => fs.promises.readFile('config.json'))", /looked for 'config\.json' .* files/],
     [
       "listen(() => import('absent').catch((error) => { console.error(error); process.exit(1) }))",
@@ -184,7 +217,7 @@ test('a final request that lacks a package gets exit code 2, although earlier re
 
 test.for<[string, number, RegExp]>([
   ["await connect('etcd').catch(() => sleep(1e6))", 2, /no host is elected.* looked up etcd,/],
-  ["await ping(); throw new Error('QUEUE_NAME is not set')", 2, /QUEUE_NAME is not set/],
+  ["await ping(); throw new Error('QUEUE_NAME is not set')", 1, /QUEUE_NAME is not set/],
   ["await ping(); throw new Error('id 0 was given twice')", 1, /given twice/],
 ])('a worker beside a ready role that does %s', async ([main, exitCode, message]) => {
   const ping = "const ping = () => fetch('http://127.0.0.1:2379/health')\n"
@@ -243,6 +276,15 @@ describe('a failure that the test has caused stays a violation', () => {
       'misses a folder, and loses a file of a similar name',
       "fs.existsSync('config.json'); listen(() => fs.renameSync('config.json.tmp', 'a'))",
     ],
+    [
+      'reports its own error to a service',
+      "process.on('uncaughtException', () => connect('errors').finally(() => process.exit(1))); listen(() => null.x)",
+    ],
+    [
+      'gives up on a service after it has served',
+      "listen(); retry(2, 'db').catch(() => process.exit(1))",
+    ],
+    ['answers no request, and misses nothing', 'listen((response) => response.destroy())'],
     ['has a mistake in a timer', `${telemetry}; listen(); await sleep(1_000); null.x`],
     [
       'needs a database only after a restart',

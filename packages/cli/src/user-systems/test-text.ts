@@ -60,8 +60,7 @@ function violationLines(finding: Finding, explanation: Explanation, columns: num
     (one) => one.verdict === 'violated' && one !== first,
   )
   // The explanation already has the half-open connections, and the log of a node that has failed.
-  const explained = shown.run.failure ? / logged an exception/ : / half-open connection /
-  const told = warnings(finding).filter((sentence) => !explained.test(sentence))
+  const told = warnings(finding, shown.run.failure ? 'exceptions' : 'half-open')
   const why = finding.interrupted ? 'since it was interrupted' : 'see --shrink-seconds'
   const unfinished = shrunk?.isMinimal ? '' : `; not yet minimal, ${why}`
   return [

@@ -2,7 +2,6 @@ import { pluralize } from '@quorate/core/experiments'
 import type { ProcessExit } from '@quorate/core/user-systems/harness/supervisor'
 import type { TestRun } from '@quorate/core/user-systems/index'
 import { endedWithoutListener } from '@quorate/core/user-systems/protocol/lockstep'
-import { lastErrorOf } from './setup-errors/last-error.ts'
 
 /** How the processes of one role have ended, where that was no violation. Kills and power losses do not count. */
 export interface RoleExits {
@@ -33,18 +32,16 @@ export function exitsOfRun({ supervisor, workload, plan }: TestRun): RoleExits[]
       exits: Number(exit.shutdown === undefined),
       shutdowns: Number(exit.shutdown !== undefined),
       withoutListener: Number(exit.what === endedWithoutListener),
-      withErrorCode: Number(
-        exit.shutdown !== undefined && /^exited with code [^0]/.test(exit.what),
-      ),
+      withErrorCode: Number(exit.shutdown !== undefined && (exit.cause.exitCode ?? 0) !== 0),
       killedAfterGracePeriod: Number(exit.shutdown === 'killed'),
       uncaughtExceptions: uncaughtIn(exit).map((text) => ({ text, count: 1, seed: plan.seed })),
     })),
   )
 }
 
-function uncaughtIn({ log }: ProcessExit): string[] {
-  const { isUncaught, text, location } = lastErrorOf(log)
-  return isUncaught ? [location === undefined ? text : `${text}, at ${location}`] : []
+function uncaughtIn({ error }: ProcessExit): string[] {
+  if (!error) return []
+  return [error.location === undefined ? error.text : `${error.text}, at ${error.location}`]
 }
 
 /** Adds up the entries of each role. */

@@ -25,6 +25,7 @@ export function parseGivenFault(
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
     const kind = /^(kill|power-loss|shutdown|snapshot|transfer|remove|disk-stall)\b/.exec(spec)?.[1]
+    // oxlint-disable-next-line error-text/no-matching -- This decides nothing, and only restores the user's spelling.
     const why = error.message
       .replace(/^fault '.*?': /s, '')
       .replace(/\b(crash|reset|pause)(?=:TARGET| has no)/g, (name) => kind ?? name)

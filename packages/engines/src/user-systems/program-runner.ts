@@ -64,6 +64,7 @@ export class ProgramRunner {
   #native: NativeCommand | undefined
   /** Whether all nodes have become ready in any run. */
   #hasStarted = false
+  #usesSockets = false
 
   /** @throws UsageError if there is no such program */
   constructor(options: RunnerOptions) {
@@ -123,34 +124,28 @@ export class ProgramRunner {
 
   async #confirmedSetupError(run: TestRun): Promise<SetupError | undefined> {
     const error = this.#setupErrorOf(run)
-    if (this.#options.signal.aborted && error?.confirmation !== 'none') return undefined
-    if (error === undefined || error.confirmation === 'none') return error
-    if (error.confirmation === 'start')
-      return (await this.#failsAtEveryStart(run)) ? error : undefined
-    return await this.#errorWithoutFaults(run, error.confirmation === 'idle')
+    if (error === undefined || this.#options.signal.aborted) return undefined
+    if (error.confirmation === 'run') return await this.#errorWithoutFaults(run)
+    return (await this.#failsAtEveryStart(run)) ? error : undefined
   }
 
   #setupErrorOf(run: TestRun): SetupError | undefined {
     const { program } = this.#options
     const hosts = typeof program === 'string' ? [] : [...program.hosts.values()]
     const ports = hosts.map(({ settings }) => settings.context.port)
-    return setupErrorOf(run, { directory: this.#command.directory, ports })
+    return setupErrorOf(run, ports)
   }
 
-  /** The setup error that a system has with each of several seeds, although no fault strikes it. */
-  async #errorWithoutFaults(failed: TestRun, isIdle: boolean): Promise<SetupError | undefined> {
+  /** The setup error that a program has with each of several seeds, although no fault strikes it. */
+  async #errorWithoutFaults(failed: TestRun): Promise<SetupError | undefined> {
     const endMicros = Math.max(
       failed.plan.endMicros,
       failed.failure ? failed.timeline.testMicros : 0,
     )
     let error: SetupError | undefined
     for (const plan of plansWithoutFaults(failed.plan, seedsOfRun)) {
-      const requests = isIdle ? [] : plan.requests
-      const run = await this.runVirtually({ ...plan, requests, endMicros }, {}, () => {})
-      error = this.#setupErrorOf(run)
-      // Even an idle run ends with the final requests.
-      const needsRequest = isIdle && run.clients.history.length > 0
-      if (!error || needsRequest || this.#options.signal.aborted) return undefined
+      error = this.#setupErrorOf(await this.runVirtually({ ...plan, endMicros }, {}, () => {}))
+      if (!error || this.#options.signal.aborted) return undefined
     }
     return error
   }
@@ -159,7 +154,8 @@ export class ProgramRunner {
   async #failsAtEveryStart({ realTime, timeline, plan }: TestRun): Promise<boolean> {
     if (this.#hasStarted) return false
     if (realTime) {
-      const withinMs = 1_000 + timeline.nowMicros / 1_000
+      // On a busy machine, the second start may take much longer than the first.
+      const withinMs = 1_000 + (3 * timeline.nowMicros) / 1_000
       return exitsWithoutInput(await this.#nativeCommand(), this.#emptyDirectory(), withinMs)
     }
     const failedNodes = new Map<number, string>()
@@ -186,6 +182,7 @@ export class ProgramRunner {
       if (this.#virtual) return await this.runWithCoverage(planOf(), listeners, onProgress)
     } catch (error) {
       if (!(error instanceof EscapedAdapter)) throw error
+      this.#usesSockets = error.kind === 'socket'
       const isSystem = typeof this.#options.program !== 'string'
       this.#fallBack(
         isSystem ? error.message : `${error.message}, which virtual time cannot control.`,
@@ -207,7 +204,7 @@ export class ProgramRunner {
     return await runInRealTime(plan, await this.#nativeCommand(), {
       ...listeners,
       directory: this.#emptyDirectory(),
-      usesSockets: this.realTimeReason?.includes('opened a socket') ?? false,
+      usesSockets: this.#usesSockets,
       signal,
       onProgress,
     })
@@ -233,7 +230,8 @@ export class ProgramRunner {
       facts = await endCoverage()
     }
     // Coverage slows a host down, so a host that was ended for a long step gets another chance without it.
-    const isSuspect = covered.failure && facts.some(({ kind }) => kind === 'lost host')
+    const isSuspect =
+      covered.failure?.kind === 'stuck' && facts.some(({ kind }) => kind === 'lost host')
     const run = isSuspect && !this.#options.signal.aborted ? await attempt() : covered
     this.#coverage?.addRun(run, facts)
     return run

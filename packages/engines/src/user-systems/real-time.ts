@@ -7,6 +7,7 @@ import {
   type TestPlan,
   TestRun,
 } from '@quorate/core/user-systems/index'
+import { endOfProcess } from '@quorate/core/user-systems/protocol/lockstep'
 import { plainReason } from '../input/text-file.ts'
 import { deferred } from '../process/deferred.ts'
 import { UsageError } from '../usage-error.ts'
@@ -100,10 +101,8 @@ function processOf(
   let isKilled = false
   const unlessKilled = (action: () => void) => isKilled || tick(action)
   const ended = () => {
-    const why = child.signalCode
-      ? `was ended by ${child.signalCode}`
-      : `exited with code ${child.exitCode}`
-    unlessKilled(() => node.onFailure(why))
+    const { failure, cause } = endOfProcess(child.exitCode, child.signalCode)
+    unlessKilled(() => node.onFailure(failure, cause))
   }
   child.stdout
     ?.setEncoding('utf8')
@@ -125,7 +124,10 @@ function processOf(
     write(line) {
       child.stdin?.write(`${line}\n`)
       if ((child.stdin?.writableLength ?? 0) > maxUnreadBytes)
-        node.onFailure(`has left more than ${maxUnreadBytes >> 20} MB of its standard input unread`)
+        node.onFailure(
+          `has left more than ${maxUnreadBytes >> 20} MB of its standard input unread`,
+          { kind: 'stuck' },
+        )
     },
     setPaused: (isPaused) => groups.signal(child, isPaused ? 'SIGSTOP' : 'SIGCONT'),
     kill() {

@@ -1,6 +1,9 @@
 import { allFaults } from '@quorate/core/simulator/faults/fault-names'
 import { drawCrashPointPlan } from '@quorate/core/user-systems/harness/crash-point-plan'
-import { drawFaultlessPlan } from '@quorate/core/user-systems/harness/faultless-plan'
+import {
+  drawFaultlessPlan,
+  planOfUnservedRun,
+} from '@quorate/core/user-systems/harness/faultless-plan'
 import { withSnapshots } from '@quorate/core/user-systems/harness/planned-snapshots'
 import { deploymentOf } from '@quorate/core/user-systems/harness/role-faults'
 import { withSecondLook } from '@quorate/core/user-systems/harness/second-look'
@@ -83,16 +86,22 @@ function nemesesOfSystem(system: LoadedSystem, version?: EarlierVersion): TestSe
 /** The plans that follow the first run of the seed with this index. */
 export type FurtherPlans = (index: number, first: TestRun) => TestPlan[]
 
-/** In a search of a system, some seeds have a run that strikes at crash points, and the run without faults follows the first. */
+/**
+ * In a search of a system, some seeds have a run that strikes at crash points, and the run without faults follows the first.
+ * In any test of a system, a run that has served no request is repeated without its faults.
+ */
 export function furtherPlansOf(written: TestOptions, system?: LoadedSystem): FurtherPlans {
   const given = primaryOptions(written)
-  if (!system || !isSearch(given)) return () => []
+  if (!system || given.plan !== undefined) return () => []
   return (index, first) => {
+    const unserved = planOfUnservedRun(first)
+    if (!isSearch(given)) return unserved ? [unserved] : []
     const settings = settingsOf(given)
     const isChosen = given.faults !== undefined && !hasAllFaults(given)
     const kinds = isChosen ? settings.nemeses : nemesesOfSystem(system)
     const fixed = fixedSettings(given, settings, true)
     return [
+      unserved,
       drawCrashPointPlan(first, kinds, fixed),
       index === 0 ? drawFaultlessPlan(settings, fixed) : undefined,
     ].filter((plan) => plan !== undefined)

@@ -253,7 +253,7 @@ function listed(items: readonly (string | number)[], separator = ', ', max = max
 const maxWarningsOfKind = 3
 
 /** What the user should know, although it violates nothing. */
-export function warnings(finding: Finding): string[] {
+export function warnings(finding: Finding, leftOut?: 'exceptions' | 'half-open'): string[] {
   const { run, report } = finding.shown
   const exits = exitsOf(finding)
   const isUncaught = (text: string) =>
@@ -263,7 +263,7 @@ export function warnings(finding: Finding): string[] {
       `${node} has printed no message since a request at ${secondsText(sinceSeconds * 1e6, { decimals: 3 })}: it may hang or spin`,
   )
   const thrown = report.exceptions
-    .filter(({ text }) => !isUncaught(text))
+    .filter(({ text }) => leftOut !== 'exceptions' && !isUncaught(text))
     .map(
       ({ node, text, count: times }) =>
         `${node} logged ${times === 1 ? 'an exception' : `an exception ${times} times`}: ${text}`,
@@ -272,8 +272,12 @@ export function warnings(finding: Finding): string[] {
   const isUnasked = run.connections && run.plan.isSwarm
   const isUnaimed = run.nemesis.hasGuessedLeader && run.facts.leader === undefined && !isUnasked
   const names = new HostNames(run)
+  const halfOpen = leftOut === 'half-open' ? (run.connections?.halfOpen ?? []) : []
   const ofRun = [
-    ...joinNodes(report.warnings).slice(0, 2 * maxWarningsOfKind),
+    ...joinNodes(report.warnings.filter((one) => !halfOpen.includes(one))).slice(
+      0,
+      2 * maxWarningsOfKind,
+    ),
     ...silent.slice(0, maxWarningsOfKind),
     ...thrown.slice(0, maxWarningsOfKind),
     ...(isUnaimed

@@ -3,6 +3,7 @@ import { maxLeaseMicros } from './holders/lease-outages.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
 import { hasPassMarks, type TestSettings, workloadNamed } from './settings.ts'
 import type { FixedSettings } from './swarm.ts'
+import type { TestRun } from './test-run.ts'
 
 const minMicros = 60 * microsPerSecond
 /** A lease that is renewed too late needs this many of its lengths to show it. */
@@ -44,4 +45,12 @@ export function drawFaultlessPlan(
     isSwarm: true,
     isFurtherRun: true,
   }
+}
+
+/** If no request has succeeded, either the faults have left no time, or the system has a bug such as a deadlock. This plan tells which. */
+export function planOfUnservedRun({ plan, clients, nemesis }: TestRun): TestPlan | undefined {
+  const { history } = clients
+  const isUnserved = history.length > 0 && !history.some(({ type }) => type === 'ok')
+  if (!isUnserved || nemesis.struck.length === 0) return undefined
+  return { ...plan, settings: { ...plan.settings, nemeses: [], faults: [] }, faults: [] }
 }

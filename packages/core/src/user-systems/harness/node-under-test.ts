@@ -1,5 +1,5 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
-import type { HostOrder } from '../protocol/lockstep.ts'
+import type { FailureCause, HostOrder } from '../protocol/lockstep.ts'
 import { joinWaitingData, turnsOf } from './connections/waiting-data.ts'
 import type { DelaySchedule } from './delays.ts'
 import { factIn, factMarker } from './fact-lines.ts'
@@ -46,16 +46,14 @@ export interface NodeContext {
    * @internal The node's process has ended by itself.
    * @returns false if that is a violation
    */
-  exited(node: NodeUnderTest, why: string): boolean
+  exited(node: NodeUnderTest, why: string, cause: FailureCause): boolean
   /** @param why words that follow the node's name */
-  failed(node: NodeUnderTest, why: string, isSlowToFind?: boolean): void
+  failed(node: NodeUnderTest, why: string, cause: FailureCause): void
 }
 
 const maxLineLength = 64 << 20
 /** Of a longer log, only the end is kept. */
 const maxLogLength = 8 << 20
-const maxLoggedErrors = 100
-const maxErrorLength = 8_192
 const maxFactLength = 4_096
 const maxMessagesPerSecond = 50_000
 /** After a long pause, a node answers minutes' worth of messages at once. That is no flood. */
@@ -74,10 +72,8 @@ export class NodeUnderTest {
   hasHeardPeer = false
   /** When it got the first client request after which it has printed nothing. */
   silentSinceMicros: Micros | undefined
-  /** @internal When it last wrote to its log, on the timeline's own clock. */
-  loggedMicros: Micros = 0
-  /** @internal The latest parts of its log that may have an exception, with the times of the test. */
-  readonly loggedErrors: { readonly micros: Micros; readonly text: string }[] = []
+  /** @internal Whether it has got a request after its set-up. */
+  hasHadRequest = false
   /** Since when, on the timeline's own clock, it has been neither down nor paused nor waiting for its disk. */
   runningSinceMicros: Micros | undefined
 
@@ -104,8 +100,6 @@ export class NodeUnderTest {
   #unfinishedLogLine = ''
   #unfinishedLine = ''
   #log = ''
-  /** How much of the log is by the current process. */
-  #ownLogLength = 0
   #isLogCut = false
   #second = { number: 0, messages: 0 }
   /** How many more messages it may send in reply to those that were queued while it was paused. */
@@ -130,9 +124,9 @@ export class NodeUnderTest {
     return this.hasProcess && this.#setUp === undefined
   }
 
-  /** @internal The end of what its latest process has logged. */
-  logOfProcess(maxLength: number): string {
-    return this.#log.slice(this.#log.length - Math.min(this.#ownLogLength, maxLength))
+  /** @internal The refusal of a port on which nobody listens comes from the caller's own host, and so is no input. */
+  get hasHadInput(): boolean {
+    return this.hasHadRequest || this.senders.size > Number(this.senders.has(this.name))
   }
 
   /** What it has printed since its last line break. */
@@ -162,7 +156,6 @@ export class NodeUnderTest {
     if (!this.#process) {
       this.starts += 1
       this.hasHeardPeer = false
-      this.#ownLogLength = 0
       context.trace.add({ kind: 'start', who: this.name })
       this.#process = context.spawn(this)
       context.started(this)
@@ -310,8 +303,10 @@ export class NodeUnderTest {
       this.#release(this.#inbox.splice(0))
     }
     trace.add({ kind: 'deliver', who: this.name }, line, message)
-    if (isClient(message.from)) this.silentSinceMicros ??= this.#context.timeline.testMicros
-    else {
+    if (isClient(message.from)) {
+      this.silentSinceMicros ??= this.#context.timeline.testMicros
+      this.hasHadRequest ||= setUp === undefined
+    } else {
       this.peerMessages += 1
       this.senders.add(message.from)
       this.hasHeardPeer = true
@@ -342,7 +337,7 @@ export class NodeUnderTest {
       this.#context.failed(
         this,
         `printed more than ${maxLineLength >> 20} MB without a line break`,
-        true,
+        { kind: 'stuck' },
       )
   }
 
@@ -350,8 +345,6 @@ export class NodeUnderTest {
     this.#context.logged?.(this.name, text)
     if (!this.#context.isService(this)) this.#context.trace.log(this.name, text)
     this.#log += text
-    this.#ownLogLength += text.length
-    this.#noteTimeOfLog(text)
     this.#readFacts(text)
     if (this.#log.length <= 2 * maxLogLength) return
     this.#log = this.#log.slice(-maxLogLength)
@@ -359,18 +352,9 @@ export class NodeUnderTest {
   }
 
   /** @param why words that follow its name */
-  onFailure(why: string): void {
-    // Any other failure is that of a process that spins, blocks or floods.
-    const hasEnded = /^(exited|was ended)/.test(why)
-    if (!hasEnded || !this.#context.exited(this, why)) this.#context.failed(this, why, !hasEnded)
-  }
-
-  #noteTimeOfLog(text: string): void {
-    const { nowMicros, testMicros } = this.#context.timeline
-    if (text !== '') this.loggedMicros = nowMicros
-    if (!text.includes('Error')) return
-    if (this.loggedErrors.length === maxLoggedErrors) this.loggedErrors.shift()
-    this.loggedErrors.push({ micros: testMicros, text: text.slice(0, maxErrorLength) })
+  onFailure(why: string, cause: FailureCause = { kind: 'exit' }): void {
+    const hasEnded = cause.kind === 'exit' || cause.kind === 'signal'
+    if (!hasEnded || !this.#context.exited(this, why, cause)) this.#context.failed(this, why, cause)
   }
 
   #readFacts(text: string): void {
@@ -395,7 +379,7 @@ export class NodeUnderTest {
       this.#context.failed(
         this,
         `flooded the network with more than ${maxMessagesPerSecond / 1_000},000 messages in one second. Do messages go round in a circle?`,
-        true,
+        { kind: 'stuck' },
       )
   }
 }

@@ -1,5 +1,8 @@
 import { pluralize, secondsText } from '../../base/quantity.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
+import type { HostError } from '../protocol/incidents.ts'
+import { endOfProcess, type FailureCause } from '../protocol/lockstep.ts'
+import type { IncidentLog } from './incident-log.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import { deploymentOf } from './role-faults.ts'
 import type { TestSettings } from './settings.ts'
@@ -16,8 +19,9 @@ export interface ProcessExit {
   readonly what: string
   /** Present if the process was being shut down: whether it ended within its grace period. */
   readonly shutdown?: 'in time' | 'killed' | undefined
-  /** The end of what the process has printed. */
-  readonly log: string
+  readonly cause: FailureCause
+  /** The uncaught exception that has ended it. */
+  readonly error: HostError | undefined
 }
 
 interface SupervisorContext {
@@ -25,10 +29,11 @@ interface SupervisorContext {
   readonly timeline: Timeline
   readonly trace: TestTrace
   readonly nodes: ReadonlyMap<string, NodeUnderTest>
+  readonly incidents: IncidentLog
   /** Stops or starts a host's process, as `isDown` and the faults demand. */
   refresh(host: string): void
   /** @param why words that follow the host's name */
-  keepsCrashing(host: string, why: string): void
+  keepsCrashing(host: string, why: string, cause: FailureCause): void
 }
 
 /** A host between SIGTERM and the end of its process. */
@@ -49,7 +54,6 @@ const maxRestartsBeforeTest = 3
 /** A job that has crashed a process typically comes back within this time. */
 const calmMicros = 60 * microsPerSecond
 const minCrashesInLoop = 3
-const maxLogLength = 16_384
 
 /** Stops and restarts the processes of a system, as Docker, systemd or Kubernetes would. */
 export class Supervisor {
@@ -88,8 +92,9 @@ export class Supervisor {
   shutDown(host: string, downMicros: Micros, restarted: () => void): void {
     const { settings, timeline, nodes } = this.#context
     const node = nodes.get(host) as NodeUnderTest
+    const { failure, cause } = endOfProcess(null, 'SIGKILL')
     const deadline = timeline.after(deploymentOf(settings, host).gracePeriodMicros, () =>
-      this.#endProcess(node, 'was ended by SIGKILL', 'killed'),
+      this.#endProcess(node, failure, cause, 'killed'),
     )
     this.#terminations.set(host, { deadline, downMicros, restarted })
     node.tell('terminate')
@@ -113,22 +118,22 @@ export class Supervisor {
    * A process has ended by itself.
    * @returns false if nothing restarts it, which is a violation
    */
-  exited(node: NodeUnderTest, what: string): boolean {
+  exited(node: NodeUnderTest, what: string, cause: FailureCause): boolean {
     const { settings, timeline } = this.#context
     const { name } = node
     if (this.#terminations.has(name)) {
-      this.#endProcess(node, what, 'in time')
+      this.#endProcess(node, what, cause, 'in time')
       return true
     }
     const { restart } = deploymentOf(settings, name)
-    const isCrash = what !== 'exited with code 0'
+    const isCrash = cause.exitCode !== 0
     if (restart === 'no' || (restart === 'on-failure' && !isCrash)) return false
     if (!timeline.hasBegun && node.starts > maxRestartsBeforeTest) return false
-    if (isCrash && this.#isInCrashLoop(name, what)) return true
+    if (isCrash && this.#isInCrashLoop(name, what, cause)) return true
     const delayMicros = this.#nextDelayMicros(name)
     if (isCrash) this.#watchFor(delayMicros + calmMicros)
     this.#restartAfter(name, delayMicros, () => {})
-    this.#endProcess(node, what)
+    this.#endProcess(node, what, cause)
     return true
   }
 
@@ -153,7 +158,7 @@ export class Supervisor {
     this.#watchedUntilMicros = Math.max(this.#watchedUntilMicros, untilMicros)
   }
 
-  #isInCrashLoop(host: string, what: string): boolean {
+  #isInCrashLoop(host: string, what: string, cause: FailureCause): boolean {
     const recovery = this.#recovery
     if (!recovery) return false
     const count = (recovery.crashes.get(host) ?? 0) + 1
@@ -164,6 +169,7 @@ export class Supervisor {
     this.#context.keepsCrashing(
       host,
       `${what}, and has crashed ${pluralize(count, 'time')} ${since}`,
+      cause,
     )
     return true
   }
@@ -179,14 +185,22 @@ export class Supervisor {
     return delayMicros
   }
 
-  #endProcess(node: NodeUnderTest, what: string, shutdown?: ProcessExit['shutdown']): void {
-    const { timeline, trace, refresh } = this.#context
+  #endProcess(
+    node: NodeUnderTest,
+    what: string,
+    cause: FailureCause,
+    shutdown?: ProcessExit['shutdown'],
+  ): void {
+    const { timeline, trace, refresh, incidents } = this.#context
     const { name } = node
-    const log = node.logOfProcess(maxLogLength)
-    this.exits.push({ node: name, atMicros: timeline.testMicros, what, log, shutdown })
+    const error = incidents.fatalErrorOf(node)
+    this.exits.push({ node: name, atMicros: timeline.testMicros, what, cause, error, shutdown })
     this.#down.add(name)
     refresh(name)
-    const words = what.replace(/^exited/, 'exits').replace(/^was/, 'is')
+    const words =
+      cause.exitCode === undefined
+        ? what.replace(/^was/, 'is')
+        : `exits with code ${cause.exitCode}`
     trace.describe(name, shutdown === 'killed' ? `${words}, since its grace period is over` : words)
   }
 

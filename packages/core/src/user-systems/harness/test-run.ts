@@ -1,12 +1,10 @@
-import { secondsText } from '../../base/quantity.ts'
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { NodeDisk } from '../disk/node-disk.ts'
-import { errorCodes, RequestFailed } from '../maelstrom/errors.ts'
 import { newServices } from '../maelstrom/services/services.ts'
 import { type HolderReport, holderReportStart } from '../protocol/holder-reports.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
-import type { OwnDisk } from '../protocol/lockstep.ts'
+import type { FailureCause, OwnDisk } from '../protocol/lockstep.ts'
 import type { SocketCall } from '../protocol/sockets.ts'
 import type { Invocation, Service, SystemHosts, Workload } from '../protocol/workload.ts'
 import { servicesOf } from '../protocol/workload.ts'
@@ -21,8 +19,9 @@ import { DelaySchedule } from './delays.ts'
 import { Facts } from './facts.ts'
 import { type FinalRounds, recoveryLimitMicros, retryFinalRequests } from './final-rounds.ts'
 import { Holders } from './holders/holders.ts'
+import { IncidentLog } from './incident-log.ts'
 import { withoutLateReplies } from './late-replies.ts'
-import { isClient, type Message, parseLine, shortened } from './message.ts'
+import { isClient, type Message, parseLine } from './message.ts'
 import { maxFailoverMicros, minorityOutagesOf } from './minority-outages.ts'
 import { Nemesis } from './nemesis.ts'
 import { type NodeContext, NodeUnderTest } from './node-under-test.ts'
@@ -33,6 +32,7 @@ import { RestoredData } from './restored-data.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
 import { clientsApartFrom } from './role-faults.ts'
 import { lookAgain, mayLookAgain } from './second-look.ts'
+import { setUpFailure, setUpTimeoutMicros, startFailure } from './set-up-failure.ts'
 import { hostsOf, workloadNamed } from './settings.ts'
 import { Shutdowns } from './shutdowns.ts'
 import { awaitStalledRequests, hasStalledRequests } from './stalled-requests.ts'
@@ -65,6 +65,9 @@ interface RunOptions extends RunListeners, Pick<NodeContext, 'spawn'> {
 
 /** A node broke the protocol, or reported a fact that violates a property. That ends the run. */
 export interface NodeFailure {
+  /** Besides the causes that an adapter reports, the node may have failed its set-up, or sent a bad line, reply or fact. */
+  readonly kind: FailureCause['kind'] | 'set-up' | 'silent set-up' | 'line' | 'reply' | 'fact'
+  readonly exitCode?: number
   readonly property?: string | undefined
   readonly node: string
   /** One sentence, which begins with the node's name. */
@@ -73,7 +76,6 @@ export interface NodeFailure {
   readonly isSlowToFind: boolean
 }
 
-const setUpTimeoutMicros = 10 * microsPerSecond
 const recoveryMicros = 10 * microsPerSecond
 /** Enough for every node to be asked once more, and for that request to time out. */
 const lastProbeMicros = 15 * microsPerSecond
@@ -116,6 +118,8 @@ export class TestRun {
   readonly warnings = new Set<string>()
   /** What the nodes did outside virtual time that may hide a bug, in a sentence each. */
   readonly uncontrolled = new Set<string>()
+  /** @internal */
+  readonly incidents = new IncidentLog(this.timeline)
   readonly facts = new Facts()
   readonly delays: DelaySchedule
   readonly realTime: RunOptions['realTime']
@@ -161,7 +165,7 @@ export class TestRun {
     this.nodes = new Map(settings.nodeIds.map((name) => [name, new NodeUnderTest(name, context)]))
     this.holders = this.#newHolders()
     const malformed = (node: string, why: string) =>
-      this.#fail(node, `sent a malformed reply: ${why}`)
+      this.#fail(node, `sent a malformed reply: ${why}`, { kind: 'reply' })
     const { facts, workload, nodes } = this
     const calls = this.#calls
     this.operator = new Operator({ nodeIds: settings.nodeIds, timeline, calls, facts, malformed })
@@ -181,8 +185,10 @@ export class TestRun {
       timeline,
       trace,
       nodes,
+      incidents: this.incidents,
       refresh: (host) => this.nemesis.refresh(host),
-      keepsCrashing: (host, why) => this.#fail(host, why, false, stopsCrashing),
+      keepsCrashing: (host, why, cause) =>
+        this.#fail(host, why, { ...cause, property: stopsCrashing }),
     })
   }
 
@@ -214,7 +220,7 @@ export class TestRun {
       timeline,
       facts,
       operator,
-      violated: (node, why) => this.#fail(node, why, false, property),
+      violated: (node, why) => this.#fail(node, why, { kind: 'fact', property }),
     }
   }
 
@@ -237,6 +243,11 @@ export class TestRun {
       delays,
       killAlwaysResets: !plan.killClosesConnections,
       warn: (node, words) => this.warn(node, words),
+      triedUnusedPort: (host, port) =>
+        this.incidents.add(this.nodes.get(host) as NodeUnderTest, {
+          kind: 'port',
+          name: `${port}`,
+        }),
       deliver: (message) => {
         if (message.body.type === 'data') {
           this.messageCounts.servers += 1
@@ -259,7 +270,7 @@ export class TestRun {
         trace,
         nodes,
         fire: (trigger, host) => this.nemesis.fire(trigger, host),
-        violated: ({ host, why, property }) => this.#fail(host, why, false, property),
+        violated: ({ host, why, property }) => this.#fail(host, why, { kind: 'fact', property }),
       })
     )
   }
@@ -281,7 +292,7 @@ export class TestRun {
         this.connections?.killed(name, unreadSockets)
         this.supervisor.processEnded(name)
       },
-      exited: (node, why) => !this.isOver && this.supervisor.exited(node, why),
+      exited: (node, why, cause) => !this.isOver && this.supervisor.exited(node, why, cause),
       printed: (node, line) => this.#printed(node, line),
       reported: (node, text) => this.#reported(node, text),
       isService: ({ name }) => servicesOf(this.workload).includes(name),
@@ -293,7 +304,7 @@ export class TestRun {
               random.split('resume').split(name).split(timeline.testMicros),
             )
           : messages,
-      failed: (node, why, isSlowToFind) => this.#fail(node.name, why, isSlowToFind),
+      failed: (node, why, cause) => this.#fail(node.name, why, cause),
     }
   }
 
@@ -344,14 +355,12 @@ export class TestRun {
       if (!request) return end()
       this.#calls.call(client, name, request, setUpTimeoutMicros, (outcome) => {
         if (!(outcome instanceof Error)) ask(next, undefined)
-        else if (isFirst())
-          this.#fail(
-            name,
-            this.connections
-              ? startFailure(outcome)
-              : setUpFailure(request.type as string, outcome, node),
-          )
-        else end()
+        else if (isFirst()) {
+          const { why, kind } = this.connections
+            ? startFailure(outcome)
+            : setUpFailure(request.type as string, outcome, node)
+          this.#fail(name, why, { kind })
+        } else end()
       })
     }
     node.beginSetUp(client)
@@ -466,7 +475,8 @@ export class TestRun {
       nowMicros: this.timeline.nowMicros,
       sameChangeMicros: this.realTime ? sameChangeInRealTimeMicros : 0,
     })
-    if ('why' in effect) return this.#fail(node, effect.why, false, effect.property)
+    if ('why' in effect)
+      return this.#fail(node, effect.why, { kind: 'fact', property: effect.property })
     this.quorums.reported(node)
     this.#conflicts.reported(node)
     // The fault strikes after the node's step.
@@ -487,14 +497,14 @@ export class TestRun {
       line,
       (name) => this.nodes.has(name) || this.#services.has(name) || this.#calls.exists(name),
     )
-    if (typeof parts === 'string') return this.#fail(node.name, parts)
+    if (typeof parts === 'string') return this.#fail(node.name, parts, { kind: 'line' })
     if (!this.#mayReply(node.name, parts.body)) return
     this.#send(node.name, parts, line.trimEnd())
     if (this.network.inFlightBytes > maxInFlightBytes)
       this.#fail(
         node.name,
         `flooded the network: more than ${maxInFlightBytes >> 20} MB are in flight`,
-        true,
+        { kind: 'stuck' },
       )
     if (!this.isOver) this.#fireAfterSend(node, parts.dest)
   }
@@ -549,27 +559,13 @@ export class TestRun {
       this.#sendBody(dest, src, { ...service(src, body), in_reply_to: body.msg_id })
   }
 
-  #fail(node: string, why: string, isSlowToFind = false, property?: string): void {
+  #fail(
+    node: string,
+    why: string,
+    cause: Pick<NodeFailure, 'kind' | 'exitCode' | 'property'>,
+  ): void {
     if (this.isOver) return
-    this.failure = { node, text: `${node} ${why}`, isSlowToFind, property }
+    this.failure = { ...cause, node, text: `${node} ${why}`, isSlowToFind: cause.kind === 'stuck' }
     this.stop()
   }
-}
-
-/** Why the host of a system's client did not become ready. */
-function startFailure(error: Error): string {
-  return error instanceof RequestFailed && error.code === errorCodes.timeout
-    ? `did not finish client() within ${secondsText(setUpTimeoutMicros)}`
-    : `could not start: ${error.message.replace(/^crash: /, '')}`
-}
-
-function setUpFailure(type: string, error: Error, { unfinishedLine }: NodeUnderTest): string {
-  if (!(error instanceof RequestFailed && error.code === errorCodes.timeout))
-    return `did not accept ${type}: ${error.message}`
-  const what = `did not answer ${type} within ${secondsText(setUpTimeoutMicros)}`
-  if (unfinishedLine !== '')
-    return `${what}. It printed ${shortened(unfinishedLine)} without a line break`
-  return error.message.includes(':')
-    ? `${what}${error.message.slice(error.message.indexOf(':'))}`
-    : `${what}. Does it read its standard input, and flush its standard output?`
 }

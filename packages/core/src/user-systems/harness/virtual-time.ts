@@ -3,7 +3,13 @@ import type { Micros } from '../../model/index.ts'
 import { Clock } from '../../simulator/node/clock.ts'
 import { NodeDisk } from '../disk/node-disk.ts'
 import type { ReportedOperation } from '../protocol/files.ts'
-import type { LockstepNode, LockstepProgram, StepOutput, WorkKind } from '../protocol/lockstep.ts'
+import {
+  type LockstepNode,
+  type LockstepProgram,
+  openedSocket,
+  type StepOutput,
+  type WorkKind,
+} from '../protocol/lockstep.ts'
 import { delayName } from './delays.ts'
 import type { NodeProcess, NodeUnderTest } from './node-under-test.ts'
 import { defaultWallStartMicros, type TestPlan } from './plan.ts'
@@ -19,6 +25,7 @@ export interface VirtualOptions extends RunListeners {
 /** A node did something that its adapter cannot control, so the run cannot be trusted. */
 export class EscapedAdapter extends Error {
   override readonly name = 'EscapedAdapter'
+  kind: 'socket' | 'other' = 'other'
 }
 
 /** Computation takes no virtual time. Without this, two nodes that answer each other at once would stop the clock. */
@@ -166,7 +173,12 @@ class VirtualProcess implements NodeProcess {
   #take(output: StepOutput, work: WorkKind | undefined): void {
     const { name } = this.#node
     const run = this.#run
-    if (output.escape !== undefined) throw new EscapedAdapter(`${name} ${output.escape}`)
+    if (output.escape !== undefined) {
+      const error = new EscapedAdapter(`${name} ${output.escape}`)
+      if (output.escape === openedSocket) error.kind = 'socket'
+      throw error
+    }
+    for (const incident of output.incidents ?? []) run.incidents.add(this.#node, incident)
     for (const words of output.warnings ?? []) run.warn(name, words)
     for (const words of output.uncontrolled ?? []) run.uncontrolled.add(`${name} ${words}`)
     if (output.loaded && this.#node.starts > 1) run.restored.loaded(name, output.loaded)
@@ -200,6 +212,7 @@ class VirtualProcess implements NodeProcess {
     hasPendingWork = false,
     waitingSyncs = 0,
     failure,
+    cause,
     fileOperations = [],
   }: StepOutput): Generator<void, void> {
     const node = this.#node
@@ -215,7 +228,7 @@ class VirtualProcess implements NodeProcess {
     this.#run.crashPoints?.endStep(node.name)
     if (this.#isKilled) return
     node.endStep(hasPendingWork, waitingSyncs > 0)
-    if (failure !== undefined) node.onFailure(failure)
+    if (failure !== undefined) node.onFailure(failure, cause)
     // The disk may have changed its speed while this step was blocked.
     const isOutdated = waitingSyncs > 0 && syncMicros !== this.#syncMicros
     ;[this.#wakeMicros, this.#wakesFor] = isOutdated ? [0, 'files'] : [wakeMicros, wakesFor]

@@ -17,12 +17,15 @@ export const errorCodes = {
 export class RequestFailed extends Error {
   override readonly name = 'RequestFailed'
   readonly code: number
+  /** The message without the name of the code. */
+  readonly text: string
 
   constructor(code: number, text = '') {
     const [name = `error ${code}`] =
       Object.entries(errorCodes).find(([, known]) => known === code) ?? []
     super(text === '' ? name : `${name}: ${text}`)
     this.code = code
+    this.text = text
   }
 
   /** Whether the request certainly had no effect. */

@@ -1,6 +1,7 @@
 import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
 import type { NodeFiles, ReportedOperation } from './files.ts'
+import type { Incident } from './incidents.ts'
 
 /** A program whose clocks, random numbers and standard streams are under the harness's control. */
 export interface LockstepProgram {
@@ -20,6 +21,26 @@ export interface OwnDisk {
 
 /** What the harness can tell the host of a system, as the line `{"order":"terminate"}`: SIGTERM, or a snapshot of Redis. */
 export type HostOrder = 'terminate' | 'save'
+
+/** Why a node cannot go on. */
+export interface FailureCause {
+  /** `start`: the process or its client could not start. `stuck`: it spins, blocks or floods, or its adapter is gone. */
+  readonly kind: 'exit' | 'signal' | 'start' | 'stuck'
+  readonly exitCode?: number
+}
+
+/** The part of a step's output that says that the process has ended by itself. */
+export function endOfProcess(
+  exitCode: number | null,
+  signal: string | null = null,
+): { readonly failure: string; readonly cause: FailureCause } {
+  return signal !== null || exitCode === null
+    ? { failure: `was ended by ${signal}`, cause: { kind: 'signal' } }
+    : { failure: `exited with code ${exitCode}`, cause: { kind: 'exit', exitCode } }
+}
+
+/** The `escape` of a node that has used the network. The adapters for Python and Rust send the same words. */
+export const openedSocket = 'opened a socket'
 
 /** The `failure` of a host for which the order `terminate` is a kill. */
 export const endedWithoutListener = 'was ended by SIGTERM, for which it has no listener'
@@ -88,6 +109,10 @@ export interface StepOutput {
   readonly waitingSyncs?: number | undefined
   /** Why it cannot go on, in words that follow its name: `exited with code 1`. */
   readonly failure?: string
+  /** The same as data. Without it, the process counts as having exited with an error. */
+  readonly cause?: FailureCause
+  /** The errors that it has thrown in this step, and what it has looked for in vain. */
+  readonly incidents?: readonly Incident[]
   /** What it did that the adapter cannot control, in words that follow its name: `opened a socket`. */
   readonly escape?: string
   /** What the user should know although the node goes on, in words that follow its name. */

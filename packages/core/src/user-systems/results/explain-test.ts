@@ -63,10 +63,7 @@ export function explainTest(
   const blamed = report.silentNodes[0]?.node ?? report.properties.find((one) => one.node)?.node
   const log = ofHolders ? undefined : run.nodes.get(blamed ?? '')
   const hasJustLogged = run.trace.events[causal.failure ?? -1]?.log !== undefined
-  const error =
-    log && hasJustLogged && /^\S+ exited with code \d+($|, )/.test(detail)
-      ? errorIn(log.log)
-      : undefined
+  const error = log && hasJustLogged && run.failure?.kind === 'exit' ? errorIn(log.log) : undefined
   const shrunk = 'needs' in checked ? checked : undefined
   return explanationOf({
     subject,

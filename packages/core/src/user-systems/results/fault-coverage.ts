@@ -25,6 +25,7 @@ export function faultCoverage(run: TestRun): TestProperty[] {
     ...syncCoverage(run),
     ...operatorCoverage(run),
     ...simulationCoverage(run),
+    ...clientCoverage(run),
     ...pointCoverage(run),
   ]
 }
@@ -56,6 +57,13 @@ function pointCoverage({ plan: { settings }, crashPoints, nemesis }: TestRun): T
 function simulationCoverage({ uncontrolled: [detail] }: TestRun): TestProperty[] {
   const name = 'nothing escapes virtual time'
   return detail === undefined ? [] : [{ name, verdict: 'inconclusive', detail }]
+}
+
+/** A request that ends with such an error has an unknown outcome, which any model allows. */
+function clientCoverage({ incidents: { firstMistake } }: TestRun): TestProperty[] {
+  if (!firstMistake) return []
+  const detail = `${firstMistake.node} ${firstMistake.text}`
+  return [{ name: "the client's functions run", verdict: 'inconclusive', detail }]
 }
 
 /** In virtual time a node cannot open a socket, so nodes without messages really need none. */

@@ -141,10 +141,11 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
 function warningsOf(run: TestRun, properties: readonly TestProperty[]): string[] {
   const { connections, failure } = run
   const isViolated = worstVerdict(properties) === 'violated'
+  const hasServed = run.clients.history.some(({ type }) => type === 'ok')
   const isInDoubt = run.finalRounds.gaveUp && worstVerdict(properties) !== 'held'
   return [
     isViolated || isInDoubt ? settlingAdvice(run) : undefined,
-    hungRequestOf(run),
+    hasServed || !isViolated ? hungRequestOf(run) : undefined,
     ...run.warnings,
     ...(connections?.wrongPorts ?? []),
     // Half-open connections are common after a power loss, and matter only as a possible cause of a violation.
@@ -184,12 +185,14 @@ function fatalViolation(
   if (!connections || !first || history.some(({ type }) => type === 'ok')) return undefined
   if (first.timeMicros >= (nemesis.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY))
     return undefined
-  const detail = `no request ever succeeded, not even before a fault, so check the client and how the servers start. The first was ${first.f} on ${first.node}, which ended with ${first.error}`
+  const when = nemesis.struck.length > 0 ? 'not even before a fault' : 'although no fault struck'
+  const detail = `no request ever succeeded, ${when}. The first was ${first.f} on ${first.node}, which ended with ${first.error}`
   return {
     name: eachKindSucceeds,
     verdict: 'violated',
     detail,
     node: first.node,
+    events: [first.index],
     isNotShrinkable: true,
   }
 }
@@ -205,7 +208,7 @@ export function worstVerdict(properties: readonly PropertyResult[]): PropertyRes
 }
 
 const workloadIsExercised = 'the workload is exercised'
-const eachKindSucceeds = 'each kind of operation succeeds at least once'
+export const eachKindSucceeds = 'each kind of operation succeeds at least once'
 /** The flags that make a run longer do not go with a stored plan. */
 const remedyForPlan = 'add requests to the plan, or run the test without --plan'
 

@@ -16,6 +16,7 @@ export const followsProtocol = 'nodes follow the protocol'
 /** The same for a system, whose programs have no protocol to follow. */
 export const keepsRunning = 'no process exits or hangs'
 export const keepsRunningOrRestarts = 'no process hangs, or exits without being restarted'
+export const everyClientIsServed = 'every client is served after the faults'
 
 /** The properties that a run has with any workload, if no node has ended it. */
 export function runProperties(run: TestRun): TestProperty[] {
@@ -64,7 +65,7 @@ function progress(run: TestRun): TestProperty[] {
 }
 
 function systemProgress(run: TestRun, completions: readonly HistoryEvent[]): TestProperty {
-  const name = 'every client is served after the faults'
+  const name = everyClientIsServed
   if (
     completions.length === 0 &&
     run.workload.finalInvocations &&

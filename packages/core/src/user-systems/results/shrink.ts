@@ -17,7 +17,6 @@ import { canonicalText, type Json } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
 import { faultNodes } from './event-words.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
-import { followsProtocol, keepsRunning, keepsRunningOrRestarts } from './run-properties.ts'
 import { withHalvedOutage } from './shorter-outage.ts'
 
 export interface CheckedRun {
@@ -91,7 +90,7 @@ class Shrinker {
 
   constructor(failing: CheckedRun, attempt: Attempt) {
     this.best = failing
-    this.#signature = signatureOf(failing.report)
+    this.#signature = signatureOf(failing)
     this.#attempt = attempt
     this.#tried.add(keyOf(this.#plan))
   }
@@ -253,7 +252,7 @@ class Shrinker {
     this.runs += 1
     if (run === 'abandoned') return false
     const report = unlessModelThrows(() => testReportOf(run))
-    if (!report || signatureOf(report) !== this.#signature) return false
+    if (!report || signatureOf({ run, report }) !== this.#signature) return false
     this.best = { run, report }
     this.#tried.add(keyOf(this.#plan))
     return true
@@ -265,12 +264,10 @@ function keyOf(plan: TestPlan): string {
   return fingerprint(canonicalText(plan as unknown as Json))
 }
 
-/** Failures of nodes are all one property, so their first words tell them apart. */
-function signatureOf(report: TestReport): string {
-  const { name, detail = '' } = firstViolation(report) ?? {}
-  return name === followsProtocol || name === keepsRunning || name === keepsRunningOrRestarts
-    ? detail.split(' ').slice(1, 4).join(' ')
-    : `${name}`
+/** Failures of nodes are all one property, so their kinds tell them apart. */
+function signatureOf({ run, report }: CheckedRun): string {
+  const { failure } = run
+  return failure && !failure.property ? failure.kind : `${firstViolation(report)?.name}`
 }
 
 /** The events of the history that show the violation. */

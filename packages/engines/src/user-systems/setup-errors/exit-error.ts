@@ -2,109 +2,79 @@
 import type { NodeUnderTest } from '@quorate/core/user-systems/harness/node-under-test'
 import type { TestRun } from '@quorate/core/user-systems/index'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
-import { lastLines } from '@quorate/core/user-systems/results/log-excerpt'
 import { adviceFor } from '../../user-files/load-error.ts'
+import { endOfLog } from './end-of-log.ts'
+import { hasBegun, hasWorked, type SetupError, withoutFaults } from './evidence.ts'
 import {
-  hasBegun,
-  hasHeardNobody,
-  hasWorked,
-  isLoadError,
-  missingOutside,
-  type Setup,
-  type SetupError,
-  whenText,
-} from './evidence.ts'
-import { type LastError, lastErrorOf } from './last-error.ts'
-import { isAbout, type MissingResource, missingAdvice } from './missing-resources.ts'
+  isService,
+  type Lookup,
+  lookupsIn,
+  missingAdvice,
+  outsideSystem,
+} from './missing-resources.ts'
 
-/** Errors about a missing setting, in the words of the common libraries. */
-const configurationErrors = [
-  /Configuration (key|property) /,
-  /environment variable/i,
-  /\b[A-Z][A-Z\d]*(_[A-Z\d]+)+ (is not set|is required|is missing|must be set)/,
-  /\bMissing [A-Z][A-Z\d]*(_[A-Z\d]+)+/,
-]
-
-/** A program that gives up may close its servers before it exits. */
-const maxShutdownMicros = 1_000_000
+type Failure = NonNullable<TestRun['failure']>
 
 export function exitError(
   run: TestRun,
-  failure: NonNullable<TestRun['failure']>,
-  setup: Setup,
+  failure: Failure,
+  ports: readonly number[],
 ): SetupError | undefined {
   const node = run.nodes.get(failure.node)
-  const what = failure.text.slice(failure.node.length + 1)
-  if (!node || !/^(exited|could not start|could not be started)/.test(what)) return undefined
-  const error = lastErrorOf(node.log)
-  const cannotLoad = isLoadError(error, setup)
-  const missing = missingOutside(run, setup).filter((one) => one.node === node.name)
-  const confirmation =
-    cannotLoad && hasEndedProcess(run, node, error)
-      ? 'none'
-      : confirmationOf(run, node, error, missing)
-  if (confirmation === undefined) return undefined
-  const summary = cannotLoad
-    ? `could not load its program${causeText(error)}`
-    : what.replace(/^exited.*/, (exit) => `${exit} ${whenText[confirmation]}${causeText(error)}`)
+  if (!node || (failure.kind !== 'exit' && failure.kind !== 'start')) return undefined
+  const lookups = outsideSystem(lookupsIn(run), ports).filter((one) => one.node === node.name)
+  const causes = causesOfExit(run, node, lookups)
+  const error = run.incidents.fatalErrorOf(node)
+  const cannotLoad = error?.isLoadError || causes.some(({ kind }) => kind === 'module')
+  const isAlone = hasExitedAlone(node, lookups)
+  const isAtStart = isAlone && !hasBegun(run) && (node.starts === 1 || !run.timeline.hasBegun)
+  // A node of --bin has no service or file to miss, and after its start it has always had a message.
+  if (!cannotLoad && !isAtStart && !(run.connections && (isAlone || causes.length > 0)))
+    return undefined
+
+  const logged = endOfLog(node.log)
+  const quoted = { text: error?.text ?? logged.text, location: error?.location ?? logged.location }
+  const what = failure.text.slice(node.name.length + 1)
+  const when = isAtStart ? 'while it was starting' : withoutFaults
+  const exit = failure.kind === 'exit' ? `${what} ${when}${causeText(quoted)}` : what
+  const summary = cannotLoad ? `could not load its program${causeText(quoted)}` : exit
   const advice =
-    adviceFor(error.text) ?? missingAdvice(run, missing, [error]) ?? startAdvice(run, what)
-  const name = new HostNames(run).of(node.name)
-  return { message: `${name} ${summary.replace(/\.$/, '')}. ${advice}`, confirmation }
+    adviceFor(quoted.text) ??
+    missingAdvice(run, causes.length > 0 ? causes : lookups) ??
+    startAdvice(run, failure)
+  return {
+    message: `${new HostNames(run).of(node.name)} ${summary.replace(/\.$/, '')}. ${advice}`,
+    confirmation: isAtStart && !cannotLoad ? 'start' : 'run',
+  }
+}
+
+/** Whether the process has exited before any message or request. The refusal of a missing service counts as none. */
+function hasExitedAlone(node: NodeUnderTest, lookups: readonly Lookup[]): boolean {
+  return !node.hasHadInput && (node.peerMessages === 0 || lookups.some(isService))
 }
 
 /**
- * Many programs miss an optional file or a service for telemetry. So an exit is a violation, unless its error names what
- * is missing, or the node has not yet worked with any other.
+ * Many programs miss an optional file or a service for telemetry. So a missing resource explains an exit only if the
+ * uncaught error names it, or if nothing has worked and the program has just looked for it to handle an input.
  */
-function confirmationOf(
-  run: TestRun,
-  node: NodeUnderTest,
-  error: LastError,
-  missing: readonly MissingResource[],
-): SetupError['confirmation'] | undefined {
-  const lacksService = missing.some(({ kind }) => kind === 'service')
-  const isAlone = node.peerMessages === 0 || (lacksService && hasHeardNobody(node))
-  if (!hasBegun(run) && (node.starts === 1 || !run.timeline.hasBegun) && isAlone) return 'start'
-  if (!run.connections) return undefined
-  // A library that checks the settings prints a table of them, and exits.
-  const lastOutput = error.isUncaught ? error.text : lastLines(node.log).join('\n')
-  const isNamed =
-    missing.some((one) => isAbout(error, one)) ||
-    (!hasWorked(run) && configurationErrors.some((one) => one.test(lastOutput)))
-  if (isNamed && (error.isUncaught || hasJustLogged(run, node))) return 'requests'
-  // A run without requests will show whether the node is alone.
-  const mayBeAlone =
-    lacksService &&
-    run.clients.history.length > 0 &&
-    !/^(Type|Range|Reference|Assertion)Error/.test(error.text)
-  return isAlone || mayBeAlone ? 'idle' : undefined
+function causesOfExit(run: TestRun, node: NodeUnderTest, lookups: readonly Lookup[]): Lookup[] {
+  const error = run.incidents.fatalErrorOf(node)
+  const named = lookups.filter(({ name }) => error?.missing.includes(name))
+  if (named.length > 0 || hasWorked(run)) return named
+  const recent = run.incidents.beforeExitOf(node)
+  // What a program looks for after its error is only the place to report that error.
+  const before = new Set(error ? recent.slice(0, recent.indexOf(error)) : recent)
+  return lookups.filter((one) => one.isAfterInput && before.has(one))
 }
 
-function hasJustLogged({ timeline }: TestRun, { loggedMicros }: NodeUnderTest): boolean {
-  return timeline.nowMicros - loggedMicros <= Math.min(maxShutdownMicros, timeline.testMicros)
-}
-
-/** A program may only log an error, such as that of an optional package, and fail later for another reason. */
-function hasEndedProcess(run: TestRun, node: NodeUnderTest, error: LastError): boolean {
-  const { text, isUncaught } = error
-  const logs = [...run.nodes.values()].map(({ log }) => log).join('')
-  // If the error has occurred before, a node has survived it.
-  const isFirst = logs.split(text).length === 2
-  // Only Node.js marks an uncaught error.
-  const isOfNode = /Cannot find (package|module)|\[ERR_|^(Compile|Syntax|Reference)Error/.test(text)
-  if (!isOfNode || error.location?.includes('.py:')) return isFirst
-  return isUncaught || (isFirst && hasBegun(run) && node.starts === 1 && hasJustLogged(run, node))
-}
-
-function causeText({ text, location }: LastError): string {
+function causeText({ text, location }: ReturnType<typeof endOfLog>): string {
   if (text === '') return ', and printed nothing'
   const hasLocation = location === undefined || /, at \S+:\d+$|imported from/.test(text)
-  return `: ${text.replace(/^CompileError: /, '')}${hasLocation ? '' : `, at ${location}`}`
+  return `: ${text}${hasLocation ? '' : `, at ${location}`}`
 }
 
-function startAdvice({ connections }: TestRun, what: string): string {
-  if (what === 'exited with code 0') {
+function startAdvice({ connections }: TestRun, { exitCode }: Failure): string {
+  if (exitCode === 0) {
     return connections
       ? 'A server has to keep running: check that the script starts it'
       : 'A node has to keep reading its standard input'

@@ -1,115 +1,121 @@
 /** The setup errors with which a system keeps running, but does not do its work. */
-
-import type { NodeUnderTest } from '@quorate/core/user-systems/harness/node-under-test'
+import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
 import { type TestRun, testReportOf } from '@quorate/core/user-systems/index'
-import { servicesOf } from '@quorate/core/user-systems/protocol/workload'
-import { exceptionsIn, type LoggedException } from '@quorate/core/user-systems/results/exceptions'
+import { errorCodes } from '@quorate/core/user-systems/maelstrom/errors'
+import { exceptionsIn } from '@quorate/core/user-systems/results/exceptions'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
+import { eachKindSucceeds } from '@quorate/core/user-systems/results/report'
+import { everyClientIsServed } from '@quorate/core/user-systems/results/run-properties'
 import { adviceFor } from '../../user-files/load-error.ts'
+import { hasWorked, type SetupError, withoutFaults } from './evidence.ts'
 import {
-  hasHeardNobody,
-  hasWorked,
-  isLoadError,
-  missingOutside,
-  type Setup,
-  type SetupError,
-  whenText,
-} from './evidence.ts'
-import {
-  isAbout,
-  type MissingResource,
+  isService,
+  type Lookup,
+  lookupsIn,
   missingAdvice,
-  missingResourcesOf,
+  outsideSystem,
 } from './missing-resources.ts'
 
 /** The properties that a request violates merely by never succeeding. */
-const progressProperties = /succeeds at least once|is served after the faults/
+const progressProperties = [eachKindSucceeds, everyClientIsServed]
 
-/** A system is not set up for its test if it serves no request at all. */
-export function unservedError(run: TestRun, setup: Setup): SetupError | undefined {
-  const first = run.clients.history.find(({ type }) => type !== 'invoke')
-  if (!first) return undefined
-  const logged = exceptionsOf(run, ({ log }) => log)
-  const outside = missingOutside(run, setup)
+export function unservedError(run: TestRun, ports: readonly number[]): SetupError | undefined {
+  const lookups = lookupsIn(run)
+  const outside = outsideSystem(lookups, ports)
+  const hasServed = run.clients.history.some(({ type }) => type === 'ok')
   // A server that waits for a service does not listen, so its own port is missing only as a consequence.
-  const missing = outside.length > 0 ? outside : missingResourcesOf(run)
-  const summary = `no request succeeds, ${whenText.requests}: the first ${first.f} ended with ${first.error}`
-  return { message: withCause(summary, run, logged, missing, setup), confirmation: 'requests' }
+  const message =
+    clientMistake(run) ??
+    (hasServed
+      ? failedRequest(run, outside)
+      : (noRequest(run, outside.length > 0 ? outside : lookups) ?? noHolder(run, outside)))
+  if (message === undefined || violatesMoreThanProgress(run)) return undefined
+  return { message, confirmation: 'run' }
+}
+
+function clientMistake(run: TestRun): string | undefined {
+  const mistake = run.incidents.firstMistake
+  if (!mistake) return undefined
+  const advice = mistake.isLoadError ? adviceFor(mistake.text) : undefined
+  return sentencesOf(`${new HostNames(run).of(mistake.node)} ${mistake.text}`, advice)
+}
+
+/** Something is missing, and no request succeeds. If nothing is missing, the cause is a bug, such as a deadlock. */
+function noRequest(run: TestRun, lookups: readonly Lookup[]): string | undefined {
+  const first = run.clients.history.find(({ type }) => type !== 'invoke')
+  if (!first || lookups.length === 0) return undefined
+  const summary = `no request succeeds, ${withoutFaults}: the first ${first.f} ended with ${first.error}`
+  return sentencesOf(summary, firstException(run), missingAdvice(run, lookups))
+}
+
+/** One type of request never succeeds without what it looks for, or a final request cannot load its code. */
+function failedRequest(run: TestRun, lookups: readonly Lookup[]): string | undefined {
+  if (lookups.length === 0) return undefined
+  const operations = operationsOf(run.clients.history)
+  const served = operations.filter(isOk)
+  // Until a timeout, a server has time to look for things that have nothing to do with the request.
+  const failed = operations.filter(
+    (one) => !isOk(one) && one.completion.code !== errorCodes.timeout,
+  )
+  for (const f of new Set(failed.map(({ invocation }) => invocation.f))) {
+    const isServed = served.some(({ invocation }) => invocation.f === f)
+    const own = failed.filter(
+      ({ invocation }) => invocation.f === f && (!isServed || invocation.isFinal),
+    )
+    const candidates = isServed ? lookups.filter(({ kind }) => kind === 'module') : lookups
+    const needed = neededBy(run, own, served, candidates)
+    if (needed.length === 0) continue
+    const what = isServed ? `the final ${f} fails` : `no ${f} succeeds`
+    const summary = `${what}, ${withoutFaults}: it ended with ${own.at(-1)?.completion.error}`
+    return sentencesOf(summary, missingAdvice(run, needed))
+  }
+  return undefined
 }
 
 /**
- * One type of request always fails, or a final request does. An error during such a request must name what is missing,
- * and the other requests must have violated nothing.
+ * What the hosts have looked for during every failed request. Telemetry is not among it: a host looks for that at other
+ * times, or during every successful request too.
  */
-export function failedRequestError(run: TestRun, setup: Setup): SetupError | undefined {
-  const { history } = run.clients
-  const served = new Set(history.filter(({ type }) => type === 'ok').map(({ f }) => f))
-  // Until a timeout, a server has time to log errors that have nothing to do with the request.
-  const failed = history.findLast(
-    ({ type, f, isFinal, error }) =>
-      type !== 'invoke' && type !== 'ok' && error !== 'timeout' && (isFinal || !served.has(f)),
-  )
-  const invoked =
-    failed &&
-    history.findLast(({ process, index }) => process === failed.process && index < failed.index)
-  if (!failed || !invoked) return undefined
-  const isDuring = ({ micros }: { micros: number }) =>
-    invoked.timeMicros <= micros && micros <= failed.timeMicros
-  const logged = exceptionsOf(run, ({ loggedErrors }) =>
-    loggedErrors
-      .filter(isDuring)
-      .map(({ text }) => text)
-      .join(''),
-  )
-  const errors = [{ text: failed.error ?? '' }, ...logged]
-  const named = missingOutside(run, setup).filter((one) =>
-    errors.some((error) => isAbout(error, one)),
-  )
-  const isNamed = named.length > 0 || logged.some((one) => isLoadError(one, setup))
-  if (!isNamed || violatesMoreThanProgress(run)) return undefined
-  const what = served.has(failed.f) ? `the final ${failed.f} fails` : `no ${failed.f} succeeds`
-  const summary = `${what}, ${whenText.requests}: it ended with ${failed.error}`
-  return { message: withCause(summary, run, logged, named, setup), confirmation: 'requests' }
+function neededBy(
+  { plan }: TestRun,
+  failed: readonly Operation[],
+  served: readonly Operation[],
+  lookups: readonly Lookup[],
+): Lookup[] {
+  return [...new Set(lookups.map(({ name }) => name))].flatMap((name) => {
+    const own = lookups.filter((one) => one.name === name)
+    const hasLookup = ({ invocation, completion }: Operation) =>
+      own.some(({ testMicros: at }) => invocation.timeMicros <= at && at <= completion.timeMicros)
+    // A fault makes requests fail in other ways too. The runs that confirm the error have none.
+    const explains = failed.some(hasLookup) && (plan.faults.length > 0 || failed.every(hasLookup))
+    return explains && !served.every(hasLookup) ? own : []
+  })
 }
 
 /** Nobody has acquired a lock or has been elected, since the hosts have reached nothing but a wrong address. */
-export function noHolderError(run: TestRun, setup: Setup): SetupError | undefined {
-  const services = servicesOf(run.workload)
+function noHolder(run: TestRun, lookups: readonly Lookup[]): string | undefined {
+  const services = run.workload.system?.services ?? []
   const hosts = [...run.nodes.values()].filter(({ name }) => !services.includes(name))
-  if (!run.holders || hasWorked(run) || !hosts.every(hasHeardNobody)) return undefined
-  const missing = missingOutside(run, setup).filter(({ kind }) => kind === 'service')
-  const advice = missingAdvice(run, missing, [])
+  if (!run.holders || hasWorked(run) || hosts.some((one) => one.hasHadInput)) return undefined
+  const advice = missingAdvice(run, lookups.filter(isService))
   const what = run.holders.leases.lock ? 'acquires a lock' : 'is elected'
-  const message = `no host ${what}, ${whenText.requests}. ${advice}`
-  return advice === undefined ? undefined : { message, confirmation: 'requests' }
+  return advice && `no host ${what}, ${withoutFaults}. ${advice}`
 }
 
 function violatesMoreThanProgress(run: TestRun): boolean {
-  const { properties } = testReportOf(run)
-  return properties.some(
-    ({ name, verdict }) => verdict === 'violated' && !progressProperties.test(name),
+  return testReportOf(run).properties.some(
+    ({ name, verdict }) => verdict === 'violated' && !progressProperties.includes(name),
   )
 }
 
-function exceptionsOf(run: TestRun, logOf: (node: NodeUnderTest) => string): LoggedException[] {
+function firstException(run: TestRun): string | undefined {
   const names = new HostNames(run)
-  return [...run.nodes.values()].flatMap((node) => exceptionsIn(names.of(node.name), logOf(node)))
+  const [first] = [...run.nodes.values()].flatMap(({ name, log }) =>
+    exceptionsIn(names.of(name), log),
+  )
+  return first && `${first.node} logged ${first.text}`
 }
 
-function withCause(
-  summary: string,
-  run: TestRun,
-  logged: readonly LoggedException[],
-  missing: readonly MissingResource[],
-  setup: Setup,
-): string {
-  const loadError = logged.find((one) => isLoadError(one, setup))
-  const shown = loadError ?? logged[0]
-  const advice = loadError ? adviceFor(loadError.text) : missingAdvice(run, missing, logged)
-  const sentences = [
-    summary,
-    ...(shown ? [`${shown.node} logged ${shown.text}`] : []),
-    advice ?? 'Check the client and how the servers start. --log-stderr shows all that they print',
-  ]
-  return sentences.map((sentence) => sentence.replace(/\.$/, '')).join('. ')
+function sentencesOf(...sentences: (string | undefined)[]): string {
+  return sentences.flatMap((one) => one?.replace(/\.$/, '') ?? []).join('. ')
 }

@@ -130,7 +130,10 @@ test('every search of a lock has the same run without faults, with the latency t
   const loaded = await loadSystem(system)
   const further = async (options: TestOptions) => {
     const plan = (await plansOf({ system, ...options }, loaded))(0, true)
-    return furtherPlansOf({ system, ...options }, loaded)(0, { plan } as TestRun)
+    return furtherPlansOf({ system, ...options }, loaded)(0, {
+      plan,
+      clients: { history: [] },
+    } as never)
   }
   expect(await further({ seed: 4 })).toEqual(await further({ seed: 6 }))
   expect(await further({ latency: 50 })).toMatchObject([

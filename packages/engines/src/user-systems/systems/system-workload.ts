@@ -16,6 +16,7 @@ import {
   type JsonObject,
   parseJson,
 } from '@quorate/core/user-systems/index'
+import { errorCodes, RequestFailed } from '@quorate/core/user-systems/maelstrom/errors'
 import { briefText } from '@quorate/core/user-systems/maelstrom/workloads/replies'
 import { canonicalText } from '@quorate/core/user-systems/protocol/json'
 import type {
@@ -59,7 +60,12 @@ export function systemWorkload(
           return (yield { type: f, request: value }).result ?? null
         } catch (error) {
           // The names of Maelstrom's error codes would only mislead.
-          if (error instanceof Error) error.message = error.message.replace(/^(crash|abort): /, '')
+          if (
+            error instanceof RequestFailed &&
+            error.text !== '' &&
+            error.code !== errorCodes.timeout
+          )
+            error.message = error.text
           throw error
         }
       },

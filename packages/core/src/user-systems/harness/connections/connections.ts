@@ -32,6 +32,8 @@ interface ConnectionsContext {
   deliver(message: Message): void
   /** @param words follow the host's name */
   warn(host: string, words: string): void
+  /** A connection is refused, and no host has listened on its port yet. */
+  triedUnusedPort?(host: string, port: number): void
 }
 
 /** One end of a connection. */
@@ -97,20 +99,23 @@ export class Connections {
 
   /** A sentence for each host and port that it has tried, and on which nobody has ever listened. */
   get wrongPorts(): string[] {
+    return [...this.#refused].flatMap(([port, callers]) => {
+      const words = this.wrongPortWords(port)
+      return words === undefined ? [] : [...callers].map((host) => `${host} ${words}`)
+    })
+  }
+
+  /** @internal Words that follow the name of a host that has tried this port. Undefined if any host has listened on it. */
+  wrongPortWords(port: number): string | undefined {
+    if (this.#listeners.has(port)) return undefined
     const used = [...this.#listeners].map(
-      ([port, hosts]) => `${[...hosts.keys()].join(', ')} on ${port}`,
+      ([other, hosts]) => `${[...hosts.keys()].join(', ')} on ${other}`,
     )
     const listeners =
       used.length > 0
         ? `The listeners are ${used.slice(0, maxListedPorts).join('; ')}`
         : 'No host listens at all'
-    return [...this.#refused]
-      .filter(([port]) => !this.#listeners.has(port))
-      .flatMap(([port, callers]) =>
-        [...callers].map(
-          (host) => `${host} tried port ${port}, on which no host ever listened. ${listeners}`,
-        ),
-      )
+    return `tried port ${port}, on which no host ever listened. ${listeners}`
   }
 
   /** A sentence for each host that may wait for ever, because its peer has lost a connection and sent nothing. */
@@ -264,6 +269,8 @@ export class Connections {
       if (!this.#listeners.get(content.port)?.get(end.host)) {
         const callers = this.#refused.get(content.port) ?? new Set<string>()
         this.#refused.set(content.port, callers.add(end.peer.host))
+        if (!this.#listeners.has(content.port))
+          this.#context.triedUnusedPort?.(end.peer.host, content.port)
         return this.#reject(end, segment, 'ECONNREFUSED')
       }
       this.#open(end)

@@ -64,6 +64,7 @@ async function compile(
   signal: AbortSignal,
 ): Promise<CompiledModule | Unsupported> {
   let built = await buildGo(source, signal, { env, flags })
+  // oxlint-disable-next-line error-text/no-matching -- The compiler names the package only in its output.
   if ('error' in built && built.error.includes('logrus')) {
     // Old versions of logrus compile for WASI only with this tag, which turns off their terminal detection.
     built = await buildGo({ ...source, tags: [...source.tags, 'appengine'] }, signal, {
@@ -72,6 +73,7 @@ async function compile(
     })
   }
   if ('path' in built) return await webAssembly.compile(readFileSync(built.path))
+  // oxlint-disable-next-line error-text/no-matching -- The package only chooses the advice.
   if (/\/(bbolt|boltdb\/bolt)[@/]/.test(built.error)) {
     const advice = 'for virtual time and power loss, give it a store that writes plain files'
     return { unsupported: `The Go program uses bbolt or Bolt, which need mmap: ${advice}.` }

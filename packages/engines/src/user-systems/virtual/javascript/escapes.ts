@@ -1,3 +1,4 @@
+import { openedSocket } from '@quorate/core/user-systems/protocol/lockstep'
 import { realSpawnSync } from '../../../user-files/real-spawn.ts'
 import { callSite, type HarnessLink } from './harness-link.ts'
 import { whenLoaded } from './module-loading.ts'
@@ -28,10 +29,10 @@ export function reportEscapes(link: HarnessLink): void {
 export function forbidSockets(link: HarnessLink): void {
   const net = process.getBuiltinModule('node:net')
   const dgram = process.getBuiltinModule('node:dgram')
-  forbid(link, 'opened a socket', net.Socket.prototype, ['connect'])
-  forbid(link, 'opened a socket', net.Server.prototype, ['listen'])
-  forbid(link, 'opened a socket', dgram.Socket.prototype, ['bind'])
-  forbid(link, 'opened a socket', globalThis, ['fetch'])
+  forbid(link, openedSocket, net.Socket.prototype, ['connect'])
+  forbid(link, openedSocket, net.Server.prototype, ['listen'])
+  forbid(link, openedSocket, dgram.Socket.prototype, ['bind'])
+  forbid(link, openedSocket, globalThis, ['fetch'])
 }
 
 function forbid(link: HarnessLink, action: string, owner: object, names: readonly string[]): void {

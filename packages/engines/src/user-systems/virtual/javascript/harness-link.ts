@@ -1,4 +1,5 @@
 import type { StepInput } from '@quorate/core/user-systems/index'
+import type { Incident, MissingResource } from '@quorate/core/user-systems/protocol/incidents'
 import type { FunctionRecorder } from '../../function-coverage/function-recorder.ts'
 import { PollingCost } from '../lockstep/polling-cost.ts'
 import { Reporter, type StepReport, type Wait } from '../lockstep/step-report.ts'
@@ -89,6 +90,16 @@ export class HarnessLink {
     this.#warned.add(words)
   }
 
+  note(incident: Incident): void {
+    this.reporter.report({ incidents: [incident] })
+  }
+
+  /** The program has looked for something that the test does not have. */
+  miss(resource: Required<MissingResource>): void {
+    this.warn(resource.words)
+    this.note(resource)
+  }
+
   /**
    * The program goes on, but has done something outside virtual time that may hide a bug. The run is then inconclusive.
    * @param words follow the node's name
@@ -120,7 +131,7 @@ export class HarnessLink {
    * @param failure words that follow the node's name
    */
   endBySignal(failure: string): never {
-    this.reporter.report({ failure, coverage: this.recorder?.take() })
+    this.reporter.report({ failure, cause: { kind: 'signal' }, coverage: this.recorder?.take() })
     return killProcess()
   }
 

@@ -5,12 +5,12 @@ import { defaultExportOf } from '../../../user-files/default-export.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
 import { installHolderAgent } from './holder-agent.ts'
+import { hostErrorOf, reportMissingModules, watchReferenceErrors } from './host-errors.ts'
 import { receiveSigterm } from './signals.ts'
 import { HostSockets } from './sockets/host-sockets.ts'
 import type { ThreadPool } from './thread-pool/thread-pool.ts'
 import type { Timers } from './time/timers.ts'
 
-const { basename } = process.getBuiltinModule('node:path')
 const { pathToFileURL } = process.getBuiltinModule('node:url')
 
 /** A message of one of the harness's clients. */
@@ -35,6 +35,8 @@ export class SystemHost {
   readonly sockets: HostSockets
   readonly #link: HarnessLink
   readonly #settings: HostSettings
+  readonly #directory: string
+  readonly #isUndefinedName: (error: unknown) => boolean
   #client: SystemClient | undefined
   #hasListened = false
   #hasClosedServer = false
@@ -45,8 +47,11 @@ export class SystemHost {
   /** How many writes the host has made, and how many of its connections were refused. */
   readonly #counts = { writes: 0, refusals: 0 }
 
-  constructor({ link, threadPool, timers }: HostNode, settings: HostSettings) {
+  constructor({ link, threadPool, timers }: HostNode, settings: HostSettings, directory: string) {
     this.#link = link
+    this.#directory = directory
+    this.#isUndefinedName = settings.isClient ? watchReferenceErrors() : () => false
+    reportMissingModules(link, directory)
     this.#settings = settings
     installHolderAgent(link, settings)
     this.sockets = new HostSockets({
@@ -63,7 +68,7 @@ export class SystemHost {
       },
       atEndOfTurn: (callback) => timers.atEndOfTurn(callback),
       finishLookup: (complete) => threadPool.complete('dns', complete),
-      warn: (words) => link.warn(words),
+      missHost: (name, words) => link.miss({ kind: 'host', name, words }),
       escape: (words) => link.escape(words),
     })
   }
@@ -104,10 +109,8 @@ export class SystemHost {
       body = { type: `${type}_ok`, result }
     } catch (error) {
       if (!request && this.#settings.isSupervised) return this.#throwUncaught(error)
-      if (request) {
-        this.#stopIfUnloadable(error, type)
-        this.#stopIfUndefinedName(error, type)
-      }
+      if (request) this.#reportIfMistake(error, type)
+      else this.#link.note(hostErrorOf(error, this.#directory))
       // The stack of a failed start, or of a mistake in the client, is needed to find its cause.
       if (!request || this.#isFirstMistake(error)) console.error(error)
       const isDefinite = Object(error).name === 'DefiniteFailure'
@@ -132,28 +135,14 @@ export class SystemHost {
     })
   }
 
-  /** No fault can remove a package, so such an error must not count as a failed request. */
-  #stopIfUnloadable(error: unknown, type: string): void {
-    const { code, message } = Object(error)
-    if (code !== 'ERR_MODULE_NOT_FOUND' && code !== 'MODULE_NOT_FOUND') return
-    const [reason = ''] = String(message).split('\n')
-    // But it can remove a file of the host's own.
-    if (String(message).includes(process.cwd())) return
-    this.#link.stop(
-      `could not load a module in the client's ${type}(): ${reason}. Check the path, or install the package in your project`,
-    )
-  }
-
-  /** A mistyped name in the system's file would make each such request an unknown outcome, which any model allows. */
-  #stopIfUndefinedName(error: unknown, type: string): void {
-    if (!(error instanceof ReferenceError)) return
-    const { file } = this.#settings
-    const [, path = '', line] = /^ +at (?:.*? \()?(.+):(\d+):\d+\)?$/m.exec(error.stack ?? '') ?? []
-    const name = basename(file)
-    if (basename(path) === name || basename(path) === encodeURI(name))
-      this.#link.stop(
-        `has a mistake in the client's ${type}(): ${error.message}, at ${name}:${line}`,
-      )
+  /** A mistyped name or a missing package would make each such request an unknown outcome, which any model allows. */
+  #reportIfMistake(thrown: unknown, type: string): void {
+    const error = hostErrorOf(thrown, this.#directory)
+    if (!error.isLoadError && !this.#isUndefinedName(thrown)) return
+    const what = error.isLoadError ? 'could not load a module' : 'has a mistake'
+    const at = error.isLoadError || error.location === undefined ? '' : `, at ${error.location}`
+    const text = `${what} in the client's ${type}(): ${error.text}${at}`
+    this.#link.note({ ...error, kind: 'mistake', text })
   }
 
   /** `fetch` throws a `TypeError` too, but with a cause. */

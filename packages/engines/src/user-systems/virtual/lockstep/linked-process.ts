@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import type { Duplex } from 'node:stream'
+import { endOfProcess } from '@quorate/core/user-systems/protocol/lockstep'
 import type { CoveredLink } from '../../function-coverage/host-coverage.ts'
 import type { ProcessGroups } from '../../process-groups.ts'
 import type { NativeCommand } from '../launch/launch.ts'
@@ -30,11 +31,10 @@ export class LinkedProcess {
       stderr = (stderr + text).slice(-65_536)
     })
     this.#ended = new Promise((resolve) => {
-      child.on('error', (error) => resolve({ failure: `could not be started: ${error.message}` }))
-      child.on('close', (code, signal) => {
-        const failure = signal === null ? `exited with code ${code}` : `was ended by ${signal}`
-        resolve({ stderr, failure })
-      })
+      child.on('error', (error) =>
+        resolve({ failure: `could not be started: ${error.message}`, cause: { kind: 'start' } }),
+      )
+      child.on('close', (code, signal) => resolve({ stderr, ...endOfProcess(code, signal) }))
     })
   }
 
@@ -57,6 +57,7 @@ export class LinkedProcess {
     this.#child.stdout?.on('data', () => receive({ escape: bypass }))
     void this.#ended.then(receive)
     return {
+      pid: () => this.pid,
       send: (input) => link?.write(encode(input)),
       requestCoverage: () => link?.write(`${coverageRequest}\n`),
       close: () => {

@@ -6,13 +6,17 @@ import type {
   StepOutput,
 } from '@quorate/core/user-systems/index'
 import type { ReportedOperation } from '@quorate/core/user-systems/protocol/files'
+import type { Incident } from '@quorate/core/user-systems/protocol/incidents'
 import { NodeDirectory } from '../../node-directory.ts'
 import type { AdapterSettings, NodeSettings } from './adapter.ts'
+import { StepClock } from './step-clock.ts'
 import { countLines, type StepReport } from './step-report.ts'
 
 /** The harness's end of the connection to an adapter in another process or thread. */
 export interface AdapterLink {
   send(input: StepInput): void
+  /** The process in which the program runs, once that is known. */
+  pid?(): number | undefined
   /** Passes on the reports of a step that does not end, if the adapter holds them back. */
   flush?(): void
   /** Called each second of a step: what the program is doing, if that is outside the adapter's control. */
@@ -30,6 +34,8 @@ const maxStepFileBytes = 2 ** 30
 const maxStepLines = 200_000
 /** How much of a flooded log is kept. */
 const logTailCharacters = 4096
+
+type Ending = Pick<StepOutput, 'failure' | 'cause' | 'escape'>
 
 type Connect = (
   node: NodeSettings,
@@ -55,7 +61,7 @@ export function remoteProgram(connect: Connect, settings: AdapterSettings): Lock
   }
 }
 
-/** A node that an adapter runs elsewhere. It limits the real time and the output of each step. */
+/** A node that an adapter runs elsewhere. It limits the time and the output of each step. */
 class RemoteNode implements LockstepNode {
   readonly #link: AdapterLink
   readonly #directory: NodeDirectory
@@ -67,11 +73,13 @@ class RemoteNode implements LockstepNode {
   #operations: ReportedOperation[] = []
   #warnings: string[] = []
   #uncontrolled: string[] = []
+  #incidents: Incident[] = []
   #hasSaved = false
   #fileBytes = 0
   #lines = 0
-  #secondsInStep = 0
-  #ending: Pick<StepOutput, 'failure' | 'escape'> | undefined
+  #ticksInStep = 0
+  readonly #clock = new StepClock()
+  #ending: Ending | undefined
 
   constructor(
     connect: (receive: (report: StepReport) => void) => AdapterLink,
@@ -85,8 +93,8 @@ class RemoteNode implements LockstepNode {
 
   step(input: StepInput): StepOutput | Promise<StepOutput> {
     if (this.#ending !== undefined) return this.#takeOutput({})
-    this.#secondsInStep = 0
-    // Ticks are counted, not the time, so that Ctrl-Z or a laptop's sleep is not blamed on the node.
+    this.#ticksInStep = 0
+    this.#clock.restart()
     this.#timer ??= setInterval(() => this.#tick(), 1000)
     let output: StepOutput | undefined
     this.#resolve = (early) => {
@@ -101,20 +109,21 @@ class RemoteNode implements LockstepNode {
   }
 
   kill(): void {
-    this.#end({ failure: 'was killed' }, this.#resolve !== undefined)
+    this.#end({ failure: 'was killed', cause: { kind: 'signal' } }, this.#resolve !== undefined)
   }
 
   #tick(): void {
     if (this.#resolve === undefined || this.#link.isCompiling?.()) return
-    const escaped = this.#secondsInStep > 0 ? this.#link.escapeInStep?.() : undefined
+    const escaped = this.#ticksInStep++ > 0 ? this.#link.escapeInStep?.() : undefined
     if (escaped !== undefined) return this.#end({ escape: escaped }, true)
-    if (this.#secondsInStep++ * 1000 < this.#stepTimeoutMs) return
+    this.#clock.tick(this.#link.pid?.())
+    if (this.#clock.seconds * 1000 <= this.#stepTimeoutMs) return
     const failure =
       `ran for ${secondsText(this.#stepTimeoutMs * 1000)} of real time without waiting for a message or a timer: ` +
       (this.#link.endlessStepAdvice ??
         'look for an endless loop or a blocking call. With --bin, you can also try --real-time')
     this.#link.flush?.()
-    this.#end({ failure }, true)
+    this.#end({ failure, cause: { kind: 'stuck' } }, true)
   }
 
   #receive(report: StepReport): void {
@@ -123,6 +132,7 @@ class RemoteNode implements LockstepNode {
     for (const operation of fileOperations) this.#operations.push(this.#decoded(operation))
     if (report.warnings) this.#warnings = [...this.#warnings, ...report.warnings]
     if (report.uncontrolled) this.#uncontrolled = [...this.#uncontrolled, ...report.uncontrolled]
+    for (const incident of report.incidents ?? []) this.#incidents.push(incident)
     this.#hasSaved ||= report.hasSaved === true
     this.#stdout += stdout
     this.#stderr += stderr
@@ -133,7 +143,8 @@ class RemoteNode implements LockstepNode {
     else if (this.#fileBytes > maxStepFileBytes)
       this.#cutOff(`${maxStepFileBytes / 2 ** 30} GiB to files`)
     else if (report.escape !== undefined) this.#end({ escape: report.escape }, false)
-    else if (report.failure !== undefined) this.#end({ failure: report.failure }, false)
+    else if (report.failure !== undefined)
+      this.#end({ failure: report.failure, ...(report.cause && { cause: report.cause }) }, false)
     else if (report.endsStep) this.#endStep(report)
   }
 
@@ -156,10 +167,10 @@ class RemoteNode implements LockstepNode {
     this.#stdout = ''
     this.#stderr = this.#stderr.slice(-logTailCharacters)
     const failure = `wrote more than ${limit} without waiting for a message or a timer: look for an endless loop`
-    this.#end({ failure }, true)
+    this.#end({ failure, cause: { kind: 'stuck' } }, true)
   }
 
-  #end(ending: Pick<StepOutput, 'failure' | 'escape'>, isInStep: boolean): void {
+  #end(ending: Ending, isInStep: boolean): void {
     if (this.#ending !== undefined) return
     this.#ending = ending
     clearInterval(this.#timer)
@@ -189,6 +200,7 @@ class RemoteNode implements LockstepNode {
     if (this.#operations.length > 0)
       output = { ...output, fileOperations: this.#operations.splice(0) }
     if (this.#warnings.length > 0) output = { ...output, warnings: this.#warnings.splice(0) }
+    if (this.#incidents.length > 0) output = { ...output, incidents: this.#incidents.splice(0) }
     if (this.#uncontrolled.length > 0)
       output = { ...output, uncontrolled: this.#uncontrolled.splice(0) }
     if (this.#ending !== undefined) output = { ...output, ...this.#ending }

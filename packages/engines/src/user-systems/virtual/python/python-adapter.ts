@@ -5,6 +5,7 @@ import { createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { endOfProcess } from '@quorate/core/user-systems/protocol/lockstep'
 import type { ScriptLaunch } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, NodeSettings, Unsupported } from '../lockstep/adapter.ts'
 import { type AdapterLink, remoteProgram } from '../lockstep/remote-node.ts'
@@ -36,6 +37,7 @@ export async function pythonAdapter(
 interface Fork {
   readonly receive: (report: StepReport) => void
   socket: Socket | undefined
+  pid?: number | undefined
   /** The first step, if it began before the node had connected. */
   unsent: string
 }
@@ -100,6 +102,7 @@ class ForkServer {
     this.#forks.set(id, fork)
     this.#process.stdin.write(`start ${id} ${JSON.stringify(node)}\n`)
     return {
+      pid: () => fork.pid,
       send: (input) => {
         const line = encodeStep(input)
         if (this.#hasExited) receive(serverExited)
@@ -125,17 +128,19 @@ class ForkServer {
     let fork: Fork | undefined
     const read = lineReader((line) => {
       if (fork !== undefined) return fork.receive(decodeReport(line))
-      // A node's first line is its id.
-      fork = this.#forks.get(Number(line))
+      // A node's first line has its id and that of its process.
+      const [id = 0, pid] = line.split(' ').map(Number)
+      fork = this.#forks.get(id)
       if (fork === undefined) return void socket.destroy()
       fork.socket = socket
+      fork.pid = pid
       socket.write(fork.unsent)
     })
     socket.setEncoding('utf8').on('data', read)
     // The socket fails only when the node ends, and then it also closes.
     socket.on('error', () => {})
     socket.on('close', () =>
-      fork?.receive({ stderr: this.#stderr, failure: 'was ended by a signal' }),
+      fork?.receive({ stderr: this.#stderr, ...endOfProcess(null, 'a signal') }),
     )
   }
 
@@ -144,4 +149,7 @@ class ForkServer {
   }
 }
 
-const serverExited = { failure: 'lost the Python process that started it' }
+const serverExited: StepReport = {
+  failure: 'lost the Python process that started it',
+  cause: { kind: 'stuck' },
+}

@@ -87,6 +87,10 @@ export class RedisLink implements AdapterLink {
     this.#server.send({ ...input, line: events.join(eventSeparator) || undefined })
   }
 
+  pid(): number | undefined {
+    return this.#server.pid?.()
+  }
+
   close(isInStep: boolean): void {
     this.#server.close(isInStep)
   }

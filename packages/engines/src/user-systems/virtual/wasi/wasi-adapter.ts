@@ -63,7 +63,7 @@ class NodeThread {
     })
     this.#worker.on('error', (error: Error) => {
       this.#hasEnded = true
-      this.#receive?.({ failure: `crashed: ${error.message}` })
+      this.#receive?.({ failure: `crashed: ${error.message}`, cause: { kind: 'stuck' } })
     })
   }
 
@@ -75,6 +75,7 @@ class NodeThread {
     this.#receive = receive
     this.#send({ kind: 'start', node })
     return {
+      pid: () => process.pid,
       send: (input) => {
         this.#isInStep = true
         this.#send({ kind: 'step', input })

@@ -1,6 +1,7 @@
 // A thread that runs one node after another, each as a new instance of the same WebAssembly module.
 
 import { parentPort, workerData } from 'node:worker_threads'
+import { endOfProcess, openedSocket } from '@quorate/core/user-systems/protocol/lockstep'
 import type { NodeSettings } from '../lockstep/adapter.ts'
 import { SeededRandom } from '../lockstep/seeded-random.ts'
 import { clockCalls } from './clock-calls.ts'
@@ -46,10 +47,10 @@ function runNode({ seed, directory, reportsFiles }: NodeSettings): void {
   try {
     link.beginStep()
     instance.exports._start()
-    link.reporter.report({ failure: 'exited with code 0' })
+    link.reporter.report(endOfProcess(0))
   } catch (error) {
     const { message, stack } = error as Error
-    const crash = { stderr: `${stack}\n`, failure: `was ended by a trap: ${message}` }
+    const crash = { stderr: `${stack}\n`, ...endOfProcess(null, `a trap: ${message}`) }
     const report = error instanceof NodeEnded ? error.report : crash
     if (report !== undefined) link.reporter.report(report)
   } finally {
@@ -58,7 +59,7 @@ function runNode({ seed, directory, reportsFiles }: NodeSettings): void {
 }
 
 function actionOf(call: string): string {
-  return call.startsWith('sock_') ? 'opened a socket' : `called WASI's ${call}`
+  return call.startsWith('sock_') ? openedSocket : `called WASI's ${call}`
 }
 
 function end(report: NodeEnded['report']): never {
@@ -92,7 +93,7 @@ function processCalls(
     args_get: contentsOf(argv),
     environ_sizes_get: sizesOf(environment),
     environ_get: contentsOf(environment),
-    proc_exit: (code: number) => end({ failure: `exited with code ${code}` }),
+    proc_exit: (code: number) => end(endOfProcess(code)),
     random_get(address: number, length: number) {
       random.fill(memory.bytes(address, length))
       return errno.success

@@ -3,9 +3,10 @@
 import type { NodeState } from '../node-state.ts'
 import { wrapFunction } from '../wrapping.ts'
 import { binding, native, type Path, textOf } from './binding.ts'
+import { topName } from './top-name.ts'
 
 const fs = process.getBuiltinModule('node:fs')
-const { isAbsolute, join, normalize, relative, sep } = process.getBuiltinModule('node:path')
+const { join } = process.getBuiltinModule('node:path')
 
 const lookups =
   'open openFileHandle readFileUtf8 stat lstat access existsSync readdir readdirRecursive realpath copyFile'
@@ -24,13 +25,11 @@ export function warnOfProjectFiles(
   const check = (path: Path) => {
     const name = topName(directory, textOf(path))
     if (known.has(name)) return
-    known.add(name)
     const isIn = (folder: string) => native.existsSync!(join(folder, name))
-    if (isIn(directory) || !projectFolders.some(isIn)) return
+    if (isIn(directory) || !projectFolders.some(isIn)) return void known.add(name)
     const remedy = link.isHost ? "add it to the role's files" : remedyOfNode(name)
-    link.warn(
-      `looked for '${name}' in its own working directory, which starts empty. If it needs your project's copy, ${remedy}`,
-    )
+    const words = `looked for '${name}' in its own working directory, which starts empty. If it needs your project's copy, ${remedy}`
+    link.miss({ kind: 'file', name, words })
   }
   const watch = (owner: object, name: string) =>
     wrapFunction(owner, name, (real, args) => {
@@ -53,13 +52,4 @@ function remedyOfNode(name: string): string {
   return name.startsWith('.env')
     ? 'name it with --env-file before the script'
     : 'give the program its absolute path'
-}
-
-/** The first segment of a path, relative to a directory. It is empty for a path outside the directory. */
-function topName(directory: string, path: string): string {
-  // Windows prefixes most paths with a namespace.
-  const plain = path.replace(/^\\\\\?\\/, '')
-  if (isAbsolute(plain) && !plain.startsWith(directory)) return ''
-  const within = isAbsolute(plain) ? relative(directory, plain) : normalize(plain)
-  return within.split(sep, 1)[0] ?? ''
 }

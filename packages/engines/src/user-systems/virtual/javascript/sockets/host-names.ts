@@ -73,7 +73,8 @@ function replaceQueries(link: SocketLink): void {
 function findByName(link: SocketLink, name: string): string | undefined {
   const host = hostNamed(name, link.hosts)
   if (host === undefined)
-    link.warn(
+    link.missHost(
+      name,
       `looked up ${name}, which is not a host of the system. Use 127.0.0.1, or a name such as 'n0'`,
     )
   return host
@@ -81,7 +82,8 @@ function findByName(link: SocketLink, name: string): string | undefined {
 
 function findByAddress(link: SocketLink, address: string): string | undefined {
   const host = hostAt(address, link.hosts)
-  if (host === undefined) link.warn(`looked up ${address}, which is not a host of the system`)
+  if (host === undefined)
+    link.missHost(address, `looked up ${address}, which is not a host of the system`)
   return host
 }
 

@@ -12,8 +12,11 @@ export interface SocketLink {
   atEndOfTurn(callback: () => void): void
   /** Calls back after the time that a name lookup takes. */
   finishLookup(complete: () => void): void
-  /** Puts words that follow the host's name into the report: `tried to reach example.com:443, which is not a host`. */
-  warn(words: string): void
+  /**
+   * Reports a name or an address outside the system.
+   * @param words follow the host's name: `tried to reach 192.0.2.1:443, which is not a host`
+   */
+  missHost(name: string, words: string): void
   /** Ends the test, because the program does something that is not supported: `used UDP`. */
   escape(words: string): never
 }

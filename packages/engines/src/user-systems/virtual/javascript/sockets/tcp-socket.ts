@@ -93,7 +93,10 @@ export class TcpSocket {
     const host = hostAt(address, link.hosts)
     if (host === undefined) {
       const target = isIpv6(address) ? `[${address}]` : address
-      link.warn(`tried to reach ${target}:${port}, which is not a host of the system`)
+      link.missHost(
+        `${address}:${port}`,
+        `tried to reach ${target}:${port}, which is not a host of the system`,
+      )
       return 'ENETUNREACH'
     }
     const localPort = this.local.port || this.host.freePort()

@@ -167,5 +167,6 @@ function isImport(path: string): boolean {
   Object.assign(Error, { stackTraceLimit: 10, prepareStackTrace: undefined })
   const { stack = '' } = new Error('the caller')
   Object.assign(Error, { stackTraceLimit, prepareStackTrace })
+  // oxlint-disable-next-line error-text/no-matching -- This looks for a frame, and the error is only the way to get it.
   return stack.includes('node:internal/modules/esm/load:')
 }

@@ -6,7 +6,7 @@ import json
 import socket
 from base64 import b64encode
 from io import BufferedReader, FileIO
-from os import _exit
+from os import _exit, getpid
 from typing import Callable, NoReturn
 
 MAX_HELD_BYTES = 65536
@@ -34,7 +34,7 @@ def connect(path: str, node_id: int) -> None:
     _socket.connect(path)
     # Unlike the socket's own file object, this one is all native code.
     _steps = BufferedReader(FileIO(_socket.fileno(), closefd=False))
-    _send_line(str(node_id))
+    _send_line(f"{node_id} {getpid()}")
 
 
 def begin_step() -> None:
@@ -93,10 +93,22 @@ def write_stderr(text: str) -> None:
     _send_line(_encode({"stderr": text}))
 
 
+def report_uncaught(error: BaseException) -> None:
+    # Parsing data raises a SyntaxError too, but not for a Python file.
+    is_of_source = isinstance(error, SyntaxError) and str(error.filename).endswith(".py")
+    incident = {
+        "kind": "uncaught",
+        "text": " ".join(f"{type(error).__name__}: {error}".split()),
+        "isLoadError": is_of_source or isinstance(error, ImportError),
+        "missing": [],
+    }
+    _send_line(_encode({"incidents": [incident]}))
+
+
 def exit_with(code: int) -> NoReturn:
     if before_output:
         before_output()
-    _report({"failure": f"exited with code {code}"})
+    _report({"failure": f"exited with code {code}", "cause": {"kind": "exit", "exitCode": code}})
     _exit(code)
 
 

@@ -124,6 +124,7 @@ def _run_program(command: list[str]) -> int:
         return 1
     except BaseException as error:
         stack = _without_adapter(error.__traceback__)
+        link.report_uncaught(error)
         sys.excepthook(type(error), error.with_traceback(stack), stack)
         return 1
     return 0

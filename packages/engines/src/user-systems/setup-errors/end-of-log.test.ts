@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { lastErrorOf } from './last-error.ts'
+import { endOfLog } from './end-of-log.ts'
 
 const frames =
   '    at check (/app/node_modules/zod/index.js:1:1)\n    at file:///app/config.ts:2:9\n'
@@ -28,19 +28,14 @@ test.for<[string, string, string, string?]>([
     'KeyError: 1',
     'main.py:3',
   ],
-  [
-    'the cause of a failed fetch',
-    '[TypeError: fetch failed] {\n  [cause]: Error: connect ECONNREFUSED 127.0.0.1:9200\n}\n\nNode.js v24.0.0\n',
-    'TypeError: fetch failed: connect ECONNREFUSED 127.0.0.1:9200',
-  ],
   ['a table of settings', '=====\n Missing:\n    KV_URL: undefined\n=====\n', 'KV_URL: undefined'],
   [
-    'an error event without a listener',
-    `Error: connect ECONNREFUSED 127.0.0.1:5432\n${frames}Emitted 'error' event on Socket instance at:\n${frames}\nNode.js v24.0.0\n`,
-    'Error: connect ECONNREFUSED 127.0.0.1:5432',
-    'config.ts:2',
+    'a syntax error',
+    'file:///app/main.mjs:4\nlet a = (;\n         ^\n\nSyntaxError: Unexpected token\n    at compile (node:internal/modules/esm/utils:1:1)\n\nNode.js v24.0.0\n',
+    'SyntaxError: Unexpected token',
+    'main.mjs:4',
   ],
   ['an empty log', '', ''],
 ])('%s', ([, log, text, location]) => {
-  expect(lastErrorOf(log)).toMatchObject({ text, location })
+  expect(endOfLog(log)).toMatchObject({ text, location })
 })
