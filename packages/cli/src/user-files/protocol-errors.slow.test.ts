@@ -33,6 +33,14 @@ test('run warns of a call that a seed cannot repeat', async () => {
   expect((await quorate('run')).stderr).toContain(`${location.slice(3)} calls Math.random()`)
 })
 
+test('run warns of such a call in an imported file too', async () => {
+  const folder = temporaryFolder()
+  writeFileSync(join(folder, 'mine.ts'), `import './ids.mjs'\n${correct}`)
+  writeFileSync(join(folder, 'ids.mjs'), "\nexport const newId = () => 'https://a/' + Date.now()")
+  const { stderr } = await quorateIn(folder, 'run', './mine.ts')
+  expect(stderr).toContain('warning: ids.mjs:2 calls Date.now()')
+})
+
 describe('an error in a step is reported as a violation, with its cause and line', () => {
   test.each<[string, Edit]>([
     ["Cannot read properties of undefined (reading 'x')", inReceive('this.nothing.x')],
