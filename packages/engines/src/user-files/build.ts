@@ -81,12 +81,10 @@ export function useSourceMapsOf({ files }: Build): void {
   if (Object.values(files).some((file) => file.hasSourceMap)) process.setSourceMapsEnabled(true)
 }
 
-/** The log of a node is searched for this name, since such an error must not count as a violation. */
-const compileErrorName = 'CompileError'
-
 /** @throws SyntaxError if the file did not compile */
 export function codeOf({ code, error }: CompiledFile): string | undefined {
   if (error === undefined) return code
   // The loader's own stack would only hide the message in a node's log.
-  throw Object.assign(new SyntaxError(error), { stack: `${compileErrorName}: ${error}` })
+  const thrown = Object.assign(new SyntaxError(error), { stack: `SyntaxError: ${error}` })
+  throw Object.defineProperty(thrown, 'kind', { value: 'compile' })
 }

@@ -15,10 +15,10 @@ import type { CoverageFact } from './function-coverage/coverage-facts.ts'
 import { CoverageLog } from './function-coverage/coverage-log.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
-import { hasBegun, type SetupError } from './setup-errors/evidence.ts'
+import { confirmedSetupError } from './setup-errors/confirmation.ts'
+import { hasBegun } from './setup-errors/evidence.ts'
 import { exitsWithoutInput } from './setup-errors/exits-without-input.ts'
 import { forgetCreatedFiles } from './setup-errors/missing-resources.ts'
-import { setupErrorOf } from './setup-errors/setup-error.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
 import type { NativeCommand } from './virtual/launch/launch.ts'
 import { asNodeCommand } from './virtual/launch/node-options.ts'
@@ -41,10 +41,6 @@ export interface RunnerOptions {
 
 /** How often a run in virtual time lets signals be handled. */
 const sliceMs = 50
-/** How many other seeds are tried before a failure counts as a setup error. */
-const seedsOfRun = 3
-/** A start is short, so more seeds can be tried for it. */
-const seedsOfStart = 6
 
 /** Runs plans with one program: in virtual time if an adapter can control it, and otherwise in real time. */
 export class ProgramRunner {
@@ -117,59 +113,23 @@ export class ProgramRunner {
   ): Promise<TestRun> {
     const run = await this.#runInEitherTime(planOf, listeners, onProgress)
     this.#hasStarted ||= hasBegun(run)
-    const error = await this.#confirmedSetupError(run)
-    if (error) throw new UsageError(error.message)
+    await this.#checkSetup(run)
     return run
   }
 
-  async #confirmedSetupError(run: TestRun): Promise<SetupError | undefined> {
-    const error = this.#setupErrorOf(run)
-    if (error === undefined || this.#options.signal.aborted) return undefined
-    if (error.confirmation === 'run') return await this.#errorWithoutFaults(run)
-    return (await this.#failsAtEveryStart(run)) ? error : undefined
-  }
-
-  #setupErrorOf(run: TestRun): SetupError | undefined {
-    const { program } = this.#options
+  /** @throws UsageError if the run has a setup error that recurs */
+  async #checkSetup(run: TestRun): Promise<void> {
+    const { program, signal } = this.#options
     const hosts = typeof program === 'string' ? [] : [...program.hosts.values()]
-    const ports = hosts.map(({ settings }) => settings.context.port)
-    return setupErrorOf(run, ports)
-  }
-
-  /** The setup error that a program has with each of several seeds, although no fault strikes it. */
-  async #errorWithoutFaults(failed: TestRun): Promise<SetupError | undefined> {
-    const endMicros = Math.max(
-      failed.plan.endMicros,
-      failed.failure ? failed.timeline.testMicros : 0,
-    )
-    let error: SetupError | undefined
-    for (const plan of plansWithoutFaults(failed.plan, seedsOfRun)) {
-      error = this.#setupErrorOf(await this.runVirtually({ ...plan, endMicros }, {}, () => {}))
-      if (!error || this.#options.signal.aborted) return undefined
-    }
-    return error
-  }
-
-  /** A failure that depends on the seed is a race, and one that needs `init` is a bug in its handler. Both are violations. */
-  async #failsAtEveryStart({ realTime, timeline, plan }: TestRun): Promise<boolean> {
-    if (this.#hasStarted) return false
-    if (realTime) {
-      // On a busy machine, the second start may take much longer than the first.
-      const withinMs = 1_000 + (3 * timeline.nowMicros) / 1_000
-      return exitsWithoutInput(await this.#nativeCommand(), this.#emptyDirectory(), withinMs)
-    }
-    const failedNodes = new Map<number, string>()
-    for (const other of plansWithoutFaults(plan, seedsOfStart)) {
-      const start = { ...other, requests: [], endMicros: 0 }
-      const run = await this.runVirtually(start, {}, () => {}, hasBegun)
-      const hadMessage = run.nodes.get(run.failure?.node ?? '')?.step !== undefined
-      if (!run.failure || hasBegun(run) || (hadMessage && !run.connections)) return false
-      // Nodes that are due at the same time run in a fixed order, so only the seed can choose which one fails.
-      const { nowMicros } = run.timeline
-      if ((failedNodes.get(nowMicros) ?? run.failure.node) !== run.failure.node) return false
-      failedNodes.set(nowMicros, run.failure.node)
-    }
-    return true
+    const error = await confirmedSetupError(run, {
+      ports: hosts.map(({ settings }) => settings.context.port),
+      hasStarted: this.#hasStarted,
+      signal,
+      run: (plan, mustEnd) => this.runVirtually(plan, {}, () => {}, mustEnd),
+      exitsWithoutInput: async (withinMs) =>
+        exitsWithoutInput(await this.#nativeCommand(), this.#emptyDirectory(), withinMs),
+    })
+    if (error) throw new UsageError(error.message)
   }
 
   async #runInEitherTime(
@@ -295,12 +255,6 @@ export class ProgramRunner {
     emptyDirectory(this.#command.directory)
     return this.#command.directory
   }
-}
-
-/** Plans for the next seeds. They also have no delays, so that a node's asynchronous start ends before its first message. */
-function plansWithoutFaults({ delays: _delays, ...plan }: TestPlan, length: number): TestPlan[] {
-  const seeds = Array.from({ length }, (_, index) => plan.seed + index + 1)
-  return seeds.map((seed) => ({ ...plan, seed, faults: [] }))
 }
 
 /** A file, or else a program on the `PATH`. */

@@ -29,7 +29,7 @@ export function unservedError(run: TestRun, ports: readonly number[]): SetupErro
     (hasServed
       ? failedRequest(run, outside)
       : (noRequest(run, outside.length > 0 ? outside : lookups) ?? noHolder(run, outside)))
-  if (message === undefined || violatesMoreThanProgress(run)) return undefined
+  if (message === undefined || (hasWorked(run) && violatesMoreThanProgress(run))) return undefined
   return { message, confirmation: 'run' }
 }
 

@@ -1,5 +1,5 @@
 import { earliestMicros } from '@quorate/core/user-systems/harness/test-fault'
-import { parseTestFault, type TestPlan, type TestRun } from '@quorate/core/user-systems/index'
+import { parseTestFault, type TestPlan } from '@quorate/core/user-systems/index'
 import { expect, test } from 'vitest'
 import { optionWarnings } from '../option-warnings.ts'
 import type { TestOptions } from '../test-options.ts'
