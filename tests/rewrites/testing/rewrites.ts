@@ -2,7 +2,7 @@
 import { minifySync, parseSync, Visitor, type VisitorObject } from 'rolldown/utils'
 
 /** JavaScript modules, by file name. */
-export type Files = { readonly [name: string]: string }
+type Files = { readonly [name: string]: string }
 
 /** @param ownNames the properties that only the program itself uses */
 export type Rewrite = (name: string, code: string, ownNames: readonly string[]) => Files

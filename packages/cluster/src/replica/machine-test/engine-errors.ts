@@ -9,7 +9,7 @@ const engineClasses = [TypeError, RangeError, ReferenceError, SyntaxError, URIEr
 const firstThrowKey = 'quorate.firstThrow'
 
 /** By the frames of an error's stack. Each throw under the debugger takes milliseconds. */
-const knownPlaces = new Map<string, boolean>()
+const knownLocations = new Map<string, boolean>()
 let observer: ThrowObserver | null | undefined
 
 /**
@@ -19,14 +19,14 @@ let observer: ThrowObserver | null | undefined
  */
 export function isThrownByEngine(error: unknown, repeat: () => unknown): boolean | undefined {
   const frames = hasEngineClass(error) ? framesOf(error).join('\n') : undefined
-  const known = frames === undefined ? false : knownPlaces.get(frames)
+  const known = frames === undefined ? false : knownLocations.get(frames)
   if (known === undefined && observer === undefined) observer = connect()
   if (known !== undefined || !observer) {
     repeat()
     return known
   }
   const isOfEngine = observer.isThrownByEngine(repeat)
-  if (frames) knownPlaces.set(frames, isOfEngine)
+  if (frames) knownLocations.set(frames, isOfEngine)
   return isOfEngine
 }
 

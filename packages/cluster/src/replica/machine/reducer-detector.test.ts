@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { AnyMachine } from '../machine.ts'
-import { encodeEntry } from './formats.ts'
+import { encodeEntry, unpack } from './formats.ts'
 import { RunningMachine } from './running-machine.ts'
 import { versionsOf } from './versions.ts'
 
@@ -33,6 +33,13 @@ test.each<[string, object, Command]>([
 test('a reducer is named after another command has changed the state', () => {
   const reducer = (state: Till, euros: number) => ({ ...state, euros })
   expect(warningsAfter(till, reducer, ['enter', 'command'])).toHaveLength(1)
+})
+
+test('the search for reducers does not change a result', () => {
+  const command: Command = (state, item) => [...state, Object.assign(item, { id: item.id + 1 })]
+  const machine = new RunningMachine(versionsOf({ state: [], commands: { command } }))
+  const outcome = machine.apply(encodeEntry({ name: 'command', arguments: [{ id: 1 }] }))
+  expect(unpack(outcome)).toEqual({ result: [{ id: 2 }] })
 })
 
 test.each<[string, Command]>([

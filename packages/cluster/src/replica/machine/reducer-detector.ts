@@ -100,7 +100,8 @@ function copiesState({ commands }: Version, call: Call, state: object, timeMs: n
       return typeof value === 'function' && key !== 'constructor' ? value.bind(target) : value
     },
   })
-  const run = () => commands.get(call.name)?.(watched, ...call.arguments)
+  // The real call's result may hold its arguments, which this call must not change.
+  const run = () => commands.get(call.name)?.(watched, ...copyOf(call.arguments))
   try {
     runAsCommand(new CommandContext(call, timeMs), run)
   } catch (error) {
