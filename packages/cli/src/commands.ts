@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { addCallLimit } from './process/call-limit-flag.ts'
 
 interface CommandEntry {
   /** The heading under which `quorate --help` lists the command. */
@@ -8,6 +9,11 @@ interface CommandEntry {
   readonly alias?: string
   /** Whether an argument may name a protocol in a file, which is then run as code. */
   readonly loadsProtocols?: true
+  /**
+   * Present if the command may run a user's code. A server gets no supervisor, since other programs know it by its
+   * process. `linearizable` needs none, since its model has a process of its own.
+   */
+  readonly usersCode?: 'supervised' | 'unsupervised'
   readonly load: () => Promise<(program: Command) => void>
 }
 
@@ -24,18 +30,21 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     group: learn,
     description: 'list the protocols, their guarantees and the available faults',
     loadsProtocols: true,
+    usersCode: 'supervised',
     load: async () => (await import('./commands/list.ts')).addList,
   },
   lab: {
     group: learn,
     description: 'open the book, the lab and the manual in the browser',
     loadsProtocols: true,
+    usersCode: 'supervised',
     load: async () => (await import('./commands/lab.ts')).addLab,
   },
   compare: {
     group: learn,
     description: 'compare protocols on the same network and workload',
     loadsProtocols: true,
+    usersCode: 'supervised',
     load: async () => (await import('./commands/compare.ts')).addCompare,
   },
   reproduce: {
@@ -47,12 +56,14 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     group: test,
     description: 'run one deterministic simulation and check its properties',
     loadsProtocols: true,
+    usersCode: 'supervised',
     load: async () => (await import('./commands/run.ts')).addRun,
   },
   sweep: {
     group: test,
     description: 'simulate many seeds and settings, and shrink the failures',
     loadsProtocols: true,
+    usersCode: 'supervised',
     load: async () => (await import('./commands/sweep.ts')).addSweep,
   },
   check: {
@@ -60,22 +71,26 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     description:
       'find bugs in a protocol: simulate it, model-check small configurations, and sample larger ones',
     loadsProtocols: true,
+    usersCode: 'supervised',
     load: async () => (await import('./commands/check.ts')).addCheck,
   },
   incentives: {
     group: test,
     description: 'test your own chain: its pace, when cheating pays, and when a payment is safe',
+    usersCode: 'supervised',
     load: async () => (await import('./commands/incentives.ts')).addIncentives,
   },
   replay: {
     group: test,
     description: 'replay or inspect a recorded trace or a counterexample',
     loadsProtocols: true,
+    usersCode: 'supervised',
     load: async () => (await import('./commands/replay.ts')).addReplay,
   },
   linearizable: {
     group: test,
     description: 'check a recorded history for linearizability',
+    usersCode: 'unsupervised',
     load: async () => (await import('./commands/linearizable.ts')).addLinearizable,
   },
   transactions: {
@@ -87,6 +102,7 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     group: test,
     description:
       'test ordinary Node.js servers, or nodes in any language with Maelstrom’s workloads',
+    usersCode: 'supervised',
     load: async () => (await import('./commands/test.ts')).addTest,
   },
   new: {
@@ -98,11 +114,13 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     group: test,
     description: 'do the work of distributed sweeps and checks',
     loadsProtocols: true,
+    usersCode: 'supervised',
     load: async () => (await import('./commands/worker.ts')).addWorker,
   },
   up: {
     group: operate,
     description: 'start a local cluster, with one process per node',
+    usersCode: 'unsupervised',
     load: async () => (await import('./commands/up.ts')).addUp,
   },
   down: {
@@ -113,6 +131,7 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   node: {
     group: operate,
     description: 'run one node of a cluster',
+    usersCode: 'unsupervised',
     load: async () => (await import('./commands/node.ts')).addNode,
   },
   etcd: {
@@ -153,6 +172,7 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   chaos: {
     group: operate,
     description: 'inject crashes, partitions and disk faults into real processes',
+    usersCode: 'supervised',
     load: async () => (await import('./commands/chaos.ts')).addChaos,
   },
   get: {
@@ -215,11 +235,12 @@ export async function addCommands(
   program: Command,
   shouldLoad: (name: string) => boolean,
 ): Promise<void> {
-  for (const [name, { group, description, alias, load }] of Object.entries(commands)) {
+  for (const [name, { group, description, alias, usersCode, load }] of Object.entries(commands)) {
     if (shouldLoad(name) || (alias !== undefined && shouldLoad(alias))) (await load())(program)
     else program.command(name)
     const command = program.commands.at(-1)?.description(description).helpGroup(group)
     if (alias !== undefined) command?.alias(alias)
+    if (usersCode && command) addCallLimit(command)
   }
   program.commandsGroup(other).helpCommand('help [command]', 'show the help for a command')
 }

@@ -1,6 +1,8 @@
 import { setProtocolHint } from '@quorate/core/user-protocols/name-hint'
 import { withoutRedisPassword } from '@quorate/engines/input/redis-address'
 import { plainReason } from '@quorate/engines/input/text-file'
+import { isCodeStopped } from '@quorate/engines/process/watchdog/code-stopped'
+import { watchProcess } from '@quorate/engines/process/watchdog/watchdog'
 import { oneLine } from '@quorate/engines/usage-error'
 import { version } from '@quorate/engines/version'
 import { Command, CommanderError } from 'commander'
@@ -10,6 +12,14 @@ import { withTypedFlag } from './input/typed-flag.ts'
 import { mistakenCommand, quotingHint, typingHint } from './input/typing-hints.ts'
 import { guardStandardStreams } from './output/standard-streams.ts'
 import { stripControlSequences } from './output/terminal-output.ts'
+import { takeCallLimit } from './process/call-limit-flag.ts'
+import {
+  ignoresSignals,
+  isSupervised,
+  supervisorFd,
+  useSupervisorsStandardError,
+} from './process/supervised.ts'
+import { needsSupervisor, supervise } from './process/supervisor.ts'
 import { protocolHint } from './user-files/protocol-hint.ts'
 
 const program = new Command('quorate')
@@ -39,6 +49,7 @@ Examples:
   quorate list raft`,
   )
 
+if (isSupervised) useSupervisorsStandardError()
 setProtocolHint(protocolHint)
 stripControlSequences(process.stdout)
 stripControlSequences(process.stderr)
@@ -69,16 +80,28 @@ let isExiting = false
 const words = process.argv.slice(2)
 const called = words.find((word) => !word.startsWith('-') && word !== 'help')
 
-// A protocol that uses its own promises or timers can throw outside of any step.
-if (commands[called ?? '']?.loadsProtocols) process.on('uncaughtException', exitWith)
+const { loadsProtocols, usersCode } = commands[called ?? ''] ?? {}
 
-try {
-  await addCommands(program, (name) => name === called)
-  // Without arguments, print the help.
-  if (process.argv.length <= 2) program.outputHelp()
-  else await program.parseAsync()
-} catch (error) {
-  process.exitCode = await explain(error)
+if (usersCode === 'supervised' && !isSupervised && needsSupervisor(words)) await supervise()
+else await runCommand()
+
+async function runCommand(): Promise<void> {
+  // A protocol that uses its own promises or timers can throw outside of any step.
+  if (loadsProtocols) process.on('uncaughtException', exitWith)
+  program.hook('preAction', (_, command) =>
+    watchProcess(takeCallLimit(command), exitWith, isSupervised ? supervisorFd : undefined),
+  )
+  try {
+    await addCommands(program, (name) => name === called)
+    // Without arguments, print the help.
+    if (process.argv.length <= 2) program.outputHelp()
+    else await program.parseAsync()
+  } catch (error) {
+    // Stopped code may have left timers, threads or servers behind.
+    if (isCodeStopped(error)) return exitWith(error)
+    process.exitCode = await explain(error)
+  }
+  if (ignoresSignals()) process.stdout.write('', () => process.exit())
 }
 
 function exitWith(error: unknown): void {
@@ -104,6 +127,10 @@ async function explain(error: unknown): Promise<number> {
     // oxlint-disable-next-line error-text/no-matching -- our hint replaces Commander's
     const said = hint === '' ? what : what.replace(/ \(Did you mean .*/, '') + hint
     return wrongUse(`${said}; see quorate ${command.name()} --help`)
+  }
+  if (isCodeStopped(error) && error.stop.kind === 'interruption') {
+    process.stderr.write(`quorate: ${oneLine(error.message)}\n`)
+    return exitCodes.interrupted
   }
   if (error instanceof Error && userErrors.includes(error.name))
     return wrongUse(command ? withTypedFlag(error.message, command) : error.message)

@@ -6,6 +6,7 @@ import {
   type WorkerOptions,
 } from 'node:worker_threads'
 import { setCurrentJob } from '@quorate/core/user-protocols/registry'
+import type { JobWatch } from './process/watchdog/shared-state.ts'
 
 interface JobFile {
   readonly realPath: string
@@ -19,6 +20,8 @@ interface JobCode {
   readonly files: Map<string, JobFile>
   /** The names of the files that are protocols. */
   readonly protocols: Set<string>
+  /** Absent if no watchdog watches the job. */
+  watch?: JobWatch
 }
 
 const inherited = 'quorate: code of the job'

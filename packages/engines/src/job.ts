@@ -1,4 +1,6 @@
+import { callLimitSeconds } from './input/call-limit.ts'
 import { withCodeOf, withOwnCode } from './job-code.ts'
+import { stoppable, withWatchdog } from './process/watchdog/watchdog.ts'
 
 /** The options that `run`, `check`, `sweep`, `compare`, `incentives` and `test` all take. */
 export interface JobOptions {
@@ -8,6 +10,11 @@ export interface JobOptions {
   readonly onProgress?: ((line: string) => void) | undefined
   /** Called with each sentence that the command would print on stderr, such as a warning. */
   readonly onNotice?: ((sentence: string) => void) | undefined
+  /**
+   * The processor time that one call of your code may take before it counts as an endless loop, such as `'2m'`
+   * (default: 3 seconds for a handler of a protocol, and 30 seconds for other code).
+   */
+  readonly callLimit?: string | undefined
 }
 
 /** How a part of a job ended. */
@@ -51,11 +58,13 @@ export class Job {
    */
   async inSlices(slice: () => boolean, line: (seconds: number) => string): Promise<Ended> {
     const before = this.wallSeconds
-    while (!this.signal.aborted && !slice()) {
-      this.progress(() => line(this.wallSeconds - before))
-      // Lets signals and timers be handled.
-      await new Promise(setImmediate)
-    }
+    await stoppable(async () => {
+      while (!this.signal.aborted && !slice()) {
+        this.progress(() => line(this.wallSeconds - before))
+        // Lets signals and timers be handled.
+        await new Promise(setImmediate)
+      }
+    })
     return { wallSeconds: this.wallSeconds - before, interrupted: this.signal.aborted }
   }
 }
@@ -65,9 +74,10 @@ export class Job {
  * would end the user's process. So a callback that throws aborts the job, which cleans up and rejects with that error.
  */
 export async function runJob<T extends object>(
-  { signal, onProgress, onNotice }: JobOptions,
+  { signal, onProgress, onNotice, callLimit }: JobOptions,
   work: (job: Job) => Promise<T>,
 ): Promise<T> {
+  const limitSeconds = callLimitSeconds(callLimit, 'callLimit')
   const controller = new AbortController()
   const thrown: unknown[] = []
   const guarded = (callback: (text: string) => void) => (text: string) => {
@@ -87,7 +97,7 @@ export async function runJob<T extends object>(
     onProgress: onProgress && guarded(onProgress),
     onNotice: onNotice && guarded(onNotice),
   })
-  const result = await withOwnCode(() => work(job)).finally(() =>
+  const result = await withOwnCode(() => withWatchdog(limitSeconds, () => work(job))).finally(() =>
     signal?.removeEventListener('abort', abort),
   )
   if (thrown.length > 0) throw thrown[0]

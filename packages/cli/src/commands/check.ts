@@ -15,6 +15,7 @@ import { limitsOf } from '@quorate/engines/check/search-limits'
 import { worldText } from '@quorate/engines/check/world-text'
 import { isExerciseFolder } from '@quorate/engines/exercises/exercise'
 import { withoutRedisPassword } from '@quorate/engines/input/redis-address'
+import { optionalPart } from '@quorate/engines/process/watchdog/watchdog'
 import { checkNotSystemName } from '@quorate/engines/run/system-names'
 import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import { loadProtocols } from '@quorate/engines/user-files/user-protocol'
@@ -28,7 +29,6 @@ import { layOutHelp } from '../input/help-layout.ts'
 import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
 import { foundViolation, showFound } from '../lab/found.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
-import { withWatchdog } from '../process/watchdog.ts'
 import { checkEngine } from '../sweep/engine-flags.ts'
 
 const help = `
@@ -142,14 +142,12 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
   const files = new CounterexampleFiles(flags)
   try {
     const { report, interrupted } = await untilInterrupted(async (job) => ({
-      report: await withWatchdog(
-        subject.name,
-        () => files.discard(),
-        () => checkWorlds(subject, choice, job),
-      ),
+      report: await checkWorlds(subject, choice, job),
       interrupted: job.signal.aborted,
     }))
-    const found = foundCounterexample(report, repeatingCommands(flags))
+    const found = await optionalPart('the violation was not explained', printNotice, () =>
+      foundCounterexample(report, repeatingCommands(flags)),
+    )
     process.stdout.write(
       flags.json
         ? `${JSON.stringify(withExplanation(report, found), null, 2)}\n`
@@ -209,21 +207,10 @@ async function prepare(
   }
   checkNotSystemName(name)
   // A check repeats steps, so it finds a protocol's impure calls and needs no warning of them.
-  const prepared = await prepareCheck(
-    name,
-    { ...flags, parameters },
-    printNotice,
-    {
-      isCustom: newWorldFlags(flags).length > 0,
-      apply: (world) => worldWith(world, flags),
-    },
-    (work) =>
-      withWatchdog(
-        name,
-        () => {},
-        async () => work(),
-      ),
-  )
+  const prepared = await prepareCheck(name, { ...flags, parameters }, printNotice, {
+    isCustom: newWorldFlags(flags).length > 0,
+    apply: (world) => worldWith(world, flags),
+  })
   for (const { data } of prepared.subject.worlds) checkNodes(data as CheckWorld, flags)
   return prepared
 }

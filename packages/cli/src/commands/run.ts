@@ -11,7 +11,6 @@ import { exitCodeOf, exitCodes } from '../exit-codes.ts'
 import { layOutHelp } from '../input/help-layout.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
-import { withWatchdog } from '../process/watchdog.ts'
 import { drawnText } from '../run/drawn-text.ts'
 import { explanationText } from '../run/explanation-text.ts'
 import { libraryCall } from '../run/library-call.ts'
@@ -116,51 +115,35 @@ async function run(
   const plan = planOf(scenario)
   const file = flags.trace === undefined ? undefined : new OutputFile(flags.trace)
   const shrunkFile = flags.shrunk === undefined ? undefined : new OutputFile(flags.shrunk)
-  const discardFiles = () => {
-    file?.discard()
-    shrunkFile?.discard()
-  }
   try {
     const replay = rerunCommand(subject, flags, plan.scenario)
     let experiment: Experiment | undefined
-    let verdict: RunResult | undefined
-    const print = (result: RunResult) => {
-      const { shrunk, explanation } = result
-      const report = { ...result, replay }
-      const isViolated = result.verdict === 'violated'
-      const library = isViolated && isName(subject) ? libraryText(libraryCall(given, true)) : ''
-      process.stdout.write(
-        flags.json
-          ? `${JSON.stringify(report, null, 2)}\n`
-          : reportText(report, experiment as Experiment) +
-              drawnText(given, scenario) +
-              library +
-              (shrunk ? shrunkText(shrunk, flags.shrunk, explanation?.command) : ''),
-      )
-    }
-    // A loop that only the shrinking runs into does not change the verdict.
-    const printedVerdict = () => {
-      if (verdict) print(verdict)
-      return verdict && exitCodeOf(verdict)
-    }
     const { result, interrupted } = await runPlan(plan, {
       shrink: wantsShrinking(flags),
       shrinkFrom: scenario,
       keep: given,
       recordTrace: file !== undefined,
-      withJob: (act) =>
-        withWatchdog(scenario.protocol, discardFiles, () => untilInterrupted(act), printedVerdict),
+      withJob: untilInterrupted,
       replay,
       shrunkReplay:
         flags.shrunk === undefined ? undefined : `quorate run ${quotedPath(flags.shrunk)}`,
-      onVerdict(report, ended) {
-        verdict = report
+      onVerdict(ended) {
         experiment = ended
         file?.write(traceFilePieces(scenario, ended.world.trace, ended.isOver))
       },
     })
-    const { shrunk } = result
-    print(result)
+    const { shrunk, explanation } = result
+    const report = { ...result, replay }
+    const isViolated = result.verdict === 'violated'
+    const library = isViolated && isName(subject) ? libraryText(libraryCall(given, true)) : ''
+    process.stdout.write(
+      flags.json
+        ? `${JSON.stringify(report, null, 2)}\n`
+        : reportText(report, experiment as Experiment) +
+            drawnText(given, scenario) +
+            library +
+            (shrunk ? shrunkText(shrunk, flags.shrunk, explanation?.command) : ''),
+    )
     if (!flags.json && result.asExpected === false)
       process.stderr.write(`quorate: ${unexpected(scenario)}\n`)
     if (shrunk && flags.shrunk !== undefined)
@@ -169,7 +152,8 @@ async function run(
       await showFound(foundRun(replay, given, isName(subject)), flags)
     return interrupted ? exitCodes.interrupted : exitCodeOf(result)
   } finally {
-    discardFiles()
+    file?.discard()
+    shrunkFile?.discard()
   }
 }
 

@@ -157,8 +157,9 @@ function defaultPath({ sweep, hash }: SweepPlan): string {
   return `quorate-sweep-${protocol}-${hash.slice(0, 8)}.jsonl`
 }
 
-function exitCodeOf({ crashed, verdict = 'inconclusive' }: SweepReport): number {
+function exitCodeOf({ crashed, failures, verdict = 'inconclusive' }: SweepReport): number {
   if (crashed.some(({ inProtocol }) => !inProtocol)) return exitCodes.internalError
-  if (crashed.length > 0) return exitCodes.wrongUse
-  return exitCodes[verdict]
+  if (crashed.length === 0) return exitCodes[verdict]
+  const keepsViolation = failures.length > 0 && crashed.every(({ isStopped }) => isStopped)
+  return keepsViolation ? exitCodes.violated : exitCodes.wrongUse
 }

@@ -1,11 +1,10 @@
-import { realpathSync } from 'node:fs'
-import { dirname, join } from 'node:path'
 import { pluralize, shellWord } from '@quorate/core/experiments'
 import type { CaseFailure, CaseResult, Problem } from '@quorate/engines/exercises/case-result'
 import { checkStage } from '@quorate/engines/exercises/check-stage'
 import { type Exercise, loadExercise } from '@quorate/engines/exercises/exercise'
 import type { Job } from '@quorate/engines/job'
-import { unlessEndlessLoop } from '@quorate/engines/process/endless-loop'
+import { isCodeStopped, stopText } from '@quorate/engines/process/watchdog/code-stopped'
+import { stoppable } from '@quorate/engines/process/watchdog/watchdog'
 import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodes } from '../exit-codes.ts'
 import { type Found, foundViolation, showFound } from '../lab/found.ts'
@@ -58,20 +57,21 @@ export async function checkExercise(folder: string, flags: ExerciseFlags): Promi
   return exitCodes.held
 }
 
-/** A method that does not return fails the stage. */
-function checkWatchedStage(exercise: Exercise, stage: number, job: Job): Promise<CaseResult> {
-  let failureOfLatestRun: (problem: Problem) => CaseFailure
-  return unlessEndlessLoop<CaseResult>(
-    join(dirname(realpathSync(exercise.protocol)), 'node.ts'),
-    () =>
+/** A method that does not return, or that fills the heap, fails the stage. */
+async function checkWatchedStage(exercise: Exercise, stage: number, job: Job): Promise<CaseResult> {
+  let failureOfLatestRun: ((problem: Problem) => CaseFailure) | undefined
+  try {
+    return await stoppable(() =>
       checkStage(exercise, stage, job, (failure) => {
         failureOfLatestRun = failure
       }),
-    ({ symptom, advice }) => ({
-      kind: 'failed',
-      ...failureOfLatestRun({ message: `a method of your node ${symptom}: ${advice}` }),
-    }),
-  )
+    )
+  } catch (error) {
+    if (!isCodeStopped(error) || !error.location || !failureOfLatestRun || job.signal.aborted)
+      throw error
+    const message = stopText(error.stop, { ...error.location, file: 'your node' })
+    return { kind: 'failed', ...failureOfLatestRun({ message }) }
+  }
 }
 
 function foundFailure({ run: { replay } }: CaseFailure, protocol: string, command: string): Found {

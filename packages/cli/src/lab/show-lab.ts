@@ -1,4 +1,6 @@
 import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { untilInterrupted } from '../process/terminal-job.ts'
 import { appFiles } from './app-files.ts'
 import { type ServedFiles, serveLab } from './lab-server.ts'
 
@@ -26,9 +28,7 @@ export async function showLab(
   flags.output.write(`${url}\n`)
   process.stderr.write('The lab is open at this address. Press Ctrl-C to stop.\n')
   if (flags.open) openInBrowser(url)
-  await new Promise<void>((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve())
-  })
+  await untilInterrupted(({ signal }) => once(signal, 'abort'))
   await server.close()
 }
 

@@ -1,10 +1,9 @@
 import { Job } from '@quorate/engines/job'
+import { stoppable } from '@quorate/engines/process/watchdog/watchdog'
+import { acknowledgeInterruption, interruptions } from './supervised.ts'
 
 /** A command that takes longer than this shows its progress. */
 const quietSeconds = 2
-
-/** Signals that ask a command to end and to report what is known so far. */
-const interruptions = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 let isProgressShown = false
 
@@ -42,7 +41,7 @@ export async function withProgress<T>(
   const onProgress = process.stderr.isTTY ? show : undefined
   const job = new Job({ signal, onProgress, onNotice: printNotice })
   try {
-    return await act(job)
+    return await stoppable(() => act(job))
   } finally {
     clearProgress()
   }
@@ -52,6 +51,7 @@ export async function withProgress<T>(
 export async function untilInterrupted<T>(act: (job: Job) => Promise<T>): Promise<T> {
   const controller = new AbortController()
   const interrupt = () => {
+    acknowledgeInterruption()
     // A second Ctrl-C or SIGTERM ends the process. A second SIGHUP must not: when a terminal closes, both
     // the shell and the kernel send one.
     process.off('SIGINT', interrupt).off('SIGTERM', interrupt)

@@ -15,7 +15,6 @@ import { serversOf } from '../system-model/role-assignment.ts'
 import type { ByzantineStrategy } from './adversary.ts'
 import { Adversary, classOf } from './adversary.ts'
 import { Causes, noEvent } from './causes.ts'
-import { eventCounter } from './event-counter.ts'
 import { queuedKind } from './event-queue/queued-kind.ts'
 import type { ScheduledEvent } from './event-queue/scheduled-event.ts'
 import { type Timer, TimingWheel } from './event-queue/timing-wheel.ts'
@@ -223,7 +222,6 @@ export class World {
 
   /** Runs after every event. */
   endEvent(): void {
-    ;(eventCounter[0] as number)++
     this.mining.settle(this.nowMicros)
     this.observers.poll()
     if (this.observers.violation) this.stopped = true

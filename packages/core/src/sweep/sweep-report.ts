@@ -65,6 +65,8 @@ export interface CrashedRun {
   readonly message: string
   /** True if the error is in a user's protocol; absent if it is in Quorate. */
   readonly inProtocol?: true
+  /** True if the protocol's code was stopped, because it did not return or filled the heap. */
+  readonly isStopped?: true
 }
 
 /**

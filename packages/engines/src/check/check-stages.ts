@@ -2,6 +2,7 @@ import type { ShrinkOptions } from '@quorate/core/experiments'
 import { maxSlots } from '@quorate/core/model-checker/deep/run'
 import { defaultDeepSteps, userSettingsOf } from '@quorate/core/model-checker/deep/trials'
 import type { Job } from '../job.ts'
+import { optionalPart, stoppable } from '../process/watchdog/watchdog.ts'
 import { UsageError } from '../usage-error.ts'
 import { type CheckReport, checkReport } from './check-report.ts'
 import type { CheckSubject, DeepSubject } from './check-subject.ts'
@@ -10,6 +11,8 @@ import { RandomSearches } from './random-searches.ts'
 import type { SearchChoice } from './search-choice.ts'
 import { shorterRun } from './shorter-run.ts'
 import { type SimulationsOutcome, withShrunkFailure } from './simulations/simulations-report.ts'
+
+const noShorterRun = 'the search for a shorter counterexample was given up'
 
 /**
  * Runs the searches of a check, cheapest first, until one finds a violation or the job is aborted.
@@ -34,15 +37,19 @@ export async function checkWorlds(
         )
       : undefined
   const isOver = () => job.signal.aborted || worlds.hasFailed || random?.hasFailed
-  try {
+  const search = async () => {
     if (random && choice.isDefault && !subject.deep?.plan.onlyOwnWorlds) {
       await random.runFirstSimulations()
       // Even after a failed simulation, since a shortest counterexample is easier to read than a shrunk run.
-      await worlds.exploreBriefly(random.hasFailed)
+      if (!random.hasFailed) await worlds.exploreBriefly(false)
+      else await optionalPart(noShorterRun, job.notify, () => worlds.exploreBriefly(true))
       if (!isOver()) await random.runShortTrials()
     }
     if (!isOver() && !(random && choice.name === 'deep')) await worlds.explore()
     if (!isOver()) await random?.runTrials()
+  }
+  try {
+    await stoppable(search)
   } finally {
     await random?.close()
   }
@@ -69,7 +76,10 @@ async function withShorterRun(
 ): Promise<SimulationsOutcome> {
   const { failure } = outcome
   if (!failure?.shrunk || !deep || job.signal.aborted) return outcome
-  const shorter = await shorterRun(deep, failure.shrunk, failure.property, seed, job)
+  const { shrunk, property } = failure
+  const shorter = await optionalPart(noShorterRun, job.notify, () =>
+    shorterRun(deep, shrunk, property, seed, job),
+  )
   return { ...outcome, failure: { ...failure, shorter } }
 }
 

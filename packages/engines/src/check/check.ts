@@ -9,6 +9,7 @@ import { parseFlagValue } from '../input/flag-values.ts'
 import { flagWords, tableShapes } from '../input/option-table.ts'
 import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { type Job, runJob } from '../job.ts'
+import { optionalPart, stoppable } from '../process/watchdog/watchdog.ts'
 import { withUsageErrors } from '../usage-error.ts'
 import { loadForThreads, loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
 import { foundCounterexample, withExplanation } from './check-counterexample.ts'
@@ -32,7 +33,10 @@ export async function check<N extends AnyNode>(
     const { subject, choice } = await prepareCheck(protocol, options, job.notify)
     const report = await checkWorlds(subject, choice, job)
     const command = typeof protocol === 'string' ? commandOf(subject.name, options) : undefined
-    return withExplanation(report, foundCounterexample(report, { check: command }))
+    const found = await optionalPart('the violation was not explained', job.notify, () =>
+      foundCounterexample(report, { check: command }),
+    )
+    return withExplanation(report, found)
   })
 }
 
@@ -56,16 +60,12 @@ interface WorldEdit {
 
 const noEdit: WorldEdit = { isCustom: false, apply: (world) => world }
 
-/**
- * Loads the protocol, and chooses the worlds and the search. The command also needs these for its text.
- * @param watched runs the choice of the worlds, which takes a few steps of the protocol
- */
+/** Loads the protocol, and chooses the worlds and the search. The command also needs these for its text. */
 export async function prepareCheck<N extends AnyNode>(
   protocol: string | Protocol<N>,
   options: CheckOptions,
   notify: Job['notify'],
   edit = noEdit,
-  watched = async (work: () => CheckSubject) => work(),
 ): Promise<{ readonly subject: CheckSubject; readonly choice: SearchChoice }> {
   const { world, nodes, liveness = false } = options
   const parameters = parseFlagValue('parameters', options.parameters) as CheckWorld['parameters']
@@ -75,7 +75,7 @@ export async function prepareCheck<N extends AnyNode>(
     (choice.name === 'depth-first' && choice.threads > 1) || choice.redis !== undefined
   if (usesThreads) await loadForThreads([name], notify)
   else if (typeof protocol === 'string') await loadProtocols([name], notify)
-  else pinProtocol(name, notify)
+  else await pinProtocol(name, notify)
   // An exhaustive search that is named has no cap, and would not end in all the worlds of a size.
   const derivesWorlds =
     choice.isDefault || (choice.name === 'deep' && (nodes ?? 0) <= maxSearchedNodes)
@@ -94,7 +94,8 @@ export async function prepareCheck<N extends AnyNode>(
       bounds: { ...edited.bounds, ...limitsOf(options) },
     })
   }
-  const subject = await watched(() =>
+  // The choice of the worlds takes a few steps of the protocol.
+  const subject = await stoppable(() =>
     protocolSubject(name, {
       world: typeof world === 'number' ? String(world) : world,
       isCustom: edit.isCustom || (isOneWorld && nodes !== undefined),

@@ -11,7 +11,9 @@ import {
 } from '@quorate/core/model-checker'
 import { threadWithCode } from '../job-code.ts'
 import { threadArguments } from '../process/thread-arguments.ts'
-import { workerFile } from '../process/thread-pool.ts'
+import { errorOfThread } from '../process/watchdog/code-stopped.ts'
+import { stoppable } from '../process/watchdog/watchdog.ts'
+import { workerFile } from '../process/worker-file.ts'
 import type { ThreadTask } from './depth-first-thread.ts'
 import { limited, type SearchLimits } from './search-limits.ts'
 import { type InSlices, SharedWork } from './shared-work.ts'
@@ -84,7 +86,7 @@ export async function exploreInThreads(
     }
     gather()
     while (aloneStates === 0 && work.idle < threads - 1 && !work.stopped) await setTimeout(sliceMs)
-    const own = await inSlices(search, gather)
+    const own = await stoppable(() => inSlices(search, gather))
     const tallies = [own, ...(await others.tallies())]
     const seen = work.anyOffered
       ? tallies.map((tally) => ({ ...tally, exhausted: false }))
@@ -166,7 +168,7 @@ class OtherThreads {
 function tallyOf(worker: Worker, thread: number): Promise<Tally> {
   const tally = new Promise<Tally>((resolve, reject) => {
     worker.once('message', resolve)
-    worker.once('error', reject)
+    worker.once('error', (error) => reject(errorOfThread(error)))
     worker.once('exit', (code) => reject(new Error(`thread ${thread} ended with code ${code}`)))
   })
   // Nobody waits for a thread that is never invited.

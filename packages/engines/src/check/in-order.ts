@@ -1,4 +1,5 @@
 import type { Job } from '../job.ts'
+import { stoppable } from '../process/watchdog/watchdog.ts'
 import type { TrialRunner } from './trial-runners.ts'
 import type { Task, TaskResult } from './trial-task.ts'
 
@@ -61,7 +62,7 @@ export async function runInOrder(tasks: TaskStream, runner: TrialRunner, job: Jo
     startMore()
     job.progress(() => [tasks.progress(started[0]?.task), runner.workers ?? []].flat().join('; '))
   }, progressIntervalMs)
-  try {
+  const collect = async (): Promise<void> => {
     startMore()
     for (let next = started[0]; next; next = started[0]) {
       const result = await next.result
@@ -70,6 +71,9 @@ export async function runInOrder(tasks: TaskStream, runner: TrialRunner, job: Jo
       if (hasFailed(result)) return
     }
     if (failure) throw failure.error
+  }
+  try {
+    await stoppable(collect)
   } catch (error) {
     if (!job.signal.aborted) throw error
     if (violating) tasks.finished(...violating)

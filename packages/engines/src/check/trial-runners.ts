@@ -1,7 +1,9 @@
 import { catalogue } from '@quorate/core/protocols'
 import { protocolFile } from '@quorate/core/user-protocols'
 import type { Job } from '../job.ts'
-import { ThreadPool, workerFile } from '../process/thread-pool.ts'
+import { ThreadPool } from '../process/thread-pool.ts'
+import { stoppable } from '../process/watchdog/watchdog.ts'
+import { workerFile } from '../process/worker-file.ts'
 import type { BullmqRunner } from './bullmq/bullmq-runner.ts'
 import type { DeepSubject } from './check-subject.ts'
 import type { SearchChoice } from './search-choice.ts'
@@ -72,13 +74,14 @@ function threadRunner(threads: number, job: Job): TrialRunner {
 export function localRunner(job: Job): TrialRunner {
   return {
     size: 1,
-    async run(task) {
-      const work = started(task)
-      while (!job.signal.aborted && !work.advance())
-        // Lets signals and timers be handled.
-        await new Promise(setImmediate)
-      return work.result()
-    },
+    run: (task) =>
+      stoppable(async () => {
+        const work = started(task)
+        while (!job.signal.aborted && !work.advance())
+          // Lets signals and timers be handled.
+          await new Promise(setImmediate)
+        return work.result()
+      }),
     close: async () => {},
   }
 }

@@ -3,7 +3,8 @@ import { place } from '@quorate/core/comparison/place'
 import type { Compared, Comparison, ComparisonSettings } from '@quorate/core/experiments'
 import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
-import { inThreads, workerFile } from '../process/thread-pool.ts'
+import { inThreads } from '../process/thread-pool.ts'
+import { workerFile } from '../process/worker-file.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
 import {
   type Column,

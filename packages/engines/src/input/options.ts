@@ -9,6 +9,7 @@ export const jobOptionShapes: OptionShapes<JobOptions> = {
   signal: { type: 'object' },
   onProgress: { type: 'function' },
   onNotice: { type: 'function' },
+  callLimit: { type: 'string' },
 }
 
 /**

@@ -84,7 +84,7 @@ export async function checkHistoryFile(
         ? decided(modelled, limits, memory, timeLimit, job)
         : decidedInProcess(
             modelled.history,
-            { modelPath: model.path, text, format, ...limits, maxSeconds: options.maxSeconds },
+            { modelPath: model.path, text, format, ...limits },
             memory.heapBytes(text.length),
             timeLimit,
             job,

@@ -2,9 +2,10 @@ import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { History, LinearizabilityProgress } from '@quorate/core/checkers'
 import type { Job } from '../job.ts'
+import { jobCode } from '../job-code.ts'
 import { deferred } from '../process/deferred.ts'
 import { threadArguments } from '../process/thread-arguments.ts'
-import { workerFile } from '../process/thread-pool.ts'
+import { workerFile } from '../process/worker-file.ts'
 import { UsageError } from '../usage-error.ts'
 import type { CustomModelMessage, CustomModelTask } from './custom-model-worker.ts'
 import { type Decided, liveLine, type TimeLimit, unfinished } from './decision.ts'
@@ -27,19 +28,20 @@ const abortedCode = 134
  */
 export async function decidedInProcess(
   history: History<unknown, unknown>,
-  task: CustomModelTask,
+  task: Omit<CustomModelTask, 'callLimitSeconds' | 'parentFd'>,
   heapBytes: number,
   { maxSeconds, secondsNow }: TimeLimit,
   job: Job,
 ): Promise<Decided> {
   const heapMegabytes = Math.ceil(heapBytes / 2 ** 20)
+  const outOfMemory = `the model takes more than the ${heapMegabytes} MB of memory allowed`
   const file = workerFile('custom-model-worker', import.meta.url)
   const worker = fork(fileURLToPath(file), {
     execArgv: [...threadArguments(), `--max-old-space-size=${heapMegabytes}`],
     serialization: 'advanced',
     // The model's output goes to stderr, since it is not part of the result. V8's out-of-memory report is
     // dropped, because `giveUp` prints a one-line version.
-    stdio: ['ignore', 2, 'ignore', 'ipc'],
+    stdio: ['ignore', 2, 'ignore', 'ipc', 'pipe'],
   })
   const { promise, resolve, reject } = deferred<Decided>()
   let last: LinearizabilityProgress | undefined
@@ -67,6 +69,9 @@ export async function decidedInProcess(
         resolve({ outcome, parts: partsIn(history, answer.parts), interrupted: false })
         break
       }
+      case 'stopped':
+        giveUp(answer.stop.kind === 'full heap' ? outOfMemory : answer.what)
+        break
       case 'refused':
         reject(new UsageError(answer.what))
         break
@@ -77,15 +82,15 @@ export async function decidedInProcess(
   worker.on('error', reject)
   worker.on('exit', (code, signal) => {
     if (signal === 'SIGINT' || signal === 'SIGTERM' || signal === 'SIGHUP') interrupt()
-    else if (signal !== null || (code ?? 0) >= abortedCode) {
-      giveUp(`the model takes more than the ${heapMegabytes} MB of memory allowed`)
-    } else {
+    else if (signal !== null || (code ?? 0) >= abortedCode) giveUp(outOfMemory)
+    else {
       reject(
         new UsageError(`--model ${task.modelPath}: its code ends the process, with code ${code}`),
       )
     }
   })
-  worker.send(task)
+  const callLimitSeconds = jobCode().watch?.limitSeconds
+  worker.send({ ...task, callLimitSeconds, parentFd: 4 } satisfies CustomModelTask)
   try {
     return await promise
   } finally {

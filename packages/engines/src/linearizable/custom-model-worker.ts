@@ -1,4 +1,3 @@
-import { createContext, Script } from 'node:vm'
 import {
   HistoryError,
   type HistoryFormat,
@@ -10,6 +9,8 @@ import {
   readHistory,
   sequentialModel,
 } from '@quorate/core/checkers'
+import { type CodeStopped, isCodeStopped } from '../process/watchdog/code-stopped.ts'
+import { watchProcess } from '../process/watchdog/watchdog.ts'
 import { UsageError } from '../usage-error.ts'
 import { type CustomModel, loadCustomModel } from './custom-model.ts'
 import { type NumberedPart, type NumberedVerdict, numbered } from './numbered-verdict.ts'
@@ -21,7 +22,9 @@ export interface CustomModelTask {
   readonly format: HistoryFormat
   readonly maxStates: number
   readonly maxBytes: number
-  readonly maxSeconds: number
+  readonly callLimitSeconds: number | undefined
+  /** A socket that closes when the parent process ends. */
+  readonly parentFd: number
 }
 
 /** The messages that the process sends back. */
@@ -34,6 +37,7 @@ export type CustomModelMessage =
     }
   /** A usage error. `what` is its one-line message. */
   | { readonly kind: 'refused'; readonly what: string }
+  | { readonly kind: 'stopped'; readonly stop: CodeStopped['stop']; readonly what: string }
   | { readonly kind: 'failed'; readonly what: string }
 
 function answer(message: CustomModelMessage, whenSent?: () => void): void {
@@ -62,23 +66,16 @@ function processIn({ clients }: RecordedHistory, client: number): number | strin
   return String(Number(name)) === name ? Number(name) : name
 }
 
-/**
- * The parent normally ends this process in time. If the parent has died, the process exits this many seconds
- * later.
- */
-const graceSeconds = 10
-
-function checkInTime(model: CustomModel, task: CustomModelTask): CustomModelMessage {
-  const timeout = Math.min(Math.ceil(1000 * (task.maxSeconds + graceSeconds)), 0x7fffffff)
-  const context = createContext({ check: () => check(model, task) })
-  return new Script('check()').runInContext(context, { timeout })
+function stoppedBy({ stop, message }: CodeStopped): CustomModelMessage {
+  return { kind: 'stopped', stop, what: message }
 }
 
 async function answerOf(task: CustomModelTask): Promise<CustomModelMessage> {
   const { modelPath } = task
   try {
-    return checkInTime(await loadCustomModel(modelPath), task)
+    return check(await loadCustomModel(modelPath), task)
   } catch (error) {
+    if (isCodeStopped(error)) return stoppedBy(error)
     if (error instanceof ModelError) {
       return { kind: 'refused', what: `--model ${modelPath}: ${error.message}` }
     }
@@ -92,5 +89,6 @@ async function answerOf(task: CustomModelTask): Promise<CustomModelMessage> {
 // Ctrl-C reaches all processes of the terminal. Only the parent reacts to it.
 process.on('SIGINT', () => undefined)
 process.on('message', (task: CustomModelTask) => {
+  watchProcess(task.callLimitSeconds, (error) => answer(stoppedBy(error)), task.parentFd)
   void answerOf(task).then((last) => answer(last, () => process.disconnect?.()))
 })

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import type { ModelDefinition, OwnCommand } from '@quorate/core/checkers'
+import { isCodeStopped } from '../process/watchdog/code-stopped.ts'
 import { UsageError } from '../usage-error.ts'
 import { importFile } from '../user-files/import-file.ts'
 import { loadErrorText } from '../user-files/load-error.ts'
@@ -28,6 +29,7 @@ export async function loadCustomModel(path: string): Promise<CustomModel> {
   try {
     exported = await importFile(path)
   } catch (error) {
+    if (isCodeStopped(error)) throw error
     throw new UsageError(`--model ${path} cannot be loaded: ${loadErrorText(error)}`)
   }
   const model = exported.default ?? exported.model

@@ -1,10 +1,10 @@
 import { availableParallelism } from 'node:os'
-import { extname } from 'node:path'
 import { parentPort, type Worker, type WorkerOptions } from 'node:worker_threads'
 import type { Job } from '../job.ts'
 import { threadWithCode } from '../job-code.ts'
 import { type Deferred, deferred } from './deferred.ts'
 import { threadArguments } from './thread-arguments.ts'
+import { errorOfThread } from './watchdog/code-stopped.ts'
 
 type Command<Task> = { readonly kind: 'run'; readonly task: Task } | { readonly kind: 'stop' }
 
@@ -17,11 +17,6 @@ export class ThreadsStopped extends Error {
   constructor() {
     super('the threads were stopped')
   }
-}
-
-/** The file of a thread or process that lies beside a module: TypeScript in a checkout, JavaScript in a bundle. */
-export function workerFile(name: string, moduleUrl: string): URL {
-  return new URL(`./${name}${extname(new URL(moduleUrl).pathname)}`, moduleUrl)
 }
 
 interface ThreadOptions extends Pick<WorkerOptions, 'resourceLimits' | 'workerData'> {
@@ -39,6 +34,8 @@ export class ThreadPool<Task, Result> {
   readonly #free: Worker[] = []
   readonly #waiting: Deferred<Worker>[] = []
   readonly #all = new Set<Worker>()
+  /** A user's timer or promise can end a thread between two tasks. The next task then fails with its error. */
+  readonly #errors = new WeakMap<Worker, unknown>()
   readonly #workerOptions: WorkerOptions
   readonly #stop: (thread: Worker) => Promise<unknown>
   #isClosed = false
@@ -74,7 +71,7 @@ export class ThreadPool<Task, Result> {
     } catch (error) {
       this.#all.delete(thread)
       this.#startIfNeeded()
-      throw this.#isClosed || signal?.aborted ? new ThreadsStopped() : error
+      throw this.#isClosed || signal?.aborted ? new ThreadsStopped() : errorOfThread(error)
     }
   }
 
@@ -101,6 +98,7 @@ export class ThreadPool<Task, Result> {
       execArgv: threadArguments(),
       ...this.#workerOptions,
     })
+    thread.on('error', (error) => this.#errors.set(thread, error))
     this.#all.add(thread)
     this.#release(thread)
   }
@@ -117,6 +115,7 @@ export class ThreadPool<Task, Result> {
     signal: AbortSignal | undefined,
     onProgress: ((line: string) => void) | undefined,
   ): Promise<Result> {
+    if (this.#errors.has(thread)) throw this.#errors.get(thread)
     const { promise, resolve, reject } = deferred<Result>()
     const ended = (code: number) => reject(new Error(`its thread ended with code ${code}`))
     const answered = (answer: Answer<Result>) =>

@@ -1,6 +1,7 @@
 import type { Effort, Reproduction, Row } from '@quorate/core/experiments'
 import type { Job } from '../job.ts'
-import { inThreads, workerFile } from '../process/thread-pool.ts'
+import { inThreads } from '../process/thread-pool.ts'
+import { workerFile } from '../process/worker-file.ts'
 import type { Reproduced } from './reproduced.ts'
 
 /** A published result to measure. Threads look it up by its name. */

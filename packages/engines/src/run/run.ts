@@ -13,6 +13,7 @@ import type { Explanation } from '@quorate/core/explanation/explanation'
 import { parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
+import { optionalPart, stoppable } from '../process/watchdog/watchdog.ts'
 import { loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
 import { explainShrunk, explainUnshrunk, withoutCommand } from './explained-run.ts'
 import { runReport, runToVerdict } from './run-to-end.ts'
@@ -63,11 +64,11 @@ export async function run(
     const plan = planOf(
       options.drawSettings ? withDrawnSettings({ ...given, protocol: name() }) : given,
     )
-    if (typeof protocol !== 'string') pinProtocol(plan.protocol.name, job.notify)
+    if (typeof protocol !== 'string') await pinProtocol(plan.protocol.name, job.notify)
     const { result } = await runPlan(plan, {
       shrink: options.shrink,
       keep: given,
-      withJob: (act) => act(job),
+      withJob: (act) => stoppable(() => act(job)),
     })
     if (typeof protocol === 'string' || !result.explanation) return result
     // No command can name a protocol that was given as an object.
@@ -88,7 +89,7 @@ interface RunCaller extends Pick<RunOptions, 'shrink'> {
   /** Provides a job for the simulation, and another for the shrinking and the explanation. */
   withJob<T>(act: (job: Job) => Promise<T>): Promise<T>
   /** Called before the shrinking, which may take long. */
-  onVerdict?(report: RunReport, experiment: Experiment): void
+  onVerdict?(experiment: Experiment): void
 }
 
 /** Simulates a plan, and shrinks its violation. A scenario that expects its violation is often shrunk already. */
@@ -101,7 +102,7 @@ export async function runPlan(
     return { experiment, ended: await runToVerdict(experiment, job) }
   })
   const report = runReport(experiment, ended)
-  caller.onVerdict?.(report, experiment)
+  caller.onVerdict?.(experiment)
   if (ended.interrupted) return { result: report, interrupted: 'simulation' }
   const { shrink = report.asExpected !== true, shrinkFrom = plan.scenario } = caller
   if (report.verdict !== 'violated') return { result: report }
@@ -109,9 +110,11 @@ export async function runPlan(
   // The explanation calls the user's code too, so it belongs to the job.
   const { shrunk, interrupted, explanation } = await caller.withJob(async (job) => {
     const { shrunk, interrupted } = shrink ? await shrinkToEnd(shrinkFrom, job, { keep }) : {}
-    const explanation = shrunk
-      ? explainShrunk(shrunk.scenario, shrunkReplay ?? replayCommand(shrunk.scenario), replay)
-      : explainUnshrunk(experiment, replay)
+    const explanation = await optionalPart('the violation was not explained', job.notify, () =>
+      shrunk
+        ? explainShrunk(shrunk.scenario, shrunkReplay ?? replayCommand(shrunk.scenario), replay)
+        : explainUnshrunk(experiment, replay),
+    )
     return { shrunk, interrupted, explanation }
   })
   return {

@@ -8,6 +8,7 @@ import {
 } from '@quorate/core/experiments'
 import { protocolErrorText } from '@quorate/core/model'
 import type { Job } from '../job.ts'
+import { isCodeStopped } from '../process/watchdog/code-stopped.ts'
 import { oneLine } from '../usage-error.ts'
 
 /** Events between two checks of the clock, the terminal and the signals. */
@@ -31,11 +32,11 @@ export async function shrinkToEnd(
     )
     return { shrunk: shrinking.result, interrupted }
   } catch (error) {
-    const cause = protocolErrorText(error)
+    const cause = isCodeStopped(error) ? error.message : protocolErrorText(error)
     if (cause === undefined) throw error
     // The verdict of the original run stands.
     job.notify(`quorate: the run was not shrunk: ${oneLine(cause)}`)
-    return { shrunk: undefined, interrupted: false }
+    return { shrunk: undefined, interrupted: job.signal.aborted }
   }
 }
 

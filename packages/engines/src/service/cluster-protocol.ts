@@ -4,6 +4,7 @@ import { realpathSync } from 'node:fs'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
 import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
 import { jobCode } from '../job-code.ts'
+import { watchProcess } from '../process/watchdog/watchdog.ts'
 import { oneLine, UsageError, withUsageErrors } from '../usage-error.ts'
 import { exportsOf, loadProtocols } from '../user-files/user-protocol.ts'
 
@@ -13,6 +14,8 @@ export interface ProtocolReference {
   readonly name: string
   /** A hash of the file and of all that it imports. */
   readonly version?: string
+  /** The limit for one call of its code, if the user has set one. */
+  readonly callLimitSeconds?: number | undefined
 }
 
 /** A protocol for real processes. It has the name that it declares, since data and peers outlast a path. */
@@ -42,11 +45,14 @@ export async function loadClusterProtocol(
   const version = createHash('sha256')
     .update(jobCode().files.get(typed)?.version ?? '')
     .digest('hex')
-  return { ...variant, file, reference: { name: file + bug, version } }
+  const callLimitSeconds = jobCode().watch?.limitSeconds
+  return { ...variant, file, reference: { name: file + bug, version, callLimitSeconds } }
 }
 
 /** In a node's process: loads the protocol of its cluster, or exits as a node does for wrong flags. */
-export async function loadReferenced({ name, version }: ProtocolReference): Promise<Variant> {
+export async function loadReferenced(reference: ProtocolReference): Promise<Variant> {
+  const { name, version, callLimitSeconds } = reference
+  watchProcess(callLimitSeconds, exitWith)
   try {
     const loaded = await loadClusterProtocol(name)
     if (loaded.reference.version === version) return loaded
@@ -55,7 +61,11 @@ export async function loadReferenced({ name, version }: ProtocolReference): Prom
     )
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
-    process.stderr.write(`${oneLine(error.message)}\n`)
-    process.exit(2)
+    exitWith(error)
   }
+}
+
+function exitWith({ message }: UsageError): never {
+  process.stderr.write(`${oneLine(message)}\n`)
+  process.exit(2)
 }

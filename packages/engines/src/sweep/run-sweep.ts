@@ -16,7 +16,7 @@ export async function runSweep(
   engine: Engine,
   job: Job,
 ): Promise<void> {
-  const { signal } = job
+  const signal = AbortSignal.any([job.signal, results.hopeless])
   const started = performance.now()
   const before = results.done
   let shrinking = 0

@@ -1,6 +1,8 @@
-import { ThreadPool, ThreadsStopped, workerFile } from '../process/thread-pool.ts'
+import { ThreadPool, ThreadsStopped } from '../process/thread-pool.ts'
+import { isCodeStopped } from '../process/watchdog/code-stopped.ts'
+import { workerFile } from '../process/worker-file.ts'
 import { UsageError } from '../usage-error.ts'
-import { crashOf, outOfMemory, type Result, type Task } from './task.ts'
+import { crashOf, type Result, stopOf, type Task } from './task.ts'
 
 /** The tasks that a thread runs in one go. */
 export interface TaskList {
@@ -33,19 +35,21 @@ export class RunThreads extends ThreadPool<TaskList, Result[]> {
       } catch (error) {
         if (error instanceof ThreadsStopped) throw error
         // The thread could not load the job's code, which is no task's fault.
-        if (error instanceof Error && error.name === 'UsageError')
+        if (error instanceof Error && error.name === 'UsageError' && !isCodeStopped(error))
           throw new UsageError(error.message)
         // The thread's results are lost. The tasks are run again, without the one that killed it.
-        const task = rest[current[0] as number] as Task
-        crashed.set(task, crashOf(task, error, causeOfDeath(error)))
+        const at = current[0] as number
+        // An endless loop ends the sweep, so the later tasks need not wait for the watchdog too.
+        const isLoop = isCodeStopped(error) && error.stop.kind === 'endless loop'
+        for (const task of rest.slice(at, isLoop ? undefined : at + 1))
+          crashed.set(task, deathOf(task, error))
       }
     }
     return tasks.map((task) => crashed.get(task) as Result)
   }
 }
 
-function causeOfDeath(error: unknown): string {
-  if (!(error instanceof Error)) return String(error)
-  const { code } = error as NodeJS.ErrnoException
-  return code === 'ERR_WORKER_OUT_OF_MEMORY' ? outOfMemory : error.message
+function deathOf(task: Task, error: unknown): Result {
+  if (isCodeStopped(error)) return stopOf(task, error)
+  return crashOf(task, error, error instanceof Error ? error.message : String(error))
 }

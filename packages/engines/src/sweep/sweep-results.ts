@@ -14,7 +14,7 @@ import { type LinesNeverRun, mergeLinesNeverRun } from '../user-files/lines-neve
 import type { ResultSink } from './engine.ts'
 import { checkBelongs, type ResultsFile } from './results-file.ts'
 import { isCovered } from './run-coverage.ts'
-import { type Result, type Task, taskOf } from './task.ts'
+import { type Crash, type Result, type Task, taskOf } from './task.ts'
 
 /** The results of a running sweep, in memory and, if it has one, in its file. */
 export class SweepResults implements ResultSink {
@@ -24,6 +24,7 @@ export class SweepResults implements ResultSink {
   readonly #shrunk = new Map<number, ShrunkRow>()
   readonly #crashed = new Map<number, CrashedRun>()
   #linesNeverRun: LinesNeverRun = {}
+  readonly #hopeless = new AbortController()
   done = 0
   failed = 0
 
@@ -45,6 +46,14 @@ export class SweepResults implements ResultSink {
 
   async durable(): Promise<void> {
     await this.#file?.durable()
+  }
+
+  /**
+   * Aborted by an endless loop, or by a user's code that fills the heap before any run has ended. Each further run
+   * would probably take as long to fail.
+   */
+  get hopeless(): AbortSignal {
+    return this.#hopeless.signal
   }
 
   get crashed(): number {
@@ -127,8 +136,10 @@ export class SweepResults implements ResultSink {
     return new UsageError(`run ${run} gives a different result than before${hashes}: ${cause}`)
   }
 
-  #crash({ run, message, inProtocol }: CrashedRun): void {
-    if (!this.#rows[run])
-      this.#crashed.set(run, { run, message, ...(inProtocol && { inProtocol }) })
+  #crash({ run, message, inProtocol, stop }: Crash): void {
+    if (this.#rows[run] || this.hopeless.aborted) return
+    const cause = { ...(inProtocol && { inProtocol }), ...(stop && { isStopped: true as const }) }
+    this.#crashed.set(run, { run, message, ...cause })
+    if (stop === 'endless loop' || (stop === 'full heap' && this.done === 0)) this.#hopeless.abort()
   }
 }

@@ -10,6 +10,7 @@ import {
 } from '@quorate/core/experiments'
 import { checkData } from '@quorate/core/experiments/scenario/scenario'
 import { protocolErrorText } from '@quorate/core/model'
+import type { CodeStopped, StopCause } from '../process/watchdog/code-stopped.ts'
 import { type LinesNeverRun, linesNeverRunShape } from '../user-files/lines-never-run.ts'
 
 /** A unit of work for an engine: one run of the sweep, or the shrinking of a failed run. */
@@ -37,7 +38,13 @@ export type Result =
       readonly linesNeverRun?: LinesNeverRun
     }
   | { readonly kind: 'shrink'; readonly row: ShrunkRow }
-  | ({ readonly kind: 'crashed' } & CrashedRun)
+  | Crash
+
+export interface Crash extends CrashedRun {
+  readonly kind: 'crashed'
+  /** Present if the watchdog has stopped a user's code. */
+  readonly stop?: StopCause['kind']
+}
 
 /** The message for a run whose thread ran out of memory. */
 export const outOfMemory =
@@ -73,4 +80,10 @@ export function crashOf({ run }: Task, error: unknown, details: string): Result 
   const message = protocolErrorText(error)
   if (message === undefined) return { kind: 'crashed', run, message: details }
   return { kind: 'crashed', run, message, inProtocol: true }
+}
+
+/** The result of a task that the watchdog has stopped. */
+export function stopOf({ run }: Task, { message, stop, location }: CodeStopped): Result {
+  if (!location) return { kind: 'crashed', run, message: outOfMemory }
+  return { kind: 'crashed', run, message, inProtocol: true, stop: stop.kind }
 }

@@ -6,6 +6,7 @@ import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { isModuleNamespaceObject } from 'node:util/types'
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
+import { expectUsersCode, stoppable } from '../process/watchdog/watchdog.ts'
 import { type UnusedImports, useSourceMapsOf } from './build.ts'
 import { buildOf, type CachedBuild } from './cached-build.ts'
 import { changedInput } from './compiler/inputs.ts'
@@ -27,7 +28,7 @@ export interface LoadedFile {
   readonly warnings: readonly string[]
   /** The relative paths and the hashes of the files, which are the same on every machine. */
   readonly version: string
-  /** The real paths of its source files, except those of installed packages. */
+  /** The real paths of the file, and of the source files that it imports from outside installed packages. */
   readonly ownFiles: readonly string[]
   /** Loads the user's own files once more, as a further copy with this query. */
   copy(query: string): Promise<Exports>
@@ -76,10 +77,12 @@ export function loadFile(
 ): Promise<LoadedFile> {
   const inner = turns.getStore()
   const turn = inner && inner.path !== realPath && loading.has(inner.query) ? inner : outermost
+  const watched = expectUsersCode()
   const loaded = turn.queue.then(async () => {
     const known = latest.get(realPath)
     const isCurrent = known && !changedIn(known) && !changedInput(known.build?.inputs ?? [])
     const file = isCurrent ? known : await loadCopy(realPath, unusedImports)
+    await watched
     const changed = file !== known && changedIn(file)
     if (changed) throw new Error(`${changed} changed after Node.js read it: restart the program`)
     latest.set(realPath, file)
@@ -105,9 +108,12 @@ async function loadCopy(path: string, unusedImports: UnusedImports): Promise<Loa
   const build = compileCopy(query, path, unusedImports)
   const sources: Sources = { build, query, hashes, fixed: new Set(), requiredEsModules: [] }
   const url = `${pathToFileURL(path).href}?${query}`
+  await expectUsersCode()
   const cached = { ...commonJsCache }
   loading.set(query, sources)
-  const imported = turns.run({ path, query, queue: Promise.resolve() }, () => import(url))
+  const imported = turns.run({ path, query, queue: Promise.resolve() }, () =>
+    stoppable(() => import(url)),
+  )
   await imported.catch(() => {})
   receiveImports()
   loading.delete(query)
@@ -132,7 +138,9 @@ async function loadCopy(path: string, unusedImports: UnusedImports): Promise<Loa
     return import(url + further)
   }
   const version = versionOf(path, sources)
-  const ownFiles = [...hashes.keys()].filter((one) => isSourceCode(one) && !isInstalled(one))
+  const ownFiles = [...hashes.keys()].filter(
+    (one) => one === path || (isSourceCode(one) && !isInstalled(one)),
+  )
   return { ...sources, exports, version, ownFiles, warnings: build?.warnings ?? [], copy }
 }
 
@@ -158,7 +166,6 @@ function versionOf(path: string, { hashes, build }: Sources): string {
 
 /** Adds the file and the line to a syntax error that lacks them. */
 function withLocation(error: unknown, paths: readonly string[]): unknown {
-  // oxlint-disable-next-line error-text/no-matching -- Node.js gives the location of a syntax error only in the stack
   if (!(error instanceof SyntaxError) || /^.*:\d+(\n|$)/.test(error.stack ?? '')) return error
   for (const path of paths.filter((one) => isSourceCode(one) && !isInstalled(one))) {
     const located = locatedError(path, error.message)

@@ -5,6 +5,8 @@ import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols
 import { userProtocols } from '@quorate/core/user-protocols/registry'
 import { declarationWarnings } from '@quorate/core/user-protocols/unknown-keys'
 import { jobCode } from '../job-code.ts'
+import { isCodeStopped } from '../process/watchdog/code-stopped.ts'
+import { expectUsersCode } from '../process/watchdog/watchdog.ts'
 import { similarFile } from '../similar-file.ts'
 import { oneLine, UsageError, withUsageErrors } from '../usage-error.ts'
 import type { UnusedImports } from './build.ts'
@@ -37,16 +39,17 @@ export async function loadProtocols(names: readonly string[], notify?: Notify): 
       const exported = await exportsOf(name, { notify })
       withUsageErrors(() => registerProtocolFile(name, exported))
     }
-    pinProtocol(name, notify)
+    await pinProtocol(name, notify)
   }
   const withoutBugs = names.map((name) => protocolFile(name) ?? name.replace(/\+.*/, ''))
   await Promise.all([...new Set(withoutBugs)].map(load))
 }
 
 /** Gives the current job the protocol that has this name now, and warns of its unknown keys. */
-export function pinProtocol(name: string, notify?: Notify): void {
+export async function pinProtocol(name: string, notify?: Notify): Promise<void> {
   userProtocols.pin(name)
   for (const warning of declarationWarnings(userProtocols.get(name) ?? { name })) notify?.(warning)
+  if (userProtocols.get(name)) await expectUsersCode()
 }
 
 /**
@@ -94,6 +97,7 @@ export async function exportsOf(file: string, options: LoadOptions = {}): Promis
     if (!first) files.set(file, { realPath, version, ownFiles })
     if (!first || first.version === version) return copy || exports
   } catch (error) {
+    if (isCodeStopped(error)) throw error
     throw new UsageError(`${file} cannot be loaded: ${oneLine(loadErrorText(error))}`)
   }
   throw new UsageError(`${file} or a file that it imports changed while it was in use: start again`)

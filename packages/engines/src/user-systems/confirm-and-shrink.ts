@@ -8,6 +8,7 @@ import {
   type TestRun,
 } from '@quorate/core/user-systems/index'
 import type { Job } from '../job.ts'
+import { optionalPart } from '../process/watchdog/watchdog.ts'
 import type { ProgramRunner } from './program-runner.ts'
 
 interface Limits {
@@ -31,11 +32,17 @@ export async function confirmAndShrink(
   limits: Limits,
 ): Promise<{ readonly isReplayable?: boolean; readonly shrunk?: Shrunk }> {
   const { maxShrinkSeconds, job } = limits
-  const again = earlierHash === undefined ? await runAgain(runner, failing, limits) : undefined
-  if (job.signal.aborted || again === 'too slow') return {}
-  const isReplayable = (earlierHash ?? again?.trace.hash) === failing.run.trace.hash
+  const isReplayable = await optionalPart('the run was not repeated', job.notify, async () => {
+    const again = earlierHash === undefined ? await runAgain(runner, failing, limits) : undefined
+    if (again === 'too slow') return undefined
+    return (earlierHash ?? again?.trace.hash) === failing.run.trace.hash
+  })
+  if (job.signal.aborted || isReplayable === undefined) return {}
   if (!isReplayable || maxShrinkSeconds === 0) return { isReplayable }
-  return { isReplayable, shrunk: await shrink(runner, failing, limits) }
+  const shrunk = await optionalPart('the run was not shrunk', job.notify, () =>
+    shrink(runner, failing, limits),
+  )
+  return { isReplayable, ...(shrunk && { shrunk }) }
 }
 
 async function runAgain(

@@ -1,5 +1,6 @@
 import type { Job } from '../job.ts'
-import { ThreadPool, workerFile } from '../process/thread-pool.ts'
+import { ThreadPool } from '../process/thread-pool.ts'
+import { workerFile } from '../process/worker-file.ts'
 import type { SeedOutcome } from './seed-runs.ts'
 import type { TestOptions } from './test-options.ts'
 
@@ -39,13 +40,13 @@ export async function runSeedsInThreads(
   }
   const outcomes = await Promise.allSettled(Array.from({ length: pool.size }, work))
   await pool.close()
-  for (const outcome of outcomes)
-    if (outcome.status === 'rejected' && !job.signal.aborted) throw outcome.reason
   const inOrder: SeedOutcome[] = []
   for (const result of results) {
     if (result === undefined) break
     inOrder.push(result)
-    if (result.verdict === 'violated') break
+    if (result.verdict === 'violated') return inOrder
   }
+  for (const outcome of outcomes)
+    if (outcome.status === 'rejected' && !job.signal.aborted) throw outcome.reason
   return inOrder
 }

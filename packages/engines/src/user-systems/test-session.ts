@@ -15,6 +15,7 @@ import {
 } from '@quorate/core/user-systems/index'
 import { reportOfStoredPlan, worstVerdict } from '@quorate/core/user-systems/results/report'
 import type { Job } from '../job.ts'
+import { optionalPart } from '../process/watchdog/watchdog.ts'
 import { confirmAndShrink } from './confirm-and-shrink.ts'
 import { runSeedsInThreads } from './parallel-seeds.ts'
 import type { ProgramRunner } from './program-runner.ts'
@@ -123,7 +124,9 @@ async function runSeeds(runner: ProgramRunner, options: SessionOptions): Promise
   while (isWanted(seeds.length)) {
     const index = seeds.length
     const isQuiet = isStoredPlan && index > 0
-    const ran = await runSeed(runner, options, index, isQuiet ? {} : listeners)
+    const ran = await keepingViolation(seeds, job, () =>
+      runSeed(runner, options, index, isQuiet ? {} : listeners),
+    )
     if (ran === undefined) break
     seeds.push(ran.outcome)
     // In real time, the result itself follows at once.
@@ -141,12 +144,21 @@ async function runSeeds(runner: ProgramRunner, options: SessionOptions): Promise
     const at = seeds.indexOf(worst)
     const planOf = () => worst.furtherPlan ?? options.planOf(at, true)
     if (severityOf(worst) > shownSeverity())
-      show(await runPlan(runner, options, at, planOf, listeners), worst.traceHash)
+      show(
+        await keepingViolation(seeds, job, () => runPlan(runner, options, at, planOf, listeners)),
+        worst.traceHash,
+      )
     if (seeds.at(-1)?.verdict === 'violated') break
   }
   const unrepeated = seeds.find((one) => severityOf(one) > Math.max(0, shownSeverity()))
   const more = unrepeated ? [failureOf(unrepeated)] : []
   return { seeds, shown: shown && withProperties(shown, more), earlierHash }
+}
+
+/** Once a seed is violated, a run that the watchdog stops ends the search, and leaves the verdict as it is. */
+function keepingViolation<T>(seeds: readonly SeedResult[], job: Job, run: () => Promise<T>) {
+  const isViolated = seeds.some(({ verdict }) => verdict === 'violated')
+  return isViolated ? optionalPart('a later run did not end', job.notify, run) : run()
 }
 
 /** Runs some seeds of a system's short test again, as earlier versions drew them. Such a run counts only if it fails. */

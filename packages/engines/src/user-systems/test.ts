@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { shellWord } from '@quorate/core/experiments'
@@ -8,6 +9,7 @@ import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { budgetSecondsOf } from '../input/time-budget.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
 import { OutputFile } from '../output/output-file.ts'
+import { optionalPart, stoppable } from '../process/watchdog/watchdog.ts'
 import { UsageError } from '../usage-error.ts'
 import { junitReport, junitReportOfError } from './junit-report.ts'
 import { optionWarnings } from './option-warnings.ts'
@@ -90,15 +92,15 @@ async function runProgram(
   const options = withDefaults(given)
   const { bin = '', args = [], realTime: isRealTime = false } = options
   const { signal, notify } = job
-  const seconds =
-    given.budget === undefined ? Number.POSITIVE_INFINITY : budgetSecondsOf(given.budget)
+  const seconds = given.budget === undefined ? Infinity : budgetSecondsOf(given.budget)
   const search = isSearch(given) ? { seconds, options: given } : undefined
-  const system = given.system === undefined ? undefined : await loadSystem(given.system)
-  const planOf = await plansOf(given, system)
+  const loaded = await loadUnlessAborted(given, signal)
+  if (!loaded) return undefined
+  const { system, planOf } = loaded
   // Bad settings are refused before anything starts.
   const shard = given.shard === undefined ? undefined : shardIn(given.shard)
   const runs = shard ? runsOfShard(shard, options.runs) : options.runs
-  const firstPlan = planOf(0, true)
+  const firstPlan = await stoppable(() => planOf(0, true))
   for (const warning of optionWarnings(given, firstPlan, system?.nemeses)) notify(warning)
   const workload = workloadNamed(firstPlan.settings.workload).name
   const runner = new ProgramRunner({ program: system ?? bin, args, isRealTime, signal, notify })
@@ -106,24 +108,28 @@ async function runProgram(
     const store =
       given.store === undefined ? undefined : new TestStore(given.store, workload, notify, shard)
     await runner.prepare()
-    const outcome = await runTests(runner, {
-      runs,
-      planOf,
-      furtherPlansOf: furtherPlansOf(given, system),
-      replayOf,
-      isStoredPlan: given.plan !== undefined,
-      droppedInRealTime: droppedInRealTime(given),
-      search,
-      maxShrinkSeconds: options.shrink ? options.shrinkSeconds : 0,
-      listeners,
-      job,
-    })
+    const outcome = await stoppable(() =>
+      runTests(runner, {
+        runs,
+        planOf,
+        furtherPlansOf: furtherPlansOf(given, system),
+        replayOf,
+        isStoredPlan: given.plan !== undefined,
+        droppedInRealTime: droppedInRealTime(given),
+        search,
+        maxShrinkSeconds: options.shrink ? options.shrinkSeconds : 0,
+        listeners,
+        job,
+      }),
+    )
     const { shown, shrunk } = outcome
     if (shown === undefined) return undefined
     const replay = replayOf(shown.report.seed)
     const shrunkReplay = store && planCommand(given, store.path, shrunk)
     const subject = given.system ?? [bin, ...args].join(' ')
-    const explanation = explainTest(shrunk ?? shown, subject)
+    const explanation = await optionalPart('the violation was not explained', notify, () =>
+      explainTest(shrunk ?? shown, subject),
+    )
     const finding: Finding = {
       ...outcome,
       shown,
@@ -137,14 +143,9 @@ async function runProgram(
       storePath: store?.path,
       shard,
     }
-    const files = () => ({
-      'results.json': testJson(finding),
-      'report.html': testPage(finding),
-      ...(shrunk && { 'shrunk.json': planText(shrunk.run.plan) }),
-    })
     const write = () => {
       junit?.write(Buffer.from(junitReport(finding, replayOf)))
-      store?.write(shown.run, files())
+      store?.write(shown.run, storedFiles(finding))
     }
     return { finding, store: write }
   } catch (error) {
@@ -153,6 +154,23 @@ async function runProgram(
   } finally {
     runner.close()
   }
+}
+
+function storedFiles(finding: Finding) {
+  return {
+    'results.json': testJson(finding),
+    'report.html': testPage(finding),
+    ...(finding.shrunk && { 'shrunk.json': planText(finding.shrunk.run.plan) }),
+  }
+}
+
+/** A file may wait for ever while it loads, so an abort does not wait for it. */
+function loadUnlessAborted(given: TestOptions, signal: AbortSignal) {
+  const load = async () => {
+    const system = given.system === undefined ? undefined : await loadSystem(given.system)
+    return { system, planOf: await plansOf(given, system) }
+  }
+  return Promise.race([load(), once(signal, 'abort').then(() => undefined)])
 }
 
 /** A fresh checkout in CI seldom has the folder for reports, so it is created, as test runners do. */

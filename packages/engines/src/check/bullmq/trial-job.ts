@@ -1,6 +1,7 @@
 import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
 import { protocolErrorText } from '@quorate/core/model'
 import { count, text } from '@quorate/core/sweep/row-shape'
+import { isCodeStopped } from '../../process/watchdog/code-stopped.ts'
 import type { TrialResult, TrialTask } from '../trial-task.ts'
 
 /** A trial, as it waits in Redis. */
@@ -54,7 +55,7 @@ export async function performTrialJob(
 }
 
 function usageErrorText(error: unknown): string | undefined {
-  if ((error as NodeJS.ErrnoException | undefined)?.code === 'ERR_WORKER_OUT_OF_MEMORY')
+  if (isCodeStopped(error) && !error.location)
     return 'a worker ran out of memory in a trial: start it with NODE_OPTIONS=--max-old-space-size=MEGABYTES'
   // Compares names, since an error that comes from another thread has lost its class.
   const isUsers = error instanceof Error && ['UsageError', 'UnsoundProtocol'].includes(error.name)

@@ -202,10 +202,12 @@ function resultsFrom(data: unknown, tasks: readonly Task[], plan: SweepPlan): Re
       kind: which,
       message,
       inProtocol,
+      stop,
     } = (data[i] ?? {}) as { readonly [field: string]: unknown }
     if (which === 'crashed') {
       const cause = inProtocol === true ? ({ inProtocol } as const) : {}
-      return { kind: 'crashed', run, message: String(message), ...cause }
+      const stopped = stop === 'endless loop' || stop === 'full heap' ? ({ stop } as const) : {}
+      return { kind: 'crashed', run, message: String(message), ...cause, ...stopped }
     }
     const result = resultFrom(data[i])
     checkBelongs(result, plan)

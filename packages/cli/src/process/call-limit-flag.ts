@@ -1,0 +1,18 @@
+import { callLimitSeconds } from '@quorate/engines/input/call-limit'
+import type { Command } from 'commander'
+
+export function addCallLimit(command: Command): void {
+  command.option(
+    '--call-limit <time>',
+    'processor time after which one call of your code counts as an endless loop (default: 3s for a handler of a protocol, 30s for other code)',
+    (time) => callLimitSeconds(time, '--call-limit'),
+  )
+}
+
+/** Returns the flag's seconds, and hides the flag from the command's action, whose job has no such option. */
+export function takeCallLimit(command: Command): number | undefined {
+  const flags = command.opts<{ callLimit?: number }>()
+  const seconds = flags.callLimit
+  delete flags.callLimit
+  return seconds
+}
