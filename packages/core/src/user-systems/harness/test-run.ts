@@ -66,7 +66,7 @@ interface RunOptions extends RunListeners, Pick<NodeContext, 'spawn'> {
 /** A node broke the protocol, or reported a fact that violates a property. That ends the run. */
 export interface NodeFailure {
   /** Besides the causes that an adapter reports, the node may have failed its set-up, or sent a bad line, reply or fact. */
-  readonly kind: FailureCause['kind'] | 'set-up' | 'silent set-up' | 'line' | 'reply' | 'fact'
+  readonly kind?: FailureCause['kind'] | 'set-up' | 'silent set-up' | 'line' | 'reply' | 'fact'
   readonly exitCode?: number
   readonly property?: string | undefined
   readonly node: string

@@ -267,7 +267,7 @@ function keyOf(plan: TestPlan): string {
 /** Failures of nodes are all one property, so their kinds tell them apart. */
 function signatureOf({ run, report }: CheckedRun): string {
   const { failure } = run
-  return failure && !failure.property ? failure.kind : `${firstViolation(report)?.name}`
+  return `${failure && !failure.property ? failure.kind : firstViolation(report)?.name}`
 }
 
 /** The events of the history that show the violation. */

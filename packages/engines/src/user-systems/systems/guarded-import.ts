@@ -15,6 +15,7 @@ import {
   removeWrappers,
   wrap,
 } from '../virtual/javascript/files/binding.ts'
+import { trackDescriptors } from '../virtual/javascript/files/descriptors.ts'
 import { beforeEachChange, isDevice, realPathOf } from '../virtual/javascript/files/path-changes.ts'
 
 /** Other code of this process may write meanwhile, so the guard applies only in the context of the import. */
@@ -69,6 +70,7 @@ export async function importWithoutWrites<Exports>(
 }
 
 function addHooks(): void {
+  trackDescriptors()
   beforeEachChange((path) => guards.getStore()?.(path))
   for (const name of Object.keys(binding))
     if (/^[a-z]/.test(name) && typeof binding[name] === 'function') ignoreRefusals(name)

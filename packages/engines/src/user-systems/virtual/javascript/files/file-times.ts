@@ -2,7 +2,8 @@
 // can set the times of creation and of change. They are kept in memory, and equal the modification after a restart.
 
 import type { HarnessLink } from '../harness-link.ts'
-import { intercept, native, observe, observeOpens, type Path } from './binding.ts'
+import { intercept, native, observe, type Path } from './binding.ts'
+import { openedAs } from './descriptors.ts'
 import { absolute, type NodeDirectories } from './node-directories.ts'
 
 const { O_CREAT, O_TRUNC } = process.getBuiltinModule('node:fs').constants
@@ -28,18 +29,12 @@ export class FileTimes {
   readonly #link: HarnessLink
   readonly #directories: NodeDirectories
   readonly #startMicros: number
-  readonly #ownDescriptors = new Set<number>()
   readonly #byInode = new Map<number, KeptTimes>()
 
   constructor(link: HarnessLink, directories: NodeDirectories) {
     this.#link = link
     this.#directories = directories
     this.#startMicros = link.wallMicros
-  }
-
-  opened(fd: number, path: Path): void {
-    if (this.#isOwn(path)) this.#ownDescriptors.add(fd)
-    else this.#ownDescriptors.delete(fd)
   }
 
   created(path: Path): void {
@@ -84,9 +79,8 @@ export class FileTimes {
   }
 
   #isOwn(target: Target): boolean {
-    return typeof target === 'number'
-      ? this.#ownDescriptors.has(target)
-      : this.#directories.contain(target)
+    const path = typeof target === 'number' ? openedAs(target)?.path : target
+    return path !== undefined && this.#directories.contain(path)
   }
 
   #statsOf(target: Target): RawStats | undefined {
@@ -133,7 +127,6 @@ export function replaceFileTimes(times: FileTimes): void {
       }
     })
 
-  observeOpens((fd, path) => times.opened(fd, path))
   for (const name of ['open', 'openFileHandle'])
     mayCreate(name, (path: Path, flags: number) => (flags & (O_CREAT | O_TRUNC)) !== 0 && path)
   mayCreate('writeFileUtf8', (target: Target) => target)

@@ -1,4 +1,5 @@
-import { native, observeOpens, type Path, textOf, wrap } from './binding.ts'
+import { native, type Path, textOf, wrap } from './binding.ts'
+import { openedAs, rooted } from './descriptors.ts'
 
 const { O_CREAT, O_RDWR, O_TRUNC, O_WRONLY } = process.getBuiltinModule('node:fs').constants
 const { basename, dirname, isAbsolute, join, normalize, sep } =
@@ -24,15 +25,16 @@ export function beforeEachChange(check: (path: string) => void): void {
     if (/[\\/]\.{0,2}$/.test(whole)) ofContent(whole)
     else if (!isDevice(whole)) check(join(realPathOf(dirname(whole)), basename(whole)))
   }
-  const opened = new Map<number, string>()
-  observeOpens((fd, path) => opened.set(fd, rooted(textOf(path))))
 
   guard('open openFileHandle', (path: Path, flags: number) => {
     if (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) ofContent(path)
   })
   guard('writeFileUtf8', (target: Path | number) => typeof target === 'number' || ofContent(target))
   guard('chmod chown utimes', ofContent)
-  guard('fchmod fchown futimes', (fd: number) => opened.has(fd) && ofContent(opened.get(fd)!))
+  guard('fchmod fchown futimes', (fd: number) => {
+    const path = openedAs(fd)?.path
+    if (path !== undefined) ofContent(path)
+  })
   guard('copyFile cpSyncCheckPaths cpSyncOverrideFile', (_: Path, path: Path) => ofContent(path))
   guard('mkdtemp', (prefix: Path) => ofName(`${textOf(prefix)}XXXXXX`))
   guard('symlink', (_: Path, path: Path) => ofName(path))
@@ -66,11 +68,6 @@ export function realPathOf(given: Path, depth = 0): string {
 
 export function isDevice(path: Path): boolean {
   return device.test(normalize(textOf(path)))
-}
-
-/** Unlike `resolve`, this keeps each `..`, which may follow a link. */
-function rooted(path: string): string {
-  return isAbsolute(path) ? path : process.cwd() + sep + path
 }
 
 function hasEntry(path: Path): boolean {

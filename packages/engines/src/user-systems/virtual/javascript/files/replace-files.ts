@@ -3,6 +3,7 @@ import type { NodeSettings } from '../../lockstep/adapter.ts'
 import type { NodeState } from '../node-state.ts'
 import { scheduleFileWork } from '../thread-pool/file-work.ts'
 import { intercept, native, wrap } from './binding.ts'
+import { trackDescriptors } from './descriptors.ts'
 import { replaceFileTimes } from './file-times.ts'
 import { guardWrites } from './outside-writes.ts'
 import { warnOfProjectFiles } from './project-files.ts'
@@ -16,6 +17,7 @@ const fs = process.getBuiltinModule('node:fs')
 export async function replaceFiles(node: NodeState, settings: NodeSettings): Promise<void> {
   skipRealSyncs()
   splitJobs()
+  trackDescriptors()
   seedTemporaryNames(node)
   if (settings.reportsFiles) await reportFiles(node, settings.checksFileHooks ?? false)
   replaceFileTimes(node.fileTimes)

@@ -1,4 +1,5 @@
-import { observeOpens, type Path, textOf } from '../files/binding.ts'
+import { type Path, textOf } from '../files/binding.ts'
+import { openedAs } from '../files/descriptors.ts'
 
 const { basename } = process.getBuiltinModule('node:path')
 
@@ -16,22 +17,22 @@ const unremarkable = ['close', 'fstat']
 const withTwoPaths = ['rename', 'link', 'symlink', 'copyFile']
 const maxNameLength = 40
 
-type Describe = (name: string, args: readonly unknown[], error: unknown) => string | undefined
+/** Puts a native call of `node:fs` into words for a diagram: `mkdir lock (EEXIST)`. */
+export function callWords(
+  name: string,
+  [target, second]: readonly unknown[],
+  error: unknown,
+): string | undefined {
+  if (unremarkable.includes(name)) return undefined
+  const to = withTwoPaths.includes(name) ? ` to ${nameOf(second)}` : ''
+  const outcome = error ? ` (${Object(error).code})` : ''
+  return `${publicNames[name] ?? name} ${nameOf(target)}${to}${outcome}`
+}
 
-/** Returns a function that puts a native call of `node:fs` into words for a diagram: `mkdir lock (EEXIST)`. */
-export function callDescriber(): Describe {
-  const paths = new Map<unknown, Path>()
-  observeOpens((fd, path) => paths.set(fd, path))
-  const nameOf = (target: unknown): string => {
-    const path = typeof target === 'number' ? (paths.get(target) ?? `${target}`) : (target as Path)
-    return basename(textOf(path))
-      .slice(0, maxNameLength)
-      .replace(/\p{Cc}/gu, '?')
-  }
-  return (name, [target, second], error) => {
-    if (unremarkable.includes(name)) return undefined
-    const to = withTwoPaths.includes(name) ? ` to ${nameOf(second)}` : ''
-    const outcome = error ? ` (${Object(error).code})` : ''
-    return `${publicNames[name] ?? name} ${nameOf(target)}${to}${outcome}`
-  }
+function nameOf(target: unknown): string {
+  const path =
+    typeof target === 'number' ? (openedAs(target)?.path ?? `${target}`) : (target as Path)
+  return basename(textOf(path))
+    .slice(0, maxNameLength)
+    .replace(/\p{Cc}/gu, '?')
 }

@@ -1,14 +1,7 @@
 import type { Reporter } from '../../lockstep/step-report.ts'
-import {
-  binding,
-  isRequest,
-  type NativeCall,
-  observeOpens,
-  type Path,
-  textOf,
-  wrap,
-} from '../files/binding.ts'
-import { callDescriber } from './call-words.ts'
+import { binding, isRequest, type NativeCall, type Path, textOf, wrap } from '../files/binding.ts'
+import { openedAs } from '../files/descriptors.ts'
+import { callWords } from './call-words.ts'
 import { delayCallback, delayPromise } from './delayed-results.ts'
 import type { ThreadPool } from './thread-pool.ts'
 
@@ -49,17 +42,10 @@ interface Call {
 
 /** Runs the asynchronous calls of `node:fs` on the simulated thread pool. */
 export function scheduleFileWork(pool: ThreadPool, reporter: Reporter): void {
-  const describe = callDescriber()
   const noting = (name: string, args: unknown[]) => (error: unknown) => {
-    const words = describe(name, args, error)
+    const words = callWords(name, args, error)
     if (words !== undefined) reporter.noteFileCall(words)
   }
-  /** The files on which every write is a sync. */
-  const syncedFiles = new Set<unknown>()
-  observeOpens((fd, _, flags) => {
-    if (flags & (fs.constants.O_DSYNC | fs.constants.O_SYNC)) syncedFiles.add(fd)
-    else syncedFiles.delete(fd)
-  })
   /** The files that Node.js reads to import them. Newer versions do that synchronously, so it takes no time in any. */
   const modules = new Set<unknown>()
 
@@ -78,7 +64,7 @@ export function scheduleFileWork(pool: ThreadPool, reporter: Reporter): void {
           modules.add(handle.fd)
           return handle
         })
-      const isSync = syncs.includes(name) || (writes.includes(name) && syncedFiles.has(target))
+      const isSync = syncs.includes(name) || (writes.includes(name) && syncsEachWrite(target))
       const call = { isSync, start: () => real(...args), performed: noting(name, args) }
       return request ? calledBack(pool, request, 'oncomplete', call) : promised(pool, call)
     })
@@ -158,6 +144,11 @@ function isDescriptor(value: unknown): boolean {
 
 function isMode(value: unknown): boolean {
   return value == null || (typeof value === 'number' && value > -1 && value < 8)
+}
+
+function syncsEachWrite(fd: unknown): boolean {
+  const { O_DSYNC, O_SYNC } = fs.constants
+  return ((openedAs(fd)?.flags ?? 0) & (O_DSYNC | O_SYNC)) !== 0
 }
 
 function isImport(path: string): boolean {
