@@ -1,4 +1,4 @@
-// The short form of `npm run replica-search`: see "The search of embedded replicas" in CONTRIBUTING.md.
+// The short form of `npm run replica-search`: see README.md.
 import type { TestResult } from '@quorate/engines'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
