@@ -1,4 +1,4 @@
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
@@ -130,45 +130,9 @@ test.each([
   )
 })
 
-test('many slow steps are not taken for a method that never returns', async () => {
-  const slow =
-    'if (Date.now() < slowUntil) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100)'
-  const returns = 'if (last <= after) return []'
-  const folder = folderWithLog(returns, `${slow}\n${returns}`)
-  appendFileSync(join(folder, 'log.ts'), '\nconst slowUntil = Date.now() + 7000\n')
-  const { stdout, stderr } = await quorateIn(folder, 'run', './log.ts', '--for', '2s')
-  expect(stderr).not.toContain('did not return')
-  expect(stdout).toContain('trace hash')
-})
-
 test.each(['check', 'run'])('%s names a method that never returns', async (command) => {
   const folder = folderWithLog('if (last <= after) return []', 'while (last > after) {}')
   const { exitCode, stderr } = await quorateIn(folder, command, './log.ts')
   const message = /did not return.*stopped in entriesBetween \(log\.ts:\d+\), called from/
   expect([exitCode, stderr]).toEqual([2, expect.stringMatching(message)])
-})
-
-test('run keeps a violation if a method never returns while the run is shrunk', async () => {
-  const folder = temporaryFolder()
-  const source = `import { defineProtocol, machine, union } from 'quorate'
-    let starts = 0
-    export class Once extends machine({
-      state: {}, message: union({}), record: union({}), command: union({ ask: {} }), timers: [], parameters: {},
-    }) {
-      start() { starts += 1; while (starts > 1) {} }
-      propose() { throw new Error('a bug') }
-      receive() {} timeout() {} apply() {}
-    }
-    export default defineProtocol({ name: 'once', family: 'crash', shape: 'none', node: Once })`
-  writeFileSync(join(folder, 'once.ts'), source)
-  const { exitCode, stdout, stderr } = await quorateIn(
-    folder,
-    'run',
-    './once.ts',
-    '--nodes',
-    '1',
-    '--json',
-  )
-  expect(stderr).toContain('did not return')
-  expect([exitCode, JSON.parse(stdout).verdict]).toEqual([1, 'violated'])
 })

@@ -4,11 +4,13 @@ import { bundled } from '../../testing/command.ts'
 /** What the user's code does wrong. Each is one line of `mistake.mjs`. */
 const mistakes = {
   loop: 'for (;;);',
-  allocation: 'for (const kept = []; ; ) kept.push({ index: kept.length })',
+  allocation: 'for (const kept = []; ; ) kept.push(new Array(100).fill(0))',
   'loop of promises': 'void (async () => { for (;;) await null })()',
   'loop through the host': "for (;;) node.host.cancelTimer('tick')",
   'loop that says so': "for (writeFileSync('spinning', ''); ; );",
-  // These are no mistakes, given a limit of one second.
+  // These are no mistakes, given a limit that suits them.
+  'slow call that says so':
+    "if (calls === 1) compute(1), writeFileSync('computing', ''), compute(0.5)",
   'slow calls': 'if (calls <= 8) compute(0.4)',
   'blocked call':
     'if (calls === 1) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000)',
@@ -37,7 +39,6 @@ export function locationOf(mistake: Mistake): string {
 
 const protocol = (library: string) => `import { defineProtocol, machine, union } from '${library}'
 import { mistake } from './mistake.mjs'
-mistake('load')
 class Echo extends machine({
   state: {}, message: union({}), record: union({}), command: union({ ask: {} }), timers: ['tick'], parameters: {},
 }) {
@@ -58,12 +59,13 @@ export function faultyProject(): string {
   const fromMistake = "import { mistake } from './mistake.mjs'"
   return folderWith({
     'mistake.mjs': mistakeLines.join('\n'),
-    'protocol.mjs': protocol('quorate'),
+    'protocol.mjs': `${protocol('quorate')}mistake('load')`,
     'object.mjs': protocol(bundled('index.js').href),
     'log.mjs': `import { defineProtocol } from 'quorate'
-      import { raft } from 'quorate/protocols'
+      import { protocolNamed } from 'quorate/protocols'
       ${fromMistake}
       mistake('load')
+      const raft = protocolNamed('raft')
       class Mine extends raft.node { start() { mistake('handler', this); super.start() } }
       export default defineProtocol({ ...raft, name: 'mine', node: Mine })`,
     'chain.mjs': `import { defineChain } from 'quorate'

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { RedisServer } from '@quorate/engines/testing/redis-server'
 import { solvedExercise } from '../../exercises/testing/solved-exercise.ts'
-import { quorateIn } from '../../testing/command.ts'
+import { start } from '../../testing/command.ts'
 import { firstOfFreePorts } from '../../testing/consecutive-ports.ts'
 
 /** One way in which Quorate comes to run a user's code, in a `faultyProject`. */
@@ -22,7 +22,7 @@ export interface WayIn {
 }
 
 async function recordTrace(folder: string): Promise<string[]> {
-  await quorateIn(folder, 'run', './protocol.mjs', '--for', '1s', '--trace', 'run.trace')
+  await start(['run', './protocol.mjs', '--for', '1s', '--trace', 'run.trace'], {}, folder).result
   return ['run.trace']
 }
 
@@ -44,7 +44,7 @@ async function nodeAddresses(): Promise<string[]> {
 }
 
 const clientPort = async () => ['--port', String(await firstOfFreePorts(1))]
-const shortTest = '--for 1s --faults none'
+const shortTest = '--for 1s'
 const testSystem = `test ./system.mjs ${shortTest}`
 const linearizable = 'linearizable history.jsonl --model ./model.mjs'
 const onRedis = {

@@ -55,7 +55,7 @@ export function installProbe(
       if (!fail) return false
       const error = codeStopped(cause, currentLocation())
       clearAsyncContexts(error)
-      setImmediate(fail, error)
+      fail(error)
       return true
     },
     isInspectorOpen: () => process.getBuiltinModule('node:inspector').url() !== undefined,

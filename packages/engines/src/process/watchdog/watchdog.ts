@@ -1,8 +1,8 @@
 // Protects a job against a user's code that does not return or that fills the heap. A thread of its own samples the
 // job's threads through the inspector, so the code that calls the user's code needs no instrumentation.
 
-import { setInterval } from 'node:timers'
-import { setImmediate } from 'node:timers/promises'
+import { setImmediate, setInterval } from 'node:timers'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { jobCode } from '../../job-code.ts'
 import { oneLine } from '../../usage-error.ts'
 import { deferred } from '../deferred.ts'
@@ -13,6 +13,7 @@ import { WatchdogLink } from './watchdog-link.ts'
 
 /** The limit of processor time for one call of a user's code, in seconds. Undefined for the defaults. */
 type Limit = number | undefined
+/** Called just before the termination, which also drops all pending microtasks. */
 type Stopper = (error: CodeStopped) => void
 
 const heartbeatMs = 200
@@ -45,7 +46,7 @@ export async function withWatchdog<T>(limitSeconds: Limit, job: () => Promise<T>
  */
 export function watchProcess(limitSeconds: Limit, onStop: Stopper, supervisorFd?: number): void {
   beginJob(limitSeconds)
-  stoppers.set(jobCode(), [onStop])
+  stoppers.set(jobCode(), [(error) => setImmediate(onStop, error)])
   if (supervisorFd !== undefined) void link?.begin(supervisorFd)
 }
 
@@ -64,7 +65,7 @@ export async function expectUsersCode(): Promise<void> {
  */
 export async function stoppable<T>(part: () => T | Promise<T>): Promise<T> {
   // The part gets a stack of its own, and runs after the promises that wait for it have been connected.
-  return jobCode().watch ? await untilStopped(setImmediate().then(part)) : await part()
+  return jobCode().watch ? await untilStopped(nextTurn().then(part)) : await part()
 }
 
 /**
@@ -97,11 +98,18 @@ async function untilStopped<T>(work: Promise<T>): Promise<T> {
   const ofJob = stoppers.get(code) ?? []
   stoppers.set(code, ofJob)
   const { promise: stopped, reject } = deferred<never>()
-  ofJob.push(reject)
+  let isStopped = false
+  const stop: Stopper = (error) => {
+    isStopped = true
+    setImmediate(reject, error)
+  }
+  ofJob.push(stop)
   try {
-    return await Promise.race([work, stopped])
+    const result = await Promise.race([work, stopped])
+    // The work can still end if the stopped code was a promise that nobody awaits.
+    return isStopped ? await stopped : result
   } finally {
-    ofJob.splice(ofJob.indexOf(reject), 1)
+    ofJob.splice(ofJob.indexOf(stop), 1)
   }
 }
 
@@ -121,6 +129,8 @@ function prepareThread({ probeKey, state }: JobWatch): void {
 }
 
 /** Whoever has started the thread gets the error. */
-function endThread(error: CodeStopped): never {
-  throw error
+function endThread(error: CodeStopped): void {
+  setImmediate(() => {
+    throw error
+  })
 }
