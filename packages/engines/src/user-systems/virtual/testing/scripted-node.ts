@@ -53,7 +53,11 @@ export async function transcriptOf(
   while (next.micros <= 60e6) {
     const { micros, line } = next
     const wallMicros = wallOriginMicros + micros
-    const output = await node.step({ monotonicMicros: micros, wallMicros, line })
+    const {
+      cause: _cause,
+      incidents: _incidents,
+      ...output
+    } = await node.step({ monotonicMicros: micros, wallMicros, line })
     const { stdout, wakeMicros = Infinity, stderr: logged, fileOperations = [], ...ending } = output
     for (const text of stdout.split('\n').slice(0, -1)) lines.push(`${micros / 1000} ${text}`)
     stderr += logged

@@ -1,7 +1,7 @@
 // A thread that runs one node after another, each as a new instance of the same WebAssembly module.
 
 import { parentPort, workerData } from 'node:worker_threads'
-import { endOfProcess, openedSocket } from '@quorate/core/user-systems/protocol/lockstep'
+import type { openedSocket } from '@quorate/core/user-systems/protocol/lockstep'
 import type { NodeSettings } from '../lockstep/adapter.ts'
 import { SeededRandom } from '../lockstep/seeded-random.ts'
 import { clockCalls } from './clock-calls.ts'
@@ -47,10 +47,14 @@ function runNode({ seed, directory, reportsFiles }: NodeSettings): void {
   try {
     link.beginStep()
     instance.exports._start()
-    link.reporter.report(endOfProcess(0))
+    link.reporter.report(exitWith(0))
   } catch (error) {
     const { message, stack } = error as Error
-    const crash = { stderr: `${stack}\n`, ...endOfProcess(null, `a trap: ${message}`) }
+    const crash = {
+      stderr: `${stack}\n`,
+      failure: `was ended by a trap: ${message}`,
+      cause: { kind: 'signal' },
+    } as const
     const report = error instanceof NodeEnded ? error.report : crash
     if (report !== undefined) link.reporter.report(report)
   } finally {
@@ -58,8 +62,15 @@ function runNode({ seed, directory, reportsFiles }: NodeSettings): void {
   }
 }
 
+/** This thread has no conditions of Node.js, so it takes only types from our other packages. */
+function exitWith(exitCode: number) {
+  return { failure: `exited with code ${exitCode}`, cause: { kind: 'exit', exitCode } } as const
+}
+
 function actionOf(call: string): string {
-  return call.startsWith('sock_') ? openedSocket : `called WASI's ${call}`
+  return call.startsWith('sock_')
+    ? ('opened a socket' satisfies typeof openedSocket)
+    : `called WASI's ${call}`
 }
 
 function end(report: NodeEnded['report']): never {
@@ -93,7 +104,7 @@ function processCalls(
     args_get: contentsOf(argv),
     environ_sizes_get: sizesOf(environment),
     environ_get: contentsOf(environment),
-    proc_exit: (code: number) => end(endOfProcess(code)),
+    proc_exit: (code: number) => end(exitWith(code)),
     random_get(address: number, length: number) {
       random.fill(memory.bytes(address, length))
       return errno.success
