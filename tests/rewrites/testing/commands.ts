@@ -7,8 +7,8 @@ import { input, type Program, rewrittenCopy } from './rewritten-copy.ts'
 export interface CommandCase extends Program {
   /** `FILE` stands for the entry. */
   readonly command: string
-  /** The exit codes that are right. Every rewrite must give the same one. */
-  readonly exitCodes: readonly number[]
+  /** Every rewrite must give it too. */
+  readonly exitCode: number
   /** Whether CI has the time for it. */
   readonly isCheap?: true
 }
@@ -24,40 +24,40 @@ export const commandCases: readonly CommandCase[] = [
     files: protocol('register'),
     ownNames: ['stored', 'responders', 'isMajority', 'queried'],
     command: 'run FILE --for 2s',
-    exitCodes: [0],
+    exitCode: 0,
     isCheap: true,
   },
-  { files: protocol('broadcast'), command: 'run FILE --for 2s', exitCodes: [0] },
-  { files: protocol('lease-lock'), command: 'run FILE --for 5s', exitCodes: [0] },
+  { files: protocol('broadcast'), command: 'run FILE --for 2s', exitCode: 0 },
+  { files: protocol('lease-lock'), command: 'run FILE --for 5s', exitCode: 0 },
   {
     files: protocol('register'),
     ownNames: ['stored', 'responders', 'isMajority', 'queried'],
     command: 'check FILE --search deep --steps 5000 --threads 1',
-    exitCodes: [3],
+    exitCode: 3,
   },
   {
     // Its parameter declares no values, so the name of the parameter must stay.
     files: [input('rotating-log.mjs')],
     ownNames: ['base', 'total', 'added'],
     command: 'check FILE --steps 50000 --threads 1',
-    exitCodes: [1],
+    exitCode: 1,
     isCheap: true,
   },
-  { files: [input('deadlock.system.mjs')], command: oneRun, exitCodes: [1, 3], isCheap: true },
+  { files: [input('deadlock.system.mjs')], command: oneRun, exitCode: 1, isCheap: true },
   {
     files: [input('missing-setting.system.mjs')],
     command: oneRun,
-    exitCodes: [1, 2],
+    exitCode: 1,
     isCheap: true,
   },
   {
     files: [input('missing-database.system.mjs')],
     command: oneFault,
-    exitCodes: [2, 3],
+    exitCode: 2,
     isCheap: true,
   },
-  { files: system('register', 'server'), command: oneFault, exitCodes: [0] },
-  { files: system('editor', 'editor', 'server', 'synchronize'), command: oneFault, exitCodes: [0] },
+  { files: system('register', 'server'), command: oneFault, exitCode: 0 },
+  { files: system('editor', 'editor', 'server', 'synchronize'), command: oneFault, exitCode: 0 },
 ]
 
 export const titleOf = ({ command, files }: CommandCase) =>

@@ -7,7 +7,7 @@ export async function expectSameOutcome(
   rewrites: readonly RewriteName[],
 ): Promise<void> {
   const original = await outcomeOf(one, 'as written')
-  expect.soft(one.exitCodes, original.stderr).toContain(original.outcome.exitCode)
+  expect.soft(original.outcome.exitCode, original.stderr).toBe(one.exitCode)
   for (const rewrite of rewrites.filter((name) => name !== 'as written')) {
     const { outcome, stderr } = await outcomeOf(one, rewrite)
     expect.soft(outcome, `${rewrite}: ${stderr}`).toEqual(original.outcome)
