@@ -5,8 +5,8 @@ import {
   standardProperties,
 } from '@quorate/core/checkers/standard-properties'
 import { displayName } from '@quorate/core/model'
-import { worldShape } from '@quorate/core/model/world-shape'
 import { declarationTable } from '@quorate/core/user-protocols/declaration-table'
+import { worldShape } from '@quorate/core/worlds/world-shape'
 import { table, withTable } from './markdown-table.ts'
 
 export const protocolPage = join(import.meta.dirname, '../../docs/reference/protocol-definition.md')

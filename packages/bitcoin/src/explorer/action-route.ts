@@ -1,4 +1,4 @@
-import { capitalize } from '@quorate/core/model/caption-text'
+import { capitalize } from '@quorate/core/captions/caption-text'
 import { NotReversible } from '../control-errors.ts'
 import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'

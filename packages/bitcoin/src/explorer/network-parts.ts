@@ -1,6 +1,6 @@
 import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
+import { capitalize } from '@quorate/core/captions/caption-text'
 import { type Content, type Html, html } from '@quorate/core/diagram/html'
-import { capitalize } from '@quorate/core/model/caption-text'
 import { formatCoins } from '../network/coin-amount.ts'
 import type { NetworkStatus, Party, Payment } from '../network/network-status.ts'
 

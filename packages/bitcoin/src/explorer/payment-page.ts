@@ -1,7 +1,7 @@
 import { shortened } from '@quorate/core/base/shortened-text'
 import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
+import { capitalize } from '@quorate/core/captions/caption-text'
 import { type Content, html } from '@quorate/core/diagram/html'
-import { capitalize } from '@quorate/core/model/caption-text'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf, virtualSize } from '../policy/fees.ts'

@@ -1,7 +1,7 @@
+import { listText } from '@quorate/core/captions/caption-text'
 import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
 import { pluralize } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
-import { listText } from '@quorate/core/model/caption-text'
 import { becauseInWorld, type CheckReport } from '@quorate/engines/check/check-report'
 import type { CheckSubject } from '@quorate/engines/check/check-subject'
 

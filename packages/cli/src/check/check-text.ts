@@ -1,7 +1,7 @@
 import { styleText } from 'node:util'
+import { listText } from '@quorate/core/captions/caption-text'
 import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
-import { listText } from '@quorate/core/model/caption-text'
 import { statusOf } from '@quorate/core/model/verdict'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import { canProve, certaintyText } from '@quorate/engines/check/certainty-text'

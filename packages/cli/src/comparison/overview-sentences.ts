@@ -1,6 +1,6 @@
 import { durationText } from '@quorate/core/base/quantity'
+import { listText } from '@quorate/core/captions/caption-text'
 import type { Compared, Comparison } from '@quorate/core/experiments'
-import { listText } from '@quorate/core/model/caption-text'
 import { protocolNamed } from '@quorate/core/protocols'
 import { perSecondText } from '@quorate/engines/comparison/comparison-rows'
 import { isOpen } from './overview-table.ts'

@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
+import { capitalize, numberInWords } from '@quorate/core/captions/caption-text'
 import { type Compared, type Comparison, pluralize } from '@quorate/core/experiments'
-import { capitalize, numberInWords } from '@quorate/core/model/caption-text'
 import { placedNodesOf } from '@quorate/engines/comparison/placed-nodes'
 import { inColumns, labelled, shortened, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'

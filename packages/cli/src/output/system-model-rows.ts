@@ -1,7 +1,7 @@
 import { timeSpan } from '@quorate/core/base/quantity'
+import { listText } from '@quorate/core/captions/caption-text'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import type { Protocol, Role } from '@quorate/core/model'
-import { listText } from '@quorate/core/model/caption-text'
 import { channelFaultsOf } from '@quorate/core/model/channels'
 import { maxFaultyOf } from '@quorate/core/system-model/node-faults'
 import { assignmentsOf, countsOf } from '@quorate/core/system-model/role-assignment'

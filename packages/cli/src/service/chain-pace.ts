@@ -1,7 +1,7 @@
 import type { NodeOptions } from '@quorate/cluster'
 import { timeSpan } from '@quorate/core/base/quantity'
 import { formatInteger } from '@quorate/core/experiments'
-import { blockIntervalOf } from '@quorate/core/model/block-interval'
+import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
 
 /** A user would take a chain with a longer interval for a stalled one. */
 const longIntervalMicros = 60_000_000

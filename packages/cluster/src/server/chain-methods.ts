@@ -1,6 +1,6 @@
 import { microsPerMillisecond, type Protocol } from '@quorate/core/model'
-import { blockIntervalOf } from '@quorate/core/model/block-interval'
 import { chainStateOf } from '@quorate/core/model/chain-state'
+import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
 import type { NodeOptions } from '../config/node-options.ts'
 import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { ProcessHost } from '../host/process-host.ts'

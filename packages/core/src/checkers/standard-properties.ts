@@ -1,5 +1,5 @@
-import { hasBlockInterval } from '../model/block-interval.ts'
 import type { Protocol } from '../model/index.ts'
+import { hasBlockInterval } from '../system-model/block-interval.ts'
 
 type Declaration = Pick<Protocol, 'shape' | 'family' | 'requests' | 'model' | 'monitors' | 'goals'>
 

@@ -1,7 +1,7 @@
 import { timeSpan } from '../base/quantity.ts'
+import { listText } from '../captions/caption-text.ts'
 import { commandWords } from '../checkers/value-text.ts'
 import { outputText, replyText } from '../experiments/words/output-words.ts'
-import { listText } from '../model/caption-text.ts'
 import type { OpeningEvent } from '../model/check-world.ts'
 import type { NodeId } from '../model/identity.ts'
 import type { AnyNode } from '../model/machine.ts'

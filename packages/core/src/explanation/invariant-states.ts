@@ -1,5 +1,5 @@
+import { listText } from '../captions/caption-text.ts'
 import { goalNamed } from '../checkers/specification/goals.ts'
-import { listText } from '../model/caption-text.ts'
 import type { AnyNode, Invariant, NodeId, Protocol } from '../model/index.ts'
 import { type NodeRoles, nodeName } from '../model/roles.ts'
 import type { FieldObject } from '../model/schema/type.ts'

@@ -1,5 +1,5 @@
+import { listText } from '../captions/caption-text.ts'
 import { valueWords } from '../diagram/value-words.ts'
-import { listText } from '../model/caption-text.ts'
 import type { AnyNode, AnyNodeClass } from '../model/machine.ts'
 import type { FieldObject } from '../model/schema/type.ts'
 

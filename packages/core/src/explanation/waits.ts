@@ -1,6 +1,6 @@
+import { listText } from '../captions/caption-text.ts'
 import { type Row, singleRowsOf } from '../diagram/diagram-rows.ts'
 import { cycleNote, laneList, type MessageDiagram, outagesOf } from '../diagram/message-diagram.ts'
-import { listText } from '../model/caption-text.ts'
 
 /**
  * Says what the participants of a stalled run do at its end: who is down, who keeps sending what without getting

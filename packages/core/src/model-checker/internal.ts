@@ -3,7 +3,7 @@
  * @internal
  */
 
-export { worldFrom } from '../model/world-shape.ts'
+export { worldFrom } from '../worlds/world-shape.ts'
 export { looksLikeCounterexample } from './counterexample/counterexample.ts'
 export {
   type CounterexampleReplay,

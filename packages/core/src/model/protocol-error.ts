@@ -1,6 +1,6 @@
 import { isError } from '../base/realms.ts'
+import { sourceLocationOf } from '../base/source-location.ts'
 import { describeValue } from './schema/mismatch.ts'
-import { sourceLocationOf } from './source-location.ts'
 
 /**
  * A mistake in a user's protocol that leaves a run or a search without a verdict, such as a checker

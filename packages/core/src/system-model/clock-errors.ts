@@ -1,8 +1,8 @@
 import type { Random } from '../base/random.ts'
 import { extendsBuiltIn } from '../model/built-in-parts.ts'
-import { isDerived } from '../model/derived-members.ts'
 import type { CheckWorld, Micros, NodeId, Protocol } from '../model/index.ts'
 import { nodeName } from '../model/roles.ts'
+import { isDerived } from './derived-members.ts'
 import { rolesOfNodes } from './role-assignment.ts'
 
 /** A simulated clock cannot drift more. */

@@ -1,5 +1,5 @@
-import { isDerived } from '../model/derived-members.ts'
 import type { Protocol } from '../model/index.ts'
+import { isDerived } from './derived-members.ts'
 import { assignmentsOf, rolesOfNodes } from './role-assignment.ts'
 
 export type SizeDeclaration = Pick<

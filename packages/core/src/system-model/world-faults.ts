@@ -1,6 +1,6 @@
 import { channelFaultsOf } from '../model/channels.ts'
-import { hasDelayBound } from '../model/delay-bound.ts'
 import type { NodeId, Protocol } from '../model/index.ts'
+import { hasDelayBound } from './delay-bound.ts'
 import { hasNodesThat, nodesThat, toleratedAmong } from './node-faults.ts'
 import { rolesOfNodes } from './role-assignment.ts'
 

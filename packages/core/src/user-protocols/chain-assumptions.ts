@@ -1,8 +1,8 @@
 import { finality } from '../checkers/standard-properties.ts'
 import type { Awaited, CheckWorld, Protocol } from '../model/index.ts'
-import { positionsFor } from '../model/world-positions.ts'
 import type { ClusterSizes, SizeDeclaration } from '../system-model/cluster-sizes.ts'
 import type { FaultDeclaration } from '../system-model/world-faults.ts'
+import { positionsFor } from '../worlds/world-positions.ts'
 
 /** The members of a chain from which its worlds are derived. */
 export type ChainDeclaration = SizeDeclaration &

@@ -1,7 +1,7 @@
 import type { JsonShape } from '../base/json-shape.ts'
 import type { DeprecatedMember } from '../model/deprecated-members.ts'
 import { designAxes, type Protocol } from '../model/index.ts'
-import { worldShape } from '../model/world-shape.ts'
+import { worldShape } from '../worlds/world-shape.ts'
 
 export const families = ['crash', 'byzantine', 'proof-of-work', 'proof-of-stake', 'model'] as const
 export const shapes = ['decision', 'log', 'chain', 'none'] as const

@@ -1,5 +1,5 @@
 import { didYouMean } from '../base/nearest-name.ts'
-import { listText } from '../model/caption-text.ts'
+import { listText } from '../captions/caption-text.ts'
 import type { AnyNode, Protocol } from '../model/index.ts'
 import { type Role, type Roles, roleOf } from '../model/roles.ts'
 import { maxFaultyOf } from '../system-model/node-faults.ts'

@@ -1,4 +1,4 @@
-import { listText } from '../model/caption-text.ts'
+import { listText } from '../captions/caption-text.ts'
 import { channelFaultsOf } from '../model/channels.ts'
 import type { Protocol } from '../model/index.ts'
 import { hasNodesThat } from '../system-model/node-faults.ts'

@@ -5,7 +5,6 @@ import {
   kindOfCommand,
 } from '../checkers/specification/own-commands.ts'
 import type { CheckWorld, Protocol, WorldBounds } from '../model/index.ts'
-import { positionsFor } from '../model/world-positions.ts'
 import {
   ClusterSizes,
   maxSearchedNodes,
@@ -17,6 +16,7 @@ import {
   type FaultDeclaration,
   worldFaultsOf,
 } from '../system-model/world-faults.ts'
+import { positionsFor } from '../worlds/world-positions.ts'
 import type { ChainDeclaration } from './chain-assumptions.ts'
 import { defaultChainWorlds } from './default-chain-worlds.ts'
 

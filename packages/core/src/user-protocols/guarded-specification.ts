@@ -4,9 +4,9 @@ import { didYouMean } from '../base/nearest-name.ts'
 import { isPlainObject } from '../base/realms.ts'
 import { standardRowsOf } from '../checkers/standard-properties.ts'
 import type { CommandModel, LivenessGoal, Monitor, Protocol, Type } from '../model/index.ts'
-import { copyPlain, plainKey } from '../model/plain-content.ts'
 import { checkMatches, describeValue } from '../model/schema/mismatch.ts'
 import { observerMethods } from '../model/specification.ts'
+import { copyPlain, plainKey } from '../plain-data/plain-content.ts'
 import { Guard, isOfType, type ResultCheck, wrongResult } from './guard.ts'
 
 type Declaration = Partial<Protocol> &

@@ -7,8 +7,8 @@ import {
   type ParameterValues,
   Random,
 } from '@quorate/core/model'
-import { blockIntervalOf } from '@quorate/core/model/block-interval'
 import type { Examined } from '@quorate/core/model/verdict'
+import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
 import { sleepUnlessAborted } from '../process/sleep.ts'
 import { maxOutageMs, whyFinalityMayFail } from './chain-model.ts'
 import { ChainOutputs, type NodeReversal } from './chain-outputs.ts'

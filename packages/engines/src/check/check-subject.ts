@@ -3,9 +3,6 @@ import { promisesResults } from '@quorate/core/checkers/standard-properties'
 import { pluralize } from '@quorate/core/experiments'
 import type { LivenessGoal } from '@quorate/core/model'
 import { displayName, type Goal, type Protocol } from '@quorate/core/model'
-import { hasDelayBound } from '@quorate/core/model/delay-bound'
-import { isDerived } from '@quorate/core/model/derived-members'
-import { refusesSize, withWorldDefaults } from '@quorate/core/model/world-parameters'
 import {
   type CheckWorld,
   type ExploreOptions,
@@ -22,7 +19,10 @@ import { hasSafetyProperty } from '@quorate/core/model-checker/setup/world-optio
 import { type Variant, variantNamed } from '@quorate/core/protocols'
 import { didYouMean } from '@quorate/core/settings'
 import { ClusterSizes, maxSearchedNodes } from '@quorate/core/system-model/cluster-sizes'
+import { hasDelayBound } from '@quorate/core/system-model/delay-bound'
+import { isDerived } from '@quorate/core/system-model/derived-members'
 import { defaultWorlds } from '@quorate/core/user-protocols/default-worlds'
+import { refusesSize, withWorldDefaults } from '@quorate/core/worlds/world-parameters'
 import { readDataFile } from '../run/scenario-file.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { limited, type SearchLimits } from './search-limits.ts'

@@ -1,5 +1,5 @@
+import { listText } from '@quorate/core/captions/caption-text'
 import { pluralize } from '@quorate/core/experiments'
-import { listText } from '@quorate/core/model/caption-text'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import type { CheckSubject } from './check-subject.ts'
 import type { SearchedWorld } from './search-world.ts'

@@ -1,6 +1,6 @@
 import type { CheckWorld, ParameterDeclaration } from '@quorate/core/model'
-import { isGuessed } from '@quorate/core/model/small-counts'
 import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
+import { isGuessed } from '@quorate/core/worlds/small-counts'
 import type { CheckSubject } from './check-subject.ts'
 import type { DeepOutcome } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'

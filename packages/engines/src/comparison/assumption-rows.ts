@@ -1,4 +1,5 @@
 import { durationText, percentText } from '@quorate/core/base/quantity'
+import { listText } from '@quorate/core/captions/caption-text'
 import {
   byteCount,
   type Compared,
@@ -7,7 +8,6 @@ import {
   pluralize,
   timeSpan,
 } from '@quorate/core/experiments'
-import { listText } from '@quorate/core/model/caption-text'
 import { isChain } from './comparison-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'
 import { systemDefaultsSentences } from './system-sentences.ts'

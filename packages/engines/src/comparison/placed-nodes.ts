@@ -1,5 +1,5 @@
+import { listText } from '@quorate/core/captions/caption-text'
 import { type Comparison, pluralize } from '@quorate/core/experiments'
-import { listText } from '@quorate/core/model/caption-text'
 
 /** The nodes in one location of the network, by their role. */
 export interface PlacedNodes {

@@ -1,7 +1,7 @@
 import { durationText, percentText } from '@quorate/core/base/quantity'
+import { listText } from '@quorate/core/captions/caption-text'
 import type { Loss } from '@quorate/core/comparison/compared'
 import type { Compared, Comparison } from '@quorate/core/experiments'
-import { listText } from '@quorate/core/model/caption-text'
 import { hasClients, isChain } from './comparison-rows.ts'
 import { lossName, ofKind, worstLossOf } from './loss-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'

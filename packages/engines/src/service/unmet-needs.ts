@@ -5,8 +5,8 @@ import {
   type ParameterValues,
   type Protocol,
 } from '@quorate/core/model'
-import { blockIntervalOf } from '@quorate/core/model/block-interval'
 import { channelFaultsOf } from '@quorate/core/model/channels'
+import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
 import { hasNodesThat } from '@quorate/core/system-model/node-faults'
 
 /** Why a protocol cannot run as processes, as the rest of a sentence; undefined if it can. */

@@ -1,4 +1,4 @@
-import { listText } from '@quorate/core/model/caption-text'
+import { listText } from '@quorate/core/captions/caption-text'
 import { type NodeRoles, nodeName } from '@quorate/core/model/roles'
 import {
   deploymentOf,

@@ -1,8 +1,8 @@
 import { secondsText, timeSpan } from '@quorate/core/base/quantity'
+import { nodesText } from '@quorate/core/captions/caption-text'
 import { pluralize } from '@quorate/core/experiments'
 import type { Explanation } from '@quorate/core/explanation/explanation'
 import { displayName } from '@quorate/core/model'
-import { nodesText } from '@quorate/core/model/caption-text'
 import { statusOf } from '@quorate/core/model/verdict'
 import { propertyFinding, propertyResult } from '@quorate/core/user-systems/history/properties'
 import type {

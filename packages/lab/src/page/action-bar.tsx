@@ -1,6 +1,6 @@
 import { useComputed } from '@preact/signals'
+import { capitalize } from '@quorate/core/captions/caption-text'
 import type { NodeId } from '@quorate/core/model'
-import { capitalize } from '@quorate/core/model/caption-text'
 import { nodeName } from '@quorate/core/model/roles'
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'

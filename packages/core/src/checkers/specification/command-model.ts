@@ -1,7 +1,7 @@
 import { fromHex, toHex } from '../../base/hex.ts'
 import { encode, type Protocol, type Type } from '../../model/index.ts'
-import { copyPlainParts, copyWithoutAliases, plainKey } from '../../model/plain-content.ts'
 import type { CommandModel } from '../../model/specification.ts'
+import { copyPlainParts, copyWithoutAliases, plainKey } from '../../plain-data/plain-content.ts'
 import type { Operation } from '../history.ts'
 import {
   decideLinearizability,

@@ -1,6 +1,7 @@
 /** What an author has declared must be exercised before a check may say that it held. */
+
+import { listText } from '../../captions/caption-text.ts'
 import { extendsBuiltIn } from '../../model/built-in-parts.ts'
-import { listText } from '../../model/caption-text.ts'
 import { displayName, type Protocol } from '../../model/index.ts'
 import type { Examined } from '../../model/verdict.ts'
 import { type StandardProperty, standardProperties } from '../standard-properties.ts'

@@ -1,5 +1,5 @@
-import { exactKey } from '../../model/exact-key.ts'
-import { plainKey } from '../../model/plain-content.ts'
+import { exactKey } from '../../plain-data/exact-key.ts'
+import { plainKey } from '../../plain-data/plain-content.ts'
 
 /** A state of a user's model. */
 export interface ModelState {

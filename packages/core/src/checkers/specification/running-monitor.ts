@@ -1,6 +1,4 @@
-import { exactKey } from '../../model/exact-key.ts'
 import type { NodeId, Outcome, Protocol, RequestId } from '../../model/index.ts'
-import { copyPlainParts, copyWithoutAliases, plainKey } from '../../model/plain-content.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
 import {
   type Monitor,
@@ -10,6 +8,8 @@ import {
   type Unchecked,
 } from '../../model/specification.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
+import { exactKey } from '../../plain-data/exact-key.ts'
+import { copyPlainParts, copyWithoutAliases, plainKey } from '../../plain-data/plain-content.ts'
 import { decodedResult, kindOfCommand } from './own-commands.ts'
 import { resultWords } from './request-text.ts'
 

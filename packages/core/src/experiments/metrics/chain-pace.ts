@@ -1,6 +1,6 @@
-import { blockIntervalOf } from '../../model/block-interval.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import type { World } from '../../simulator/world.ts'
+import { blockIntervalOf } from '../../system-model/block-interval.ts'
 import { steadyFlawText } from '../../user-chains/pace/pace-text.ts'
 import { difficultyRangeOf } from '../../user-chains/pace/steady-pace.ts'
 import type { RulesNode } from '../../user-chains/rules-node.ts'

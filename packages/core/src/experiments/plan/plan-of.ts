@@ -1,9 +1,6 @@
 import { defineProtocol } from '#define-protocol'
 import { declaresCommands, hasOwnCommands } from '../../checkers/specification/own-commands.ts'
-import { blockIntervalOf } from '../../model/block-interval.ts'
 import { channelFaultsOf } from '../../model/channels.ts'
-import { hasExactClocksByDefault, looseClocks } from '../../model/default-clocks.ts'
-import { hasDelayBound } from '../../model/delay-bound.ts'
 import {
   type Awaited,
   type Micros,
@@ -31,6 +28,9 @@ import { parseRequestSize } from '../../simulator/sizes.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep, parseStep } from '../../simulator/steps/step-spec.ts'
 import { parseCommandName } from '../../simulator/workload/command-names.ts'
+import { blockIntervalOf } from '../../system-model/block-interval.ts'
+import { hasExactClocksByDefault, looseClocks } from '../../system-model/default-clocks.ts'
+import { hasDelayBound } from '../../system-model/delay-bound.ts'
 import type { ProtocolDeclaration } from '../../user-protocols/define-protocol.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { clientsOf } from '../clients/clients.ts'

@@ -1,10 +1,10 @@
 import { hasOnlyOwnCommands } from '../../checkers/specification/own-commands.ts'
 import { extendsBuiltIn } from '../../model/built-in-parts.ts'
 import { channelFaultsOf } from '../../model/channels.ts'
-import { isDerived } from '../../model/derived-members.ts'
 import type { Protocol, Random } from '../../model/index.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import { drawExtremeDrifts, extremeClockErrors } from '../../system-model/clock-errors.ts'
+import { isDerived } from '../../system-model/derived-members.ts'
 import type { Scenario } from './scenario.ts'
 
 // The declaration does not say how long a lease is, so these durations cover leases of up to about a minute.

@@ -1,7 +1,7 @@
 import { goalsOf } from '../../checkers/specification/goals.ts'
 import { hasOwnCommands } from '../../checkers/specification/own-commands.ts'
-import { hasExactClocksByDefault } from '../../model/default-clocks.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
+import { hasExactClocksByDefault } from '../../system-model/default-clocks.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { propertiesKnown } from '../verdict/properties.ts'

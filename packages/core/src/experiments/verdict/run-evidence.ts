@@ -1,10 +1,10 @@
-import { hasDelayBound } from '../../model/delay-bound.ts'
 import { type Evidence, type SometimesCondition, witnesses } from '../../model/evidence.ts'
 import type { AnyNode, Checker, Moment, NodeId, Output } from '../../model/index.ts'
 import { ConflictingMessages } from '../../simulator/conflicting-messages.ts'
 import { SeenChannelFaults } from '../../simulator/network/seen-channel-faults.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import type { World } from '../../simulator/world.ts'
+import { hasDelayBound } from '../../system-model/delay-bound.ts'
 import { InvariantChecker } from '../../user-protocols/invariant-checker.ts'
 import type { Plan } from '../plan/plan.ts'
 

@@ -2,8 +2,8 @@ import { goalNamed } from '../../checkers/specification/goals.ts'
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import type { Protocol } from '../../model/protocol.ts'
-import { worldFrom } from '../../model/world-shape.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
+import { worldFrom } from '../../worlds/world-shape.ts'
 import {
   defaultMaxSteps,
   FairContinuation,

@@ -1,7 +1,7 @@
 import { Random } from '../../base/random.ts'
 import type { CheckWorld } from '../../model/index.ts'
-import { refusesSize, withWorldDefaults } from '../../model/world-parameters.ts'
 import { ClusterSizes, maxSearchedNodes } from '../../system-model/cluster-sizes.ts'
+import { refusesSize, withWorldDefaults } from '../../worlds/world-parameters.ts'
 import { deepWorld, hasDerivedWorlds, type WorldKind } from './deep-worlds.ts'
 import {
   completion,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { CheckWorld, Protocol } from '../../model/index.ts'
-import { worldFrom } from '../../model/world-shape.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
+import { worldFrom } from '../../worlds/world-shape.ts'
 import { worldOptions } from '../index.ts'
 import { settingOf } from '../setup/setting.ts'
 import { defaultDeepSteps, type Trial, trialsOf } from './trials.ts'

@@ -1,8 +1,8 @@
 import type { Conflict, RunningMonitor } from '../../checkers/specification/running-monitor.ts'
 import type { Micros, NodeId, Outcome, RequestId } from '../../model/index.ts'
-import { copyPlain, plainKey } from '../../model/plain-content.ts'
 import { mixText } from '../../model/schema/index.ts'
 import type { MonitorEvent } from '../../model/specification.ts'
+import { copyPlain, plainKey } from '../../plain-data/plain-content.ts'
 import type { Identity } from '../node/value-table.ts'
 import type { HistoryInvariant, HistoryVariable, Observation } from './history.ts'
 

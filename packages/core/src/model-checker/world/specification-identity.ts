@@ -1,7 +1,7 @@
-import { exactKey } from '../../model/exact-key.ts'
 import type { NodeId } from '../../model/index.ts'
-import { plainKey } from '../../model/plain-content.ts'
 import { mix, mixText } from '../../model/schema/index.ts'
+import { exactKey } from '../../plain-data/exact-key.ts'
+import { plainKey } from '../../plain-data/plain-content.ts'
 import type { Identity } from '../node/value-table.ts'
 import type { MonitorStates } from './monitor-history.ts'
 

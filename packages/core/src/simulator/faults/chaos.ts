@@ -1,7 +1,7 @@
 import type { Random } from '../../base/random.ts'
 import { channelFaultsOf } from '../../model/channels.ts'
-import { hasDelayBound } from '../../model/delay-bound.ts'
 import type { Micros, NodeId, Protocol } from '../../model/index.ts'
+import { hasDelayBound } from '../../system-model/delay-bound.ts'
 import type { Fault, FaultAction, Target } from './fault.ts'
 
 /** The limits of a chaos run, derived from the protocol's declaration. */

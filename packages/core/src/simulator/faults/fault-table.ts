@@ -1,5 +1,5 @@
 import { percentText, timeSpan } from '../../base/quantity.ts'
-import { listText } from '../../model/caption-text.ts'
+import { listText } from '../../captions/caption-text.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import { type NodeRoles, nodeName } from '../../model/roles.ts'
 import { dropSent, resetConnections } from '../in-flight/lost-in-flight.ts'

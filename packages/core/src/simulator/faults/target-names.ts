@@ -1,4 +1,4 @@
-import { listText } from '../../model/caption-text.ts'
+import { listText } from '../../captions/caption-text.ts'
 import { membersOf, type NodeId } from '../../model/index.ts'
 
 /** The declared role with this name. Settings arrive in lower case, but roles may have capitals. */

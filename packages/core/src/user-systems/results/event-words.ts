@@ -1,5 +1,5 @@
+import { listText } from '../../captions/caption-text.ts'
 import { faultEndWords } from '../../experiments/words/run-words.ts'
-import { listText } from '../../model/caption-text.ts'
 import { type NodeRoles, nodeName } from '../../model/roles.ts'
 import { faultText } from '../../simulator/faults/fault-table.ts'
 import { shortened } from '../harness/message.ts'

@@ -1,5 +1,5 @@
 import { pluralize, secondsText } from '../../base/quantity.ts'
-import { listText } from '../../model/caption-text.ts'
+import { listText } from '../../captions/caption-text.ts'
 import { examined } from '../../model/verdict.ts'
 import type { Holders } from '../harness/holders/holders.ts'
 import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'

@@ -1,6 +1,6 @@
+import { capitalize } from '../../captions/caption-text.ts'
 import { singleRowsOf } from '../../diagram/diagram-rows.ts'
 import { rowWords } from '../../diagram/row-words.ts'
-import { capitalize } from '../../model/caption-text.ts'
 import { displayName } from '../../model/display-name.ts'
 import type { Micros } from '../../model/index.ts'
 import type { NodeRoles } from '../../model/roles.ts'

@@ -2,9 +2,10 @@
  * Looks for signs that a specification does not say what its author meant. Each sign also occurs in specifications
  * that work, so a remark never changes the verdict.
  */
+
+import { listText } from '@quorate/core/captions/caption-text'
 import { goalsOf } from '@quorate/core/checkers/specification/goals'
 import type { Monitor, Protocol, Type } from '@quorate/core/model'
-import { listText } from '@quorate/core/model/caption-text'
 import { observerMethods } from '@quorate/core/model/specification'
 import { compiledCode } from '../../user-files/job-files.ts'
 import { type LinesNeverRun, linesNeverRunText } from '../../user-files/lines-never-run.ts'

@@ -7,12 +7,12 @@ import { faultsEndOf } from '@quorate/core/experiments/plan/derived-settings'
 import { driftFaults } from '@quorate/core/experiments/scenario/extreme-settings'
 import type { Micros, NodeId, Protocol } from '@quorate/core/model'
 import { channelFaultsOf } from '@quorate/core/model/channels'
-import { hasDelayBound } from '@quorate/core/model/delay-bound'
 import { variantNamed } from '@quorate/core/protocols'
 import type { SentMessage } from '@quorate/core/simulator/causes'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import { drawExtremeDrifts, extremeClockErrors } from '@quorate/core/system-model/clock-errors'
 import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
+import { hasDelayBound } from '@quorate/core/system-model/delay-bound'
 import { crashModelsOf, mustOutlast } from '@quorate/core/system-model/node-faults'
 import {
   type AimedCrash,

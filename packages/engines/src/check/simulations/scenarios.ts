@@ -8,16 +8,16 @@ import {
 import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
 import type { Protocol } from '@quorate/core/model'
-import { blockIntervalOf } from '@quorate/core/model/block-interval'
 import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
 import { channelFaultsOf } from '@quorate/core/model/channels'
-import { hasDelayBound } from '@quorate/core/model/delay-bound'
-import { smallCounts } from '@quorate/core/model/small-counts'
-import { drawValuesToTry } from '@quorate/core/model/values-to-try'
 import { variantNamed } from '@quorate/core/protocols'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
+import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
 import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
+import { hasDelayBound } from '@quorate/core/system-model/delay-bound'
 import { crashModelsOf, toleratedAmong } from '@quorate/core/system-model/node-faults'
+import { smallCounts } from '@quorate/core/worlds/small-counts'
+import { drawValuesToTry } from '@quorate/core/worlds/values-to-try'
 
 /** What all simulations of a check have in common. */
 export interface SimulationSubject {

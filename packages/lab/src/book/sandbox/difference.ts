@@ -1,4 +1,4 @@
-import { listText } from '@quorate/core/model/caption-text'
+import { listText } from '@quorate/core/captions/caption-text'
 import { values } from '../kit/values.ts'
 import { protocolTitles, stranger } from './network/actions.ts'
 import { isForked, isSpentTwice, nodesWith, type Snapshot } from './network/snapshot.ts'

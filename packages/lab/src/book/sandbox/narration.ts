@@ -1,6 +1,6 @@
 import { pluralize } from '@quorate/core/base/quantity'
+import { capitalize, listText } from '@quorate/core/captions/caption-text'
 import type { NodeId } from '@quorate/core/model'
-import { capitalize, listText } from '@quorate/core/model/caption-text'
 import { quorumOf } from '@quorate/core/protocols/pbft/quorum'
 import { type Value, values } from '../kit/values.ts'
 import { type Action, allNodes, members, samsNode, sides, stranger } from './network/actions.ts'

@@ -1,6 +1,6 @@
 import { pluralize } from '@quorate/core/base/quantity'
+import { capitalize } from '@quorate/core/captions/caption-text'
 import type { NodeId } from '@quorate/core/model'
-import { capitalize } from '@quorate/core/model/caption-text'
 import { Switch } from '../kit/game-controls.tsx'
 import { type Value, values } from '../kit/values.ts'
 import { payees } from '../landing/payees.ts'

@@ -1,4 +1,4 @@
-import { capitalize } from '@quorate/core/model/caption-text'
+import { capitalize } from '@quorate/core/captions/caption-text'
 import { nodeName } from '@quorate/core/model/roles'
 import type { RecordedMessage, Recording, RecordingStep } from '@quorate/core/recording'
 import { useState } from 'preact/hooks'

@@ -1,4 +1,4 @@
-import { numberInWords } from '../../../model/caption-text.ts'
+import { numberInWords } from '../../../captions/caption-text.ts'
 import {
   type Caption,
   type FaultState,

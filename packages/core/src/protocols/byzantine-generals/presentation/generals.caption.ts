@@ -1,4 +1,4 @@
-import { capitalize, nodesText, numberInWords } from '../../../model/caption-text.ts'
+import { capitalize, nodesText, numberInWords } from '../../../captions/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { commander, type Generals } from '../byzantine-generals.ts'
 

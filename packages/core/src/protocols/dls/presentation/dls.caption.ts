@@ -1,5 +1,5 @@
+import { numberInWords, reachableFrom } from '../../../captions/caption-text.ts'
 import { plainValueText } from '../../../checkers/value-text.ts'
-import { numberInWords, reachableFrom } from '../../../model/caption-text.ts'
 import { type Caption, type FaultState, maxOf, type NodeId } from '../../../model/index.ts'
 import type { Dls } from '../dls.ts'
 import { coordinatorOf, phaseOf, stepOf } from '../phase.ts'

@@ -1,4 +1,4 @@
-import { capitalize, nodesText } from '../../../model/caption-text.ts'
+import { capitalize, nodesText } from '../../../captions/caption-text.ts'
 import type {
   Caption,
   FaultState,

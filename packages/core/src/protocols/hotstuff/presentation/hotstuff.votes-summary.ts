@@ -1,5 +1,5 @@
+import { hashName } from '../../../captions/caption-text.ts'
 import { batchCell } from '../../../machines/command-cell.ts'
-import { hashName } from '../../../model/caption-text.ts'
 import { equalBytes, type NodeId, type VotesSummary } from '../../../model/index.ts'
 import type { Block } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'

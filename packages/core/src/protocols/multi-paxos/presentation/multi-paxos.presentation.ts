@@ -1,5 +1,10 @@
+import {
+  capitalize,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '../../../captions/caption-text.ts'
 import { commandCell } from '../../../machines/command-cell.ts'
-import { capitalize, nodesText, numberInWords, reachableFrom } from '../../../model/caption-text.ts'
 import type {
   Caption,
   FaultState,

@@ -1,3 +1,4 @@
+import { hashName } from '../../../captions/caption-text.ts'
 import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
 import {
   LeadersTakeTurns,
@@ -7,7 +8,6 @@ import {
 import { ReplicasCatchUp } from '../../../checkers/replicas-catch-up.ts'
 import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
 import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
-import { hashName } from '../../../model/caption-text.ts'
 import {
   type Checker,
   type CheckerContext,

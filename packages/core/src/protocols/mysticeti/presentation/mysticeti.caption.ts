@@ -1,4 +1,9 @@
-import { capitalize, nodesText, numberInWords, reachableFrom } from '../../../model/caption-text.ts'
+import {
+  capitalize,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '../../../captions/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { blocksOf } from '../dag.ts'
 import type { Mysticeti } from '../mysticeti.ts'

@@ -1,4 +1,4 @@
-import { capitalize, numberInWords } from '../../../model/caption-text.ts'
+import { capitalize, numberInWords } from '../../../captions/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { type BlockEntry, forkPoint } from '../block-index.ts'
 import { SecretBranch } from '../checks/attacks/secret-branch.ts'

@@ -1,5 +1,10 @@
+import {
+  capitalize,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '../../../captions/caption-text.ts'
 import { plainValueText } from '../../../checkers/value-text.ts'
-import { capitalize, nodesText, numberInWords, reachableFrom } from '../../../model/caption-text.ts'
 import type {
   BallotSummary,
   Caption,

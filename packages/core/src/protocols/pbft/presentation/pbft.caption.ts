@@ -4,7 +4,7 @@ import {
   nodesText,
   numberInWords,
   reachableFrom,
-} from '../../../model/caption-text.ts'
+} from '../../../captions/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { maxOf } from '../../../model/index.ts'
 import type { Pbft } from '../pbft.ts'

@@ -1,5 +1,5 @@
+import { hashName } from '../../../captions/caption-text.ts'
 import { batchCell } from '../../../machines/command-cell.ts'
-import { hashName } from '../../../model/caption-text.ts'
 import type { LogCell, LogSummary, NodeSummary, Presentation } from '../../../model/index.ts'
 import type { Pbft } from '../pbft.ts'
 import { pbftCaption } from './pbft.caption.ts'

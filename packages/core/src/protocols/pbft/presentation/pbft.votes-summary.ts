@@ -1,5 +1,5 @@
+import { hashName } from '../../../captions/caption-text.ts'
 import { batchCell } from '../../../machines/command-cell.ts'
-import { hashName } from '../../../model/caption-text.ts'
 import type { VotesSummary } from '../../../model/index.ts'
 import type { Ballot } from '../pbft.state.ts'
 import type { Pbft } from '../pbft.ts'

@@ -1,4 +1,4 @@
-import { nodesText, numberInWords } from '../../../model/caption-text.ts'
+import { nodesText, numberInWords } from '../../../captions/caption-text.ts'
 import type {
   Caption,
   FaultState,

@@ -4,7 +4,7 @@ import {
   nodesText,
   numberInWords,
   reachableFrom,
-} from '../../../model/caption-text.ts'
+} from '../../../captions/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { isQuorum, majorityOf } from '../quorum.ts'
 import type { Raft } from '../raft.ts'

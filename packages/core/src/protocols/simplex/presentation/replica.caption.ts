@@ -1,4 +1,9 @@
-import { capitalize, nodesText, numberInWords, reachableFrom } from '../../../model/caption-text.ts'
+import {
+  capitalize,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '../../../captions/caption-text.ts'
 import { type Caption, type FaultState, maxOf, type NodeId, toHex } from '../../../model/index.ts'
 import type { Replica } from '../replica/replica.ts'
 

@@ -4,7 +4,7 @@ import {
   nodesText,
   numberInWords,
   reachableFrom,
-} from '../../../model/caption-text.ts'
+} from '../../../captions/caption-text.ts'
 import { type Caption, type FaultState, maxOf, type NodeId } from '../../../model/index.ts'
 import type { Tendermint } from '../tendermint.ts'
 

@@ -1,5 +1,5 @@
+import { hashName } from '../../../captions/caption-text.ts'
 import { batchCell } from '../../../machines/command-cell.ts'
-import { hashName } from '../../../model/caption-text.ts'
 import type { NodeId, ValueMeaning, VotesSummary } from '../../../model/index.ts'
 import { Round, type VoteSet } from '../tendermint.state.ts'
 import type { Tendermint } from '../tendermint.ts'

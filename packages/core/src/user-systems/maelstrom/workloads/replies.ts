@@ -1,5 +1,5 @@
 import { fitted } from '../../../base/shortened-text.ts'
-import { listText } from '../../../model/caption-text.ts'
+import { listText } from '../../../captions/caption-text.ts'
 import { isObject, type Json, type JsonObject, jsonText } from '../../protocol/json.ts'
 import { MalformedReply } from '../errors.ts'
 

@@ -1,5 +1,6 @@
 import { didYouMean } from '../../../base/nearest-name.ts'
 import { secondsText } from '../../../base/quantity.ts'
+import { listText } from '../../../captions/caption-text.ts'
 import {
   type AnomalyExample,
   checkTransactions,
@@ -9,7 +10,6 @@ import {
 } from '../../../checkers/transactions/index.ts'
 import { decidedModels } from '../../../checkers/transactions/isolation-levels.ts'
 import { hasReachedStepLimit } from '../../../checkers/transactions/verdicts.ts'
-import { listText } from '../../../model/caption-text.ts'
 import { maxOf } from '../../../model/index.ts'
 import { examined } from '../../../model/verdict.ts'
 import { propertyResult } from '../../history/properties.ts'

@@ -1,7 +1,7 @@
-import { extendsBuiltIn } from './built-in-parts.ts'
-import type { CheckWorld } from './check-world.ts'
-import { parameterValues } from './parameters.ts'
-import type { Protocol } from './protocol.ts'
+import { extendsBuiltIn } from '../model/built-in-parts.ts'
+import type { CheckWorld } from '../model/check-world.ts'
+import { parameterValues } from '../model/parameters.ts'
+import type { Protocol } from '../model/protocol.ts'
 
 type Values = { readonly [name: string]: number }
 

@@ -1,5 +1,5 @@
 import { checkShape, type JsonShape } from '../base/json-shape.ts'
-import type { CheckWorld } from './check-world.ts'
+import type { CheckWorld } from '../model/check-world.ts'
 
 const count = { type: 'integer', minimum: 0 } as const
 const text = { type: 'string' } as const

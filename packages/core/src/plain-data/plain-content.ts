@@ -1,6 +1,6 @@
 import { toHex } from '../base/hex.ts'
 import { isMap, isSet } from '../base/realms.ts'
-import { Writer } from './schema/writer.ts'
+import { Writer } from '../model/schema/writer.ts'
 
 const kinds = {
   undefined: 0,

@@ -1,6 +1,6 @@
 import type { Random } from '../base/random.ts'
-import type { ParameterDeclaration } from './parameters.ts'
-import type { Protocol } from './protocol.ts'
+import type { ParameterDeclaration } from '../model/parameters.ts'
+import type { Protocol } from '../model/protocol.ts'
 import { firstAccepted } from './values-to-try.ts'
 
 type Values = { readonly [name: string]: number }

@@ -1,5 +1,5 @@
-import type { NodeId } from './identity.ts'
-import type { FaultState } from './presentation.ts'
+import type { NodeId } from '../model/identity.ts'
+import type { FaultState } from '../model/presentation.ts'
 
 /** Helpers that the captions of all protocols share, so that they read alike. */
 

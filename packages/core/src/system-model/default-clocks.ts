@@ -1,6 +1,6 @@
+import type { Protocol } from '../model/protocol.ts'
 import { hasDelayBound } from './delay-bound.ts'
 import { isDerived } from './derived-members.ts'
-import type { Protocol } from './protocol.ts'
 
 /** What a user's protocol tolerates if it declares no clocks, and needs no common time. */
 export const looseClocks = { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 }

@@ -1,7 +1,7 @@
-import type { OpeningEvent } from './check-world.ts'
-import type { NodeId, RequestId } from './identity.ts'
-import type { AnyNode } from './machine.ts'
-import type { Reply } from './output.ts'
+import type { OpeningEvent } from '../model/check-world.ts'
+import type { NodeId, RequestId } from '../model/identity.ts'
+import type { AnyNode } from '../model/machine.ts'
+import type { Reply } from '../model/output.ts'
 
 /** A check of one numbered rule in the README of an exercise. A rule may have several checks. */
 export interface ExerciseRule<N extends AnyNode = AnyNode, Message = unknown> {

@@ -1,6 +1,6 @@
-import { type Micros, microsPerSecond } from './identity.ts'
-import { type ParameterValues, parameterValues } from './parameters.ts'
-import type { Protocol } from './protocol.ts'
+import { type Micros, microsPerSecond } from '../model/identity.ts'
+import { type ParameterValues, parameterValues } from '../model/parameters.ts'
+import type { Protocol } from '../model/protocol.ts'
 
 type Declaration = Pick<Protocol, 'blockIntervalMicros'>
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { Random } from '../base/random.ts'
+import type { Protocol } from '../model/index.ts'
+import { parameterValues } from '../model/parameters.ts'
 import { catalogue, variantNamed } from '../protocols/index.ts'
-import type { Protocol } from './index.ts'
-import { parameterValues } from './parameters.ts'
 import { smallCounts } from './small-counts.ts'
 
 const drawsFor = (protocol: Protocol, given = {}) =>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Random } from '../base/random.ts'
-import { machine, type ParameterDeclaration, type Protocol, union } from './index.ts'
+import { machine, type ParameterDeclaration, type Protocol, union } from '../model/index.ts'
 import { smallCounts } from './small-counts.ts'
 import { drawValuesToTry } from './values-to-try.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { toHex } from '../base/hex.ts'
+import { Writer } from '../model/schema/writer.ts'
 import { writePlain } from './plain-content.ts'
-import { Writer } from './schema/writer.ts'
 
 function written(value: unknown): string {
   const writer = new Writer()
