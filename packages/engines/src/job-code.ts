@@ -6,13 +6,22 @@ import {
   type WorkerOptions,
 } from 'node:worker_threads'
 import { setCurrentJob } from '@quorate/core/user-protocols/registry'
-import type { JobWatch } from './process/watchdog/shared-state.ts'
 
 interface JobFile {
   readonly realPath: string
   readonly version: string
   /** The real paths of this file, and of those of the user's source files that it imports. */
   readonly ownFiles: readonly string[]
+}
+
+/** What the threads of a job need to be watched. */
+export interface JobWatch {
+  /** The key of the global symbol that names a thread's probe. */
+  readonly probeKey: string
+  /** Memory that the threads share with the watchdog. */
+  readonly state: Int32Array
+  /** Replaces both default limits for one call. */
+  readonly limitSeconds: number | undefined
 }
 
 /** The user's files that a job has loaded, under the names by which it was given them. */

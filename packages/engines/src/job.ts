@@ -1,5 +1,5 @@
-import { callLimitSeconds } from './input/call-limit.ts'
 import { withCodeOf, withOwnCode } from './job-code.ts'
+import { callLimitSeconds } from './process/watchdog/call-limit.ts'
 import { stoppable, withWatchdog } from './process/watchdog/watchdog.ts'
 
 /** The options that `run`, `check`, `sweep`, `compare`, `incentives` and `test` all take. */
@@ -77,7 +77,8 @@ export async function runJob<T extends object>(
   { signal, onProgress, onNotice, callLimit }: JobOptions,
   work: (job: Job) => Promise<T>,
 ): Promise<T> {
-  const limitSeconds = callLimitSeconds(callLimit, 'callLimit')
+  const limitSeconds =
+    callLimit === undefined ? undefined : callLimitSeconds(callLimit, 'callLimit')
   const controller = new AbortController()
   const thrown: unknown[] = []
   const guarded = (callback: (text: string) => void) => (text: string) => {

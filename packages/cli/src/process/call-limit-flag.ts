@@ -1,4 +1,4 @@
-import { callLimitSeconds } from '@quorate/engines/input/call-limit'
+import { callLimitSeconds } from '@quorate/engines/process/watchdog/call-limit'
 import type { Command } from 'commander'
 
 export function addCallLimit(command: Command): void {

@@ -1,6 +1,5 @@
 import { availableParallelism } from 'node:os'
 import { parentPort, type Worker, type WorkerOptions } from 'node:worker_threads'
-import type { Job } from '../job.ts'
 import { threadWithCode } from '../job-code.ts'
 import { type Deferred, deferred } from './deferred.ts'
 import { threadArguments } from './thread-arguments.ts'
@@ -176,7 +175,7 @@ export async function inThreads<Task extends { readonly name: string }, Result>(
   file: URL,
   tasks: readonly Task[],
   noun: string,
-  job: Job,
+  job: { readonly signal: AbortSignal; progress(line: () => string): void },
 ): Promise<Result[]> {
   const pool = new ThreadPool<Task, Result>(file)
   const running = new Map<Task, string>()

@@ -8,7 +8,7 @@ import { launcher } from '../../testing/command.ts'
 import { faultyProject, locationOf, type Mistake } from './faulty-project.ts'
 import { type WayIn, type WayName, waysIn } from './ways-in.ts'
 
-const patience = { timeout: 120_000 }
+const longWait = { timeout: 120_000 }
 
 export async function expectLoopNamed(name: WayName, mistake: Mistake = 'loop'): Promise<void> {
   const { output, exitCode } = await (await startWith(name, mistake, '200ms')).ended()
@@ -28,7 +28,7 @@ export async function expectFullHeapExplained(name: WayName): Promise<void> {
 /** A terminal sends SIGINT to all processes of the command, whereas `kill` sends SIGTERM to one. */
 export async function expectEndedBy(name: WayName, signal: 'SIGINT' | 'SIGTERM'): Promise<void> {
   const { folder, children, ended } = await startWith(name, 'loop that says so', '1h')
-  await expect.poll(() => existsSync(join(folder, 'spinning')), patience).toBe(true)
+  await expect.poll(() => existsSync(join(folder, 'spinning')), longWait).toBe(true)
   for (const { pid = Number.NaN } of children)
     process.kill(signal === 'SIGINT' ? -pid : pid, signal)
   const { exitCode, output } = await ended()
@@ -66,7 +66,7 @@ export async function startWith(
     await result
     // A worker outlives the mistakes of its jobs.
     if (worker && !existsSync(join(folder, 'spinning'))) expect(worker.kill('SIGTERM')).toBe(true)
-    await expect.poll(() => processesIn(folder), patience).toEqual([])
+    await expect.poll(() => processesIn(folder), longWait).toEqual([])
     return result
   }
   return { folder, children: worker ? [command, worker] : [command], ended }

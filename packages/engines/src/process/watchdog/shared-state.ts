@@ -1,3 +1,5 @@
+import type { JobWatch } from '../../job-code.ts'
+
 /** The indices of the numbers that the watchdog shares with the threads that it watches. */
 export const cells = {
   /** Grows as long as the event loop of the watchdog's owner runs. */
@@ -7,15 +9,6 @@ export const cells = {
   /** 1 while the watchdog is connected, and -1 once it must not connect any more. */
   connection: 2,
 } as const
-
-/** What the threads of a job need to be watched. */
-export interface JobWatch {
-  /** The key of the global symbol that names a thread's probe. */
-  readonly probeKey: string
-  readonly state: Int32Array
-  /** Replaces both default limits for one call. */
-  readonly limitSeconds: number | undefined
-}
 
 export interface WatchdogData extends Omit<JobWatch, 'limitSeconds'> {
   readonly supervisorFd: number | undefined

@@ -21,7 +21,7 @@ export const heapReserveBytes = 2 ** 30
 const intervalMs = { usual: 200, short: 40 }
 const newThreadMs = 5000
 /** A call is timed once the samples have been alike for this long. Timing costs a little, so a false alarm doubles it. */
-const patienceSeconds = { first: 0.5, most: 16 }
+const delaySeconds = { first: 0.5, most: 16 }
 /** After an interruption, a user's code may block the event loop for this long. */
 const graceMs = 2000
 
@@ -39,7 +39,7 @@ export class ThreadWatch {
   readonly #startMs = performance.now()
   #wake = () => {}
   #suspect: Suspect | undefined
-  #patienceSeconds = patienceSeconds.first
+  #delaySeconds = delaySeconds.first
   #heartbeat = { count: -1, seenMs: 0 }
   #hasAskedForPause = false
 
@@ -91,19 +91,19 @@ export class ThreadWatch {
     if (sample && sample.heartbeats !== this.#heartbeat.count)
       this.#heartbeat = { count: sample.heartbeats, seenMs: performance.now() }
     if (this.#suspect && !(sample && mayBeOneCall(this.#suspect.first, sample)))
-      await this.#acquit()
+      await this.#dropSuspect()
     if (sample?.author === 'user') this.#suspect ??= { first: sample }
     return sample
   }
 
-  async #acquit(): Promise<void> {
+  async #dropSuspect(): Promise<void> {
     await this.#suspect?.timer?.cancel()
     this.#suspect = undefined
   }
 
   #needsTimer({ author, processorSeconds }: Sample): boolean {
     if (author !== 'user' || !this.#suspect || this.#suspect.timer) return false
-    return processorSeconds - this.#suspect.first.processorSeconds >= this.#patienceSeconds
+    return processorSeconds - this.#suspect.first.processorSeconds >= this.#delaySeconds
   }
 
   #causeToStop({ author, processorSeconds }: Sample): StopCause | undefined {
@@ -135,8 +135,8 @@ export class ThreadWatch {
     if (timer?.hasCaused(pause)) {
       if (usersCallIn(pause.callFrames, this.#thread.scriptOf)) await timer.moveToNextCaller()
       else {
-        this.#patienceSeconds = Math.min(2 * this.#patienceSeconds, patienceSeconds.most)
-        await this.#acquit()
+        this.#delaySeconds = Math.min(2 * this.#delaySeconds, delaySeconds.most)
+        await this.#dropSuspect()
       }
       return undefined
     }
@@ -154,7 +154,7 @@ export class ThreadWatch {
   }
 
   async #stop(cause: StopCause): Promise<boolean> {
-    await this.#acquit()
+    await this.#dropSuspect()
     if (!(await this.#thread.probe('stop', cause))) return false
     this.#heartbeat.seenMs = performance.now()
     await this.#thread.post('Debugger.resume', { terminateOnResume: true })

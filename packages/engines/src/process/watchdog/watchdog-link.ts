@@ -39,8 +39,8 @@ export class WatchdogLink {
   #startWorker(supervisorFd: number | undefined): Worker {
     const workerData: WatchdogData = { probeKey: this.probeKey, state: this.state, supervisorFd }
     const file = workerFile('watchdog-worker', import.meta.url)
-    // Without the environment, the thread does not run what `NODE_OPTIONS` preloads.
-    const env = { NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE }
+    // The thread must not run the modules that `NODE_OPTIONS` preloads.
+    const env = { ...process.env, NODE_OPTIONS: '' }
     const worker = new Worker(file, { workerData, execArgv: threadArguments(), env })
     // A job is still worth doing if its watchdog cannot run.
     worker.on('error', () => {})

@@ -3,12 +3,12 @@
 
 import { setImmediate, setInterval } from 'node:timers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { jobCode } from '../../job-code.ts'
+import { type JobWatch, jobCode } from '../../job-code.ts'
 import { oneLine } from '../../usage-error.ts'
 import { deferred } from '../deferred.ts'
 import { type CodeStopped, isCodeStopped } from './code-stopped.ts'
 import { installProbe } from './probe.ts'
-import { cells, type JobWatch } from './shared-state.ts'
+import { cells } from './shared-state.ts'
 import { WatchdogLink } from './watchdog-link.ts'
 
 /** The limit of processor time for one call of a user's code, in seconds. Undefined for the defaults. */
