@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import type { Readable } from 'node:stream'
 import { stopText } from '@quorate/engines/process/watchdog/code-stopped'
+import { heapDumpStart } from '@quorate/engines/process/watchdog/heap-dump'
 import { exitCodes } from '../exit-codes.ts'
 import { interruptions, supervisedVariable, supervisorFd } from './supervised.ts'
 
@@ -14,9 +15,6 @@ import { interruptions, supervisedVariable, supervisorFd } from './supervised.ts
 const maxReactionMs = 10_000
 /** The child's own children may keep its standard error open. */
 const maxDrainMs = 200
-/** The start of each of V8's reports of a failed allocation. */
-const dumpStart =
-  /\n*(<--- Last few GCs|FATAL ERROR: .*out of memory|(#.*\n)*# Fatal (JavaScript|process) (invalid size|out of memory))/
 
 /** @param words the command line. Only a path in it can lead to a user's code, perhaps through a scenario or a trace. */
 export function needsSupervisor(words: readonly string[]): boolean {
@@ -59,7 +57,7 @@ export async function supervise(): Promise<void> {
 function relayUntilDump(stream: Readable): () => Promise<string> {
   let dump = ''
   stream.setEncoding('utf8').on('data', (text: string) => {
-    const start = dump === '' ? text.search(dumpStart) : 0
+    const start = dump === '' ? text.search(heapDumpStart) : 0
     process.stderr.write(start === -1 ? text : text.slice(0, start))
     if (start !== -1) dump += text.slice(start)
   })

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
+import { jobCode } from '../../job-code.ts'
 import type { LoadedSystem } from '../systems/system-file.ts'
 import { type GoSource, goSourceAt } from './go/go-build.ts'
 import { goModuleOf } from './go/go-module.ts'
@@ -19,7 +20,10 @@ export interface PreparedProgram extends Adapter {
 
 type Prepared = PreparedProgram | Unsupported
 
-const defaultStepTimeoutMs = 10_000
+/** A step often loads a whole program, so the job's limit for one call can only raise this. */
+function defaultStepTimeoutMs(): number {
+  return 1_000 * Math.max(10, jobCode().watch?.limitSeconds ?? 0)
+}
 
 /** Prepares the hosts of a system, which run only in virtual time. */
 export async function systemProgramOf(
@@ -29,7 +33,7 @@ export async function systemProgramOf(
 ): Promise<Prepared> {
   const linksOf = (name: string) =>
     new Map(Object.entries(system.hosts.get(name)?.settings.links ?? {}))
-  const settings = { directory, linksOf, stepTimeoutMs: defaultStepTimeoutMs }
+  const settings = { directory, linksOf, stepTimeoutMs: defaultStepTimeoutMs() }
   if (system.redisHosts.size === 0)
     return named('JavaScript', javaScriptAdapter(system.hosts, settings))
   const server = await prepareRedis(system.redisHosts, signal)
@@ -61,7 +65,7 @@ export async function systemProgramOf(
 export async function lockstepProgramOf(
   command: NodeCommand,
   signal: AbortSignal,
-  stepTimeoutMs = defaultStepTimeoutMs,
+  stepTimeoutMs = defaultStepTimeoutMs(),
 ): Promise<Prepared> {
   signal.throwIfAborted()
   const settings = { directory: command.directory, stepTimeoutMs }

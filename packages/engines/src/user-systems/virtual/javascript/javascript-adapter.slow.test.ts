@@ -165,6 +165,20 @@ test('an uncaught exception ends the node, with its output and the stack', async
   })
 })
 
+test('an endless loop is reported with its line, also if the program listens for SIGINT', async () => {
+  const text = `process.on('SIGINT', () => {})\nprocess.stdin.on('data', () => {\nfor (;;); })`
+  const program = await programOf(commandFor('spins.js', text), 3_000)
+  expect((await transcriptOf(program, { 5: 'line' })).failure).toContain('at spins.js:3')
+})
+
+test('a full heap leaves one line in the log', async () => {
+  const grows = 'for (const all = []; ; ) all.push(new Array(9999).fill(1))'
+  const { bin, directory } = commandFor('grows.js', grows)
+  const command = { bin: process.execPath, args: ['--max-old-space-size=48', bin], directory }
+  const { stderr } = await transcriptOf(await programOf(command))
+  expect(stderr.trim()).toBe('Error: the heap is full. Look for data that grows without end')
+})
+
 test('a flood of output is cut off', async () => {
   expect(await run('floods.js', `for (;;) console.log('a\\n'.repeat(99))`)).toMatchObject({
     lines: [],

@@ -77,7 +77,8 @@ function adapterOf(
     const connect = (onReport: (report: StepReport) => void) =>
       started.start(whole, onReport, 'bypassed process.stdout', encodeWholeStep)
     const link = coverage?.link(name, receive, connect) ?? connect(receive)
-    return { ...link, isCompiling: () => builds.isCompiling }
+    const interrupt = () => started.signal('SIGINT')
+    return { ...link, interrupt, isCompiling: () => builds.isCompiling }
   }, settings)
   const texts = new HostTexts(builds, settings.directory)
   const beginCoverage = (seed: number) => {
@@ -117,7 +118,9 @@ function programOf(builds: ProgramBuilds, launch: ScriptLaunch, host?: HostSetti
     UV_THREADPOOL_SIZE: '1',
   }
   const projectFolders = [launch.folder, process.cwd(), ...packageFolderOf(launch.script)]
-  return { command: { ...command, env }, spares: [], launch, host, projectFolders }
+  // With this flag, Node.js prints the stack of a program that SIGINT ends.
+  const args = ['--trace-sigint', ...command.args]
+  return { command: { ...command, args, env }, spares: [], launch, host, projectFolders }
 }
 
 /** The folder of the nearest `package.json`, if there is one. */

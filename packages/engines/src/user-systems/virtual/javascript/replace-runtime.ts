@@ -3,7 +3,7 @@ import { replaceMessagePorts } from './message-ports.ts'
 import { reportNativeAccess } from './native-access.ts'
 import type { NodeState } from './node-state.ts'
 import { replaceRandomness } from './randomness/randomness.ts'
-import { replaceKill } from './signals.ts'
+import { replaceKill, reserveRealSigint } from './signals.ts'
 import { replaceSqlite } from './sqlite.ts'
 import { replaceStandardStreams } from './standard-streams.ts'
 import { scheduleComputedWork } from './thread-pool/computed-work.ts'
@@ -19,6 +19,7 @@ export function replaceRuntime(node: NodeState): void {
   replaceStandardStreams(node.streams)
   reportEscapes(node.link)
   replaceKill(node.link, () => node.host?.beginTermination())
+  reserveRealSigint()
   replaceRandomness(node)
   replaceClocks(node)
   replacePerformanceTimeline(node)

@@ -18,6 +18,17 @@ export function receiveSigterm(link: HarnessLink): void {
   else link.endBySignal(endedWithoutListener)
 }
 
+/** The harness sends a real SIGINT to get the stack of an endless loop. A listener of the program's would turn that off. */
+export function reserveRealSigint(): void {
+  const emitter: NodeJS.EventEmitter = process
+  for (const event of ['newListener', 'removeListener']) {
+    for (const listener of emitter.listeners(event)) {
+      emitter.off(event, listener as () => void)
+      emitter.on(event, (name, ...rest) => name === 'SIGINT' || listener(name, ...rest))
+    }
+  }
+}
+
 function hasListener(name: NodeJS.Signals): boolean {
   return name !== 'SIGKILL' && name !== 'SIGSTOP' && process.listenerCount(name) > 0
 }

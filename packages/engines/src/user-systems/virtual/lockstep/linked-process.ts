@@ -1,6 +1,7 @@
 import type { ChildProcess } from 'node:child_process'
 import type { Duplex } from 'node:stream'
 import { endOfProcess } from '@quorate/core/user-systems/protocol/lockstep'
+import { heapDumpStart } from '../../../process/watchdog/heap-dump.ts'
 import type { CoveredLink } from '../../function-coverage/host-coverage.ts'
 import type { ProcessGroups } from '../../process-groups.ts'
 import type { NativeCommand } from '../launch/launch.ts'
@@ -34,12 +35,18 @@ export class LinkedProcess {
       child.on('error', (error) =>
         resolve({ failure: `could not be started: ${error.message}`, cause: { kind: 'start' } }),
       )
-      child.on('close', (code, signal) => resolve({ stderr, ...endOfProcess(code, signal) }))
+      child.on('close', (code, signal) =>
+        resolve({ stderr: withoutHeapDump(stderr), ...endOfProcess(code, signal) }),
+      )
     })
   }
 
   get pid(): number | undefined {
     return this.#child.pid
+  }
+
+  signal(name: NodeJS.Signals): void {
+    this.#groups.signal(this.#child, name)
   }
 
   /** @param bypass what the program has done if it writes to the real standard output */
@@ -66,4 +73,10 @@ export class LinkedProcess {
       },
     }
   }
+}
+
+function withoutHeapDump(stderr: string): string {
+  const start = stderr.search(heapDumpStart)
+  const line = 'Error: the heap is full. Look for data that grows without end'
+  return start < 0 ? stderr : `${stderr.slice(0, start)}\n${line}\n`
 }

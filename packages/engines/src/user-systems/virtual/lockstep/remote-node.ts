@@ -8,9 +8,10 @@ import type {
 import type { ReportedOperation } from '@quorate/core/user-systems/protocol/files'
 import type { Incident } from '@quorate/core/user-systems/protocol/incidents'
 import { NodeDirectory } from '../../node-directory.ts'
+import { locationIn } from '../../setup-errors/error-words.ts'
 import type { AdapterSettings, NodeSettings } from './adapter.ts'
 import { StepClock } from './step-clock.ts'
-import { countLines, type StepReport } from './step-report.ts'
+import { countLines, isLastOfStep, type StepReport } from './step-report.ts'
 
 /** The harness's end of the connection to an adapter in another process or thread. */
 export interface AdapterLink {
@@ -21,6 +22,8 @@ export interface AdapterLink {
   flush?(): void
   /** Called each second of a step: what the program is doing, if that is outside the adapter's control. */
   escapeInStep?(): string | undefined
+  /** Makes a program that spins print its stack and end. */
+  interrupt?(): void
   /** What to look for if a step does not end, in place of the default advice. */
   readonly endlessStepAdvice?: string
   /** Whether the program is waiting for our compiler, which must not count against its step. */
@@ -32,6 +35,8 @@ export interface AdapterLink {
 const maxStepCharacters = 64 * 2 ** 20
 const maxStepFileBytes = 2 ** 30
 const maxStepLines = 200_000
+/** A program that is blocked in a system call never prints its stack. */
+const maxWaitForStackMs = 3_000
 /** How much of a flooded log is kept. */
 const logTailCharacters = 4096
 
@@ -78,6 +83,8 @@ class RemoteNode implements LockstepNode {
   #fileBytes = 0
   #lines = 0
   #ticksInStep = 0
+  /** Whether the step has exceeded its limit, and the program has been asked for its stack. */
+  #isInterrupted = false
   readonly #clock = new StepClock()
   #ending: Ending | undefined
 
@@ -117,11 +124,19 @@ class RemoteNode implements LockstepNode {
     const escaped = this.#ticksInStep++ > 0 ? this.#link.escapeInStep?.() : undefined
     if (escaped !== undefined) return this.#end({ escape: escaped }, true)
     this.#clock.tick(this.#link.pid?.())
-    if (this.#clock.seconds * 1000 <= this.#stepTimeoutMs) return
-    const failure =
-      `ran for ${secondsText(this.#stepTimeoutMs * 1000)} of real time without waiting for a message or a timer: ` +
-      (this.#link.endlessStepAdvice ??
-        'look for an endless loop or a blocking call. With --bin, you can also try --real-time')
+    const excessMs = this.#clock.seconds * 1000 - this.#stepTimeoutMs
+    if (excessMs <= 0) return
+    if (!this.#link.interrupt || excessMs > maxWaitForStackMs)
+      return this.#endEndlessStep(undefined)
+    if (!this.#isInterrupted) this.#link.interrupt()
+    this.#isInterrupted = true
+  }
+
+  #endEndlessStep(location: string | undefined): void {
+    const advice =
+      this.#link.endlessStepAdvice ??
+      `look for an endless loop or a blocking call${location ? ` at ${location}` : ''}. With --bin, you can also try --real-time`
+    const failure = `ran for ${secondsText(this.#stepTimeoutMs * 1000)} of real time without waiting for a message or a timer: ${advice}`
     this.#link.flush?.()
     this.#end({ failure, cause: { kind: 'stuck' } }, true)
   }
@@ -129,6 +144,7 @@ class RemoteNode implements LockstepNode {
   #receive(report: StepReport): void {
     if (this.#ending !== undefined) return
     const { stdout = '', stderr = '', fileOperations = [] } = report
+    if (this.#isInterrupted && isLastOfStep(report)) return this.#endEndlessStep(locationIn(stderr))
     for (const operation of fileOperations) this.#operations.push(this.#decoded(operation))
     if (report.warnings) this.#warnings = [...this.#warnings, ...report.warnings]
     if (report.uncontrolled) this.#uncontrolled = [...this.#uncontrolled, ...report.uncontrolled]
