@@ -1,5 +1,4 @@
 import type { Command } from 'commander'
-import { addCallLimit } from './process/call-limit-flag.ts'
 
 interface CommandEntry {
   /** The heading under which `quorate --help` lists the command. */
@@ -11,7 +10,7 @@ interface CommandEntry {
   readonly loadsProtocols?: true
   /**
    * Present if the command may run a user's code. A server gets no supervisor, since other programs know it by its
-   * process. `linearizable` needs none, since its model has a process of its own.
+   * process. `linearizable` has a process for its model, and the commands for stored data only load the file.
    */
   readonly usersCode?: 'supervised' | 'unsupervised'
   readonly load: () => Promise<(program: Command) => void>
@@ -152,16 +151,19 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   backup: {
     group: operate,
     description: 'save the store to a file',
+    usersCode: 'unsupervised',
     load: async () => (await import('./commands/backup.ts')).addBackup,
   },
   restore: {
     group: operate,
     description: "create a new cluster's data from a backup",
+    usersCode: 'unsupervised',
     load: async () => (await import('./commands/restore.ts')).addRestore,
   },
   recover: {
     group: operate,
     description: 'create a new cluster from the survivors after a majority is lost',
+    usersCode: 'unsupervised',
     load: async () => (await import('./commands/recover.ts')).addRecover,
   },
   certificates: {
@@ -236,11 +238,13 @@ export async function addCommands(
   shouldLoad: (name: string) => boolean,
 ): Promise<void> {
   for (const [name, { group, description, alias, usersCode, load }] of Object.entries(commands)) {
-    if (shouldLoad(name) || (alias !== undefined && shouldLoad(alias))) (await load())(program)
+    const isLoaded = shouldLoad(name) || (alias !== undefined && shouldLoad(alias))
+    if (isLoaded) (await load())(program)
     else program.command(name)
     const command = program.commands.at(-1)?.description(description).helpGroup(group)
     if (alias !== undefined) command?.alias(alias)
-    if (usersCode && command) addCallLimit(command)
+    if (isLoaded && usersCode && command)
+      (await import('./process/call-limit-flag.ts')).addCallLimit(command)
   }
   program.commandsGroup(other).helpCommand('help [command]', 'show the help for a command')
 }

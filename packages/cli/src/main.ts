@@ -2,7 +2,6 @@ import { setProtocolHint } from '@quorate/core/user-protocols/name-hint'
 import { withoutRedisPassword } from '@quorate/engines/input/redis-address'
 import { plainReason } from '@quorate/engines/input/text-file'
 import { isCodeStopped } from '@quorate/engines/process/watchdog/code-stopped'
-import { watchProcess } from '@quorate/engines/process/watchdog/watchdog'
 import { oneLine } from '@quorate/engines/usage-error'
 import { version } from '@quorate/engines/version'
 import { Command, CommanderError } from 'commander'
@@ -12,7 +11,6 @@ import { withTypedFlag } from './input/typed-flag.ts'
 import { mistakenCommand, quotingHint, typingHint } from './input/typing-hints.ts'
 import { guardStandardStreams } from './output/standard-streams.ts'
 import { stripControlSequences } from './output/terminal-output.ts'
-import { takeCallLimit } from './process/call-limit-flag.ts'
 import {
   ignoresSignals,
   isSupervised,
@@ -88,9 +86,7 @@ else await runCommand()
 async function runCommand(): Promise<void> {
   // A protocol that uses its own promises or timers can throw outside of any step.
   if (loadsProtocols) process.on('uncaughtException', exitWith)
-  program.hook('preAction', (_, command) =>
-    watchProcess(takeCallLimit(command), exitWith, isSupervised ? supervisorFd : undefined),
-  )
+  if (usersCode) program.hook('preAction', (_, command) => startWatchdog(command))
   try {
     await addCommands(program, (name) => name === called)
     // Without arguments, print the help.
@@ -102,6 +98,12 @@ async function runCommand(): Promise<void> {
     process.exitCode = await explain(error)
   }
   if (ignoresSignals()) process.stdout.write('', () => process.exit())
+}
+
+async function startWatchdog(command: Command): Promise<void> {
+  const { watchProcess } = await import('@quorate/engines/process/watchdog/watchdog')
+  const { takeCallLimit } = await import('./process/call-limit-flag.ts')
+  watchProcess(takeCallLimit(command), exitWith, isSupervised ? supervisorFd : undefined)
 }
 
 function exitWith(error: unknown): void {

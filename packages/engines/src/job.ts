@@ -58,8 +58,10 @@ export class Job {
    */
   async inSlices(slice: () => boolean, line: (seconds: number) => string): Promise<Ended> {
     const before = this.wallSeconds
+    // An abort that comes while the first slice waits for its turn must not leave the work without any result.
+    let isAborted = this.signal.aborted
     await stoppable(async () => {
-      while (!this.signal.aborted && !slice()) {
+      for (; !isAborted && !slice(); isAborted = this.signal.aborted) {
         this.progress(() => line(this.wallSeconds - before))
         // Lets signals and timers be handled.
         await new Promise(setImmediate)

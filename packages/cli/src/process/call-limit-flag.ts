@@ -1,11 +1,13 @@
 import { callLimitSeconds } from '@quorate/engines/process/watchdog/call-limit'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 
 export function addCallLimit(command: Command): void {
-  command.option(
-    '--call-limit <time>',
-    'processor time after which one call of your code counts as an endless loop (default: 3s for a handler of a protocol, 30s for other code)',
-    (time) => callLimitSeconds(time, '--call-limit'),
+  const help =
+    'processor time after which one call of your code counts as an endless loop (default: 3s for a handler of a protocol, 30s for other code)'
+  command.addOption(
+    new Option('--call-limit <time>', help)
+      .argParser((time) => callLimitSeconds(time, '--call-limit'))
+      .helpGroup('Your own code:'),
   )
 }
 
