@@ -3,7 +3,7 @@ import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { entryPointsOf } from './entry-points.js'
 import { packBeforeAll } from './testing/pack.ts'
-import { installBeforeAll, projectWith, root } from './testing/project.ts'
+import { installBeforeAll, root } from './testing/project.ts'
 import { runStarters } from './testing/starters.ts'
 import { testWithRunners } from './testing/test-runners.ts'
 import { run, usePackage } from './testing/use-package.ts'
@@ -26,7 +26,7 @@ describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 1
   })
 
   test('a new protocol is checked on the oldest Node.js', async () => {
-    const project = await projectWith([packed()], { node: nodeOf('20.19') })
+    const project = newProject({ node: nodeOf('20.19') })
     await expectVersion(project, 'node', '20.19')
     await project.run('quorate', ['new', 'my-protocol'])
     expect(await project.run('quorate', ['check', './my-protocol.ts'])).toMatchObject({

@@ -43,19 +43,22 @@ export async function projectWith(
 
 /**
  * Creates such a project once for the tests of a suite, since npm takes long to unpack the package. The returned
- * function gives a test its own copy.
+ * function gives a test its own copy, which may use another toolchain.
  */
-export function installBeforeAll(packed: () => string, toolchain: Toolchain): () => Project {
+export function installBeforeAll(
+  packed: () => string,
+  toolchain: Toolchain,
+): (toolchainOfCopy?: Toolchain) => Project {
   let original = ''
   beforeAll(async () => {
     original = mkdtempSync(join(tmpdir(), 'quorate-installed-'))
     await install(projectIn(original, toolchain), [packed()])
     return () => rmSync(original, { recursive: true, force: true })
   })
-  return () => {
+  return (toolchainOfCopy = toolchain) => {
     const folder = temporaryFolder()
     cpSync(original, folder, { recursive: true, verbatimSymlinks: true })
-    return projectIn(folder, toolchain)
+    return projectIn(folder, toolchainOfCopy)
   }
 }
 
