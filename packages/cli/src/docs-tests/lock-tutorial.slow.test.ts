@@ -61,6 +61,8 @@ test.runIf(redisFound)(
     const { run, replace, fence } = await starter()
     const restart = ['--fault', 'kill:n0@1s+1s', '--for', '8s', '--rate', '3', '--no-shrink']
     fence()
+    // The previous test has the second look, which takes most of a run's time.
+    replace('billing.system.ts', 'defineSystem({', 'defineSystem({ settleMs: 0,')
     expect((await run(testCommand, ...restart)).stdout).toMatch(/^✓ held/)
     replace('billing.system.ts', 'etcd', 'redis')
     const { stdout } = await run(testCommand, ...restart)

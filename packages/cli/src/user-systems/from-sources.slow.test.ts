@@ -75,6 +75,7 @@ async function expectServiceHolds(service: string, call: string): Promise<void> 
       client: ({ server: { name, port } }) => ({ async ping() { ${call} } }),
       requests: () => () => ({ type: 'ping' }),
       finalRequests: [{ type: 'ping' }],
+      settleMs: 0,
       model: { initial: 0, step: (state) => [state, true] },
     }`,
   )

@@ -20,16 +20,8 @@ test("etcd3's issue 176: in 1.1.0, the loss of a waiting candidate does too", as
 })
 
 test('a fenced lock on three members holds through a power loss of all, and repeats its trace', async () => {
-  const flags = [
-    '--fault',
-    'power-loss:0,1,2@3s+1s',
-    '--for',
-    '6s',
-    '--rate',
-    '3',
-    '--latency',
-    '5',
-  ]
+  // Seed 1 would add a minute of heartbeats for its second look.
+  const flags = '--fault power-loss:0,1,2@3s+1s --for 6s --rate 3 --latency 5 --seed 3'.split(' ')
   const run = () => testExample('locks/etcd3-lock', { FENCED: '1', MEMBERS: '3' }, flags)
   const { verdict, traceHash } = await run()
   expect(verdict).toBe('held')
