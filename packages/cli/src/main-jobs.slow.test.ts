@@ -3,13 +3,8 @@
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { quorateIn, quorateOfClone, sourceLauncher } from './testing/command.ts'
+import { quorateOfClone, sourceLauncher } from './testing/command.ts'
 import { testCurrency, testDesignJobs, testFirstJobs, testOtherJobs } from './testing/main-jobs.ts'
-
-describe('from the bundle', () => {
-  testDesignJobs(quorateIn)
-  testOtherJobs(quorateIn)
-})
 
 describe('from the sources', () => {
   test('the lab is built, and serves its page', async () => {
