@@ -7,6 +7,8 @@ import { quorateIn, temporaryFolder } from '../testing/command.ts'
 const examples = join(import.meta.dirname, '../../../../examples/chains')
 const example = (name: string) => join(examples, `${name}.ts`)
 const policy = 'selfish-mining'
+/** The tests of the search itself, and of the tutorial, use the whole budget. */
+const smallBudget = ['--budget-factor', '0.25']
 
 /** A folder with `chain.ts`, which declares these members. */
 function folderWith(members: string): string {
@@ -18,13 +20,15 @@ function folderWith(members: string): string {
 
 test('the report is the same in any number of threads, and its run and page show the attack', async () => {
   const folder = folderWith('')
-  const words = ['incentives', './chain.ts', '--policy', policy, '--json']
+  const words = ['incentives', './chain.ts', '--policy', policy, ...smallBudget, '--json']
   const one = await quorateIn(folder, ...words, '--threads', '1')
   const two = await quorateIn(folder, ...words, '--threads', '2', '--html', 'page.html')
   const report: IncentivesReport = JSON.parse(one.stdout)
   expect(one.exitCode).toBe(0)
   expect({ ...JSON.parse(two.stdout), wallSeconds: 0 }).toEqual({ ...report, wallSeconds: 0 })
-  expect(report.thresholds).toEqual({ share: expect.closeTo(0.335, 2), income: null })
+  // A small budget ends the search a little above Eyal and Sirer's threshold.
+  const share = expect.toSatisfy((found) => found > 1 / 3 && found < 1 / 3 + 0.015)
+  expect(report.thresholds).toEqual({ share, income: null })
   expect(
     readFileSync(join(folder, 'page.html'), 'utf8').match(/<svg/g)?.length,
   ).toBeGreaterThanOrEqual(2)
@@ -71,8 +75,8 @@ test.each([
   ],
 ])('%s is a violation, which the printed run shows', async (_, members, flags, expected) => {
   const folder = folderWith(members)
-  const words = ['incentives', './chain.ts', ...flags.split(' '), '--threads', '1', '--json']
-  const { exitCode, stdout } = await quorateIn(folder, ...words)
+  const words = ['incentives', './chain.ts', ...flags.split(' '), ...smallBudget, '--json']
+  const { exitCode, stdout } = await quorateIn(folder, ...words, '--threads', '1')
   const { violation }: IncentivesReport = JSON.parse(stdout)
   expect([exitCode, violation]).toMatchObject([1, expected])
   const shown = await runPrinted(folder, `${violation?.command} --no-shrink`)
