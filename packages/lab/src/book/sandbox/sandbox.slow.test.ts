@@ -71,12 +71,13 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
     },
   )
 
+  // judge.slow.test.ts checks the balances of more and longer runs, without a browser.
   test.for(protocolNames)(
-    'under %s, the screen has the balances of a plain replay in 200 runs',
+    'under %s, the screen has the balances of a plain replay in 48 runs',
     async (protocol) => {
       const user = await lab.open('sandbox.html')
       await user.find('Cut the network').waitFor()
-      for (let seed = 1; seed <= 200; seed += 1) {
+      for (let seed = 1; seed <= 48; seed += 1) {
         const actions = randomActions(seed, 3 + (seed % 8))
         const run = new JudgedRun(protocol, pageSeed)
         for (const action of actions) run.act(action)
@@ -86,8 +87,6 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
           return `Sam$${Sam}Ann$${A}Ben$${B}`
         })
         const fragment = fragmentOf({ challenge: 2, protocol, actions })
-        // Chromium ignores a page that changes its address 200 times in ten seconds.
-        if (seed % 100 === 0) await user.page.reload().then(() => user.sees('Challenge 3 of 3'))
         expect(await user.page.evaluate(balancesAt, fragment), fragment).toEqual(expected)
       }
     },
