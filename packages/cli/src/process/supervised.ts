@@ -3,6 +3,7 @@
 import { writeSync } from 'node:fs'
 import { Writable } from 'node:stream'
 import { isatty, WriteStream } from 'node:tty'
+import { interruptibleLoops } from '@quorate/engines/process/watchdog/v8-flags'
 
 /** Signals that ask a command to end and to report what is known so far. */
 export const interruptions = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
@@ -15,6 +16,8 @@ export const supervisorFd = 4
 export const isSupervised = process.env[supervisedVariable] !== undefined
 // A user's code may start another command.
 delete process.env[supervisedVariable]
+// Node.js refuses V8's flags for a thread, to which a user's code may pass these arguments.
+if (isSupervised) process.execArgv.splice(0, interruptibleLoops.length)
 
 let hasAcknowledged = false
 

@@ -8,6 +8,7 @@ import type { Socket } from 'node:net'
 import type { Readable } from 'node:stream'
 import { stopText } from '@quorate/engines/process/watchdog/code-stopped'
 import { heapDumpStart } from '@quorate/engines/process/watchdog/heap-dump'
+import { interruptibleLoops } from '@quorate/engines/process/watchdog/v8-flags'
 import { exitCodes } from '../exit-codes.ts'
 import { interruptions, supervisedVariable, supervisorFd } from './supervised.ts'
 
@@ -33,11 +34,15 @@ function isDebugged(): boolean {
 
 /** Runs this command in a child process, and ends as the child ends. */
 export async function supervise(): Promise<void> {
-  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
-    env: { ...process.env, [supervisedVariable]: '1' },
-    // V8 writes to descriptor 2, so the command gets the real standard error as descriptor 3.
-    stdio: [0, 1, 'pipe', 2, 'pipe'],
-  })
+  const child = spawn(
+    process.execPath,
+    [...interruptibleLoops, ...process.execArgv, ...process.argv.slice(1)],
+    {
+      env: { ...process.env, [supervisedVariable]: '1' },
+      // V8 writes to descriptor 2, so the command gets the real standard error as descriptor 3.
+      stdio: [0, 1, 'pipe', 2, 'pipe'],
+    },
+  )
   const heldBack = relayUntilDump(child.stderr as Readable)
   const signals = relaySignals(child)
   const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null]

@@ -5,6 +5,7 @@ import type { Job } from '../job.ts'
 import { jobCode } from '../job-code.ts'
 import { deferred } from '../process/deferred.ts'
 import { threadArguments } from '../process/thread-arguments.ts'
+import { interruptibleLoops } from '../process/watchdog/v8-flags.ts'
 import { workerFile } from '../process/worker-file.ts'
 import { UsageError } from '../usage-error.ts'
 import type { CustomModelMessage, CustomModelTask } from './custom-model-worker.ts'
@@ -37,7 +38,11 @@ export async function decidedInProcess(
   const outOfMemory = `the model takes more than the ${heapMegabytes} MB of memory allowed`
   const file = workerFile('custom-model-worker', import.meta.url)
   const worker = fork(fileURLToPath(file), {
-    execArgv: [...threadArguments(), `--max-old-space-size=${heapMegabytes}`],
+    execArgv: [
+      ...threadArguments(),
+      ...interruptibleLoops,
+      `--max-old-space-size=${heapMegabytes}`,
+    ],
     serialization: 'advanced',
     // The model's output goes to stderr, since it is not part of the result. V8's out-of-memory report is
     // dropped, because `giveUp` prints a one-line version.

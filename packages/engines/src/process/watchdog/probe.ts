@@ -16,7 +16,7 @@ export interface Sample {
   /** Grows as long as the thread's event loop runs. */
   readonly heartbeats: number
   readonly processorSeconds: number
-  readonly freeHeapBytes: number
+  readonly heap: { readonly usedBytes: number; readonly limitBytes: number }
   /** The job's own limit for one call. */
   readonly limitSeconds: number | undefined
 }
@@ -46,7 +46,8 @@ export function installProbe(
 ): void {
   const sample = (): Sample => {
     const taken = sampleOf(framesBelow(sample), heartbeats())
-    return stopperOfJob() ? taken : { ...taken, author: 'no job' }
+    // Between two steps of a promise, Node.js is in no job's context.
+    return stopperOfJob() || taken.author === 'node' ? taken : { ...taken, author: 'no job' }
   }
   const probe: Probe = {
     sample,
@@ -66,13 +67,13 @@ export function installProbe(
 function sampleOf(frames: readonly NodeJS.CallSite[], heartbeats: number): Sample {
   const call = usersCallIn(frames, scriptOf)
   const isInQuorate = frames.some((frame) => authorOf(scriptOf(frame)) === 'quorate')
-  const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics()
+  const { heap_size_limit: limitBytes, used_heap_size: usedBytes } = getHeapStatistics()
   return {
     author: call ? 'user' : isInQuorate ? 'quorate' : 'node',
     callers: (call?.callers ?? []).map((frame) => frame.getPosition()).join(),
     heartbeats,
     processorSeconds: threadSeconds(),
-    freeHeapBytes: limit - used,
+    heap: { usedBytes, limitBytes },
     limitSeconds: jobCode().watch?.limitSeconds,
   }
 }

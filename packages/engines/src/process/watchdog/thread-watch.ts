@@ -1,6 +1,7 @@
 import type { Debugger } from 'node:inspector'
 import { CallTimer } from './call-timer.ts'
 import type { StopCause } from './code-stopped.ts'
+import { HeapWatch, heapReserveBytes } from './heap-watch.ts'
 import type { InspectedThread } from './inspected-thread.ts'
 import type { Sample } from './probe.ts'
 import { usersCallIn } from './stack-frames.ts'
@@ -12,18 +13,15 @@ export interface Surroundings {
   isInspectorOpen(): Promise<boolean>
 }
 
-/**
- * With an enabled debugger, V8 pauses a thread whose heap is full, and does not abort the process. A thread can use up
- * this much between two samples.
- */
-export const heapReserveBytes = 2 ** 30
-
 const intervalMs = { usual: 200, short: 40 }
 const newThreadMs = 5000
 /** A call is timed once the samples have been alike for this long. Timing costs a little, so a false alarm doubles it. */
 const delaySeconds = { first: 0.5, most: 16 }
 /** After an interruption, a user's code may block the event loop for this long. */
 const graceMs = 2000
+
+/** V8 crashes if it terminates one of Node.js's promise hooks. A later pause will find the thread elsewhere. */
+const hooks = /^node:internal\/(async|promise)_hooks$/
 
 /** Consecutive samples that may all belong to one call of a user's code. */
 interface Suspect {
@@ -42,6 +40,7 @@ export class ThreadWatch {
   #delaySeconds = delaySeconds.first
   #heartbeat = { count: -1, seenMs: 0 }
   #hasAskedForPause = false
+  readonly #heap = new HeapWatch()
 
   constructor(thread: InspectedThread, surroundings: Surroundings) {
     this.#thread = thread
@@ -72,7 +71,10 @@ export class ThreadWatch {
     const isNew = this.#heartbeat.count === -1 && performance.now() - this.#startMs < newThreadMs
     return new Promise((resolve) => {
       this.#wake = resolve
-      setTimeout(resolve, this.#suspect || isNew ? intervalMs.short : intervalMs.usual)
+      setTimeout(
+        resolve,
+        this.#suspect || isNew || this.#heap.wasFull ? intervalMs.short : intervalMs.usual,
+      )
     })
   }
 
@@ -81,7 +83,8 @@ export class ThreadWatch {
     const sample = await this.#sample()
     if (!sample) return
     const isDue = this.#causeToStop(sample) !== undefined || this.#needsTimer(sample)
-    if (isDue || sample.freeHeapBytes < heapReserveBytes) await this.#thread.enableDebugger()
+    const { usedBytes, limitBytes } = sample.heap
+    if (isDue || limitBytes - usedBytes < heapReserveBytes) await this.#thread.enableDebugger()
     if (!isDue || this.#pauses.length > 0) return
     this.#hasAskedForPause = (await this.#thread.post('Debugger.pause')) !== undefined
   }
@@ -106,7 +109,8 @@ export class ThreadWatch {
     return processorSeconds - this.#suspect.first.processorSeconds >= this.#delaySeconds
   }
 
-  #causeToStop({ author, processorSeconds }: Sample): StopCause | undefined {
+  #causeToStop({ author, processorSeconds, heap }: Sample): StopCause | undefined {
+    if (this.#heap.isFull(heap)) return { kind: 'full heap' }
     if (author !== 'user') return undefined
     const { interruptedMs = Number.POSITIVE_INFINITY } = this.#surroundings
     if (performance.now() - Math.max(interruptedMs, this.#heartbeat.seenMs) > graceMs)
@@ -117,17 +121,15 @@ export class ThreadWatch {
   }
 
   async #handle(pause: Debugger.PausedEventDataType): Promise<void> {
-    const isOwn = this.#hasAskedForPause || this.#suspect?.timer?.hasCaused(pause)
+    const isOwn =
+      this.#hasAskedForPause || pause.reason === 'OOM' || this.#suspect?.timer?.hasCaused(pause)
     this.#hasAskedForPause = false
-    if (pause.reason === 'OOM') {
-      // Code that is no part of a job runs out of memory as it would without Quorate.
-      if (!(await this.#stop({ kind: 'full heap' }))) await this.#thread.post('Debugger.disable')
-      return
-    }
     // Other pauses come from the user's own debugger, or else from a `debugger` statement.
     if (!isOwn && (await this.#surroundings.isInspectorOpen())) return
     const cause = isOwn ? await this.#examine(pause) : undefined
-    if (!cause || !(await this.#stop(cause))) await this.#thread.post('Debugger.resume')
+    const isInHook = pause.callFrames.some((frame) => hooks.test(this.#thread.scriptOf(frame)))
+    if (cause && !isInHook) await this.#stop(cause)
+    else await this.#thread.post('Debugger.resume')
   }
 
   async #examine(pause: Debugger.PausedEventDataType): Promise<StopCause | undefined> {
@@ -153,12 +155,12 @@ export class ThreadWatch {
     return sample && this.#causeToStop(sample)
   }
 
-  async #stop(cause: StopCause): Promise<boolean> {
+  async #stop(cause: StopCause): Promise<void> {
     await this.#dropSuspect()
-    if (!(await this.#thread.probe('stop', cause))) return false
+    if (cause.kind === 'full heap') this.#heap.acknowledge()
+    const terminateOnResume = (await this.#thread.probe('stop', cause)) === true
     this.#heartbeat.seenMs = performance.now()
-    await this.#thread.post('Debugger.resume', { terminateOnResume: true })
-    return true
+    await this.#thread.post('Debugger.resume', { terminateOnResume })
   }
 }
 

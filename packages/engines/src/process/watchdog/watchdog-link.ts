@@ -1,8 +1,10 @@
 import { randomUUID } from 'node:crypto'
+import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
 import { threadArguments } from '../thread-arguments.ts'
 import { workerFile } from '../worker-file.ts'
 import { cells, type WatchdogData } from './shared-state.ts'
+import { interruptibleLoops } from './v8-flags.ts'
 
 /** An exit waits this long at most for the watchdog to disconnect. */
 const maxExitDelayMs = 2000
@@ -37,6 +39,8 @@ export class WatchdogLink {
   }
 
   #startWorker(supervisorFd: number | undefined): Worker {
+    // A process that Quorate starts has the flags from the beginning, since a change invalidates the compile cache.
+    for (const flag of interruptibleLoops) setFlagsFromString(flag)
     const workerData: WatchdogData = { probeKey: this.probeKey, state: this.state, supervisorFd }
     const file = workerFile('watchdog-worker', import.meta.url)
     // The thread must not run the modules that `NODE_OPTIONS` preloads.

@@ -6,9 +6,10 @@ import { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { getHeapStatistics } from 'node:v8'
 import { parentPort, workerData } from 'node:worker_threads'
+import { heapReserveBytes } from './heap-watch.ts'
 import { type InspectedThread, inspectThreads } from './inspected-thread.ts'
 import { cells, type WatchdogData } from './shared-state.ts'
-import { heapReserveBytes, type Surroundings, ThreadWatch } from './thread-watch.ts'
+import { type Surroundings, ThreadWatch } from './thread-watch.ts'
 
 const { probeKey, state, supervisorFd } = workerData as WatchdogData
 const intervalMs = 100
