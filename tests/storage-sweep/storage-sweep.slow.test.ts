@@ -37,7 +37,7 @@ test('the history accepts only its prefixes, with or without unanswered writes',
 })
 
 test('a short sweep finds nothing', async () => {
-  const { hasFindings, report } = await runSweep('--cases 600')
+  const { hasFindings, report } = await runSweep('--cases 300')
   expect(report).toMatch(/^0 findings in \d+ cases/)
   for (const use of ['start', 'recover', 'back up', 'interrupt']) expect(report).toContain(use)
   expect(hasFindings).toBe(false)

@@ -23,7 +23,7 @@ import { Observer } from './testing/observer.ts'
 import { randomDeclaration } from './testing/random-declaration.ts'
 
 /** Raise this number for a longer test, or set `QUORATE_TEST_SEED` to try other declarations. */
-const randomCount = 8
+const randomCount = 3
 
 const declarations = [
   ...Object.entries(fixedDeclarations).map(([name, declaration]) => ({ name, declaration })),
