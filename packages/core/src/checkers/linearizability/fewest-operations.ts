@@ -1,3 +1,4 @@
+import { protocolErrorText } from '../../model/index.ts'
 import { minimize } from '../../shrinking/delta-debugging.ts'
 import type { Operation } from '../history.ts'
 import {
@@ -6,6 +7,7 @@ import {
   type LinearizabilityLimits,
 } from './linearizability.ts'
 import type { SequentialModel } from './model.ts'
+import { isModelsFault } from './sequential-model.ts'
 import type { ShortestViolation } from './shortest-violation.ts'
 
 /** A few operations of a history that are not linearizable by themselves. */
@@ -174,7 +176,9 @@ function fewest<O>(
 export function unlessModelThrows<T>(trial: () => T): T | undefined {
   try {
     return trial()
-  } catch {
-    return undefined
+  } catch (error) {
+    // A model that implements `SequentialModel` itself is not wrapped, so only the stack shows whose error it is.
+    if (isModelsFault(error) || protocolErrorText(error) !== undefined) return undefined
+    throw error
   }
 }

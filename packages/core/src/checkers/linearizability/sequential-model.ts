@@ -76,6 +76,11 @@ export function sequentialModel<State, Command, Result>(
   }
 }
 
+/** Whether a user's model or property has caused an error, and not the checker. */
+export function isModelsFault(error: unknown): boolean {
+  return error instanceof ModelError || namesItsCause(error)
+}
+
 /** The models of protocols and of systems are wrapped, so that their errors are already fit for the user. */
 function namesItsCause(error: unknown): boolean {
   return error instanceof ProtocolError || Object(error).name === 'UsageError'
