@@ -277,8 +277,12 @@ describe('a failure that the test has caused stays a violation', () => {
       "fs.existsSync('config.json'); listen(() => fs.renameSync('config.json.tmp', 'a'))",
     ],
     [
-      'reports its own error to a service',
-      "process.on('uncaughtException', () => connect('errors').finally(() => process.exit(1))); listen(() => null.x)",
+      'misses a service and an optional package in a handler that throws',
+      "listen(async () => { await connect('metrics').catch(() => import('tracer')).catch(() => {}); throw Object.assign(new Error('no'), { kind: 'compile' }) })",
+    ],
+    [
+      'misses a service and an optional package at its start, and never answers',
+      `${telemetry}; await import('tracer').catch(() => {}); listen(() => new Promise(() => {}))`,
     ],
     [
       'gives up on a service after it has served',

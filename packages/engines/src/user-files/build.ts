@@ -81,10 +81,15 @@ export function useSourceMapsOf({ files }: Build): void {
   if (Object.values(files).some((file) => file.hasSourceMap)) process.setSourceMapsEnabled(true)
 }
 
+/** A user's errors may have a `kind` too. A symbol would not survive the way from the loader's thread. */
+export type CompileErrorKind = 'quorate.compile'
+
 /** @throws SyntaxError if the file did not compile */
 export function codeOf({ code, error }: CompiledFile): string | undefined {
   if (error === undefined) return code
   // The loader's own stack would only hide the message in a node's log.
   const thrown = Object.assign(new SyntaxError(error), { stack: `SyntaxError: ${error}` })
-  throw Object.defineProperty(thrown, 'kind', { value: 'compile' })
+  throw Object.defineProperty(thrown, 'kind', {
+    value: 'quorate.compile' satisfies CompileErrorKind,
+  })
 }

@@ -54,17 +54,14 @@ function hasExitedAlone(node: NodeUnderTest, lookups: readonly Lookup[]): boolea
 }
 
 /**
- * Many programs miss an optional file or a service for telemetry. So a missing resource explains an exit only if the
- * uncaught error names it, or if nothing has worked and the program has just looked for it to handle an input.
+ * Many programs miss an optional file or a service for telemetry. So a missing resource explains an uncaught error only if
+ * that error names it. It explains any other exit if nothing has worked, and the program has just looked for it.
  */
 function causesOfExit(run: TestRun, node: NodeUnderTest, lookups: readonly Lookup[]): Lookup[] {
   const error = run.incidents.fatalErrorOf(node)
-  const named = lookups.filter(({ name }) => error?.missing.includes(name))
-  if (named.length > 0 || hasWorked(run)) return named
-  const recent = run.incidents.beforeExitOf(node)
-  // What a program looks for after its error is only the place to report that error.
-  const before = new Set(error ? recent.slice(0, recent.indexOf(error)) : recent)
-  return lookups.filter((one) => one.isAfterInput && before.has(one))
+  if (error) return lookups.filter(({ name }) => error.missing.includes(name))
+  const recent = new Set(hasWorked(run) ? [] : run.incidents.beforeExitOf(node))
+  return lookups.filter((one) => one.isAfterInput && recent.has(one))
 }
 
 function causeText({ text, location }: ReturnType<typeof endOfLog>): string {

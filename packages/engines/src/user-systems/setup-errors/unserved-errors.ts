@@ -28,7 +28,7 @@ export function unservedError(run: TestRun, ports: readonly number[]): SetupErro
     clientMistake(run) ??
     (hasServed
       ? failedRequest(run, outside)
-      : (noRequest(run, outside.length > 0 ? outside : lookups) ?? noHolder(run, outside)))
+      : (noRequest(run, outside) ?? noRequest(run, lookups) ?? noHolder(run, outside)))
   if (message === undefined || (hasWorked(run) && violatesMoreThanProgress(run))) return undefined
   return { message, confirmation: 'run' }
 }
@@ -42,10 +42,14 @@ function clientMistake(run: TestRun): string | undefined {
 
 /** Something is missing, and no request succeeds. If nothing is missing, the cause is a bug, such as a deadlock. */
 function noRequest(run: TestRun, lookups: readonly Lookup[]): string | undefined {
-  const first = run.clients.history.find(({ type }) => type !== 'invoke')
-  if (!first || lookups.length === 0) return undefined
-  const summary = `no request succeeds, ${withoutFaults}: the first ${first.f} ended with ${first.error}`
-  return sentencesOf(summary, firstException(run), missingAdvice(run, lookups))
+  const [first] = operationsOf(run.clients.history)
+  if (!first) return undefined
+  // A server that has started without a module does not need it. One that hangs would keep trying what it waits for.
+  const hangs = first.completion.code === errorCodes.timeout
+  const needed = lookups.filter((one) => one.isAfterInput || !(hangs || one.kind === 'module'))
+  if (needed.length === 0) return undefined
+  const summary = `no request succeeds, ${withoutFaults}: the first ${first.invocation.f} ended with ${first.completion.error}`
+  return sentencesOf(summary, firstException(run), missingAdvice(run, needed))
 }
 
 /** One type of request never succeeds without what it looks for, or a final request cannot load its code. */
@@ -57,17 +61,18 @@ function failedRequest(run: TestRun, lookups: readonly Lookup[]): string | undef
   const failed = operations.filter(
     (one) => !isOk(one) && one.completion.code !== errorCodes.timeout,
   )
+  const modules = lookups.filter(({ kind }) => kind === 'module')
   for (const f of new Set(failed.map(({ invocation }) => invocation.f))) {
     const isServed = served.some(({ invocation }) => invocation.f === f)
-    const own = failed.filter(
-      ({ invocation }) => invocation.f === f && (!isServed || invocation.isFinal),
-    )
-    const candidates = isServed ? lookups.filter(({ kind }) => kind === 'module') : lookups
-    const needed = neededBy(run, own, served, candidates)
+    const ofType = failed.filter(({ invocation }) => invocation.f === f)
+    const own = ofType.filter(({ invocation }) => !isServed || invocation.isFinal)
+    // A failed final request is a violation, and the host may only have tried to report its bug to a service.
+    const isFinal = own.every(({ invocation }) => invocation.isFinal)
+    const needed = neededBy(run, own, served, isFinal ? modules : lookups)
     if (needed.length === 0) continue
     const what = isServed ? `the final ${f} fails` : `no ${f} succeeds`
     const summary = `${what}, ${withoutFaults}: it ended with ${own.at(-1)?.completion.error}`
-    return sentencesOf(summary, missingAdvice(run, needed))
+    return sentencesOf(summary, firstException(run), missingAdvice(run, needed))
   }
   return undefined
 }

@@ -1,6 +1,7 @@
 // Turns the errors of a program into data. What the program logs, and in which words, decides nothing.
 
 import type { HostError } from '@quorate/core/user-systems/protocol/incidents'
+import type { CompileErrorKind } from '../../../user-files/build.ts'
 import { locationIn, oneLine } from '../../setup-errors/error-words.ts'
 import { topName } from './files/top-name.ts'
 import type { HarnessLink } from './harness-link.ts'
@@ -86,7 +87,7 @@ function withCauses(thrown: unknown): NodeError[] {
 }
 
 function isLoadError(error: NodeError, directory: string): boolean {
-  if (error.kind === 'compile') return true
+  if (error.kind === ('quorate.compile' satisfies CompileErrorKind)) return true
   if (missingModuleCodes.includes(error.code)) return !isOwnData(error, directory)
   if (error.name !== 'SyntaxError') return loadErrorCodes.includes(error.code)
   // JSON.parse throws the same class, but not from within one of Node.js's loaders.
