@@ -29,6 +29,7 @@ test.each<[string, InitialFields[]]>([
   ['this machine has written it', [{ 1: ['euros'] }]],
   ['one directory says that this machine has written it', [{ 1: ['books'] }, { 1: ['euros'] }]],
   ['an earlier release has written it', []],
+  ['its machine began without fields', [{ 1: [] }]],
   ['only another version is recorded', [{ 2: ['books'] }]],
 ])('a state without its initial fields only causes a warning if %s', (_, records) => {
   expect(check({ pounds: 0 }, { euros: 0 }, pay, records)).toEqual([

@@ -25,6 +25,9 @@ export function isOfOtherMachine(
 ): boolean {
   if (fields.size === 0 || [...fields.keys()].some((field) => field in state)) return false
   const recorded = records.map((record) => record[number]).filter((one) => one !== undefined)
-  const isOfThis = recorded.flat().some((field) => fields.has(field))
+  // An initial state without fields tells nothing about its machine.
+  const isOfThis = recorded.some(
+    (one) => one.length === 0 || one.some((field) => fields.has(field)),
+  )
   return recorded.length > 0 && !isOfThis && Object.keys(state).length > 0
 }

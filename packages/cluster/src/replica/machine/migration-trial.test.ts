@@ -87,6 +87,11 @@ test.each<[string, Migrate, object?, object?]>([
   ['a NaN beside a default', (old) => ({ cents: old.tips ?? 0, mean: Number(old.price) })],
   ['NaN as a default', (old) => ({ cents: 100 * (old.fee ?? Number.NaN) })],
   ['NaN as a default in a function that it calls', withCars((car) => car.fee ?? Number.NaN)],
+  ['NaN as the default of a parameter', ({ fee = Number.NaN }) => ({ cents: 100 * fee })],
+  [
+    'NaN after a strict test',
+    (old) => ({ cents: old.fee === undefined ? Number.NaN : 100 * old.fee }),
+  ],
   ['NaN after a test', ({ fee }) => ({ cents: fee ? Number.parseFloat(fee) : Number.NaN })],
   [
     'an old NaN that an optional property would replace',

@@ -34,11 +34,14 @@ export function* checkingMigration(trial: Trial, migrated: object): Steps {
   if (notANumber === 0) return
   const { from, to } = trial
   const names = yield* listingNames(trial.state)
-  const absent = yield* listingAbsentNames(trial)
-  const unknown = absent.filter((name) => !names.has(name))
+  const absent = (yield* listingAbsentNames(trial)).filter(
+    (name) => !to.hints.choosesNotANumberFor(name),
+  )
+  const isKnown = (name: string) => names.has(name) || from.hints.mentionsProperty(name)
+  const unknown = absent.filter((name) => !isKnown(name))
   const lost = lostNumbersIn(migrated, to).length
-  // A name that the old state has elsewhere may be optional here. It counts only if a whole field is lost.
-  const known = lost > 0 ? absent.filter((name) => names.has(name)) : []
+  // A name that the old version has elsewhere may be optional here. It counts only if a whole field is lost.
+  const known = lost > 0 ? absent.filter(isKnown) : []
   function* causingNotANumber(suspects: readonly string[]): Steps<boolean> {
     const left = yield* countingWith(trial, suspects, boxed(1))
     if (left === undefined || left.notANumber >= notANumber) return false
