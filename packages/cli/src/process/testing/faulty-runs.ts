@@ -20,7 +20,7 @@ export async function expectLoopNamed(name: WayName, mistake: Mistake = 'loop'):
 export async function expectFullHeapExplained(name: WayName): Promise<void> {
   const smallHeap = { NODE_OPTIONS: '--max-old-space-size=128' }
   const { output, exitCode } = await (await startWith(name, 'allocation', '1h', smallHeap)).ended()
-  expect(output).toMatch(/out of memory: .*mistake\.mjs|MB\s+of\s+memory\s+allowed/)
+  expect(output).toMatch(/out\s+of\s+memory:.*mistake\.mjs|MB\s+of\s+memory\s+allowed/s)
   expect(output).not.toMatch(/Last few GCs|FATAL|\n +at /)
   expect(exitCode).toBe(wayOf(name).exitCode ?? 2)
 }
