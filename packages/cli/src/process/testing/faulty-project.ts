@@ -7,10 +7,11 @@ const mistakes = {
   allocation: 'for (const kept = []; ; ) kept.push(new Array(100).fill(0))',
   'loop of promises': 'void (async () => { for (;;) await null })()',
   'loop through the host': "for (;;) node.host.cancelTimer('tick')",
-  'loop that says so': "for (writeFileSync('spinning', ''); ; );",
+  // A system's file may not write while it loads, so another program does.
+  'loop that says so': "for (spawnSync('touch', ['spinning']); ; );",
   // These are no mistakes, given a limit that suits them.
   'slow call that says so':
-    "if (calls === 1) compute(1), writeFileSync('computing', ''), compute(0.5)",
+    "if (calls === 1) compute(1), spawnSync('touch', ['computing']), compute(0.5)",
   'slow calls': 'if (calls <= 8) compute(0.4)',
   'blocked call':
     'if (calls === 1) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000)',
@@ -19,7 +20,7 @@ const mistakes = {
 export type Mistake = keyof typeof mistakes
 
 const mistakeLines = [
-  "import { writeFileSync } from 'node:fs'",
+  "import { spawnSync } from 'node:child_process'",
   "import { isMainThread } from 'node:worker_threads'",
   'let calls = 0',
   'function compute(seconds) {',

@@ -13,7 +13,7 @@ export interface Surroundings {
   isInspectorOpen(): Promise<boolean>
 }
 
-const intervalMs = { usual: 200, short: 40, long: 2000 }
+const intervalMs = { standard: 200, short: 40, long: 2000 }
 const newThreadMs = 5000
 /** A call is timed once the samples have been alike for this long. Timing costs a little, so a false alarm doubles it. */
 const delaySeconds = { first: 0.5, most: 16 }
@@ -75,7 +75,8 @@ export class ThreadWatch {
 
   #intervalMs(): number {
     const hasProbe = this.#heartbeat.count !== -1
-    if (hasProbe) return this.#suspect || this.#heap.wasFull ? intervalMs.short : intervalMs.usual
+    if (hasProbe)
+      return this.#suspect || this.#heap.wasFull ? intervalMs.short : intervalMs.standard
     // A new thread must get its debugger before it can fill a small heap. An older one probably belongs to no job.
     return performance.now() - this.#startMs < newThreadMs ? intervalMs.short : intervalMs.long
   }
