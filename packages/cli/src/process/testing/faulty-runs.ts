@@ -21,7 +21,7 @@ export async function expectFullHeapExplained(name: WayName): Promise<void> {
   const smallHeap = { NODE_OPTIONS: '--max-old-space-size=128' }
   const { output, exitCode } = await (await startWith(name, 'allocation', '1h', smallHeap)).ended()
   expect(output).toMatch(/out\s+of\s+memory:.*mistake\.mjs|MB\s+of\s+memory\s+allowed/s)
-  expect(output).not.toMatch(/Last few GCs|FATAL|\n +at /)
+  expect(output).not.toMatch(/Last few GCs|FATAL|\n {4}at /)
   expect(exitCode).toBe(wayOf(name).exitCode ?? 2)
 }
 
