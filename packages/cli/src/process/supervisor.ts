@@ -14,6 +14,8 @@ import { interruptions, supervisedVariable, supervisorFd } from './supervised.ts
 
 /** A child that has not reacted to a signal after this long is blocked in a system call, and is killed. */
 const maxReactionMs = 10_000
+/** Under `npm run`, one Ctrl-C arrives twice: from the terminal, and from npm. */
+const sameSignalMs = 500
 /** The child's own children may keep its standard error open. */
 const maxDrainMs = 200
 
@@ -81,17 +83,23 @@ function relaySignals(child: ChildProcess) {
   let timer: NodeJS.Timeout | undefined
   let killedFor: NodeJS.Signals | undefined
   let hasAnswered = false
+  let firstMs = 0
   const kill = (signal: NodeJS.Signals) => {
     killedFor = signal
     child.kill('SIGKILL')
   }
   const relay = (signal: NodeJS.Signals) => {
     if (timer === undefined) {
+      firstMs = performance.now()
       child.kill(signal)
       channel.write('\n')
-      timer = setTimeout(() => hasAnswered || kill(signal), maxReactionMs)
+      timer = setTimeout(() => {
+        if (hasAnswered) return
+        process.stderr.write('quorate: interrupted while your code was blocking the command\n')
+        kill(signal)
+      }, maxReactionMs)
       // When a terminal closes, both the shell and the kernel send SIGHUP.
-    } else if (signal !== 'SIGHUP') kill(signal)
+    } else if (signal !== 'SIGHUP' && performance.now() - firstMs > sameSignalMs) kill(signal)
   }
   channel.on('data', () => {
     hasAnswered = true

@@ -23,8 +23,9 @@ describe.runIf(process.platform === 'linux')('the watchdog (needs Linux)', () =>
     'check() of an object',
   ] as const)('names an endless loop: %s', (name) => expectLoopNamed(name))
 
-  test.each(['loop of promises', 'loop through the host'] as const)('names a %s', (mistake) =>
-    expectLoopNamed('run', mistake),
+  test.each(['loop of promises', 'loop of ticks', 'loop through the host'] as const)(
+    'names a %s',
+    (mistake) => expectLoopNamed('run', mistake),
   )
 
   test.each(['run', 'incentives', 'run() of an object'] as const)(
@@ -33,6 +34,14 @@ describe.runIf(process.platform === 'linux')('the watchdog (needs Linux)', () =>
   )
 
   test('Ctrl-C ends a command whose main thread spins', () => expectEndedBy('test', 'SIGINT'))
+
+  test('one Ctrl-C that npm repeats does not kill the command', async () => {
+    const { folder, children, ended } = await startWith('run', 'loop that says so', '1h')
+    await expect.poll(() => existsSync(join(folder, 'spinning')), { timeout: 120_000 }).toBe(true)
+    children[0]?.kill('SIGINT')
+    children[0]?.kill('SIGTERM')
+    expect((await ended()).output).toContain('interrupted while')
+  })
 
   test('SIGTERM ends a command whose other thread spins', () =>
     expectEndedBy('test, in a later seed', 'SIGTERM'))

@@ -1,6 +1,7 @@
 // The watchdog's functions inside a watched thread. The inspector calls them in the middle of whatever the thread runs.
 
 import { basename } from 'node:path'
+import { setImmediate } from 'node:timers'
 import { getHeapStatistics } from 'node:v8'
 import { jobCode } from '../../job-code.ts'
 import { type CodeStopped, codeStopped, type StopCause, type StopLocation } from './code-stopped.ts'
@@ -55,6 +56,7 @@ export function installProbe(
       const fail = stopperOfJob()
       if (!fail) return false
       const error = codeStopped(cause, currentLocation())
+      endLoopOfTicks()
       clearAsyncContexts(error)
       fail(error)
       return true
@@ -126,6 +128,24 @@ function callText(frame: NodeJS.CallSite, text = ''): string {
 function nameOf(path: string): string {
   const named = [...jobCode().files].find(([, { realPath }]) => realPath === path)
   return named?.[0] ?? basename(path)
+}
+
+/**
+ * A termination drops the pending microtasks, but a pending tick would take up the loop again. So until the event loop
+ * turns, the files that are being stopped cannot add ticks.
+ */
+function endLoopOfTicks(): void {
+  const scripts = framesBelow(endLoopOfTicks).map(scriptOf)
+  const stopped = new Set(scripts.filter((script) => authorOf(script) === 'user'))
+  const real = Reflect.get(process, 'nextTick')
+  const nextTick = (...args: unknown[]): void => {
+    const [caller] = framesBelow(nextTick)
+    if (!caller || !stopped.has(scriptOf(caller))) Reflect.apply(real, process, args)
+  }
+  process.nextTick = nextTick
+  setImmediate(() => {
+    process.nextTick = real
+  })
 }
 
 /**
