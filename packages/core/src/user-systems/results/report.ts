@@ -271,8 +271,13 @@ function eachFunctionSucceeds(
       const unlucky = `${detail}. ${answered} failed because of what the key held, which may be chance: ${remedy('--for or --rate')}`
       return { name, verdict: 'inconclusive', detail: unlucky, needsOneSeed: true }
     }
-    if (run.nemesis.struck.length > 0 && !isRejected) {
-      const starved = `${detail}. The faults may have left no time for it: ${remedy('--for or --fault-interval')}`
+    const [firstFault] = run.nemesis.struck
+    if (firstFault && !isRejected) {
+      const early = events.find(({ type }) => type !== 'invoke')
+      const starved =
+        early && early.timeMicros < firstFault.atMicros
+          ? `${detail}. The first one ended with ${early.error} before any fault: --log-stderr shows what the nodes print`
+          : `${detail}. The faults may have left no time for it: ${remedy('--for or --fault-interval')}`
       return { name, verdict: 'inconclusive', detail: starved, needsOneSeed: true }
     }
     return {

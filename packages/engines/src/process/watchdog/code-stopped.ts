@@ -48,7 +48,7 @@ export function stopText(cause: StopCause, location: StopLocation | undefined): 
       const noWaiting = isHandler
         ? ' A method cannot wait for a message or a timer: it must return before the next event can happen.'
         : ''
-      return `${what} did not return within ${limit}: it was stopped in ${where}. Look there for a loop that never ends.${noWaiting} If it is only slow, raise --call-limit`
+      return `${what} did not return within ${limit}: it was stopped in ${where}. Look there for a loop that never ends.${noWaiting} If it is only slow, raise --call-limit, or the library's callLimit`
     }
     case 'full heap': {
       const advice = location

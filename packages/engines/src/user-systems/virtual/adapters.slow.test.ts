@@ -140,7 +140,7 @@ describe.for([
   it('stops a node that spins, and keeps its log', async () => {
     expect(await transcriptOf(await programOf(command, 4000), { 5: 'spin' })).toMatchObject({
       stderr: 'entering\n',
-      failure: expect.stringMatching(/^ran for 4 s of real time without waiting/),
+      failure: expect.stringMatching(/^ran for 4 s without waiting/),
     })
   })
 })

@@ -33,7 +33,7 @@ export async function systemProgramOf(
 ): Promise<Prepared> {
   const linksOf = (name: string) =>
     new Map(Object.entries(system.hosts.get(name)?.settings.links ?? {}))
-  const settings = { directory, linksOf, stepTimeoutMs: defaultStepTimeoutMs() }
+  const settings = { directory, linksOf, stepTimeoutMs: defaultStepTimeoutMs(), signal }
   if (system.redisHosts.size === 0)
     return named('JavaScript', javaScriptAdapter(system.hosts, settings))
   const server = await prepareRedis(system.redisHosts, signal)
@@ -60,7 +60,7 @@ export async function systemProgramOf(
 
 /**
  * Prepares a program for virtual time, or says why it must run in real time.
- * @param stepTimeoutMs how much real time a node may take before it waits again
+ * @param stepTimeoutMs how long a node may compute or block before it waits again
  */
 export async function lockstepProgramOf(
   command: NodeCommand,
@@ -68,7 +68,7 @@ export async function lockstepProgramOf(
   stepTimeoutMs = defaultStepTimeoutMs(),
 ): Promise<Prepared> {
   signal.throwIfAborted()
-  const settings = { directory: command.directory, stepTimeoutMs }
+  const settings = { directory: command.directory, stepTimeoutMs, signal }
   const launch = launchOf(command)
   switch (launch.kind) {
     case 'javascript':

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
+import { lockstepProgramOf } from '../lockstep-program.ts'
 import { commandFor, programOf, transcriptOf } from '../testing/scripted-node.ts'
 
 async function run(name: string, text: string, inputs: Record<number, string> = {}) {
@@ -171,12 +172,28 @@ test('an endless loop is reported with its line, also if the program listens for
   expect((await transcriptOf(program, { 5: 'line' })).failure).toContain('at spins.js:3')
 })
 
-test('a full heap leaves one line in the log', async () => {
+test('an aborted job does not wait for the limit of an endless loop', async () => {
+  const job = new AbortController()
+  const prepared = await lockstepProgramOf(
+    commandFor('spins.js', 'for (;;);'),
+    job.signal,
+    3_600_000,
+  )
+  if ('unsupported' in prepared) throw new Error(prepared.unsupported)
+  onTestFinished(() => prepared.close())
+  const transcript = transcriptOf(prepared.program)
+  job.abort()
+  expect((await transcript).failure).toContain('without waiting')
+})
+
+test('a full heap is reported in one line', async () => {
   const grows = 'for (const all = []; ; ) all.push(new Array(9999).fill(1))'
   const { bin, directory } = commandFor('grows.js', grows)
   const command = { bin: process.execPath, args: ['--max-old-space-size=48', bin], directory }
-  const { stderr } = await transcriptOf(await programOf(command))
-  expect(stderr.trim()).toBe('Error: the heap is full. Look for data that grows without end')
+  expect(await transcriptOf(await programOf(command))).toMatchObject({
+    stderr: '',
+    failure: 'was ended by a full heap: look for data that grows without end',
+  })
 })
 
 test('a flood of output is cut off', async () => {

@@ -29,8 +29,10 @@ export interface AdapterSettings {
   readonly directory: string
   /** The project's files that a node's working directory has, by name. */
   linksOf?(node: string): ReadonlyMap<string, string>
-  /** How much real time one step may take. */
+  /** How long one step may compute or block. */
   readonly stepTimeoutMs: number
+  /** Ends a long step early. */
+  readonly signal: AbortSignal
 }
 
 /** What the process of a system's host needs to know. */

@@ -9,6 +9,8 @@ import type { NodeSettings } from './adapter.ts'
 import type { StepReport } from './step-report.ts'
 import { coverageRequest, decodeReport, encodeStep, lineReader } from './wire-format.ts'
 
+const fullHeap = 'a full heap: look for data that grows without end'
+
 /** A process whose adapter talks on descriptor 3. It waits until it is given its settings. */
 export class LinkedProcess {
   isStopped = false
@@ -35,9 +37,11 @@ export class LinkedProcess {
       child.on('error', (error) =>
         resolve({ failure: `could not be started: ${error.message}`, cause: { kind: 'start' } }),
       )
-      child.on('close', (code, signal) =>
-        resolve({ stderr: withoutHeapDump(stderr), ...endOfProcess(code, signal) }),
-      )
+      child.on('close', (code, signal) => {
+        const dumpAt = signal === null ? -1 : stderr.search(heapDumpStart)
+        if (dumpAt < 0) resolve({ stderr, ...endOfProcess(code, signal) })
+        else resolve({ stderr: stderr.slice(0, dumpAt), ...endOfProcess(null, fullHeap) })
+      })
     })
   }
 
@@ -73,10 +77,4 @@ export class LinkedProcess {
       },
     }
   }
-}
-
-function withoutHeapDump(stderr: string): string {
-  const start = stderr.search(heapDumpStart)
-  const line = 'Error: the heap is full. Look for data that grows without end'
-  return start < 0 ? stderr : `${stderr.slice(0, start)}\n${line}\n`
 }

@@ -57,11 +57,7 @@ export function remoteProgram(connect: Connect, settings: AdapterSettings): Lock
     start(seed, { name, reportsFiles, workDelays } = { name: '', reportsFiles: false }) {
       const directory = filesOf(name)
       const node = { seed, directory: directory.path, reportsFiles, workDelays }
-      return new RemoteNode(
-        (receive) => connect(node, receive, name),
-        directory,
-        settings.stepTimeoutMs,
-      )
+      return new RemoteNode((receive) => connect(node, receive, name), directory, settings)
     },
   }
 }
@@ -70,7 +66,7 @@ export function remoteProgram(connect: Connect, settings: AdapterSettings): Lock
 class RemoteNode implements LockstepNode {
   readonly #link: AdapterLink
   readonly #directory: NodeDirectory
-  readonly #stepTimeoutMs: number
+  readonly #settings: AdapterSettings
   #timer: NodeJS.Timeout | undefined
   #resolve: ((output: StepOutput) => void) | undefined
   #stdout = ''
@@ -91,10 +87,10 @@ class RemoteNode implements LockstepNode {
   constructor(
     connect: (receive: (report: StepReport) => void) => AdapterLink,
     directory: NodeDirectory,
-    timeoutMs: number,
+    settings: AdapterSettings,
   ) {
     this.#directory = directory
-    this.#stepTimeoutMs = timeoutMs
+    this.#settings = settings
     this.#link = connect((report) => this.#receive(report))
   }
 
@@ -120,11 +116,14 @@ class RemoteNode implements LockstepNode {
   }
 
   #tick(): void {
-    if (this.#resolve === undefined || this.#link.isCompiling?.()) return
+    if (this.#resolve === undefined) return
+    // The result of an aborted run is discarded.
+    if (this.#settings.signal.aborted) return this.#endEndlessStep(undefined)
+    if (this.#link.isCompiling?.()) return
     const escaped = this.#ticksInStep++ > 0 ? this.#link.escapeInStep?.() : undefined
     if (escaped !== undefined) return this.#end({ escape: escaped }, true)
     this.#clock.tick(this.#link.pid?.())
-    const excessMs = this.#clock.seconds * 1000 - this.#stepTimeoutMs
+    const excessMs = this.#clock.seconds * 1000 - this.#settings.stepTimeoutMs
     if (excessMs <= 0) return
     if (!this.#link.interrupt || excessMs > maxWaitForStackMs)
       return this.#endEndlessStep(undefined)
@@ -135,8 +134,8 @@ class RemoteNode implements LockstepNode {
   #endEndlessStep(location: string | undefined): void {
     const advice =
       this.#link.endlessStepAdvice ??
-      `look for an endless loop or a blocking call${location ? ` at ${location}` : ''}. With --bin, you can also try --real-time`
-    const failure = `ran for ${secondsText(this.#stepTimeoutMs * 1000)} of real time without waiting for a message or a timer: ${advice}`
+      `look for an endless loop or a blocking call${location ? ` at ${location}` : ''}. If it is only slow, raise --call-limit`
+    const failure = `ran for ${secondsText(this.#settings.stepTimeoutMs * 1000)} without waiting for a message or a timer: ${advice}`
     this.#link.flush?.()
     this.#end({ failure, cause: { kind: 'stuck' } }, true)
   }

@@ -36,7 +36,7 @@ export class ScriptedServer {
     const redisHosts = new Map([['n0', { port: 6379, config }]])
     const prepared = await prepareRedis(redisHosts, neverAborted)
     if ('unsupported' in prepared) throw new Error(prepared.unsupported)
-    const settings = { directory: temporaryFolder(), stepTimeoutMs }
+    const settings = { directory: temporaryFolder(), stepTimeoutMs, signal: neverAborted }
     const adapter = redisAdapter({ hosts: new Map(), redisHosts }, prepared, settings)
     onTestFinished(() => adapter.close())
     const server = new ScriptedServer(
