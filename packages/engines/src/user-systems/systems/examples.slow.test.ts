@@ -13,6 +13,7 @@ test.each(['editor', 'job-queue'])(
       testProgram({ system, fault, timeLimit: 6, latency: 10, latencyDist: 'uniform' })
     const { verdict, traceHash } = await run()
     expect(verdict).toBe('held')
-    expect((await run()).traceHash).toBe(traceHash)
+    const again = await run()
+    expect(again, JSON.stringify(again.properties)).toMatchObject({ verdict, traceHash })
   },
 )

@@ -21,13 +21,15 @@ function secondsAfterTenTicks(pid: number | undefined): number {
 }
 
 test.runIf(process.platform === 'linux')(
-  'a second counts if the program blocks, and not if it is stopped or gets no processor',
+  'a second counts if the program blocks, and not if it is stopped, gets no processor or awaits a child',
   async () => {
     const spin = 'while :; do :; done'
     expect(secondsAfterTenTicks(await processIn('S', 'read line'))).toBe(10)
     expect(secondsAfterTenTicks(await processIn('T', spin, 'SIGSTOP'))).toBe(0)
     // The ticks follow each other at once, so the program has had next to no time to compute.
     expect(secondsAfterTenTicks(await processIn('R', spin))).toBeLessThan(9)
+    const parent = await processIn('S', 'cat; exit')
+    await vi.waitFor(() => expect(secondsAfterTenTicks(parent)).toBe(0), 30_000)
     expect(secondsAfterTenTicks(undefined)).toBe(10)
   },
 )

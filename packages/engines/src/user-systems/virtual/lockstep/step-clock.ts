@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 
 /** Linux reports processor time in hundredths of a second. */
 const ticksPerSecond = 100
@@ -39,10 +39,13 @@ function statusOf(pid: number | undefined) {
     const states = readdirSync(`/proc/${pid}/task`).map(
       (thread) => fieldsIn(`/proc/${pid}/task/${thread}/stat`)[0],
     )
+    // A node's only child is our compiler.
+    const children = `/proc/${pid}/task/${pid}/children`
+    const awaitsChild = existsSync(children) && readFileSync(children, 'latin1') !== ''
     return {
       processorSeconds: (Number(fields[10]) + Number(fields[11])) / ticksPerSecond,
       // `D` is a wait for the disk, which a busy machine makes longer too.
-      isRunnable: states.some((one) => one === 'R' || one === 'D'),
+      isRunnable: awaitsChild || states.some((one) => one === 'R' || one === 'D'),
       isStopped: state === 'T' || state === 't',
     }
   } catch {
