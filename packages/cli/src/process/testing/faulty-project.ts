@@ -6,7 +6,7 @@ const mistakes = {
   loop: 'for (;;);',
   allocation: 'for (const kept = []; ; ) kept.push(new Array(100).fill(0))',
   'loop of promises': 'void (async () => { for (;;) await null })()',
-  'loop of ticks': '(function again() { process.nextTick(again) })()',
+  'loop of ticks': '(function again(tick) { tick(again, tick) })(process.nextTick)',
   'loop through the host': "for (;;) node.host.cancelTimer('tick')",
   // A system's file may not write while it loads, so another program does.
   'loop that says so': "for (spawnSync('touch', ['spinning']); ; );",

@@ -92,6 +92,7 @@ test.each<[string, Migrate, object?, object?]>([
     'NaN after a strict test',
     (old) => ({ cents: old.fee === undefined ? Number.NaN : 100 * old.fee }),
   ],
+  ['NaN as the default of a renamed field', ({ fee: f = Number.NaN }) => ({ cents: 100 * f })],
   ['NaN after a test', ({ fee }) => ({ cents: fee ? Number.parseFloat(fee) : Number.NaN })],
   [
     'an old NaN that an optional property would replace',

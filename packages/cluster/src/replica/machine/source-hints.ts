@@ -22,7 +22,7 @@ export class SourceHints {
    */
   choosesNotANumberFor(name: string): boolean {
     const test = new RegExp(
-      `(?<![\\w$])${escaped(name)}\\s*(=\\s*(Number\\.)?NaN|[!=]==?\\s*(undefined|void))`,
+      `(?<![\\w$])${escaped(name)}\\s*((:\\s*[\\w$]+\\s*)?=\\s*(Number\\.)?NaN|[!=]==?\\s*(undefined|void))`,
     )
     return this.#sources.some(
       (source) => /\bNaN\b/.test(source) && (test.test(source) || treatsAsOptional(source, name)),

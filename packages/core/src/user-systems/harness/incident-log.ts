@@ -48,6 +48,14 @@ export class IncidentLog {
     )
   }
 
+  /** A sentence for each host and each module that it could not load. */
+  get missingModules(): string[] {
+    const sentences = this.entries.flatMap((one) =>
+      one.kind === 'module' ? `${one.node} ${one.words}` : [],
+    )
+    return [...new Set(sentences)]
+  }
+
   get firstMistake(): Logged<HostError> | undefined {
     return this.entries.find((one): one is Logged<HostError> => one.kind === 'mistake')
   }

@@ -148,6 +148,8 @@ function warningsOf(run: TestRun, properties: readonly TestProperty[]): string[]
     hasServed || !isViolated ? hungRequestOf(run) : undefined,
     ...run.warnings,
     ...(connections?.wrongPorts ?? []),
+    // Many programs do without an optional package.
+    ...(isViolated ? run.incidents.missingModules : []),
     // Half-open connections are common after a power loss, and matter only as a possible cause of a violation.
     ...(isViolated && !failure ? (connections?.halfOpen ?? []) : []),
   ].filter((sentence) => sentence !== undefined)

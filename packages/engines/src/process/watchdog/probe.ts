@@ -1,7 +1,6 @@
 // The watchdog's functions inside a watched thread. The inspector calls them in the middle of whatever the thread runs.
 
 import { basename } from 'node:path'
-import { setImmediate } from 'node:timers'
 import { getHeapStatistics } from 'node:v8'
 import { jobCode } from '../../job-code.ts'
 import { type CodeStopped, codeStopped, type StopCause, type StopLocation } from './code-stopped.ts'
@@ -35,6 +34,8 @@ export interface Probe {
 
 /** A message names this many calls at most. */
 const maxCalls = 6
+/** A loop awaits at most this many promises between two of its ticks. */
+const maxPromiseHops = 100
 
 /**
  * Gives the probe a global name, since the inspector evaluates expressions in the global scope.
@@ -56,9 +57,9 @@ export function installProbe(
       const fail = stopperOfJob()
       if (!fail) return false
       const error = codeStopped(cause, currentLocation())
-      endLoopOfTicks()
       clearAsyncContexts(error)
       fail(error)
+      endLoopOfTicks()
       return true
     },
     isInspectorOpen: () => process.getBuiltinModule('node:inspector').url() !== undefined,
@@ -131,21 +132,19 @@ function nameOf(path: string): string {
 }
 
 /**
- * A termination drops the pending microtasks, but a pending tick would take up the loop again. So until the event loop
- * turns, the files that are being stopped cannot add ticks.
+ * A termination drops the pending microtasks, but a pending tick would take up a loop of ticks again. Node.js ignores new
+ * ticks while it exits, so this function pretends that until the pending ticks and their promises have run.
  */
 function endLoopOfTicks(): void {
-  const scripts = framesBelow(endLoopOfTicks).map(scriptOf)
-  const stopped = new Set(scripts.filter((script) => authorOf(script) === 'user'))
-  const real = Reflect.get(process, 'nextTick')
-  const nextTick = (...args: unknown[]): void => {
-    const [caller] = framesBelow(nextTick)
-    if (!caller || !stopped.has(scriptOf(caller))) Reflect.apply(real, process, args)
+  const frames = framesBelow(endLoopOfTicks)
+  const isInTick = frames.some((frame) => scriptOf(frame) === 'node:internal/process/task_queues')
+  if (!isInTick || usersCallIn(frames, scriptOf)?.callers.length !== 0) return
+  const restore = async () => {
+    for (let hops = 0; hops < maxPromiseHops; hops++) await Promise.resolve()
+    Reflect.set(process, '_exiting', false)
   }
-  process.nextTick = nextTick
-  setImmediate(() => {
-    process.nextTick = real
-  })
+  process.nextTick(() => void restore())
+  Reflect.set(process, '_exiting', true)
 }
 
 /**

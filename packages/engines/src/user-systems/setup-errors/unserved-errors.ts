@@ -44,9 +44,9 @@ function clientMistake(run: TestRun): string | undefined {
 function noRequest(run: TestRun, lookups: readonly Lookup[]): string | undefined {
   const [first] = operationsOf(run.clients.history)
   if (!first) return undefined
-  // A server that has started without a module does not need it. One that hangs would keep trying what it waits for.
+  // A server that hangs would keep trying what it waits for. What it has missed only at its start may be optional.
   const hangs = first.completion.code === errorCodes.timeout
-  const needed = lookups.filter((one) => one.isAfterInput || !(hangs || one.kind === 'module'))
+  const needed = lookups.filter((one) => one.isAfterInput || !hangs)
   if (needed.length === 0) return undefined
   const summary = `no request succeeds, ${withoutFaults}: the first ${first.invocation.f} ended with ${first.completion.error}`
   return sentencesOf(summary, firstException(run), missingAdvice(run, needed))
