@@ -300,7 +300,8 @@ describe('quorate linearizable', () => {
   test('is inconclusive if it reaches the state, memory or time limit', async () => {
     const path = file(hard)
     const limited = async (...flags: string[]) => {
-      const { exitCode, stdout, stderr } = await quorate('linearizable', path, ...flags)
+      // The memory that earlier commands have left in a shared process would count against the limit.
+      const { exitCode, stdout, stderr } = await start(['linearizable', path, ...flags]).result
       expect([exitCode, stderr]).toEqual([3, ''])
       return stdout
     }

@@ -17,7 +17,7 @@ export function sourceLocationOf(error: Error): string | undefined {
   const [own, ...callers] = currentFrames()
   if (!own) return undefined
   // The folder of all packages in a checkout, or else the folder of the bundle.
-  const library = own.file.replace(/(?:core\/(?:dist\/)?src\/model\/|cli\/bundle\/)?[^/]*$/, '')
+  const library = own.file.replace(/(?:core\/(?:dist\/)?src\/base\/|cli\/bundle\/)?[^/]*$/, '')
   // The built-in protocols never throw these on purpose, so someone has edited one.
   const isSlip = error instanceof TypeError || error instanceof ReferenceError
   const isUsers = ({ file }: Frame) =>

@@ -7,8 +7,9 @@ import {
   type LinearizabilityLimits,
 } from './linearizability.ts'
 import type { SequentialModel } from './model.ts'
-import { isModelsFault } from './sequential-model.ts'
+import { ModelError } from './sequential-model.ts'
 import type { ShortestViolation } from './shortest-violation.ts'
+import { namesItsCause } from './wrapped-errors.ts'
 
 /** A few operations of a history that are not linearizable by themselves. */
 export interface Contradiction<O extends Operation<unknown, unknown>> {
@@ -177,8 +178,9 @@ export function unlessModelThrows<T>(trial: () => T): T | undefined {
   try {
     return trial()
   } catch (error) {
+    if (error instanceof ModelError || namesItsCause(error)) return undefined
     // A model that implements `SequentialModel` itself is not wrapped, so only the stack shows whose error it is.
-    if (isModelsFault(error) || protocolErrorText(error) !== undefined) return undefined
+    if (protocolErrorText(error) !== undefined) return undefined
     throw error
   }
 }

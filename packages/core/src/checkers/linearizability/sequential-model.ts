@@ -8,6 +8,7 @@ import {
   type Specification,
 } from './model.ts'
 import { frozen, PlainDataError, plainCopy, plainText } from './plain-data.ts'
+import { namesItsCause } from './wrapped-errors.ts'
 
 /** `step` returns this for a result that is not legal in a state. */
 export const impossibleResult: unique symbol = Symbol.for('quorate impossible result')
@@ -74,16 +75,6 @@ export function sequentialModel<State, Command, Result>(
     },
     specify: (operations) => new DataStates(definition, operations, processOf),
   }
-}
-
-/** Whether a user's model or property has caused an error, and not the checker. */
-export function isModelsFault(error: unknown): boolean {
-  return error instanceof ModelError || namesItsCause(error)
-}
-
-/** The models of protocols and of systems are wrapped, so that their errors are already fit for the user. */
-function namesItsCause(error: unknown): boolean {
-  return error instanceof ProtocolError || Object(error).name === 'UsageError'
 }
 
 function partOf<Command>(

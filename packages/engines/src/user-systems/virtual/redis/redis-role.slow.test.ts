@@ -60,10 +60,12 @@ function statusOf(pid: string) {
 }
 
 /** Only an endless script makes a server compute for a fifth of a second. */
-function busyServerOf(parent: number | undefined): string | undefined {
+/** The command runs in a child of the process that was started. */
+function busyServerOf(supervisor: number | undefined): string | undefined {
   return readdirSync('/proc').find((pid) => {
     const status = statusOf(pid)
-    return status?.name === 'redis-server' && status.parent === parent && status.userTicks > 20
+    if (status?.name !== 'redis-server' || status.userTicks <= 20) return false
+    return statusOf(String(status.parent))?.parent === supervisor
   })
 }
 
