@@ -1,5 +1,4 @@
 import { isPromise } from '../../base/realms.ts'
-import { ProtocolError } from '../../model/protocol-error.ts'
 import type { History, Operation } from '../history.ts'
 import {
   BuiltInSpecification,
