@@ -5,7 +5,7 @@ import { stageNames } from './stages.ts'
 const stagesFor = (...paths: string[]) => [...stagesAffectedBy(paths).keys()]
 
 /** These stages try the product as a whole. */
-const wholeProduct = ['commands', 'manual', 'releases', 'benchmarks']
+const wholeProduct = ['commands', 'rewrites', 'manual', 'releases', 'benchmarks']
 
 test("a change of a job's code chooses its stage, and those of the whole product", () => {
   expect(stagesFor('packages/cli/src/bitcoind/flags.ts')).toEqual(['bitcoin', ...wholeProduct])
