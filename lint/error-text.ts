@@ -95,7 +95,7 @@ function matchesText({ callee, arguments: [first] }: ESTree.CallExpression, cont
   return isMatch && isErrorText(callee.object, context)
 }
 
-/** Other names, and a `reason` of one word, are usually tags of a union, which the type checker guards. */
+/** Other names, and a `reason` of one word, are in most cases tags of a union, which the type checker guards. */
 function comparesText(text: ESTree.Node, other: ESTree.Node | null): boolean {
   const literal = literalText(other ?? undefined) ?? ''
   const name = nameOf(text)

@@ -1,7 +1,7 @@
 import type { InitialFields } from '../../storage/backup-file.ts'
 import type { Version } from './versions.ts'
 
-// A state that has none of a machine's initial fields is usually that of another machine, but commands may also have
+// A state that has none of a machine's initial fields may be that of another machine, but commands may also have
 // deleted those fields. So backups and data directories record the initial fields of the machine that wrote them.
 
 /** A state that is used as a dictionary may begin with any number of fields. */
