@@ -11,6 +11,7 @@ import { World } from '../simulator/world.ts'
 import { ClientHistoryCheck } from './clients/client-history-check.ts'
 import { Clients } from './clients/clients.ts'
 import { ScriptedRequests } from './clients/scripted-requests.ts'
+import { type Submissions, submissionsOf } from './clients/submissions.ts'
 import { lateProperty } from './late-property.ts'
 import { ChainMetrics, longestChainOf } from './metrics/chain-metrics.ts'
 import { chainPaceOf } from './metrics/chain-pace.ts'
@@ -91,6 +92,8 @@ export class Experiment {
   readonly faults: FaultDriver
   /** @internal Undefined if the scenario scripts no request. */
   readonly requests: ScriptedRequests | undefined
+  /** @internal Undefined if the scenario scripts no transaction. */
+  readonly submissions: Submissions | undefined
   private readonly progress: Progress
   private readonly stalls: StallDetector
   private readonly goals: readonly GoalWatcher[]
@@ -149,6 +152,8 @@ export class Experiment {
     const ofGoals = this.goals.flatMap((goal) => goal.observers)
     const observers = [...this.checkers, ...conditions, ...ofGoals, ...(triggers ? [triggers] : [])]
     if (this.chains) observers.unshift(this.chains)
+    this.submissions = this.chains && submissionsOf(plan, this.chains)
+    if (this.submissions) observers.push(this.submissions)
     if (this.clients.store) this.clients.store.triggers = triggers
     this.world = new World(worldOptionsOf(plan, observers, options), this.clients.all)
     this.stalls = new StallDetector(
@@ -170,7 +175,8 @@ export class Experiment {
       precedesStart: plan.scenario.nodeStart === 'after-faults',
     })
     this.requests =
-      plan.requests && new ScriptedRequests(plan, this.world, this.clients, this.faults)
+      plan.requests &&
+      new ScriptedRequests(plan, this.world, this.clients, this.faults, this.submissions)
     if (plan.chaos) this.world.at(healingMicrosOf(plan), () => this.faults.healForGood())
     this.scheduleProgressCheck()
     // Scheduled last, so that other events at the same time run as they would without them.

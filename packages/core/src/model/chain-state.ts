@@ -22,6 +22,8 @@ export interface ChainStateAccess<N = AnyNode> {
   stateAfter(node: N, block: string): StateAtBlock | undefined
   /** Whether the transaction is in the node's mempool or on its chain. */
   hasTransaction(node: N, transaction: Uint8Array): boolean
+  /** Why the rules would refuse the transaction now. Undefined if they accept it, or if the node has it already. */
+  refusalOf(node: N, transaction: Uint8Array): string | undefined
   /** The block with this transaction that a reorg undid last, unless that block is on the node's chain again. */
   undoneBlockOf(node: N, transaction: Uint8Array): BlockAtHeight | undefined
   /** Draws a simulated client's next transaction. Undefined if the chain declares no transactions. */

@@ -111,7 +111,7 @@ export const settings = {
     name: 'request',
     value: '<spec>',
     verbatim: true,
-    what: 'a request to send at a given time or trigger, such as "put k1 v1@1s", "get k1 at 2@4s", "transfer 2@5s" or "configure 0,1,2@3s"',
+    what: 'a request to send at a given time or trigger, such as "put k1 v1@1s", "get k1 at 2@4s", "transfer 2@5s", "configure 0,1,2@3s" or, for a chain, "submit alice pays bob 5 at 2@3s"',
   },
   commands: {
     kind: 'texts',

@@ -23,6 +23,8 @@ export interface WorldOptions {
   readonly node: AnyNodeClass
   readonly nodes: number
   readonly clients: number
+  /** @internal This many of the last clients have no effect on the run until they send a request. */
+  readonly extraClients?: number
   readonly seed: number
   readonly parameters: ParameterValues
   readonly network: NetworkProfile

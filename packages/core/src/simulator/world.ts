@@ -117,6 +117,7 @@ export class World {
     this.network = new Network(options.network, {
       nodes: options.nodes,
       endpoints: options.nodes + options.clients,
+      extraClients: options.extraClients,
       random: random.under('network'),
       synchrony: options.synchrony,
       isFifo: !channelFaultsOf(options.protocol).reorder,

@@ -14,9 +14,12 @@ import {
   isKeyValue,
   randomChange,
   type ScriptedRequest,
+  transactionIn,
   usesKeys,
 } from '../scenario/request-spec.ts'
 import { commandOf, type ParsedRequest, parseRequest } from '../scenario/request-text.ts'
+import { historyText, type Submission } from './submission.ts'
+import type { Submissions } from './submissions.ts'
 
 /** The clients that send scripted requests. */
 interface Clients {
@@ -29,6 +32,7 @@ interface Sent {
   readonly scripted: ScriptedRequest
   /** The request with its time, its node and its command written out. */
   readonly explicit: ScriptedRequest
+  readonly submission?: Submission
   answer?: { readonly outcome: Outcome; readonly atMicros: Micros }
 }
 
@@ -37,12 +41,20 @@ export class ScriptedRequests {
   readonly #plan: Plan
   readonly #world: World
   readonly #clients: Clients
+  readonly #submissions: Submissions | undefined
   readonly #sent: Sent[] = []
 
-  constructor(plan: Plan, world: World, clients: Clients, faults: FaultDriver) {
+  constructor(
+    plan: Plan,
+    world: World,
+    clients: Clients,
+    faults: FaultDriver,
+    submissions: Submissions | undefined,
+  ) {
     this.#plan = plan
     this.#world = world
     this.#clients = clients
+    this.#submissions = submissions
     const ofKeys = plan.requests?.filter(usesKeys) ?? []
     for (const request of plan.requests ?? []) {
       const send = (it: NodeId | undefined) => this.#send(request, it, ofKeys.indexOf(request))
@@ -76,6 +88,8 @@ export class ScriptedRequests {
     const world = this.#world
     const [to] = scripted.target ? nodesOf(world, scripted.target, it) : []
     if (scripted.target && to === undefined) return
+    const text = transactionIn(scripted)
+    if (text !== undefined) return this.#submit(scripted, text, to)
     const command =
       scripted.command === randomChange ? this.#drawChange(to ?? it) : scripted.command
     if (command === undefined) return
@@ -93,6 +107,17 @@ export class ScriptedRequests {
     } else sender?.send(world, commandOf(request, forms), to, onOutcome)
   }
 
+  /** A chain has no leader to look for, so by default the first correct node gets the transaction. */
+  #submit(scripted: ScriptedRequest, text: string, to: NodeId | undefined): void {
+    const world = this.#world
+    const [node = 0] = to === undefined ? world.correct().keys() : [to]
+    const { client } = this.#clients.scripted as ScriptedCommands
+    const submission = (this.#submissions as Submissions).submit(world, client, node, text)
+    const target = { kind: 'nodes', nodes: [node] } as const
+    const explicit = { command: scripted.command, target, atMicros: world.nowMicros }
+    this.#sent.push({ scripted, explicit, submission })
+  }
+
   /** Undefined while every node is down. */
   #drawChange(node: NodeId | undefined): string | undefined {
     const world = this.#world
@@ -105,7 +130,8 @@ export class ScriptedRequests {
   }
 }
 
-function outcomeText({ explicit, answer }: Sent): string {
+function outcomeText({ explicit, answer, submission }: Sent): string {
+  if (submission) return historyText(submission)
   if (!answer) return 'no answer'
   const { outcome, atMicros } = answer
   if (outcome.kind === 'refused') return `refused (${outcome.reason})`

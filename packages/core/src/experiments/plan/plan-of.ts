@@ -37,6 +37,7 @@ import { clientsOf } from '../clients/clients.ts'
 import { checkFaults, parseByzantine } from '../scenario/byzantine-spec.ts'
 import { parseListedCommand } from '../scenario/command-spec.ts'
 import { drawByzantine } from '../scenario/drawn-byzantine.ts'
+import { isSubmission } from '../scenario/request-spec.ts'
 import { commandOf, parseRequest } from '../scenario/request-text.ts'
 import {
   InconsistentParameters,
@@ -149,10 +150,19 @@ function withListedEvents(plan: Plan): Plan {
 function planWithCommands(plan: Plan, specs: readonly string[]): Plan {
   if (plan.workload !== 'commands')
     throw new ScenarioError(
-      `commands: only the workload commands sends them, not '${plan.workload}': leave them out, or use requests`,
+      `commands: only the workload commands sends them, not '${plan.workload}': leave them out${requestAdvice(plan)}`,
     )
   const commands = specs.map((spec) => within('', () => parseListedCommand(spec, plan)))
   return { ...plan, commands }
+}
+
+/** What to use in place of `commands`, if a scenario can script any request of this protocol. */
+function requestAdvice({ protocol: { requests } }: Plan): string {
+  const example =
+    (requests.submit && 'submit alice pays bob 5 at 0@3s') ??
+    (requests.write && 'put k1 v1@3s') ??
+    (requests.propose && 'propose blue@3s')
+  return example ? `, or use requests, as in --request '${example}'` : ''
 }
 
 function planWithSteps(plan: Plan, specs: readonly string[]): Plan {
@@ -208,6 +218,7 @@ export function whyNotToWithhold({
 }: Pick<Plan, 'protocol'> & Partial<Plan>): string | undefined {
   if (workload === 'store') return 'steps cannot list the watches and leases of the workload store'
   if (workload === 'transactions') return 'steps cannot list the workload transactions'
+  if (requests?.some(isSubmission)) return 'steps cannot list transactions'
   if (workload === 'commands' && (requests || membershipChanges))
     return 'steps cannot list both the workload commands and other requests'
   if (protocol.synchrony === 'synchronous' || protocol.longestOutageMicros)

@@ -7,6 +7,7 @@ import { Schedule } from '../../simulator/steps/schedule.ts'
 import type { WorldOptions } from '../../simulator/world.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { clientsOf } from '../clients/clients.ts'
+import { isSubmission } from '../scenario/request-spec.ts'
 import { storeServerOf } from '../store/store-server.mutants.ts'
 import {
   actionsOf,
@@ -67,6 +68,8 @@ export function worldOptionsOf(
     node: plan.node,
     nodes: plan.nodes,
     clients: clientsOf(plan),
+    // In the lab, a new transaction must not change the past.
+    extraClients: plan.requests?.some(isSubmission) ? 1 : 0,
     seed: plan.seed,
     parameters: plan.parameters,
     network: plan.network,

@@ -13,6 +13,9 @@ import { commandOf, type ParsedRequest, parseRequest } from './request-text.ts'
 /** A membership change that is drawn from the current configuration when it is sent. */
 export const randomChange = 'configure random'
 
+/** The rest of a command that begins so is the text of a transaction. */
+const submitPrefix = 'submit '
+
 /** A request that a scenario scripts: `configure 0,1,2@3s`, `get k1 at 2@restarted`. */
 export interface ScriptedRequest extends Timing {
   /** The command alone: `get k1`. */
@@ -32,10 +35,12 @@ export interface RequestNames {
 /** @throws RangeError with a one-line message that says what is wrong, where, and how to fix it */
 export function parseScriptedRequest(spec: string, names: RequestNames): ScriptedRequest {
   try {
-    const [, what, when] = /^(.+)@([^@]+)$/.exec(spec) ?? []
+    const [, what, when] = /^(.+)@([^@]+)$/s.exec(spec) ?? []
     if (what === undefined || when === undefined)
-      throw new RangeError(`the time is missing: expected a value like 'put k1 v1@3s'`)
+      throw new RangeError(`the time is missing: expected a value like '${exampleFor(names)}'`)
     const timing = parseTiming(when.replace(/\s/g, ''), names.triggers)
+    if (what.trimStart().startsWith(submitPrefix))
+      return parseSubmission(what.trimStart(), timing, names)
     const words = what.trim().split(/\s+/)
     const asked = words.length > 2 && words.at(-2) === 'at' && !hasAtAsArgument(words)
     const command = (asked ? words.slice(0, -2) : words).join(' ')
@@ -46,6 +51,34 @@ export function parseScriptedRequest(spec: string, names: RequestNames): Scripte
     if (error instanceof RangeError) throw new RangeError(`request '${spec}': ${error.message}`)
     throw error
   }
+}
+
+function exampleFor({ protocol }: RequestNames): string {
+  return protocol.requests.submit ? 'submit alice pays bob 5 at 0@3s' : 'put k1 v1@3s'
+}
+
+/** The text stays as it is, with all its spaces, because a real node gets it so. */
+function parseSubmission(what: string, timing: Timing, names: RequestNames): ScriptedRequest {
+  const { protocol } = names
+  if (!protocol.requests.submit || protocol.shape !== 'chain')
+    throw new RangeError(`${protocol.title} takes no text as a transaction`)
+  const [, command = what, node] = /^(.*) at (\S+) *$/s.exec(what) ?? []
+  if (!transactionIn({ command }))
+    throw new RangeError(`the transaction is missing: expected a value like '${exampleFor(names)}'`)
+  try {
+    const target = node === undefined ? undefined : parseAskedNode(node, timing, names)
+    return { ...timing, command, target }
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    throw new RangeError(
+      `${error.message}. If 'at ${node}' is a part of the text, add 'at 0' after it`,
+    )
+  }
+}
+
+/** The text of the transaction, if the request submits one. */
+export function transactionIn({ command }: Pick<ScriptedRequest, 'command'>): string | undefined {
+  return command.startsWith(submitPrefix) ? command.slice(submitPrefix.length) : undefined
 }
 
 /** In `put at 2` and `swap k at 2`, the word `at` is a key or a value. */
@@ -75,7 +108,13 @@ function parseAskedNode(text: string, timing: Timing, { nodes, protocol }: Reque
   return target
 }
 
-function checkCommand(command: string, { protocol, nodes, workload }: RequestNames): void {
+function checkCommand(command: string, names: RequestNames): void {
+  const { protocol, nodes, workload } = names
+  const { submit, ...others } = protocol.requests
+  if (submit && Object.keys(others).length === 0)
+    throw new RangeError(
+      `${protocol.title} takes only transactions: expected a value like '${exampleFor(names)}'`,
+    )
   if (command === randomChange) {
     if (protocol.requests.configure && protocol.membershipOf) return
     throw new RangeError(`${protocol.title} has no such command`)
@@ -102,13 +141,22 @@ export function isKeyValue(request: ParsedRequest): request is KeyValueRequest {
 }
 
 /** Whether a request reads or writes keys. Each such request has a dedicated client. */
-export function usesKeys({ command }: ScriptedRequest): boolean {
-  return command !== randomChange && isKeyValue(parseRequest(command))
+export function usesKeys(request: ScriptedRequest): boolean {
+  return ['read', 'write'].includes(kindOf(request))
 }
 
 /** Whether a request writes a key or proposes a value. */
-export function needsDecision({ command }: ScriptedRequest): boolean {
-  return command !== randomChange && ['write', 'propose'].includes(parseRequest(command).kind)
+export function needsDecision(request: ScriptedRequest): boolean {
+  return ['write', 'propose'].includes(kindOf(request))
+}
+
+export function isSubmission(request: ScriptedRequest): boolean {
+  return transactionIn(request) !== undefined
+}
+
+function kindOf(request: ScriptedRequest): ParsedRequest['kind'] | 'submit' {
+  if (isSubmission(request)) return 'submit'
+  return request.command === randomChange ? 'configure' : parseRequest(request.command).kind
 }
 
 /** The inverse of `parseScriptedRequest`. */

@@ -42,8 +42,8 @@ export interface Scenario {
    */
   readonly nodeStart?: string
   /**
-   * Requests to send at given times or triggers, such as `configure 0,1,2@3s`, `transfer 2@5s`, `put k1 v1@1s` or
-   * `get k1 at it@restarted`. The rest of the run proceeds normally.
+   * Requests to send at given times or triggers, such as `configure 0,1,2@3s`, `transfer 2@5s`, `put k1 v1@1s`,
+   * `get k1 at it@restarted` or, for a chain, `submit alice pays bob 5 at 2@3s`. The rest of the run proceeds normally.
    */
   readonly requests?: readonly string[]
   /**

@@ -7,6 +7,11 @@ import { formatStep } from '../../simulator/steps/step-spec.ts'
 import { byzantineOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import { formatListedCommand } from '../scenario/command-spec.ts'
+import {
+  formatScriptedRequest,
+  isSubmission,
+  type ScriptedRequest,
+} from '../scenario/request-spec.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { withoutEmptySettings } from './explicit-scenario.ts'
 
@@ -37,6 +42,7 @@ export function withoutNodes(plan: Plan, gone: ReadonlySet<NodeId>): Scenario {
   const commands = plan.commands?.map((one) =>
     formatListedCommand({ ...one, to: numbers.get(one.to) ?? one.to % left.length }),
   )
+  const requests = plan.requests?.some(isSubmission) && submissionsAmong(plan.requests, renumbered)
   const { hashPower, stakes } = plan.scenario
   return withoutEmptySettings(
     {
@@ -47,11 +53,25 @@ export function withoutNodes(plan: Plan, gone: ReadonlySet<NodeId>): Scenario {
       byzantine,
       ...(steps && { steps }),
       ...(commands && { commands }),
+      ...(requests && { requests }),
       ...(hashPower ? { hashPower: left.map((node) => hashPower[node] as number) } : {}),
       ...(stakes ? { stakes: left.map((node) => stakes[node] as number) } : {}),
     },
     plan,
   )
+}
+
+/** A transaction stays with its node, because the node's side of a partition decides what becomes of it. */
+function submissionsAmong(
+  requests: readonly ScriptedRequest[],
+  renumbered: (nodes: readonly NodeId[]) => NodeId[],
+): string[] {
+  return requests.map((request) => {
+    if (request.target?.kind !== 'nodes') return formatScriptedRequest(request)
+    // Any node may do just as well as one that is removed.
+    const [node = 0] = renumbered(request.target.nodes)
+    return formatScriptedRequest({ ...request, target: { kind: 'nodes', nodes: [node] } })
+  })
 }
 
 /** The scenario's `regions` for the nodes that are kept. A region that loses all its nodes keeps its clients. */

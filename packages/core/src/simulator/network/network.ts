@@ -19,6 +19,8 @@ export interface NetworkOptions {
   readonly nodes: number
   /** Nodes and clients together. */
   readonly endpoints: number
+  /** @internal See `WorldOptions`. */
+  readonly extraClients?: number | undefined
   readonly random: Pick<Random, 'split'>
   readonly synchrony: Synchrony
   /** If true, links keep their order under every profile and timing model. Only `setReordering` can break it. */
@@ -84,7 +86,13 @@ export class Network {
     this.profile = profile
     this.#endpoints = endpoints
     this.arrivalMicros = new Float64Array(Math.max(2, nodes))
-    this.#regions = placed(profile, nodes, endpoints, random.split('placement'))
+    this.#regions = placed(
+      profile,
+      nodes,
+      endpoints,
+      random.split('placement'),
+      options.extraClients,
+    )
     this.connections = connected(profile, nodes, random.split('topology'))
     this.#latency = new LatencyTable(profile.latency)
     this.#uploadMicrosPerByte = microsPerByte(profile.uploadBitsPerSecond, this.#regions)

@@ -2,12 +2,16 @@ import type { Random } from '../../base/random.ts'
 import { drawnByShare } from './peer-graph.ts'
 import type { NetworkProfile } from './profile.ts'
 
-/** The region of each endpoint: the nodes, followed by the clients. */
+/**
+ * The region of each endpoint: the nodes, followed by the clients.
+ * @param extraClients this many of the last clients have no effect on where the others are
+ */
 export function placed(
   profile: NetworkProfile,
   nodes: number,
   endpoints: number,
   random: Random,
+  extraClients = 0,
 ): Int32Array {
   const { placement, regions } = profile
   const clients = endpoints - nodes
@@ -28,7 +32,8 @@ export function placed(
       const ofNodes = drawnByShare(cumulative, nodes, random.split('nodes'))
       return Int32Array.from([
         ...ofNodes,
-        ...drawnByShare(cumulative, clients, random.split('clients')),
+        ...drawnByShare(cumulative, clients - extraClients, random.split('clients')),
+        ...new Array<number>(extraClients).fill(ofNodes[0] as number),
       ])
     }
   }

@@ -23,13 +23,13 @@ interface Pending {
  * and proposals. Any number of them may be outstanding.
  */
 export class ScriptedCommands implements Workload {
-  readonly #client: number
+  readonly client: number
   /** By sequence number. Each attempt has its own, so that a late rejection does not cause another retry. */
   readonly #pending = new Map<number, Pending>()
   #sequence = 0
 
   constructor(client: number) {
-    this.#client = client
+    this.client = client
   }
 
   /**
@@ -59,7 +59,7 @@ export class ScriptedCommands implements Workload {
   }
 
   replied(world: World, _client: number, { request, outcome }: Reply): void {
-    const pending = this.#pending.get(request.sequence)
+    const pending = request.client === this.client && this.#pending.get(request.sequence)
     if (!pending || pending.isDone) return
     pending.onOutcome(outcome)
     pending.isDone = outcome.kind === 'done'
@@ -74,7 +74,7 @@ export class ScriptedCommands implements Workload {
     pending.attempts++
     pending.sequence = sequence
     this.#pending.set(sequence, pending)
-    world.request(this.#client, pending.node, pending.command, { client: this.#client, sequence })
+    world.request(this.client, pending.node, pending.command, { client: this.client, sequence })
     if (!pending.isPinned) this.#retryAfter(world, sequence, retryMicros, undefined)
   }
 

@@ -8,6 +8,7 @@ import { type Rules, wrongResult } from '../rules.ts'
 import { exampleTransaction } from './example-transaction.ts'
 import { entriesFrom, valueAt } from './persistent-map.ts'
 import type { StateNode } from './state-node.ts'
+import { refusalOf } from './valid-mempool.ts'
 
 export function stateAccessOf(
   chain: ChainDeclaration,
@@ -29,6 +30,7 @@ export function stateAccessOf(
       const id = transactionIdOf(node, transaction)
       return node.mempool.has(id) || node.includedAt.has(id)
     },
+    refusalOf,
     undoneBlockOf(node, transaction) {
       const block = node.blockOf(node.undoneIn.get(transactionIdOf(node, transaction)) ?? '')
       return block && !isOnChain(node, block) ? { id: block.id, height: block.height } : undefined

@@ -1,5 +1,5 @@
 import { transactionRefusal } from '../../model/chain-state.ts'
-import { addToMempool } from '../../protocols/chains/mempool.ts'
+import { addToMempool, transactionIdOf } from '../../protocols/chains/mempool.ts'
 import type { NodeBlock } from '../messages.ts'
 import type { RuleError } from '../rules.ts'
 import type { RulesNode } from '../rules-node.ts'
@@ -32,6 +32,13 @@ export function admitIfValid(
   node.mempool.delete(id)
   node.arrivals = arrivals
   return reason
+}
+
+/** Tries a transaction that the node does not have, on a copy of its mempool's changes. */
+export function refusalOf(node: MempoolNode, transaction: Uint8Array): string | undefined {
+  const id = transactionIdOf(node, transaction)
+  if (node.mempool.has(id) || node.includedAt.has(id)) return undefined
+  return nextTransition(node, new Map(node.mempoolChanges), () => {}).apply(transaction)
 }
 
 /**
@@ -71,13 +78,17 @@ function refuseClients(node: MempoolNode, reasons: ReadonlyMap<string, string>):
   }
 }
 
-function nextTransition(node: MempoolNode): StateTransition {
-  const { head, host, rules, mempoolChanges: changes } = node
+function nextTransition(
+  node: MempoolNode,
+  changes = node.mempoolChanges,
+  onFailure = (error: RuleError) => node.onRuleFailure(error),
+): StateTransition {
+  const { head, host, rules } = node
   const state = node.stateAfter(head)
   return new StateTransition(
     rules,
     { height: head.height + 1, maker: host.self },
     { before: (key) => valueAt(state, key), changes },
-    (error) => node.onRuleFailure(error),
+    onFailure,
   )
 }

@@ -1,0 +1,111 @@
+import { expect, test } from 'vitest'
+import { defineChain } from '../../user-chains/define-chain.ts'
+import { Experiment } from '../experiment.ts'
+import { planOf } from '../plan/plan-of.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { Shrinking } from '../shrinking/shrinking.ts'
+import { changesText } from './submission.ts'
+
+/** The texts that the rule `apply` has seen. */
+const seen = new Set<string>()
+
+defineChain({
+  name: 'one-ticket',
+  apply(state, transaction) {
+    seen.add(transaction)
+    if (transaction === 'explode' && state.has('ticket')) throw new Error('exploded')
+    const [, buyer] = /^(\w+) buys$/.exec(transaction) ?? []
+    if (buyer === undefined) return undefined
+    if (state.has('ticket')) return `${state.get('ticket')} has it`
+    state.set('ticket', buyer)
+    return undefined
+  },
+})
+defineChain({ name: 'opaque-texts' })
+
+const quiet = { protocol: 'one-ticket', workload: 'none', for: '300s' }
+
+function run(scenario: Scenario) {
+  const experiment = new Experiment(planOf(scenario)).complete()
+  const outcomes = experiment.report(0).requests?.map((line) => line.replace(/^.*?@\w+: /s, ''))
+  return { outcomes, submissions: experiment.submissions?.all ?? [] }
+}
+
+const includedAndFinal = expect.stringMatching(/^included in block \d+ \(\w+\), then final$/)
+
+test.each(['partition:0|1,2,3@0s+100s', 'isolate:0@0s+100s'])(
+  'after %s, the purchase on the smaller side is undone and refused',
+  (fault) => {
+    const requests = ['submit ann buys at 0@1s', 'submit ben buys at 1@1s']
+    const { outcomes, submissions } = run({ ...quiet, faults: [fault], requests })
+    expect(outcomes).toEqual([
+      expect.stringMatching(
+        /^included in block 1 .*, then undone by a reorg, then refused \(ben has it\)$/,
+      ),
+      includedAndFinal,
+    ])
+    const undone = submissions[0]?.events.find((event) => event.kind === 'undone')
+    expect(changesText(undone?.changes ?? [])).toBe('ticket from "ann" to "ben"')
+  },
+)
+
+test('a refusal is immediate, and the same text counts only once', () => {
+  const texts = ['ann buys', 'ben buys', 'ann buys', 'ann buys #2']
+  const requests = texts.map((text, index) => `submit ${text}@${1 + 50 * index}s`)
+  const { outcomes = [] } = run({ ...quiet, requests })
+  const refused = 'refused (ann has it)'
+  expect(outcomes).toEqual([includedAndFinal, refused, outcomes[0], refused])
+})
+
+test.each([' two  spaces ', 'Meet at 5', 'a@b', 'two\nlines', 'é 🪙'])(
+  'the rule gets the text %j unchanged',
+  (text) => {
+    run({ ...quiet, for: '2s', requests: [`submit ${text} at 1@1s`] })
+    expect(seen).toContain(text)
+  },
+)
+
+test('a node that is down misses a transaction, and one that crashes loses it to the others', () => {
+  const requests = ['submit a at 0@1s', 'submit b at 0@3s']
+  const { outcomes } = run({ ...quiet, faults: ['crash:0@2s'], requests })
+  expect(outcomes).toEqual([
+    'lost from the mempool in a crash, but on the chain of nodes 1, 2 and 3',
+    'not received, because the node was down',
+  ])
+})
+
+test.each(['opaque-texts', 'praos', 'gasper', 'snowman'])('%s takes a transaction', (protocol) => {
+  const scenario = { protocol, nodes: 4, until: 8, requests: ['submit hello at 1@100ms'] }
+  expect(run(scenario).outcomes?.[0]).toMatch(/^included in block/)
+})
+
+test('a transaction does not change the run before its time', () => {
+  const hashOf = (requests: string[]) => {
+    const plan = planOf({ protocol: 'one-ticket', for: '200s', requests })
+    return new Experiment(plan).complete().world.trace.hash
+  }
+  expect(hashOf(['submit late at 1@201s'])).toBe(hashOf([]))
+})
+
+test('shrinking keeps only the transactions that a violation needs', () => {
+  const requests = ['submit a at 1@1s', 'submit ann buys at 3@2s', 'submit explode at 3@30s']
+  const shrinking = new Shrinking({ ...quiet, requests })
+  while (!shrinking.advance(100_000));
+  expect(shrinking.result?.scenario).toMatchObject({
+    nodes: 1,
+    requests: [
+      expect.stringMatching(/^submit ann buys at 0@/),
+      expect.stringMatching(/^submit explode at 0@/),
+    ],
+  })
+})
+
+test.each([
+  [{ requests: ['ann buys@1s'] }, "takes only transactions: expected a value like 'submit "],
+  [{ requests: ['submit at 0@1s'] }, 'the transaction is missing'],
+  [{ requests: ['submit meet at noon@1s'] }, "If 'at noon' is a part of the text, add 'at 0'"],
+  [{ commands: ['0>0:submit@1s'] }, "as in --request 'submit alice pays bob 5 at 0@3s'"],
+  [{ protocol: 'nakamoto', requests: ['submit a@1s'] }, 'takes no text as a transaction'],
+])('%j is refused with advice', (settings, message) => {
+  expect(() => planOf({ ...quiet, ...settings })).toThrow(message)
+})

@@ -1,0 +1,205 @@
+import { shortened } from '../../base/shortened-text.ts'
+import { utf8Bytes } from '../../base/utf8.ts'
+import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
+import { blockNamedBy } from '../../checkers/chain/reported-chain.ts'
+import { chainStateOf, refusalReasonOf, type StateAtBlock } from '../../model/chain-state.ts'
+import type {
+  AnyNode,
+  Checker,
+  Micros,
+  Moment,
+  NodeId,
+  Outcome,
+  Output,
+  RequestId,
+} from '../../model/index.ts'
+import type { World } from '../../simulator/world.ts'
+import type { Plan } from '../plan/plan.ts'
+import { isSubmission } from '../scenario/request-spec.ts'
+import type { StateChange, Submission, SubmissionEvent, SubmissionStatus } from './submission.ts'
+
+interface Followed extends Submission {
+  readonly events: SubmissionEvent[]
+  readonly transaction: Uint8Array
+  /** The block that has the transaction, for each node whose chain has one. */
+  readonly blocks: Map<NodeId, { readonly id: string; readonly height: number }>
+  /** The latest status at the node that got it. */
+  status: SubmissionStatus['kind'] | undefined
+  /** The block that the reply named. */
+  receipt: string | undefined
+}
+
+// A state may be large, and a reader needs only an impression of what a reorg has changed.
+const maxComparedKeys = 10_000
+const maxChanges = 8
+const maxValueCharacters = 40
+
+/**
+ * Gives a scenario's transactions to their nodes, and follows each on the chains of the correct nodes. It observes the
+ * nodes, because a client hears nothing after its receipt, and would miss a reorg.
+ */
+export class Submissions implements Checker {
+  readonly property = 'submissions'
+  readonly kind = 'safety'
+  readonly violation = undefined
+  readonly #plan: Plan
+  readonly #chains: Chains
+  /** By the id of their client. */
+  readonly #followed = new Map<number, Followed>()
+  /** The lowest height of each node's chain that must be examined after the node's current step. */
+  readonly #changedFrom = new Map<NodeId, number>()
+  /** Each node's head after its last step. */
+  readonly #heads = new Map<NodeId, string>()
+
+  constructor(plan: Plan, chains: Chains) {
+    this.#plan = plan
+    this.#chains = chains
+  }
+
+  get all(): Submission[] {
+    return [...this.#followed.values()].map(({ text, node, atMicros, events }) => ({
+      text,
+      node,
+      atMicros,
+      events: [...events],
+    }))
+  }
+
+  /**
+   * The node gets the transaction at once, so that an isolated node can get one too.
+   * @param endpoint the client to which the node replies
+   */
+  submit(world: World, endpoint: number, node: NodeId, text: string): Submission {
+    const { nowMicros: atMicros } = world
+    const transaction = utf8Bytes(text)
+    const followed: Followed = {
+      text,
+      node,
+      atMicros,
+      events: [],
+      transaction,
+      blocks: new Map(),
+      status: undefined,
+      receipt: undefined,
+    }
+    // A node remembers only the latest request of each client, so every transaction needs an id of its own.
+    const client = endpoint + (this.#followed.size + 1) * world.options.clients
+    this.#followed.set(client, followed)
+    if (!world.hostOf(node).node) note(followed, node, atMicros, { kind: 'missed' })
+    // The same text may be on a chain already.
+    for (const [id, state] of world.correct()) this.#update(followed, id, state, 1, atMicros)
+    const { protocol, awaits = 'included' } = this.#plan
+    const command = protocol.requests.submit?.(transaction, awaits)
+    world.requestListed(endpoint, node, command, { client, sequence: 1 }, 0)
+    return followed
+  }
+
+  proposed(id: NodeId, _command: unknown, { client }: RequestId, { timeMicros }: Moment): void {
+    const followed = this.#followed.get(client)
+    if (followed && !followed.blocks.has(id)) note(followed, id, timeMicros, { kind: 'pending' })
+  }
+
+  replied(id: NodeId, { client }: RequestId, outcome: Outcome, { timeMicros }: Moment): void {
+    const followed = this.#followed.get(client)
+    if (!followed) return
+    if (outcome.kind === 'done') {
+      followed.receipt = blockNamedBy(outcome.result)
+      this.#changedFrom.set(id, 1)
+      return
+    }
+    // After the step, `#update` reports the reorg first, and then this refusal.
+    if (followed.blocks.has(id)) return
+    const last = followed.events.at(-1)
+    if (last?.kind === 'pending' && last.atMicros === timeMicros) followed.events.pop()
+    const reason = refusalReasonOf(outcome) ?? outcome.reason
+    note(followed, id, timeMicros, { kind: 'refused', reason })
+  }
+
+  output(id: NodeId, output: Output): void {
+    if (output.kind !== 'adopted' && output.kind !== 'finalised') return
+    const from =
+      output.kind === 'adopted'
+        ? output.height - output.connected.length + 1
+        : Number.POSITIVE_INFINITY
+    this.#changedFrom.set(id, Math.min(from, this.#changedFrom.get(id) ?? from))
+  }
+
+  stepped(id: NodeId, node: AnyNode, { timeMicros }: Moment): void {
+    const from = this.#changedFrom.get(id)
+    if (from === undefined) return
+    this.#changedFrom.delete(id)
+    for (const followed of this.#followed.values())
+      this.#update(followed, id, node, from, timeMicros)
+    this.#heads.set(id, this.#chains.of(id).ids.at(-1) as string)
+  }
+
+  crashed(id: NodeId, { timeMicros }: Moment): void {
+    for (const followed of this.#followed.values())
+      if (followed.node === id && isInMempool(followed))
+        note(followed, id, timeMicros, { kind: 'lost' })
+  }
+
+  /** @param from the lowest height at which the node's chain may have changed */
+  #update(followed: Followed, id: NodeId, node: AnyNode, from: number, atMicros: Micros): void {
+    const { protocol } = this.#plan
+    const { ids, finalisedHeight } = this.#chains.of(id)
+    const { blocks, transaction, receipt } = followed
+    const isOwn = id === followed.node
+    const before = blocks.get(id)
+    if (before && ids[before.height] !== before.id) {
+      blocks.delete(id)
+      const changes = isOwn ? this.#reorgChanges(id, node) : []
+      note(followed, id, atMicros, { kind: 'undone', changes })
+    }
+    for (let height = from; height < ids.length && !blocks.has(id); height += 1) {
+      const block = ids[height] as string
+      if (!(protocol.hasTransaction?.(node, block, transaction) ?? block === receipt)) continue
+      blocks.set(id, { id: block, height })
+      const name = protocol.presentation?.blockName?.(block) ?? block
+      note(followed, id, atMicros, { kind: 'included', height, name })
+    }
+    if (!isOwn) return
+    if (followed.status === 'included' && (blocks.get(id)?.height as number) <= finalisedHeight)
+      note(followed, id, atMicros, { kind: 'final' })
+    const reason = isInMempool(followed) && chainStateOf(protocol)?.refusalOf(node, transaction)
+    if (reason) note(followed, id, atMicros, { kind: 'refused', reason })
+  }
+
+  /** How the state at the node's head has changed in its current step. */
+  #reorgChanges(id: NodeId, node: AnyNode): StateChange[] {
+    const [before, after] = [this.#heads.get(id), this.#chains.of(id).ids.at(-1)].map((head) =>
+      chainStateOf(this.#plan.protocol)?.stateAfter(node, head ?? ''),
+    )
+    return before && after ? changesBetween(before, after) : []
+  }
+}
+
+/** Undefined for a run that scripts no transaction, which then pays nothing for them. */
+export function submissionsOf(plan: Plan, chains: Chains): Submissions | undefined {
+  return plan.requests?.some(isSubmission) ? new Submissions(plan, chains) : undefined
+}
+
+function note(followed: Followed, node: NodeId, atMicros: Micros, status: SubmissionStatus): void {
+  followed.events.push({ atMicros, node, ...status })
+  if (node === followed.node) followed.status = status.kind
+}
+
+/** The transactions of an undone block return to the mempool. */
+function isInMempool({ status }: Followed): boolean {
+  return status === 'pending' || status === 'undone'
+}
+
+function changesBetween(before: StateAtBlock, after: StateAtBlock): StateChange[] {
+  const shown = (json: string | undefined) => json && shortened(json, maxValueCharacters)
+  return [...new Set([...firstKeysOf(before), ...firstKeysOf(after)])]
+    .filter((key) => before.get(key) !== after.get(key))
+    .sort()
+    .slice(0, maxChanges)
+    .map((key) => ({ key, before: shown(before.get(key)), after: shown(after.get(key)) }))
+}
+
+function firstKeysOf(state: StateAtBlock): string[] {
+  const keys: string[] = []
+  for (const [key] of state.entriesFrom('')) if (keys.push(key) === maxComparedKeys) break
+  return keys
+}
