@@ -31,6 +31,7 @@ test('a mined chain converges after a partition and a kill, and its finality is 
   expect(verdict).toBe('held')
   expect(faults).toHaveLength(2)
   expect(properties).toMatchObject([
+    { name: 'equal states', status: 'held', examined: { count: 3 } },
     { name: 'convergence', status: 'held', examined: { count: 2 } },
     { name: 'recovery', status: 'held' },
   ])

@@ -114,3 +114,33 @@ test('get lists a state of many pages, on the node that --node names', async () 
   for (const words of ['get a --node 2', 'get a --revision 1'])
     expect((await run(words)).exitCode).toBe(2)
 })
+
+test('submit says what the rule sees of a text that ends like a nonce, and how to send it whole', async () => {
+  const { startNode, ask } = await twoNodes()
+  await startNode(0, {
+    file: `import { defineChain } from 'quorate'
+export default defineChain({
+  name: 'tickets', intervalMs: 100,
+  apply(state, text) {
+    const [buyer, ticket] = text.split(' buys ')
+    if (state.has(ticket)) return ticket + ' is sold'
+    state.set(ticket, buyer)
+  },
+})`,
+  })
+  const notesOn = async (text: string) =>
+    (await ask(0, 'submit', text)).stderr.match(/^Note: .*/gm) ?? []
+  expect(await notesOn("o'hara buys seat #7")).toEqual([
+    String.raw`Note: the rule apply sees 'o'\''hara buys seat', without the nonce. To send the text whole, submit 'o'\''hara buys seat #7 #1'.`,
+  ])
+  const { refused, nonce } = JSON.parse(
+    (await ask(0, 'submit', 'bob buys seat #8', '--json')).stdout,
+  )
+  expect([refused, nonce.ruleSees]).toEqual(['seat is sold', 'bob buys seat'])
+  expect(await notesOn(nonce.toSendWhole)).toEqual([
+    "Note: the rule apply sees 'bob buys seat #8', without the nonce.",
+  ])
+  expect((await ask(0, 'get', 'seat #8')).stdout).toBe('bob\n')
+  expect(await notesOn('eve buys a\tbox #9')).toEqual([expect.stringContaining("add ' #1' to it")])
+  expect(await notesOn('ann buys seat 9')).toEqual([])
+})

@@ -18,6 +18,7 @@ import {
   print,
   withClient,
 } from '../service/connection.ts'
+import { type NonceNote, nonceNote, nonceText } from '../service/nonce-note.ts'
 import { standardInput } from '../service/standard-input.ts'
 
 interface SubmitFlags extends ConnectionFlags {
@@ -48,7 +49,9 @@ export function addSubmit(program: Command): void {
 A chain identifies a transaction by its bytes. If you submit the same bytes
 again, they are not included a second time. The command then prints the block
 that already has them. On a chain with a state, add a nonce to make the same
-payment again: 'alice pays bob 5 #2'.
+payment again: 'alice pays bob 5 #2'. The rule apply gets the text without the
+nonce. So if your text itself ends in a space, # and digits, add a nonce to
+send it whole: 'ann buys seat #7 #1'.
 
 On the network of quorate up bitcoin, the transaction is 'PAYER pays PAYEE
 AMOUNT', and every call makes a new payment. The payer is a node in the data
@@ -76,28 +79,41 @@ may still be included.`,
 async function act(given: string | undefined, flags: SubmitFlags, command: Command): Promise<void> {
   const transaction = given ?? (await standardInput('transaction', usage))
   if (transaction.length === 0) throw new UsageError(`the transaction is empty: ${usage}`)
+  const text = Buffer.from(transaction).toString()
   const network = networkOf(command)
   if (!network)
     return await withClient(flags, (client) =>
-      printOutcome((options) => client.submit(transaction, options), flags),
+      printOutcome(
+        (options) => client.submit(transaction, options),
+        flags,
+        () => nonceNote(client, text),
+      ),
     )
   const { submitPayment } = await import('../bitcoin-network/submit-payment.ts')
-  const text = Buffer.from(transaction).toString()
   await withNetworkErrors(() =>
     printOutcome((options) => submitPayment(network, text, flags.node, options), flags),
   )
 }
 
 /** Returns false if the chain refuses the transaction. */
-async function printOutcome(send: Send, flags: SubmitFlags): Promise<boolean> {
+async function printOutcome(
+  send: Send,
+  flags: SubmitFlags,
+  noteOf?: () => Promise<NonceNote | undefined>,
+): Promise<boolean> {
+  const printNoted = async (document: object, text: string) => {
+    const nonce = await noteOf?.()
+    print(flags, { ...document, nonce }, text)
+    if (nonce && !flags.json) printNotice(nonceText(nonce))
+  }
   try {
     const receipt = await submit(send, flags)
-    print(flags, receipt, textOf(receipt))
+    await printNoted(receipt, textOf(receipt))
     return true
   } catch (error) {
     if (!(error instanceof TransactionRefusedError)) throw error
     const { reason, undoneBlock } = error
-    print(flags, { refused: reason, undoneBlock }, refusalText(error))
+    await printNoted({ refused: reason, undoneBlock }, refusalText(error))
     return false
   }
 }

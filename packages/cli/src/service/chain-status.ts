@@ -1,6 +1,7 @@
 import type { Client, EndpointStatus } from '@quorate/cluster'
 import { formatInteger, pluralize } from '@quorate/core/base/quantity'
 import { type ChainComparison, compareChains } from '@quorate/engines/service/compare-chains'
+import { stateComparison, stateLines } from './state-status.ts'
 import { statusTable } from './status-table.ts'
 
 /** The ids of mined blocks begin with zeros, so their ends tell them apart. */
@@ -31,12 +32,18 @@ export async function chainStatus(
     if (again) return again
   }
   const agree = new Set(chains.map(({ head }) => head?.id)).size === 1
+  const states = await stateComparison(client, chains, comparison?.fork?.height)
+  const ofStates = states ? stateLines(states, chains) : []
+  const statesDiffer = states?.result === 'different'
+  const heads = ['endpoint', 'height', 'head', 'finalised', ...(states ? ['final state'] : [])]
   const lines = [
-    statusTable(['endpoint', 'height', 'head', 'finalised'], nodes, rowOf),
+    ...(statesDiffer ? [...ofStates, ''] : []),
+    statusTable(heads, nodes, (node) => rowOf(node).slice(0, heads.length)),
     ...(agree ? [agreement(chains, nodes.length)] : disagreement(chains, comparison)),
+    ...(statesDiffer ? [] : ofStates),
     ...chains.flatMap(warningsOf),
   ]
-  return { document: { nodes, agree, ...comparison }, text: lines.join('\n') }
+  return { document: { nodes, agree, ...comparison, states }, text: lines.join('\n') }
 }
 
 function chainsOf(nodes: readonly EndpointStatus[]) {
@@ -94,11 +101,12 @@ function warningsOf({ endpoint, undoneFinalBlocks }: Chain): string[] {
 
 function rowOf(node: EndpointStatus): string[] {
   if (node.error !== undefined) return [node.endpoint, 'unreachable', node.error]
-  const { head, finalised } = node.chain ?? {}
+  const { head, finalised, finalStateHash } = node.chain ?? {}
   return [
     node.endpoint,
     formatInteger(head?.height ?? 0),
     head?.id.slice(-idLength) ?? 'genesis',
     finalised ? formatInteger(finalised.height) : '–',
+    finalStateHash ?? '–',
   ]
 }

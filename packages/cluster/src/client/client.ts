@@ -1,4 +1,5 @@
 import { BackupEncoder, isBackup } from '../storage/backup-file.ts'
+import type { BlockState } from '../wire/chain-status.ts'
 import {
   /** A member of the cluster. */
   type Member as MemberMessage,
@@ -58,6 +59,15 @@ export class Client extends StoreWithMembers {
   async blockIdsAt(endpoint: string, heights: readonly number[]): Promise<Map<number, string>> {
     const node = this.#endpoints.find(({ name }) => name === endpoint)
     return (await node?.blockIdsAt(heights).catch(() => undefined)) ?? new Map()
+  }
+
+  /**
+   * @internal The states that the chain of one endpoint has at these heights. It is empty if the node does not answer,
+   * or is of an older release.
+   */
+  async statesAt(endpoint: string, heights: readonly number[]): Promise<readonly BlockState[]> {
+    const node = this.#endpoints.find(({ name }) => name === endpoint)
+    return (await node?.statesAt(heights).catch(() => undefined)) ?? []
   }
 
   /**

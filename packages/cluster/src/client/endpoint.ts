@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from 'node:tls'
-import { chainStatus, chainStatusRequest } from '../wire/chain-status.ts'
+import { type BlockState, chainStatus, chainStatusRequest } from '../wire/chain-status.ts'
 import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import { CallError, codes } from '../wire/method.ts'
 import type { EndpointAddress } from './endpoint-address.ts'
@@ -33,6 +33,11 @@ export interface NodeStatus {
     readonly finalised: { readonly id: string; readonly height: number } | null
     /** How many final blocks reorgs have undone since the node started. A node of an older release omits it. */
     readonly undoneFinalBlocks?: number
+    /**
+     * The hash of the state after the block `finalised`, or of the genesis state while that is null. A chain without a
+     * state omits it, and so does a node of an older release.
+     */
+    readonly finalStateHash?: string
   }
 }
 
@@ -74,6 +79,12 @@ export class Endpoint {
     const response = await this.#callStatus(chainStatusRequest.encode({ heights }))
     const blocks = chainStatus.decode(response).chain?.blocks ?? []
     return new Map(blocks.map(({ height, id }) => [height, id]))
+  }
+
+  /** The states that the node's chain has at these heights. @throws CallError */
+  async statesAt(stateHeights: readonly number[]): Promise<readonly BlockState[]> {
+    const response = await this.#callStatus(chainStatusRequest.encode({ stateHeights }))
+    return chainStatus.decode(response).chain?.states ?? []
   }
 
   async #callStatus(request: Uint8Array): Promise<Uint8Array> {
@@ -120,7 +131,12 @@ export function statusOf(response: Uint8Array): NodeStatus {
     sizeBytes: dbSize,
     ...(nodeName && { nodeName }),
     ...(chain && {
-      chain: { head: chain.head ?? null, finalised: chain.finalised ?? null, ...chain.counts },
+      chain: {
+        head: chain.head ?? null,
+        finalised: chain.finalised ?? null,
+        ...chain.counts,
+        ...(chain.finalStateHash && { finalStateHash: chain.finalStateHash }),
+      },
     }),
   }
 }

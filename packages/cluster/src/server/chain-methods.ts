@@ -11,6 +11,7 @@ import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import type { Methods } from '../wire/method.ts'
 import { readStateMethod } from '../wire/state-messages.ts'
 import { submitMethod } from '../wire/submit-messages.ts'
+import { stateHashes } from './state-hashes.ts'
 import { readState } from './state-reader.ts'
 import { refusing, statusOnly, unary } from './status-only.ts'
 import { TransactionSubmitter } from './transaction-submitter.ts'
@@ -53,8 +54,11 @@ export function chainMethods(
 
 function statusOf(host: ProcessHost, members: Membership, request: Uint8Array): Uint8Array {
   const { head, finalised, undoneFinalBlocks } = host.outputs
-  const heights = chainStatusRequest.decode(request).heights.slice(0, maxRequestedHeights)
-  const blocks = heights.flatMap((height) => host.outputs.blockAt(height) ?? [])
+  const { heights, stateHeights } = chainStatusRequest.decode(request)
+  const hashes = stateHashes(host, stateHeights.slice(0, maxRequestedHeights))
+  const blocks = heights
+    .slice(0, maxRequestedHeights)
+    .flatMap((height) => host.outputs.blockAt(height) ?? [])
   const header = {
     clusterId: members.clusterId,
     memberId: members.idOf(host.self),
@@ -64,6 +68,8 @@ function statusOf(host: ProcessHost, members: Membership, request: Uint8Array): 
   return Buffer.concat([
     headerOnly.encode({ header }),
     statusResponse.encode({ nodeName: host.nodeName }),
-    chainStatus.encode({ chain: { head, finalised, counts: { undoneFinalBlocks }, blocks } }),
+    chainStatus.encode({
+      chain: { head, finalised, counts: { undoneFinalBlocks }, blocks, ...hashes },
+    }),
   ])
 }

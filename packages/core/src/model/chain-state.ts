@@ -14,6 +14,8 @@ export interface StateAtBlock {
   get(key: string): string | undefined
   /** The entries whose keys are `first` or later, in the order of their keys. */
   entriesFrom(first: string): Iterable<readonly [key: string, json: string]>
+  /** A hash of all keys and values, in hexadecimal. Only the first call on a node reads the whole state. */
+  hash(): string
 }
 
 /** What hosts and simulated clients need of a chain that has a state. None of the methods changes the node. */
@@ -51,6 +53,11 @@ export function submissionFor(
   if (!state) return [command]
   const submit = state.exampleTransaction(index)
   return submit === undefined ? [] : [{ ...command, submit }]
+}
+
+/** The text that the rule `apply` gets. An end such as ` #2` only tells a transaction apart from an equal one. */
+export function withoutNonce(transaction: string): string {
+  return transaction.replace(/ #\d+$/, '')
 }
 
 const refusalPrefix = 'the chain refuses the transaction: '

@@ -66,6 +66,13 @@ export class ChainOutputs {
     return this.#chains.finalisedHeights.reduce((max, height) => Math.max(max, height), 0)
   }
 
+  /** The height of the last block that all nodes have on their chains. */
+  get sharedHeight(): number {
+    let height = this.heights.reduce((min, one) => Math.min(min, one))
+    while (height > 0 && new Set(this.idsAt(height)).size > 1) height -= 1
+    return height
+  }
+
   /** The id of each node's block at this height; undefined for a node whose chain is shorter. */
   idsAt(height: number): (string | undefined)[] {
     return this.#nodes.map(({ summary }) => summary.blockAt(height)?.id)

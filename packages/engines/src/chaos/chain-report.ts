@@ -21,7 +21,7 @@ export function chainChaosReport(subject: Subject, result: ChainChaosResult) {
     protocol: variant,
     nodes,
     seed,
-    ...propertyVerdicts([...findings, recovery(result)]),
+    ...propertyVerdicts([...equalStates(result), ...findings, recovery(result)]),
     faults,
     requests,
     chain: {
@@ -33,6 +33,13 @@ export function chainChaosReport(subject: Subject, result: ChainChaosResult) {
       finalTransactions,
     },
   }
+}
+
+function equalStates({ states }: ChainChaosResult): Property[] {
+  if (!states) return []
+  const comparisons = examined(states.count, 'comparison')
+  const evidence = `all nodes had the same state after the same block (${comparisons.text})`
+  return [{ name: 'equal states', examined: comparisons, evidence, violation: states.difference }]
 }
 
 function convergence(result: ChainChaosResult, nodes: number): Property {

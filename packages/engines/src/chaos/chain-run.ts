@@ -7,6 +7,7 @@ import {
   type ParameterValues,
   Random,
 } from '@quorate/core/model'
+import { chainStateOf } from '@quorate/core/model/chain-state'
 import type { Examined } from '@quorate/core/model/verdict'
 import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
 import { sleepUnlessAborted } from '../process/sleep.ts'
@@ -17,6 +18,7 @@ import { ChaosCluster, outputsPathOf } from './chaos-cluster.ts'
 import type { ChaosOptions, InjectedFault } from './chaos-run.ts'
 import { faultDeck } from './fault-deck.ts'
 import { type ChainFaultKind, faults, isChainFault } from './faults.ts'
+import { StateComparisons } from './state-comparisons.ts'
 import type { RequestCounts } from './workload.ts'
 
 export interface ChainChaosOptions extends Omit<ChaosOptions, 'historyPath'> {
@@ -41,6 +43,8 @@ export interface ChainChaosResult {
   readonly finalisedHeight: number
   readonly finalityCheckers: readonly FinalityChecker[]
   readonly reversals: readonly NodeReversal[]
+  /** Absent unless the chain has a state. */
+  readonly states?: Pick<StateComparisons, 'count' | 'difference'> | undefined
   readonly requests: RequestCounts
   /** The transactions that a node reported as final, and how many of their blocks no node had in the end. */
   readonly finalTransactions: { readonly count: number; readonly undone: number }
@@ -74,6 +78,7 @@ class ChainRun {
   readonly #cluster: ChaosCluster
   readonly #outputs: ChainOutputs
   readonly #workload: ChainWorkload
+  readonly #states: StateComparisons | undefined
   readonly #random: Random
   readonly #intervalMs: number
   readonly #startedMs = performance.now()
@@ -88,6 +93,9 @@ class ChainRun {
     this.#cluster = cluster
     this.#outputs = outputs
     this.#workload = new ChainWorkload(options.protocol, cluster.nodes)
+    this.#states =
+      chainStateOf(options.protocol) &&
+      new StateComparisons(cluster.client(recovery.minMs), cluster.processes.endpoints)
     this.#random = new Random(options.seed)
     this.#intervalMs = (blockIntervalOf(options) ?? microsPerSecond) / microsPerMillisecond
   }
@@ -117,6 +125,7 @@ class ChainRun {
       finalisedHeight: outputs.finalisedHeight,
       finalityCheckers: outputs.finalityCheckers,
       reversals: outputs.reversals,
+      states: this.#states,
       requests,
       finalTransactions: { count: finalBlocks.length, undone: undone.length },
     }
@@ -147,6 +156,7 @@ class ChainRun {
     const mustKeepFinality = whyFinalityMayFail(protocol, parameters) === undefined
     for (let round = 0; await this.#converges(); round++) {
       this.#convergences = round
+      if (this.#states?.difference !== undefined) return
       if (round === rounds || performance.now() - this.#startedMs > durationMs) return
       if (mustKeepFinality && this.#outputs.finalityCheckers.some(({ violation }) => violation))
         return
@@ -183,7 +193,7 @@ class ChainRun {
 
   /**
    * Waits until all nodes have the same block at a height that no node has reached yet. Their heads need not be equal
-   * at any moment, since new blocks keep coming.
+   * at any moment, since new blocks keep coming. It then compares their states after that block.
    */
   async #converges(): Promise<boolean> {
     const { protocol, parameters, nodes, signal } = this.#options
@@ -199,9 +209,14 @@ class ChainRun {
       if (this.#nodeFailure !== undefined) break
       this.#outputs.update()
       const ids = this.#outputs.idsAt(height)
-      if (ids.every((id) => id !== undefined && id === ids[0])) return true
+      if (ids.every((id) => id !== undefined && id === ids[0])) {
+        await this.#states?.compareAt(height)
+        return true
+      }
       if (performance.now() > deadlineMs) {
         this.#divergence = `after ${durationText(timeoutMs)} without a fault, ${differenceAt(height, ids)}`
+        // Nodes with different states reject each other's blocks, so the states may explain the fork.
+        await this.#states?.compareAt(this.#outputs.sharedHeight)
         break
       }
       await sleepUnlessAborted(pollMs, signal)

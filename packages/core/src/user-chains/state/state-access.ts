@@ -7,6 +7,7 @@ import type { ChainDeclaration } from '../declaration.ts'
 import { type Rules, wrongResult } from '../rules.ts'
 import { exampleTransaction } from './example-transaction.ts'
 import { entriesFrom, valueAt } from './persistent-map.ts'
+import { stateHash } from './state-hash.ts'
 import type { StateNode } from './state-node.ts'
 import { refusalOf } from './valid-mempool.ts'
 
@@ -24,6 +25,7 @@ export function stateAccessOf(
         block: { id, height: block.height },
         get: (key) => valueAt(state, key),
         entriesFrom: (first) => entriesFrom(state, first),
+        hash: () => stateHash(state),
       }
     },
     hasTransaction(node, transaction) {

@@ -1,5 +1,6 @@
 import { shortened } from '../../base/shortened-text.ts'
 import { isUtf8, readUtf8 } from '../../base/utf8.ts'
+import { withoutNonce } from '../../model/chain-state.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { Block } from '../block.ts'
 import type { ApplyContext, StateRules } from '../declaration.ts'
@@ -9,9 +10,6 @@ import { type ChangedState, Draft } from './draft.ts'
 
 /** A reason may quote the transaction, and goes into logs and replies. */
 const maxReasonCharacters = 300
-
-/** The end of a transaction that only tells it apart from an equal one: ` #2`. */
-const nonce = / #\d+$/
 
 /** The block that a transaction is in, or would be in. */
 type BlockPosition = Pick<Block, 'height' | 'maker'>
@@ -44,11 +42,7 @@ export class StateTransition {
     if (text === undefined) return 'it is not text in UTF-8'
     const draft = new Draft(this.#target)
     try {
-      const result: unknown = this.#declared.apply?.(
-        draft.state,
-        text.replace(nonce, ''),
-        this.#context,
-      )
+      const result: unknown = this.#declared.apply?.(draft.state, withoutNonce(text), this.#context)
       if (typeof result === 'string' && result !== '') return encodable(result)
       if (result !== undefined)
         throw wrongResult(result, 'nothing to accept the transaction, or a sentence to refuse it')
