@@ -1,5 +1,6 @@
 import { styleText } from 'node:util'
 import { percentText, secondsText } from '@quorate/core/base/quantity'
+import { blockText } from '@quorate/core/checkers/chain/block-text'
 import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
 import type { ChainReport, Experiment, PropertyReport, RunReport } from '@quorate/core/experiments'
 import {
@@ -12,8 +13,10 @@ import {
 } from '@quorate/core/experiments'
 import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
 import { addAll, displayName } from '@quorate/core/model'
+import { withoutNonce } from '@quorate/core/model/chain-state'
 import { defaultDelayBound } from '@quorate/core/simulator/network/synchrony'
 import { difficultyRangeText } from '@quorate/core/user-chains/pace/pace-text'
+import { entriesText } from '@quorate/core/user-chains/state/state-words'
 import { displayedCommand } from '@quorate/engines/output/display-names'
 import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
@@ -88,9 +91,10 @@ function heading(report: RunReport, experiment: Experiment, columns: number): st
   const because = becauseOf(report, (identifier) => displayName(plan.protocol, identifier))
   const isOutside = report.verdict !== 'held' && report.outside !== undefined
   const where = isOutside ? `, outside the assumptions of ${plan.protocol.title}` : ''
-  const { unexercised } = report
+  const { unexercised, chain } = report
+  const cause = chain?.state?.appliedTransactions === 0 ? ': no transaction was applied' : ''
   const doubt =
-    report.verdict === 'held' && unexercised ? `, but ${unexercisedText(unexercised)}` : ''
+    report.verdict === 'held' && unexercised ? `, but ${unexercisedText(unexercised)}${cause}` : ''
   const [verdict = '', ...more] = wrapped(
     `${verdictWords[report.verdict]}${where}${doubt}${because === undefined ? '' : `: ${because}`}`,
     columns,
@@ -293,11 +297,26 @@ function paceRows({ intervalSeconds, difficulty, paceRemark }: ChainReport, row:
   ]
 }
 
+function stateRows({ state }: ChainReport, row: Row): string[] {
+  if (!state) return []
+  const { entries, hasMoreKeys, drawnWithNonce: drawn } = state
+  const nonce =
+    drawn &&
+    `the rule apply gets ${JSON.stringify(drawn)} as ${JSON.stringify(withoutNonce(drawn))}, because its end is a nonce. To pass the whole text, add another nonce: ${JSON.stringify(`${drawn} #1`)}`
+  return [
+    ...(entries
+      ? [row('state', entriesText(entries, entries.length) + (hasMoreKeys ? ', …' : ''))]
+      : []),
+    ...(nonce ? [row('nonce', nonce)] : []),
+  ]
+}
+
 function chainLines(chain: ChainReport, row: Row): string[] {
   const { p50, p90, p100 } = chain.propagationSeconds
   const stale = `${percentText(chain.staleRate)} of ${pluralize(chain.blocks, 'block')}`
   const depth = chain.maxReorgDepth
   const lines = [
+    ...stateRows(chain, row),
     ...paceRows(chain, row),
     row('stale', stale),
     row('reorg', depth === 0 ? 'none' : `at most ${pluralize(depth, 'block')} deep`),
@@ -325,7 +344,7 @@ function chainLines(chain: ChainReport, row: Row): string[] {
 function forkLines(chain: ChainReport): string[] {
   const indent = ' '.repeat(labelWidth)
   const name = (block: { block: string; miner: number }) =>
-    `${block.block.slice(-8)} of ${block.miner}`
+    `${blockText(block.block)} of ${block.miner}`
   const heightWidth = formatInteger(chain.height).length
   const lines: string[] = []
   let previous: number | undefined

@@ -4,10 +4,10 @@ import { stepsWithLoop } from '../model-checker/counterexample/counterexample-re
 import { hostStatesOf } from '../model-checker/counterexample/host-states.ts'
 import type { Counterexample, CounterexampleReplay } from '../model-checker/index.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
-import { withCommandLists } from './command-lists.ts'
+import { wordingOf } from './chain-words.ts'
 import type { MessageDiagram } from './message-diagram.ts'
 import { NodeEffects } from './node-effects.ts'
-import { diagramOfPath } from './path-diagram.ts'
+import { diagramOfPath, pathWording } from './path-diagram.ts'
 
 /**
  * Converts a counterexample to a diagram.
@@ -36,6 +36,7 @@ export function diagramOfCounterexample(
     ...(opening === undefined ? {} : { opening }),
     attackers: attackers.map(({ node }) => node),
     steps: drawn,
+    wording: wordingOf(protocol, pathWording),
     ...(continuation && { beyondBounds: all.length }),
     ...(violation
       ? { violation: { nodes: broken.nodes, text: `${property}: ${broken.message}` } }
@@ -54,7 +55,7 @@ function effectsOf(
   steps: CounterexampleReplay['steps'],
   byzantine: readonly number[],
 ): NodeEffects {
-  const effects = new NodeEffects(withCommandLists)
+  const effects = new NodeEffects(wordingOf(options.protocol, pathWording).shown)
   for (const [id, node] of opening) if (!byzantine.includes(id)) effects.observe(id, node)
   const { records, timers } = hostStatesOf(options, found.steps)
   for (const [index, { step, nodes }] of steps.entries()) {

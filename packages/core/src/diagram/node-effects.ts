@@ -1,7 +1,10 @@
 import { isMap, isSet } from '../base/realms.ts'
+import { text } from '../model/index.ts'
 import type { AnyNode, AnyNodeClass } from '../model/machine.ts'
 import type { FieldObject, Type, View } from '../model/schema/type.ts'
 import type { StepRecords } from '../model-checker/counterexample/host-states.ts'
+import { RulesNode } from '../user-chains/rules-node.ts'
+import { type ChainSnapshot, chainChanges, chainSnapshotOf, chainSummary } from './chain-effects.ts'
 import type { FieldChange, Lane, LaneState, Mark, MessageDiagram } from './message-diagram.ts'
 import { elementsWords, messageWords } from './value-words.ts'
 import { isSameView, viewChanges } from './view-changes.ts'
@@ -27,6 +30,8 @@ type Shown = (view: View) => View
 export class NodeEffects {
   /** By node: its latest state. A crash leaves it, so that a restart shows what was lost. */
   readonly #latest = new Map<number, Fields>()
+  /** Likewise, for the nodes that `defineChain` supplies. */
+  readonly #chains = new Map<number, ChainSnapshot>()
   readonly #down = new Set<number>()
   readonly #unsynced = new Map<number, readonly View[]>()
   /** By node: the timers that are set at the end of a stall. */
@@ -60,11 +65,24 @@ export class NodeEffects {
       this.#down.add(id)
       return
     }
+    this.#down.delete(id)
+    if (node instanceof RulesNode) return this.#observeChain(id, node, step)
     const before = this.#latest.get(id)
     const after = fieldsOf(node, before, this.#shown)
-    this.#down.delete(id)
     this.#latest.set(id, after)
     if (before && step !== undefined) this.#changes.set(step, changesBetween(before, after))
+  }
+
+  #observeChain(id: number, node: RulesNode, step: number | undefined): void {
+    const [before, after] = [this.#chains.get(id), chainSnapshotOf(node)]
+    this.#chains.set(id, after)
+    const parts = Object.entries(chainSummary(after))
+    // A value with only a kind is written as that kind.
+    this.#latest.set(
+      id,
+      new Map(parts.map(([name, kind]) => [name, { type: text, view: { kind } }])),
+    )
+    if (before && step !== undefined) this.#changes.set(step, chainChanges(before, after))
   }
 
   /** The diagram with each step's changes and records, and with the latest states as the final ones. */

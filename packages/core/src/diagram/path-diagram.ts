@@ -6,10 +6,11 @@ import type { OpeningEvent } from '../model/check-world.ts'
 import type { NodeId } from '../model/identity.ts'
 import type { AnyNode } from '../model/machine.ts'
 import { type NodeRoles, nodeName } from '../model/roles.ts'
-import type { Type, View } from '../model/schema/type.ts'
+import type { Type } from '../model/schema/type.ts'
 import { reachesDownNode } from '../model-checker/counterexample/replay.ts'
 import type { EnvelopeView, Opening, ReplayedStep } from '../model-checker/index.ts'
 import { sameRequest } from '../model-checker/world/linearizability.ts'
+import type { Wording } from './chain-words.ts'
 import { withCommandLists } from './command-lists.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
 import { cycleNote, type Lane, type MessageDiagram } from './message-diagram.ts'
@@ -39,6 +40,8 @@ export interface DrawnPath {
   readonly beyondBounds?: number
   /** The type in which the results of replies are encoded, if the protocol declares one. */
   readonly result?: Type<unknown>
+  /** By default, `pathWording`. */
+  readonly wording?: Wording
   /** Describes the current state in one sentence, which is shown whenever it changes. */
   readonly narrate?: (nodes: ReadonlyMap<NodeId, AnyNode>) => string
 }
@@ -162,7 +165,12 @@ class CopyLanes {
 /** A read of the model checker's state machine returns a list, which may be empty. */
 const listWords = (hex: string) =>
   hex === '00' ? '[]' : valueWords(withCommandLists(hex), maxResultLength)
-const wordsOf = (view: View) => messageWords(withCommandLists(view))
+
+export const pathWording: Wording = {
+  message: (view) => messageWords(withCommandLists(view)),
+  result: listWords,
+  shown: withCommandLists,
+}
 
 function keyOf({ from, to, copy, message }: EnvelopeView): string {
   return JSON.stringify([from, to, copy, message])
@@ -175,6 +183,7 @@ function addStep(
   path: DrawnPath,
 ): void {
   const { step, sent, outputs, replies, thrown } = replayed
+  const { message: wordsOf, result } = path.wording ?? pathWording
   const lane = copies.of('node' in step ? step.node : step.to, step.copy)
   addEvent(builder, replayed, lane, copies, path)
   for (const output of outputs) builder.mark(lane, 'output', outputText(output, commandWords))
@@ -182,7 +191,7 @@ function addStep(
     builder.mark(
       lane,
       'reply',
-      replyText(`client ${reply.request.client}`, reply.outcome, path, listWords, path.roles),
+      replyText(`client ${reply.request.client}`, reply.outcome, path, result, path.roles),
     )
   if (thrown !== undefined) builder.mark(lane, 'violation', `throws an exception: ${thrown}`)
   for (const envelope of sent) {
@@ -197,8 +206,9 @@ function addEvent(
   replayed: ReplayedStep<AnyNode>,
   lane: number,
   copies: CopyLanes,
-  { roles, steps }: DrawnPath,
+  { roles, steps, wording = pathWording }: DrawnPath,
 ): void {
+  const wordsOf = wording.message
   const { step, invoked } = replayed
   const draws = step.drawn ? `, drawing ${step.drawn.join(' and ')}` : ''
   const sharesLane = step.copy === 'second' && 'node' in step && lane === step.node

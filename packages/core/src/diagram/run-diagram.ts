@@ -2,7 +2,7 @@ import { commandWords } from '../checkers/value-text.ts'
 import { Experiment, type Plan, type PropertyReport } from '../experiments/index.ts'
 import { mainViolation } from '../experiments/verdict/verdict.ts'
 import { outputText, replyText } from '../experiments/words/output-words.ts'
-import { answerWords, faultEventOf, storeResultWords } from '../experiments/words/run-words.ts'
+import { answerWords, faultEventOf } from '../experiments/words/run-words.ts'
 import { displayName } from '../model/display-name.ts'
 import { maxOf } from '../model/index.ts'
 import type { Reply } from '../model/output.ts'
@@ -13,12 +13,13 @@ import { noEvent } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import type { World } from '../simulator/world.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
+import type { Wording } from './chain-words.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
 import { singleRowsOf } from './diagram-rows.ts'
 import type { DiagramMoment, MessageDiagram, Sending } from './message-diagram.ts'
 import { type RequestEvents, requestEventsOf } from './request-events.ts'
 import { rankedRows } from './row-ranking.ts'
-import { advanceTo, effectsOfRun, noteTimers } from './run-effects.ts'
+import { advanceTo, effectsOfRun, noteTimers, wordingOfRun } from './run-effects.ts'
 import { RunLanes } from './run-lanes.ts'
 import {
   candidateEvents,
@@ -29,7 +30,7 @@ import {
   selectRange,
   startsOrStops,
 } from './shown-events.ts'
-import { asRepeated, messageWords } from './value-words.ts'
+import { asRepeated } from './value-words.ts'
 import { WatchedRun } from './watched-run.ts'
 
 /** Selects the events of a run to draw. */
@@ -217,6 +218,7 @@ class RunDrawing {
   readonly #watched: WatchedRun
   readonly #lanes: RunLanes
   readonly #roles: NodeRoles
+  readonly #wording: Wording
   /** Maps a trace event to the index of its moment. */
   readonly #places = new Map<number, number>()
   readonly #delivered = new Set<string>()
@@ -229,6 +231,7 @@ class RunDrawing {
     this.#watched = watched
     this.#lanes = lanes
     this.#roles = rolesOfNodes(plan.protocol, plan.nodes)
+    this.#wording = wordingOfRun(plan)
     this.builder = new DiagramBuilder(lanes.lanes)
   }
 
@@ -247,7 +250,13 @@ class RunDrawing {
     }
     for (const { request, outcome } of this.#watched.replies.get(event.event) ?? []) {
       const client = this.#lanes.clientName(request.client)
-      const text = replyText(client, outcome, this.#plan.protocol, storeResultWords, this.#roles)
+      const text = replyText(
+        client,
+        outcome,
+        this.#plan.protocol,
+        this.#wording.result,
+        this.#roles,
+      )
       this.builder.mark(this.#lanes.node(event.node), 'reply', text)
     }
     if (event.kind !== 'start' && event.kind !== 'durable') this.#active.add(event.node)
@@ -309,7 +318,7 @@ class RunDrawing {
     const copy = kind === 'deliver' && !isTwin && this.#delivered.has(name)
     if (kind === 'deliver') this.#delivered.add(name)
     this.builder.add({
-      ...messageWords((this.#plan.node.schema.message as Type<unknown>).view(content)),
+      ...this.#wording.message((this.#plan.node.schema.message as Type<unknown>).view(content)),
       fromLane: this.#lanes.node(peer),
       toLane: this.#lanes.node(node),
       sent: this.#places.get(sentIn),
@@ -322,7 +331,9 @@ class RunDrawing {
   /** The trace does not say when a client sent a request, so the request is drawn within one moment. */
   #request({ event, node, peer }: TraceEvent, content: unknown): void {
     const { now } = this.builder
-    const words = messageWords((this.#plan.node.schema.command as Type<unknown>).view(content))
+    const words = this.#wording.message(
+      (this.#plan.node.schema.command as Type<unknown>).view(content),
+    )
     this.builder.add({
       ...asRepeated(words, this.#watched.firstArrivals.get(event)),
       fromLane: this.#lanes.client(peer),
@@ -340,7 +351,12 @@ class RunDrawing {
     // The step that sent the reply already has its words.
     if (this.#watched.replies.has(sentIn)) this.builder.annotate({ routine: true })
     this.builder.add({
-      ...answerWords(outcome, this.#watched.experiment.plan.protocol, this.#roles),
+      ...answerWords(
+        outcome,
+        this.#watched.experiment.plan.protocol,
+        this.#roles,
+        this.#wording.result,
+      ),
       fromLane: this.#lanes.node(node),
       toLane: this.#lanes.client(peer),
       sent: this.#places.get(sentIn),

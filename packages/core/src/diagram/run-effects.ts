@@ -1,8 +1,11 @@
-import type { Experiment } from '../experiments/index.ts'
+import type { Experiment, Plan } from '../experiments/index.ts'
+import { storeResultWords } from '../experiments/words/run-words.ts'
 import type { Type } from '../model/schema/type.ts'
 import type { Disk } from '../simulator/node/disk.ts'
 import type { Trace, TraceEvent } from '../simulator/trace.ts'
+import { type Wording, wordingOf } from './chain-words.ts'
 import { NodeEffects } from './node-effects.ts'
+import { messageWords } from './value-words.ts'
 
 /** Only a node's latest records are kept, to name those that it syncs or loses next. */
 const maxRecords = 32
@@ -12,6 +15,14 @@ interface LogEnd {
   readonly position: number
   readonly durablePosition: number
   readonly records: readonly unknown[]
+}
+
+export function wordingOfRun({ protocol }: Plan): Wording {
+  return wordingOf(protocol, {
+    message: messageWords,
+    result: storeResultWords,
+    shown: (view) => view,
+  })
 }
 
 /** Runs an experiment until it has this many events, or a few more if they happen together. */
@@ -32,7 +43,7 @@ export function effectsOfRun(
 ): NodeEffects {
   const { world, plan } = experiment
   const type = plan.node.schema.record as Type<unknown>
-  const effects = new NodeEffects()
+  const effects = new NodeEffects(wordingOfRun(plan).shown)
   const drawn = new Set(events)
   const logs = new Map<number, LogEnd>()
   for (const { event, kind, node } of stepsToObserve(recorded, events)) {

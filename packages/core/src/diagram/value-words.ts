@@ -75,7 +75,7 @@ export function keyWords(name: string): string {
   return name.replace(/[0-9a-f]{21,}/g, stringWords)
 }
 
-/** Outputs name a block by the end of its hash, and other texts name a digest by its beginning. */
+/** Other texts name a digest by its beginning, and a block by its end. */
 function stringWords(text: string): string {
   const words = commandWords(text)
   const isHash = text.length === 64 && words === `${text.slice(0, 8)}…`

@@ -15,6 +15,7 @@ import { type Submissions, submissionsOf } from './clients/submissions.ts'
 import { lateProperty } from './late-property.ts'
 import { ChainMetrics, longestChainOf } from './metrics/chain-metrics.ts'
 import { chainPaceOf } from './metrics/chain-pace.ts'
+import { chainStateReportOf } from './metrics/chain-state-report.ts'
 import { latencyMetrics, withWaiting } from './metrics/client-latency.ts'
 import { Decisions } from './metrics/decisions.ts'
 import { deliveredRateOf } from './metrics/delivered-rate.ts'
@@ -417,7 +418,7 @@ export class Experiment {
       ...verdict,
       ...(outside.length > 0 ? { outside } : {}),
       ...(missed.length > 0 ? { missed } : {}),
-      ...this.unexercised(properties),
+      ...this.unexercised(properties, chain),
       ...(this.requests ? { requests: this.requests.report() } : {}),
       ...(expect && { asExpected: isAsExpected(plan, expect, verdict.verdict, properties) }),
       properties,
@@ -448,14 +449,20 @@ export class Experiment {
     const { chain, plan, world } = this
     if (!chain) return undefined
     const report = chain.report(longestChainOf(world, this.chains), world)
-    return { ...report, ...chainPaceOf(plan, world, chain.height, this.pace) }
+    const pace = chainPaceOf(plan, world, chain.height, this.pace)
+    return { ...report, ...pace, ...chainStateReportOf(world, this.clients) }
   }
 
-  private unexercised(properties: readonly PropertyReport[]): Pick<RunReport, 'unexercised'> {
+  private unexercised(
+    properties: readonly PropertyReport[],
+    chain: RunReport['chain'],
+  ): Pick<RunReport, 'unexercised'> {
     const { plan, clients } = this
     if (properties.some(({ witness }) => witness)) return {}
     const found = unexercisedIn(plan.protocol, properties, [...(clients.commands?.sentKinds ?? [])])
-    return found.length > 0 ? { unexercised: found.map(({ what }) => what) } : {}
+    const unexercised = found.map(({ what }) => what)
+    if (chain?.state?.appliedTransactions === 0) unexercised.unshift('the rule apply')
+    return unexercised.length > 0 ? { unexercised } : {}
   }
 
   private ending(): Ending {

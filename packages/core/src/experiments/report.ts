@@ -62,6 +62,8 @@ export interface ChainReport {
   readonly difficulty?: { readonly min: number; readonly max: number }
   /** Present if honest miners alone miss the target by a factor of more than 1.5, but do not violate `pace`. */
   readonly paceRemark?: string
+  /** Absent unless the chain has the rule `apply`. */
+  readonly state?: ChainStateReport
   /** The latest forks, at most five, lowest first. */
   readonly lastForks: readonly ForkReport[]
   /** The median time, over the chain's blocks, until 50%, 90% and 100% of the nodes had adopted a block. */
@@ -73,6 +75,17 @@ export interface ChainReport {
     /** The time from the proposal of a block until the first node finalised it. */
     readonly afterSeconds: { readonly p50: number; readonly p99: number }
   }
+}
+
+/** What a run has done to the state of a chain. */
+export interface ChainStateReport {
+  /** The number of transactions in the valid blocks of all branches. */
+  readonly appliedTransactions: number
+  /** The first keys of the state at the highest head, each with its value as JSON. Absent if no correct node is up. */
+  readonly entries?: readonly (readonly [key: string, json: string])[]
+  readonly hasMoreKeys: boolean
+  /** The first of the chain's `transactions` that a client drew and that ends with a nonce, which `apply` does not get. */
+  readonly drawnWithNonce?: string
 }
 
 /** A decided value, and the correct nodes that decided it, in order. */

@@ -14,6 +14,7 @@ import { faultText } from '../simulator/faults/fault-table.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { worldFrom } from '../worlds/world-shape.ts'
 import { explanationOf, withReadFields, withWitnesses } from './assembly.ts'
+import { chainStates } from './chain-states.ts'
 import { counterexampleHistory, waitingClients } from './counterexample-history.ts'
 import { drawnInWorld } from './drawn-states.ts'
 import type { ExplainedEvent, Explanation } from './explanation.ts'
@@ -45,9 +46,12 @@ export function explainCounterexample(
   const last = (continuation?.steps.at(-1) ?? steps.at(-1))?.nodes ?? replay.opening
   const correct = new Map([...last].filter(([id]) => !byzantine.includes(id)))
   const isStall = found.lasso !== undefined || continuation !== undefined
+  const ofChain = chainStates(protocol, property, correct)
   const states = isStall
     ? protocol && goalStates(protocol, property, correct, roles)
-    : invariant && invariantStates(invariant, correct, roles)
+    : invariant && !ofChain
+      ? invariantStates(invariant, correct, roles)
+      : undefined
   const hasEvidence = history !== undefined || monitored.length > 0 || states !== undefined
   const events = hasEvidence || isStall ? monitored : lastOutputs(diagram, broken.nodes)
   // The search has seen the cycle, and says more about it than a replay can.
@@ -66,7 +70,7 @@ export function explainCounterexample(
       withBlamed(protocol ? withRoleNames(message, protocol, property, roles) : message, states),
     operations: history?.operations ?? [],
     events,
-    states: states?.texts ?? [],
+    states: states?.texts ?? ofChain ?? [],
     drawnStates: drawnInWorld(options, roles),
     faults: [
       ...diagram.lanes.flatMap(({ name, note }) =>

@@ -21,6 +21,7 @@ import type { Answers } from '../simulator/workload/answers.ts'
 import type { World } from '../simulator/world.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { explanationOf, withReadFields } from './assembly.ts'
+import { chainStates } from './chain-states.ts'
 import { drawnInRun } from './drawn-states.ts'
 import {
   linearizabilityEvidence,
@@ -60,9 +61,11 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
   const { diagram, replayed } = drawn
   const invariant = protocol.invariants.find(({ property }) => property === name)
   const correct = replayed.world.correct()
-  const states = invariant
-    ? invariantStates(invariant, correct, roles)
-    : goalStates(protocol, name, correct, roles)
+  const ofChain = chainStates(protocol, name, correct)
+  const states =
+    invariant && !ofChain
+      ? invariantStates(invariant, correct, roles)
+      : goalStates(protocol, name, correct, roles)
   const hasEvidence = history !== undefined || monitored.length > 0 || states !== undefined
   const last = diagram.moments.at(-1)?.number ?? 0
   return explanationOf({
@@ -73,7 +76,7 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
       withBlamed(withRoleNames(messageWithoutWait(witness), protocol, name, roles), states),
     operations: history?.operations ?? [],
     events: hasEvidence ? monitored : witnessEvents(diagram, witness.events),
-    states: states?.texts ?? [],
+    states: states?.texts ?? ofChain ?? [],
     drawnStates: drawnInRun(plan, roles),
     faults: [
       ...faultsOf(experiment, world.trace.at(last).timeMicros),

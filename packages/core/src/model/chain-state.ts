@@ -32,6 +32,16 @@ export interface ChainStateAccess<N = AnyNode> {
   readonly drawTransaction: ((context: ClientContext) => string) | undefined
   /** A transaction that is valid at genesis, if one is found. Each index gives another. */
   exampleTransaction(index: number): string | undefined
+  /** The number of different transactions in the valid blocks, on any branch, of the hosts that share this arena. */
+  appliedTransactions(arena: ReadonlyMap<string, unknown>): number
+}
+
+/** The evidence that a check of a chain with a state needs. */
+export const appliedTransaction = 'an applied transaction'
+
+/** Gives a drawn transaction a new nonce. The rule `apply` sees what it would see if a user submitted the drawn text. */
+export function withNonce(drawn: string, nonce: number): string {
+  return `${withoutNonce(drawn)} #${nonce}`
 }
 
 /** Undefined unless the protocol is a chain with a state. `defineChain` sets the member on the node's class. */

@@ -29,6 +29,10 @@ const declarationShape = objectOf(
     ...functions('apply', 'applyReward'),
     state: {},
     transactions: {},
+    invariants: {
+      type: 'array',
+      items: objectOf({ property: text, ...functions('holds') }, ['property', 'holds']),
+    },
     parameters: {
       type: 'object',
       additionalProperties: objectOf(

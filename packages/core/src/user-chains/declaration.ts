@@ -98,6 +98,25 @@ export interface ChainState<Value> {
   delete(key: string): void
 }
 
+/** The state of a chain, as an invariant sees it. The lists are in the order of the keys. */
+export interface ReadonlyChainState<Value> extends Iterable<[key: string, value: Value]> {
+  get(key: string): Value | undefined
+  has(key: string): boolean
+  keys(): string[]
+  values(): Value[]
+  entries(): [key: string, value: Value][]
+  /** The number of keys. */
+  readonly size: number
+}
+
+/** A condition that the state must satisfy after every block of every branch, and at the genesis block. */
+export interface StateInvariant<Name extends string = string, Value = unknown> {
+  /** The invariant's name in reports, such as `supply`. */
+  readonly property: string
+  /** @param state the state after `block`, including its rewards */
+  holds(state: ReadonlyChainState<Value>, block: Block, context: ChainContext<Name>): boolean
+}
+
 /** What a rule that changes the state knows about the block. A node also asks the rule before the block exists. */
 export interface ApplyContext<Name extends string = string> extends ChainContext<Name> {
   readonly height: number
@@ -131,9 +150,11 @@ export interface StateRules<Name extends string = string, Value = unknown> {
   ): void
   /**
    * The transactions that simulated clients submit. Give a list of examples, or a function that draws one. The client
-   * adds a nonce, so the same text may come up again.
+   * adds a nonce, so the same text may come up again. If the text ends with a nonce, the client replaces it.
    */
   readonly transactions?: readonly string[] | ((context: ClientContext) => string)
+  /** What `run`, `check` and the lab demand of the state. Real nodes do not check invariants. */
+  readonly invariants?: readonly StateInvariant<Name, ValueOrNumber<Value>>[]
 }
 
 /** TypeScript infers `never` from an empty genesis state. */

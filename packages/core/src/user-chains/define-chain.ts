@@ -22,7 +22,9 @@ import { readsReceivedTimes, withReceivedTimes } from './received-times.ts'
 import { Rules } from './rules.ts'
 import type { RulesNode } from './rules-node.ts'
 import { Signer } from './signer.ts'
+import { PurityChecker } from './state/purity-checker.ts'
 import { stateAccessOf } from './state/state-access.ts'
+import { CheckedInvariant, StateInvariantChecker } from './state/state-invariants.ts'
 import { withState } from './state/state-node.ts'
 
 /**
@@ -56,9 +58,24 @@ export function defineChain<Name extends string = never, Value = number>(
     rewardsOf,
     presentation: chainPresentation,
     ...ofKind,
+    ...(chain.apply && checksOfState(chain)),
     ...(!isFinal && { finality: 'none' }),
     ...Object.fromEntries(members),
   })
+}
+
+function checksOfState({
+  name,
+  invariants: declared = [],
+}: ChainDeclaration): Pick<Members, 'invariants' | 'checkers'> {
+  const invariants = declared.map((one) => new CheckedInvariant(name, one))
+  return {
+    invariants,
+    checkers: () => [
+      ...invariants.map((one) => new StateInvariantChecker(one)),
+      new PurityChecker(),
+    ],
+  }
 }
 
 /** The last entry is for payments to anybody who is no node, such as a treasury. */

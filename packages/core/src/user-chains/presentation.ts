@@ -1,3 +1,4 @@
+import { blockText as blockName } from '../checkers/chain/block-text.ts'
 import type {
   BlockSummary,
   Caption,
@@ -37,10 +38,6 @@ export const chainPresentation: Presentation<RulesNode> = {
 }
 
 const extendedBy = (node: RulesNode) => (node instanceof Miner ? node.minesOn : node.head)
-
-function blockName(id: string): string {
-  return id.length < 64 ? id : id.slice(-4)
-}
 
 /** The lab takes a new summary for a new block. */
 const summaries = new WeakMap<NodeBlock, BlockSummary>()

@@ -1,6 +1,6 @@
 import { BadRequestError, type Client, type TransactionReceipt } from '@quorate/cluster'
 import type { ClientContext, NodeId, Protocol, Random } from '@quorate/core/model'
-import { chainStateOf, withoutNonce } from '@quorate/core/model/chain-state'
+import { chainStateOf, withNonce } from '@quorate/core/model/chain-state'
 import { longestWaitOf } from '@quorate/core/user-protocols/chain-assumptions'
 import { sleepUnlessAborted } from '../process/sleep.ts'
 import { outcomeOf, type RequestCounts } from './workload.ts'
@@ -47,8 +47,7 @@ export class ChainWorkload {
   #newTransaction(context: ClientContext): string {
     const text = chainStateOf(this.#protocol)?.drawTransaction?.(context) ?? 'transaction'
     this.#nonce += 1
-    // The rule must see what it would see if a user submitted the text.
-    return `${withoutNonce(text)} #${this.#nonce}`
+    return withNonce(text, this.#nonce)
   }
 
   async #submit(client: Client, transaction: string): Promise<keyof RequestCounts> {

@@ -9,6 +9,7 @@ import {
   standardPropertiesOf,
 } from '@quorate/core/checkers/standard-properties'
 import type { Evidence } from '@quorate/core/model'
+import { appliedTransaction, chainStateOf } from '@quorate/core/model/chain-state'
 import { witnesses } from '@quorate/core/model/evidence'
 import { examined } from '@quorate/core/model/verdict'
 import type { CheckWorld } from '@quorate/core/model-checker'
@@ -149,7 +150,12 @@ export function evidenceOf(
   ].flatMap(({ evidence }) => evidence)
   const isReached = (name: string) => sampled.some((one) => one.name === name && one.reached)
   const reached = results.some(({ result }) => result.hasDecided) || isReached(witnesses.decision)
+  // A world or a trial shows an applied transaction by its receipt, unless the user has chosen other properties.
+  const receipts = properties.find(({ name }) => name === 'receipts are true')
+  const isApplied = isReached(appliedTransaction) || Boolean(receipts?.examined?.count)
+  const mustApply = chainStateOf(protocol) && (receipts ?? simulations)
   return [
+    ...(mustApply ? [{ name: appliedTransaction, reached: isApplied }] : []),
     ...(mustDecide ? [{ name: witnesses.decision, reached }] : []),
     ...Object.values(witnesses)
       .filter((name) => name !== witnesses.decision && sampled.some((one) => one.name === name))
@@ -192,6 +198,8 @@ export function vacuity(
 ): string | undefined {
   const isMissing = (name: string) => evidence.some((one) => one.name === name && !one.reached)
   const unreached = protocol?.sometimes?.find(({ property }) => isMissing(property))
+  if (isMissing(appliedTransaction) && !isMissing(witnesses.decision))
+    return "no transaction was applied to the state: list some that the rule apply accepts in the chain's member transactions, or submit one in a world"
   if (!isMissing(witnesses.decision))
     return (
       unreached &&

@@ -1,4 +1,4 @@
-/** Abbreviates a block's id to its end, since proof of work makes the beginnings look alike. */
+/** A block's name in every report. It is the end of its id, since proof of work makes the beginnings look alike. */
 export function blockText(id: string): string {
-  return `…${id.slice(-8)}`
+  return id.slice(-8)
 }

@@ -1,4 +1,5 @@
 import { toHex } from '../../base/hex.ts'
+import { blockText } from '../../checkers/chain/block-text.ts'
 import { plainValueWords, resultWords } from '../../checkers/specification/request-text.ts'
 import { hexText } from '../../checkers/value-text.ts'
 import type { Outcome, Output } from '../../model/output.ts'
@@ -25,15 +26,15 @@ export function outputText(output: Output, read: ReadBytes = hexText): string {
     case 'restored':
       return `restores a snapshot up to entry ${output.index}, term ${output.term}`
     case 'mined':
-      return `finds block ${hexEnd(output.block)} at height ${output.height}`
+      return `finds block ${blockText(output.block)} at height ${output.height}`
     case 'adopted': {
       const undone = output.disconnected === 0 ? '' : `, undoing ${output.disconnected}`
-      return `adopts ${hexEnd(output.tip)} at height ${output.height}${undone}`
+      return `adopts ${blockText(output.tip)} at height ${output.height}${undone}`
     }
     case 'custom':
       return `outputs ${output.name}${output.value === undefined ? '' : ` ${plainValueWords(output.value)}`}`
     case 'finalised':
-      return `${finalises} ${hexEnd(output.block)} at height ${output.height}`
+      return `${finalises} ${blockText(output.block)} at height ${output.height}`
   }
 }
 
@@ -74,9 +75,4 @@ export function outcomeText(
   }
   if (protocol.result) return resultWords(protocol, outcome.result)
   return outcome.result.length === 0 ? 'done' : read(toHex(outcome.result))
-}
-
-/** Abbreviates a block hash to its end, since proof of work makes the beginnings look alike. */
-function hexEnd(hash: string): string {
-  return hash.slice(-8)
 }

@@ -21,8 +21,13 @@ export function storeResultWords(hex: string): string {
 }
 
 /** Describes a reply to a client. */
-export function answerWords(outcome: Outcome, protocol: ResultType, roles?: NodeRoles): ViewWords {
-  const text = outcomeText(outcome, protocol, storeResultWords, roles)
+export function answerWords(
+  outcome: Outcome,
+  protocol: ResultType,
+  roles?: NodeRoles,
+  read = storeResultWords,
+): ViewWords {
+  const text = outcomeText(outcome, protocol, read, roles)
   if (outcome.kind === 'refused') return { label: 'refused', detail: text }
   if (!protocol.result) return { label: text, detail: '' }
   // An arrow has room only for the kind of a result.

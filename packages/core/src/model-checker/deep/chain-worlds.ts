@@ -1,6 +1,6 @@
 import type { Random } from '../../base/random.ts'
 import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
-import { submissionFor } from '../../model/chain-state.ts'
+import { chainStateOf, submissionFor } from '../../model/chain-state.ts'
 import type { CheckWorld, Protocol, WorldCommand } from '../../model/index.ts'
 import { type ClusterSizes, maxSearchedNodes } from '../../system-model/cluster-sizes.ts'
 import { hasNodesThat } from '../../system-model/node-faults.ts'
@@ -166,9 +166,12 @@ function transactionsOf(protocol: Protocol, twins: readonly number[]): WorldComm
   return commands.flatMap((command, index) => submissionFor(protocol, command, index))
 }
 
-/** An invariant may rest on the same assumption as finality, as a common prefix does. Simulations check it. */
+/**
+ * An invariant may rest on the same assumption as finality, as a common prefix does. Simulations check it. An invariant
+ * over a chain's state must hold on every branch, so it stays.
+ */
 function withoutInvariants(protocol: Protocol, world: CheckWorld): CheckWorld {
-  if (protocol.invariants.length === 0) return world
+  if (protocol.invariants.length === 0 || chainStateOf(protocol)) return world
   const safety = standardPropertiesOf(protocol).filter(({ kind }) => kind === 'safety')
   return { ...world, properties: safety.map(({ name }) => name) }
 }

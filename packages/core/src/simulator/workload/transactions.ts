@@ -1,6 +1,6 @@
 import { utf8Bytes } from '../../base/utf8.ts'
 import { Waits } from '../../checkers/waits.ts'
-import { refusalReasonOf } from '../../model/chain-state.ts'
+import { refusalReasonOf, withNonce, withoutNonce } from '../../model/chain-state.ts'
 import type {
   Awaited,
   ClientContext,
@@ -48,6 +48,8 @@ export class TransactionWorkload implements Workload {
   readonly unanswered: Waits
   /** @internal Once it is set, clients submit no new transaction. */
   isStopping = false
+  /** @internal The first drawn transaction whose end is a nonce, which its author may have meant as data. */
+  drawnWithNonce: string | undefined = undefined
   readonly #settings: TransactionSettings
   readonly #submit: NonNullable<RequestForms['submit']>
   readonly #clients: ClientState[]
@@ -142,7 +144,8 @@ export class TransactionWorkload implements Workload {
     if (!draw) return `tx ${client}.${sequence}`.padEnd(this.minTransactionBytes)
     const nodes = world.hosts.map(({ self }) => self)
     const text = draw({ client, sequence, nodes, random: world.workloadRandom })
-    return `${text} #${(sequence - 1) * clients + client + 1}`
+    if (withoutNonce(text) !== text) this.drawnWithNonce ??= text
+    return withNonce(text, (sequence - 1) * clients + client + 1)
   }
 
   /** The pause varies around its mean, or every transaction would arrive at the same point of a slot. */

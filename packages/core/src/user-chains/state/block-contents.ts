@@ -1,10 +1,8 @@
 import { shortened } from '../../base/shortened-text.ts'
 import type { BlockContents } from '../../model/presentation.ts'
 import { type NodeBlock, sealedOf } from '../messages.ts'
-import { RuleError } from '../rules.ts'
-import type { State } from './block-states.ts'
 import { entriesFrom } from './persistent-map.ts'
-import type { StateNode } from './state-node.ts'
+import { type StateNode, stateIfAny } from './state-node.ts'
 import { textOf } from './state-transition.ts'
 
 // A recording has these for every block, so they are limited.
@@ -16,7 +14,7 @@ const maxShownCharacters = 80
 export function contentsOf(node: StateNode, block: NodeBlock): BlockContents {
   const { transactions } = sealedOf(block)
   const entries: [string, string][] = []
-  for (const [key, json] of entriesFrom(stateIfAny(node, block), '')) {
+  for (const [key, json] of entriesFrom(stateIfAny(node, block)?.value, '')) {
     entries.push([key, clipped(json)])
     if (entries.length > maxShownKeys) break
   }
@@ -27,16 +25,6 @@ export function contentsOf(node: StateNode, block: NodeBlock): BlockContents {
     transactionCount: transactions.length,
     state: entries.slice(0, maxShownKeys),
     hasMoreKeys: entries.length > maxShownKeys,
-  }
-}
-
-/** An attacker's secret block may make a rule fail. The run reports that once an honest node has the block. */
-function stateIfAny(node: StateNode, block: NodeBlock): State {
-  try {
-    return node.stateAfter(block)
-  } catch (error) {
-    if (error instanceof RuleError) return undefined
-    throw error
   }
 }
 

@@ -36,6 +36,11 @@ export class BlockStates {
     this.#states.set(genesisBlock.id, genesisStateOf(rules))
   }
 
+  /** The number of different transactions in the valid blocks. */
+  get transactionCount(): number {
+    return this.#blocksWith.size
+  }
+
   /** The state after a block for which `execute` has succeeded. */
   after(block: NodeBlock): State {
     return this.#states.get(idOf(block))

@@ -1,5 +1,6 @@
 import { Random } from '../../base/random.ts'
 import { utf8Bytes } from '../../base/utf8.ts'
+import { withNonce } from '../../model/chain-state.ts'
 import type { ClientContext } from '../../model/index.ts'
 import type { Rules } from '../rules.ts'
 import { genesisStateOf } from './block-states.ts'
@@ -20,7 +21,7 @@ export function exampleTransaction(
   const nodes = Array.from({ length: rules.nodes }, (_, node) => node)
   const context = { client: index, sequence: 1, nodes, random: new Random(index + 1) }
   for (let draws = 0; draws < maxDraws; draws += 1) {
-    const text = `${draw(context)} #${index + 1}`
+    const text = withNonce(draw(context), index + 1)
     if (!isRefusedAtGenesis(rules, text)) return text
   }
   return undefined

@@ -53,6 +53,41 @@ export function* entriesFrom<Value>(
   yield* entriesFrom(map.right, first)
 }
 
+/** A key whose value differs between two maps. A value is undefined in the map that lacks the key. */
+export interface Difference<Value> {
+  readonly key: string
+  readonly before: Value | undefined
+  readonly after: Value | undefined
+}
+
+/** The differences in the order of their keys. It skips the subtrees that the maps share, so few changes cost little. */
+export function* differences<Value>(
+  before: PersistentMap<Value>,
+  after: PersistentMap<Value>,
+): Generator<Difference<Value>, void> {
+  // Each stack has the entries that are still to come, with the first on top. A leaf stands for one entry.
+  const [olds, news] = [before ? [before] : [], after ? [after] : []]
+  while (olds.length + news.length > 0) {
+    const [old, current] = [olds.at(-1), news.at(-1)]
+    if (old !== current && Math.max(heightOf(old), heightOf(current)) > 1) {
+      expandTop(heightOf(old) > heightOf(current) ? olds : news)
+      continue
+    }
+    const { key } = (!current || (old && old.key < current.key) ? old : current) as Branch<Value>
+    const [was, is] = [olds, news].map((stack) =>
+      stack.at(-1)?.key === key ? stack.pop()?.value : undefined,
+    )
+    if (was !== is) yield { key, before: was, after: is }
+  }
+}
+
+function expandTop<Value>(stack: Branch<Value>[]): void {
+  const top = stack.pop() as Branch<Value>
+  if (top.right) stack.push(top.right)
+  stack.push(branchOf(top, undefined, undefined))
+  if (top.left) stack.push(top.left)
+}
+
 type Entry<Value> = Pick<Branch<Value>, 'key' | 'value'>
 
 const heightOf = (map: PersistentMap<unknown>) => map?.height ?? 0

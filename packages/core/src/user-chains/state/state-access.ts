@@ -8,8 +8,7 @@ import { type Rules, wrongResult } from '../rules.ts'
 import { exampleTransaction } from './example-transaction.ts'
 import { entriesFrom, valueAt } from './persistent-map.ts'
 import { stateHash } from './state-hash.ts'
-import type { StateNode } from './state-node.ts'
-import { refusalOf } from './valid-mempool.ts'
+import { type StateNode, statesIn } from './state-node.ts'
 
 export function stateAccessOf(
   chain: ChainDeclaration,
@@ -38,6 +37,7 @@ export function stateAccessOf(
       return block && !isOnChain(node, block) ? { id: block.id, height: block.height } : undefined
     },
     drawTransaction: draw,
+    appliedTransactions: (arena) => statesIn(arena)?.transactionCount ?? 0,
     exampleTransaction: (index) => exampleTransaction(defaultRules, draw ?? (() => 'tx'), index),
   }
 }

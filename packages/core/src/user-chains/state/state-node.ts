@@ -84,9 +84,27 @@ export function withState<Class extends typeof RulesNode>(base: Class): Class {
   } as unknown as Class
 }
 
+/** Undefined if the chain has no state, or if the block makes a rule fail, as an attacker's secret block may. */
+export function stateIfAny(
+  node: RulesNode,
+  block: NodeBlock,
+): { readonly value: State } | undefined {
+  try {
+    return 'stateAfter' in node ? { value: (node as StateNode).stateAfter(block) } : undefined
+  } catch (error) {
+    if (error instanceof RuleError) return undefined
+    throw error
+  }
+}
+
+/** Undefined until a node has started. */
+export function statesIn(arena: ReadonlyMap<string, unknown>): BlockStates | undefined {
+  return arena.get('block states') as BlockStates | undefined
+}
+
 function statesOf({ host: { arena }, rules }: RulesNode): BlockStates {
-  if (!arena.has('block states')) arena.set('block states', new BlockStates(rules))
-  return arena.get('block states') as BlockStates
+  if (!statesIn(arena)) arena.set('block states', new BlockStates(rules))
+  return statesIn(arena) as BlockStates
 }
 
 function execute(node: StateNode, block: NodeBlock): string | undefined {

@@ -7,6 +7,7 @@ import type { ApplyContext, StateRules } from '../declaration.ts'
 import { Context } from '../rule-arguments.ts'
 import { type RuleError, type Rules, ruleFailure, wrongResult } from '../rules.ts'
 import { type ChangedState, Draft } from './draft.ts'
+import { impurityCause, trapVariants, withTraps } from './traps.ts'
 
 /** A reason may quote the transaction, and goes into logs and replies. */
 const maxReasonCharacters = 300
@@ -54,28 +55,30 @@ export class StateTransition {
   }
 
   /**
-   * Tries a transaction twice without applying it. Nodes do not compare their states, so a rule that is not pure would
-   * make them differ silently.
-   * @returns a reason to refuse the transaction if the two results differ
+   * Tries a transaction at least twice without applying it. A rule that is not pure would give the nodes different states.
+   * @returns a reason to refuse the transaction if the results differ
    */
   impurityOf(transaction: Uint8Array): string | undefined {
+    const first = this.#trial(transaction, 0)
+    const trials = first.call ? trapVariants : 2
+    for (let variant = 1; variant < trials; variant += 1) {
+      const { result, call = first.call } = this.#trial(transaction, variant)
+      if (result === first.result) continue
+      const problem = `two calls with the same state had different results, because ${impurityCause(call)}`
+      const rule = `the rule apply, given ${quoted(textOf(transaction) ?? '')},`
+      return encodable(this.#fail(rule, new RangeError(problem)))
+    }
+    return undefined
+  }
+
+  #trial(transaction: Uint8Array, variant: number) {
     const { before, changes } = this.#target
-    const [first, second] = [0, 1].map(() => {
-      const trial = { before: (key: string) => changes.get(key) ?? before(key), changes: new Map() }
-      const reason = new StateTransition(this.#rules, this.#context, trial, () => {}).apply(
-        transaction,
-      )
-      return JSON.stringify([reason, ...trial.changes])
+    const target = { before: (key: string) => changes.get(key) ?? before(key), changes: new Map() }
+    const transition = new StateTransition(this.#rules, this.#context, target, () => {})
+    return withTraps(variant, (caught) => {
+      const reason = transition.apply(transaction)
+      return { result: JSON.stringify([reason, ...target.changes]), ...caught }
     })
-    if (first === second) return undefined
-    const problem =
-      'two calls with the same state had different results, so it uses Math.random, Date or a variable that changes'
-    return encodable(
-      this.#fail(
-        `the rule apply, given ${quoted(textOf(transaction) ?? '')},`,
-        new RangeError(problem),
-      ),
-    )
   }
 
   /** A payment for which the rule `applyReward` fails is left out, since an invalid block would stop the chain. */

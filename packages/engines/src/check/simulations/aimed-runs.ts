@@ -29,6 +29,7 @@ import {
   withChaos,
   withOtherValues,
 } from './scenarios.ts'
+import { hasStateInvariants, stateRuns } from './state-runs.ts'
 
 /** The number of runs with aimed faults that share one pilot run. */
 const aimsPerPilot = 6
@@ -77,16 +78,20 @@ export class AimedRuns {
     this.#protocol = variantNamed(subject.protocol).protocol
   }
 
-  /** Their work, relative to that of the other simulations. No other engine tries the delays of a synchronous network. */
+  /**
+   * Their work, relative to that of the other simulations. No other engine tries the delays of a synchronous network, or
+   * long sequences of transactions.
+   */
   get share(): number {
-    return hasDelayBound(this.#protocol) ? 1 : 0.4
+    return hasDelayBound(this.#protocol) || hasStateInvariants(this.#protocol) ? 1 : 0.4
   }
 
   /**
-   * Yields nothing for a protocol whose verdict these faults cannot change.
+   * Yields nothing for a protocol whose verdict these faults cannot change. A chain's invariants get runs that aim at them.
    * @param first the index of the first simulation, which gives the seeds
    */
   *scenarios(first: number): Generator<Scenario, undefined> {
+    if (hasStateInvariants(this.#protocol)) yield* stateRuns(this.#subject, first)
     if (!needsAimedRuns(this.#protocol)) return
     for (let index = first, fruitless = 0; fruitless < maxFruitlessPilots; index++) {
       fruitless += 1

@@ -11,6 +11,7 @@ import { faultsEndOf, progressBoundOf } from '@quorate/core/experiments/plan/der
 import { explicitScenario } from '@quorate/core/experiments/shrinking/explicit-scenario'
 import { mainViolation } from '@quorate/core/experiments/verdict/verdict'
 import type { Evidence } from '@quorate/core/model'
+import { appliedTransaction } from '@quorate/core/model/chain-state'
 import type { Examined } from '@quorate/core/model/verdict'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import type { BacklogSummary } from '@quorate/core/simulator/network/backlog'
@@ -232,6 +233,7 @@ export class SimulationBatch {
     for (const [name, value] of Object.entries(experiment.plan.parameters))
       this.#parameters[name] = [...new Set(this.#parameters[name]).add(value)]
     const report = isCutShort ? safetyOf(experiment) : experiment.report(0)
+    if (report.chain?.state?.appliedTransactions) this.#evidence.set(appliedTransaction, true)
     for (const { name, kind, held, examined } of report.properties)
       if (held && examined && examined.count > (this.#examined.get(name)?.count ?? -1))
         this.#examined.set(name, { name, kind, ...examined })

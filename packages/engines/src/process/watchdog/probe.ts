@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path'
 import { getHeapStatistics } from 'node:v8'
+import { removeTraps } from '@quorate/core/user-chains/state/traps'
 import { jobCode } from '../../job-code.ts'
 import { type CodeStopped, codeStopped, type StopCause, type StopLocation } from './code-stopped.ts'
 import { authorOf, pathOf, usersCallIn } from './stack-frames.ts'
@@ -56,6 +57,7 @@ export function installProbe(
     stop(cause) {
       const fail = stopperOfJob()
       if (!fail) return false
+      removeTraps()
       const error = codeStopped(cause, currentLocation())
       clearAsyncContexts(error)
       fail(error)

@@ -1,0 +1,78 @@
+// The words for a chain's messages, records and receipts. They name a block as its outputs and its checkers do.
+
+import { fromHex } from '../base/hex.ts'
+import { blockText } from '../checkers/chain/block-text.ts'
+import { plainValueText } from '../checkers/value-text.ts'
+import type { ViewWords } from '../experiments/words/view-words.ts'
+import type { Protocol } from '../model/index.ts'
+import type { View } from '../model/schema/type.ts'
+import { RulesNode } from '../user-chains/rules-node.ts'
+import { itemsText, transactionText } from '../user-chains/state/state-words.ts'
+import { isFields, messageWords, type ViewFields } from './value-words.ts'
+
+const maxNamed = 3
+
+/** How a diagram writes what a protocol sends and stores. */
+export interface Wording {
+  /** For a message or a command. */
+  readonly message: (view: View) => ViewWords
+  /** For the result in a reply, which is given in hexadecimal. */
+  readonly result: (hex: string) => string
+  /** Changes how a field or a record is shown. */
+  readonly shown: (view: View) => View
+}
+
+/** @param plain the wording for a protocol that is no chain */
+export function wordingOf(protocol: Protocol | undefined, plain: Wording): Wording {
+  if (protocol?.shape !== 'chain') return plain
+  const result = (hex: string) => receiptWords(hex) ?? plain.result(hex)
+  if (protocol.node.prototype instanceof RulesNode)
+    return { message: suppliedMessageWords, result, shown: suppliedRecord }
+  return {
+    message: (view) => plain.message(withHashEnds(view)),
+    result,
+    shown: (view) => plain.shown(withHashEnds(view)),
+  }
+}
+
+function receiptWords(hex: string): string | undefined {
+  const id = /^(?:[0-9a-f]{2})+$/.test(hex) ? plainValueText(fromHex(hex)) : ''
+  return isHash(id) ? `it is in block ${blockText(id)}` : undefined
+}
+
+const isHash = (text: string) => /^[0-9a-f]{64}$/.test(text)
+
+/** A schema does not say which hashes are blocks. The ellipsis keeps the rest of a hash from being read as text. */
+function withHashEnds(view: View): View {
+  const end = (text: string) => (isHash(text) ? `…${blockText(text)}` : text)
+  if (typeof view === 'string') return end(view)
+  if (Array.isArray(view)) return view.map(withHashEnds)
+  if (!isFields(view)) return view
+  return Object.fromEntries(Object.entries(view).map(([key, one]) => [end(key), withHashEnds(one)]))
+}
+
+// The author of a chain's rules has never seen the fields of the node that `defineChain` supplies.
+
+function suppliedMessageWords(view: View): ViewWords {
+  const { label, detail } = messageWords(view)
+  const { blocks, id, transaction, awaits } = view as ViewFields
+  if (Array.isArray(blocks)) return { label, detail: itemsText(blocks, maxNamed, blockWords) }
+  if (typeof id === 'string') return { label, detail: `block ${blockText(id)}` }
+  if (typeof transaction !== 'string') return { label, detail }
+  const wait = awaits === 'final' ? ', and the client waits until it is final' : ''
+  return { label, detail: transactionWords(transaction) + wait }
+}
+
+function suppliedRecord(view: View): View {
+  const { block } = view as ViewFields
+  // A value with only a kind is written as that kind.
+  return isFields(block) ? { kind: blockWords(block) } : view
+}
+
+function blockWords(block: View): string {
+  const { id, height, transactions } = block as ViewFields
+  const contents = itemsText(transactions as View[], maxNamed, transactionWords)
+  return `block ${blockText(id as string)} at height ${height as number}${contents && ` with ${contents}`}`
+}
+
+const transactionWords = (hex: View) => transactionText(fromHex(hex as string))

@@ -1,0 +1,37 @@
+import { type ChainStateAccess, chainStateOf } from '../../model/chain-state.ts'
+import type { World } from '../../simulator/world.ts'
+import type { Clients } from '../clients/clients.ts'
+import type { ChainReport, ChainStateReport } from '../report.ts'
+
+const maxKeys = 12
+
+/** Empty for a chain without a state. */
+export function chainStateReportOf(world: World, clients: Clients): Pick<ChainReport, 'state'> {
+  const access = chainStateOf(world.options.protocol)
+  if (!access) return {}
+  const drawnWithNonce = clients.transactions?.drawnWithNonce
+  return {
+    state: {
+      appliedTransactions: access.appliedTransactions(world.hostOf(0).arena),
+      ...firstEntries(world, access),
+      ...(drawnWithNonce !== undefined && { drawnWithNonce }),
+    },
+  }
+}
+
+function firstEntries(
+  world: World,
+  access: ChainStateAccess,
+): Pick<ChainStateReport, 'entries' | 'hasMoreKeys'> {
+  const [highest] = [...world.correct().values()]
+    .map((node) => ({ node, chain: world.options.protocol.chainOf?.(node) ?? [] }))
+    .sort((one, other) => other.chain.length - one.chain.length)
+  const state = highest && access.stateAfter(highest.node, highest.chain.at(-1) ?? '')
+  if (!state) return { hasMoreKeys: false }
+  const entries: (readonly [string, string])[] = []
+  for (const entry of state.entriesFrom('')) {
+    if (entries.length === maxKeys) return { entries, hasMoreKeys: true }
+    entries.push(entry)
+  }
+  return { entries, hasMoreKeys: false }
+}
