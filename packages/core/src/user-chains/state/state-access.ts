@@ -9,6 +9,7 @@ import { exampleTransaction } from './example-transaction.ts'
 import { entriesFrom, valueAt } from './persistent-map.ts'
 import { stateHash } from './state-hash.ts'
 import { type StateNode, statesIn } from './state-node.ts'
+import { refusalOf } from './valid-mempool.ts'
 
 export function stateAccessOf(
   chain: ChainDeclaration,
