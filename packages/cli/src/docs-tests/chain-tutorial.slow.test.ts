@@ -1,8 +1,16 @@
 import { expect, test } from 'vitest'
-import { blocksOf, runInShell, shellBlocksOf, textOf } from '../testing/page-shell.ts'
+import { blocksOf, runInShell, textOf } from '../testing/page-shell.ts'
 
 const page = textOf('docs/design/blockchain.md')
-const [mining = '', coin = ''] = page.split('\n## Spend a coin twice\n')
+const [mining = '', making = '', spending = '', attacks = ''] = page.split(
+  /\n## (?:Make a coin|Spend a coin twice|Attack the chain)\n/,
+)
+const [starter = ''] = blocksOf('ts', mining)
+const [balances = '', mistake = ''] = blocksOf('ts', making)
+const coin = starter.replace(/^\}\)\n/m, `${balances}})\n`)
+
+const saving = (source: string) => `cat > my-chain.ts <<'END'\n${source}END\n`
+const linesOf = (section: string) => blocksOf('text', section).join('').trimEnd().split('\n')
 
 // On a busy machine, no fixed time is enough.
 const waitFor = (condition: string) =>
@@ -10,22 +18,32 @@ const waitFor = (condition: string) =>
 const agreeAt = (height: number) =>
   waitFor(`agree && nodes.every((one) => one.chain?.head.height >= ${height})`)
 
-test('the tutorial prints what it says, and its nodes agree again after kill -9', async () => {
-  const [create, run, search, searchAgain, up = '', kill = ''] = shellBlocksOf(
-    'docs/design/blockchain.md',
-  )
-  const [starter = '', rule = ''] = blocksOf('ts', mining)
+test('the starter runs, and its nodes agree again after kill -9', async () => {
+  const [create, run, up = '', kill = ''] = blocksOf('sh', mining)
   const printed = await runInShell(`${create}cat my-chain.ts
-${run}${search}cp my-chain.ts starter.ts
-cat > my-chain.ts <<'END'
-${starter.replace(/^ {2}head: .*\n/m, rule)}END
-${searchAgain}mv starter.ts my-chain.ts
-${up}${kill.replace('sleep 10', agreeAt(12))}`)
+${run}${up}${kill.replace('sleep 10', agreeAt(12))}`)
 
   const output = printed.join('\n')
   expect(output).toContain(starter)
-  for (const line of blocksOf('text', mining).join('').trimEnd().split('\n'))
-    expect(output).toContain(line)
+  for (const line of linesOf(mining)) expect(output).toContain(line)
+})
+
+test('the coin holds with applied payments, and its invariant catches the mistake', async () => {
+  const [run = ''] = blocksOf('sh', making)
+  const mistaken = coin.replace(/( {4}state\.set.*\n)+/, mistake)
+  const printed = await runInShell(`${saving(coin)}${run}${saving(mistaken)}! ${run}`)
+
+  expect(printed[1]).toBe('✓ held')
+  for (const line of linesOf(making)) expect(printed).toContain(line)
+})
+
+test('incentives prints what the tutorial says', async () => {
+  const [search, searchAgain] = blocksOf('sh', attacks)
+  const [rule = ''] = blocksOf('ts', attacks)
+  const changed = coin.replace(/^ {2}head: .*\n/m, rule)
+  const printed = await runInShell(`${saving(coin)}${search}${saving(changed)}${searchAgain}`)
+
+  for (const line of linesOf(attacks)) expect(printed.join('\n')).toContain(line)
 })
 
 /** Chance decides the heights and which side wins, and the test has other ports than a reader. */
@@ -38,20 +56,16 @@ const withoutChance = (text: string) =>
     )
 
 test('both payments of one coin become final, and one vanishes after the partition', async () => {
-  const [starter = ''] = blocksOf('ts', mining)
-  const [balances = ''] = blocksOf('ts', coin)
-  const commands = blocksOf('sh', coin)
+  const commands = blocksOf('sh', spending)
     .join('')
     .replace('intervalMs=1000', 'intervalMs=200')
     .replace('sleep 5', agreeAt(1))
   const printed = await runInShell(`mkdir quorate-data
-cat > my-chain.ts <<'END'
-${starter.replace(/^\}\)\n/m, `${balances}})\n`)}END
-${commands}grep -h 'a reorg undid final blocks' quorate-data/*.log`)
+${saving(coin)}${commands}grep -h 'a reorg undid final blocks' quorate-data/*.log`)
 
   expect(printed.filter((line) => line === 'The block is final.')).toHaveLength(2)
   const output = withoutChance(printed.join('\n'))
-  const quoted = withoutChance(blocksOf('text', coin).join(''))
+  const quoted = withoutChance(blocksOf('text', spending).join(''))
   const ifBobWins = quoted.replace('bob\t0\ncarol\t10', 'bob\t10\ncarol\t0')
   const expected = output.includes('bob\t10') ? ifBobWins : quoted
   for (const line of expected.trimEnd().split('\n')) expect(output).toContain(line)

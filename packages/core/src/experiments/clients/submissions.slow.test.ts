@@ -11,6 +11,7 @@ const seen = new Set<string>()
 
 defineChain({
   name: 'one-ticket',
+  state: {} as { [key: string]: string },
   apply(state, transaction) {
     seen.add(transaction)
     if (transaction === 'explode' && state.has('ticket')) throw new Error('exploded')

@@ -18,6 +18,7 @@ import { explicitScenario } from './explicit-scenario.ts'
 import { fewerCommands, listCommands } from './fewer-commands.ts'
 import { leastNamed, withoutNodes } from './fewer-nodes.ts'
 import { FewerSteps } from './fewer-steps.ts'
+import { listTransactions } from './listed-transactions.ts'
 import { withoutNeedlessFault } from './needless-faults.ts'
 import {
   type Candidate,
@@ -46,7 +47,7 @@ const maxRepeatedEvents = 100_000
  * 1. Write the random faults into the scenario, and truncate the run at the violation, so later tests are cheaper.
  * 2. Try other seeds for a shorter run, then fewer nodes and clients.
  * 3. If the protocol's model allows it, list the run's steps. One can then be removed without changing the others.
- *    Otherwise list at least the protocol's own commands.
+ *    Otherwise list at least the protocol's own commands, or a chain's transactions.
  * 4. If that list is still long, restart from other failing runs.
  */
 export function* reductions(search: Search): Reductions {
@@ -80,6 +81,7 @@ function* minimize(search: Search, original: FailingRun, isWorthwhile = () => tr
       yield* steps.inPieces()
     }
     yield* listCommands(search)
+    yield* listTransactions(search)
   }
   for (let before = ''; before !== serialize(search.best()) && isWorthwhile(); ) {
     before = serialize(search.best())

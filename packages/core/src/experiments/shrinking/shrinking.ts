@@ -1,5 +1,6 @@
 import { displayName } from '../../model/display-name.ts'
 import { ProtocolError, protocolErrorText, thrownLocationOf } from '../../model/protocol-error.ts'
+import { purityProperty } from '../../user-chains/state/purity-checker.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { Experiment } from '../experiment.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -233,6 +234,9 @@ export class Shrinking {
 
   private verified(experiment: Experiment, property: PropertyReport | undefined): void {
     const { plan } = experiment
+    this.running = undefined
+    // Impure rules need not repeat their violation, and it stands all the same.
+    if (!property && this.best?.property.name === purityProperty) return
     if (!property) {
       const what = `the shrunk run does not show the violation of ${this.best?.property.name}`
       if (userProtocolNamed(plan.protocol.name) === undefined) throw new Error(what)
@@ -243,7 +247,6 @@ export class Shrinking {
     const shown = { scenario: plan.scenario, plan, experiment, property }
     if (this.settled) this.settled = shown
     else this.best = shown
-    this.running = undefined
   }
 
   private tried(shown: FailingRun | undefined, scenario: Scenario): void {

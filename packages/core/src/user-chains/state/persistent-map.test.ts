@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { Random } from '../../base/random.ts'
 import {
+  differences,
   entriesFrom,
   type PersistentMap,
   valueAt,
@@ -31,5 +32,11 @@ test('every version stays equal to a copied Map, and stays balanced', () => {
     )
     expect(valueAt(map, first)).toBe(model.get(first))
     expect(balancedHeightOf(map)).not.toBeNaN()
+    const [other, otherModel] = random.pick(versions)
+    const differing = [...new Set([...model.keys(), ...otherModel.keys()])]
+      .sort()
+      .map((key) => ({ key, before: model.get(key), after: otherModel.get(key) }))
+      .filter(({ before, after }) => before !== after)
+    expect(JSON.stringify([...differences(map, other)])).toBe(JSON.stringify(differing))
   }
 })

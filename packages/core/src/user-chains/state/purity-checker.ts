@@ -10,7 +10,7 @@ import { StateTransition } from './state-transition.ts'
 import { keyText, transactionText, valueText } from './state-words.ts'
 import { type CaughtCall, impurityCause, trapVariants, withTraps } from './traps.ts'
 
-export const purityProperty = 'the state rules are pure'
+export const purityProperty = 'purity'
 
 /** A variable of the module may change a result only after many calls, as a cap on the supply does. */
 const minReplayed = { blocks: 10_000, transactions: 100_000 }
@@ -67,6 +67,8 @@ export class PurityChecker extends BlockChecker {
       total.blocks += blocks.length
       total.transactions += this.#transactions
     }
+    // The next run probably repeats or shrinks this one, and needs as many replays to show the same.
+    replayedSoFar.delete(rules.declared)
   }
 
   /** @returns whether a rule has read the clock or drawn a random number */

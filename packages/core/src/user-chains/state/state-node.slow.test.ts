@@ -45,7 +45,9 @@ test.each<[object, string]>([
   [{ ...coin, state: new Map() }, 'state must be a plain object'],
   [{ ...coin, state: { a: 1n } }, 'the value of "a" has the BigInt 1n'],
   [{ ...coin, transactions: [] }, 'transactions must be a list of examples'],
-  [{ apply: () => String(Date.now()) }, 'the rule apply calls Date.now()'],
+  [{ invariants: [] }, 'invariants needs the rule apply'],
+  [{ ...coin, invariants: [{ property: 'supply' }] }, 'holds'],
+  [{ ...coin, invariants: [{ property: 'progress', holds: () => true }] }, 'needs another name'],
   [{ apply: async () => undefined }, 'must not be async'],
 ])('the declaration %o is refused', (members, message) => {
   expect(() => chainOf(members)).toThrow(message)
