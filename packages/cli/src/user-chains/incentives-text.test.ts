@@ -2,6 +2,8 @@ import { stripVTControlCharacters } from 'node:util'
 import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
 import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
 import { Rules } from '@quorate/core/user-chains/rules'
+import { longestChain } from '@quorate/core/user-chains/testing/fork-choices'
+import { retargeting } from '@quorate/core/user-chains/testing/retargeting'
 import { answersOf } from '@quorate/engines/user-chains/answers'
 import { incentivesPage } from '@quorate/engines/user-chains/incentives-page'
 import type { IncentivesReport } from '@quorate/engines/user-chains/incentives-report'
@@ -25,7 +27,8 @@ const nothingFound: IncentivesReport = {
   policy: null,
   budgetFactor: 1,
   pace: studyPace(rules, 1).pace,
-  paceAttacks: { tried: 9, fastest: null },
+  paceAttacks: { tried: 9, fastest: null, horizon: null },
+  lessWork: null,
   doubleSpend: null,
   payments: studyPayments(rules, 1, { hashShares: [0.1, 0.2], blocks: 30_000 }),
   thresholds: { share: null, income: null },
@@ -158,4 +161,38 @@ test('no answer calls anything safe, and one that the budget prevented is inconc
   expect(text).toContain(
     'The budget limited the answers about the pace and payments. --budget-factor 4',
   )
+})
+
+test('the text and the page say first that less work can win, and give no small chance', () => {
+  const declared = { ...retargeting(), head: longestChain }
+  const scope = { hashShares: [0.1], blocks: 0, budgetFactor: 0.001 }
+  const change = {
+    lessWork: { blocks: 1_024, undoneBlocks: 1_023, workShare: 0.2 },
+    payments: studyPayments(new Rules(declared, 4, { intervalMs: 10_000 }), 1, scope),
+    unanswered: ['payments'] as const,
+  }
+  const [first, , , payments] = linesOf(textOf(change))
+  expect(first).toMatch(/No: a branch with less work can win\. .* 20% as much work\.$/)
+  expect(payments).toMatch(/… No number of confirmations .* 3,230 blocks .*--budget-factor 4\.$/)
+  const page = incentivesPage({ ...nothingFound, ...change })
+  expect(page.indexOf('less work can win')).toBeLessThan(page.indexOf('keep its pace'))
+  for (const report of [textOf(change), page]) {
+    expect(report).toContain('unknown')
+    expect(report).not.toMatch(/below 0\.1%|(<|&lt;)\d/)
+  }
+})
+
+test('if the budget covers too few periods, the answer on the pace names a larger budget', () => {
+  const horizon = { periodBlocks: 10_000, periods: 15.1, neededPeriods: 32 }
+  const paceAttacks = { tried: 57, fastest: null, horizon }
+  const [pace] = linesOf(textOf({ paceAttacks, unanswered: ['pace'] }))
+  expect(pace).toMatch(/… .* only 15 periods .*10,000 blocks each.*--budget-factor 4\.$/)
+  expect(pace).not.toContain('None of')
+})
+
+test('only a difficulty that never changed is said not to react', () => {
+  const { steady } = nothingFound.pace
+  const difficulty = { ...steady.difficulty, max: 2 }
+  const pace = { ...nothingFound.pace, steady: { ...steady, difficulty } }
+  expect([{}, { pace }].map((one) => textOf(one).includes('does not react'))).toEqual([true, false])
 })

@@ -52,6 +52,9 @@ export const budgets = {
   paceAttacks: 140e6,
   cheating: 320e6,
   payments: 90e6,
+  forkChoice: 30e6,
+  /** Only if a branch with less work can win. */
+  longRaces: 90e6,
   /** The simulated runs that confirm one kind of violation. */
   confirmation: 100e6,
 } as const

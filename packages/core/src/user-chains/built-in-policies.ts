@@ -62,9 +62,9 @@ export const policyParameters = {
     'blocks',
   ),
   attackTimestamps: choice(
-    '0 for true timestamps, 1 for the earliest, 2 for the latest, 3 for a time warp, 4 for both in turn, 5 for one late timestamp, 6 for attackPattern',
+    '0 for true timestamps, 1 for the earliest, 2 for the latest, 3 for a time warp, 4 for both in turn, 5 for one late timestamp, 6 for attackPattern, 7 for a time warp over attackWarpPeriods',
     0,
-    6,
+    7,
   ),
   attackMaxLie: choice('the most that a timestamp is shifted', 32, 1e11, 'intervals'),
   attackPattern: choice(
@@ -84,6 +84,15 @@ export const policyParameters = {
     'blocks',
   ),
   attackPhase: choice('a height at which the cycle of attackPeriod begins', 0, 1e6, 'blocks'),
+  attackWarpPeriods: {
+    ...choice(
+      'how many periods of attackPeriod a long time warp takes to reach the true time; it dates attackRepeat blocks of each late, from attackPhase on',
+      3,
+      100,
+      'periods',
+    ),
+    minimum: 2,
+  },
   attackUncles: choice(
     '0 to cite all uncles, 1 for only its own, 2 for none, 3 for any of its blocks that valid accepts',
     0,

@@ -10,6 +10,7 @@ export const timestampLies = {
   inTurn: 4,
   once: 5,
   pattern: 6,
+  longTimeWarp: 7,
 } as const
 
 /** The digits of the parameter `attackPattern`. Each gives the timestamp of one block of a cycle. */
@@ -33,6 +34,7 @@ interface TimestampChoices {
   readonly attackRepeat: number
   readonly attackPeriod: number
   readonly attackPhase: number
+  readonly attackWarpPeriods: number
 }
 
 /** The attacker asks for the time of the genesis block, and gets the earliest valid timestamp. */
@@ -58,8 +60,26 @@ export function falseTimestamps(rules: Rules, choices: TimestampChoices): Mining
       return ({ timeMs }, { nowMs }) => (timeMs > nowMs + rules.intervalMs ? nowMs : nowMs + lieMs)
     case timestampLies.pattern:
       return patternTimestamps(choices, rules.intervalMs)
+    case timestampLies.longTimeWarp:
+      return longTimeWarp(choices)
     default:
       return undefined
+  }
+}
+
+/**
+ * Holds the timestamps back, and moves the ends of successive periods towards the true time in equal steps. Each step
+ * lowers the difficulty. The jump back raises it only once, and no further than the rule's limit for one retarget.
+ */
+function longTimeWarp(choices: TimestampChoices): MiningPolicy['timeMs'] {
+  const { attackRepeat: lateBlocks, attackPhase: phase, attackWarpPeriods: periods } = choices
+  const period = Math.max(1, choices.attackPeriod)
+  return (parent, { nowMs }) => {
+    const blocks = parent.height + 1 + period - (phase % period)
+    const [position, step] = [blocks % period, Math.floor(blocks / period) % periods]
+    if (position >= lateBlocks || step === 0) return heldBackMs
+    const earlyMs = parent.ancestor(position).timeMs
+    return earlyMs + ((nowMs - earlyMs) * step) / (periods - 1)
   }
 }
 

@@ -24,7 +24,7 @@ const uncleTexts: { readonly [choice: number]: string } = {
 /** What the attacker does, in one sentence. */
 export function strategyText({ attack, parameters }: Strategy): string {
   if (attack !== 'cheating') return `The attacker follows your policy ${attack}.`
-  const { attackEqualFork, attackTrail, attackTimestamps = 0, attackUncles = 0 } = parameters
+  const { attackEqualFork, attackTrail, attackUncles = 0 } = parameters
   const from = (blocks: number) => (blocks > 1 ? ` with ${blocks} or more blocks at stake` : '')
   const parts = [
     withholdingText(parameters),
@@ -33,13 +33,19 @@ export function strategyText({ attack, parameters }: Strategy): string {
       `hides the block that would win a race${from(attackEqualFork)} (equal-fork stubborn)`,
     attackTrail &&
       `keeps mining when it has fallen slightly behind${from(attackTrail)} (trail-stubborn)`,
-    attackTimestamps === timestampLies.pattern
-      ? patternText(parameters)
-      : timestampTexts[attackTimestamps],
+    timestampsText(parameters),
     uncleTexts[attackUncles],
   ].filter(Boolean)
   const last = parts.pop()
   return `The attacker ${parts.length > 0 ? `${parts.join(', ')}, and ` : ''}${last}.`
+}
+
+function timestampsText(parameters: Strategy['parameters']): string | undefined {
+  const { attackTimestamps = 0, attackWarpPeriods = policyParameters.attackWarpPeriods.initial } =
+    parameters
+  if (attackTimestamps === timestampLies.pattern) return patternText(parameters)
+  if (attackTimestamps !== timestampLies.longTimeWarp) return timestampTexts[attackTimestamps]
+  return `holds its timestamps back, except at the ends of periods, which move to the true time in ${pluralize(attackWarpPeriods - 1, 'step')} and then jump back (a time warp over ${attackWarpPeriods} periods)`
 }
 
 function withholdingText(parameters: Strategy['parameters']): string {

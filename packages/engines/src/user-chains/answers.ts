@@ -1,12 +1,12 @@
 import { percentText } from '@quorate/core/base/quantity'
-import { pluralize } from '@quorate/core/experiments'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import type { IncentivesReport } from './incentives-report.ts'
 import { cheatingAnswer } from './incentives-wording.ts'
 import { paceAnswer } from './pace-report.ts'
 import { paymentsAnswer } from './payments-report.ts'
 import type { ChainViolation, Question } from './violations.ts'
 
-/** One of the three questions with which the report begins. */
+/** One of the questions with which the report begins. */
 export interface Answer {
   readonly question: string
   readonly answer: string
@@ -28,12 +28,25 @@ const failureTexts: { readonly [failure in ChainViolation['failure']]: string } 
   'failed rule': 'makes a rule fail',
 }
 
+/** The later blocks of a run may cost more than the first. */
+const spareBudget = 1.25
+
 const lostPace = 'This was not measured, because the chain does not keep its pace.'
 const overBudget =
   'The rules are too costly to answer this within the budget: raise --budget-factor.'
 
 export function answersOf(report: IncentivesReport): Answer[] {
-  return (Object.keys(questionTexts) as Question[]).map((question) => answerTo(question, report))
+  const questions = Object.keys(questionTexts) as Question[]
+  return [...forkChoiceAnswers(report), ...questions.map((question) => answerTo(question, report))]
+}
+
+/** If a branch with less work can win, the report says so before its three answers. */
+export function forkChoiceAnswers({ lessWork }: IncentivesReport): Answer[] {
+  if (!lessWork) return []
+  const { blocks, undoneBlocks, workShare } = lessWork
+  const share = Math.min(99, Math.round(100 * workShare))
+  const answer = `No: a branch with less work can win. The rule head left a branch of ${pluralize(undoneBlocks, 'block')} for a branch of ${pluralize(blocks, 'block')} that had ${share < 1 ? 'under 1' : share}% as much work.`
+  return [{ question: 'Does the most work win?', answer, verdict: undefined }]
 }
 
 /** An answer depends only on the steps up to its own, so it can be printed before the report is complete. */
@@ -45,7 +58,10 @@ export function answerTo(question: Question, report: IncentivesReport): Answer {
   const sentences =
     question === 'pace'
       ? paceSentences(report, finding, isUnanswered)
-      : [finding, isUnanswered ? overBudget : measuredText(question, report)]
+      : [
+          finding,
+          isUnanswered && question === 'cheating' ? overBudget : measuredText(question, report),
+        ]
   return {
     question: questionTexts[question],
     answer: sentences.filter(Boolean).join(' '),
@@ -63,9 +79,21 @@ function paceSentences(
   const honest = paceAnswer(pace)
   // Without an attacker, the answer itself says what went wrong.
   if (pace.steady.lost) return [honest]
-  if (!finding) return [honest, isUnanswered ? overBudget : paceAttacksText(report)]
+  if (!finding) return [honest, isUnanswered ? unansweredPaceText(report) : paceAttacksText(report)]
   // If honest miners are already far off, the rule is more to blame than the attacker.
   return pace.steady.outcome === 'kept' ? [finding] : [honest, finding]
+}
+
+function unansweredPaceText({ paceAttacks, budgetFactor }: IncentivesReport): string {
+  const { periodBlocks = 0, periods = 0, neededPeriods = 0 } = paceAttacks?.horizon ?? {}
+  if (periods >= neededPeriods) return overBudget
+  const missing = periods > 0 ? neededPeriods / periods : 2
+  const factor = Number(
+    (budgetFactor * 2 ** Math.ceil(Math.log2(spareBudget * missing))).toPrecision(3),
+  )
+  const covered =
+    periods < 1 ? 'less than one period' : `only ${pluralize(Math.floor(periods), 'period')}`
+  return `The budget covered ${covered} of the difficulty rule (${formatInteger(periodBlocks)} blocks each), and an attack on the pace may take ${neededPeriods}: try --budget-factor ${factor}.`
 }
 
 /** What the attacks on the pace have achieved, if none has broken it. */
@@ -88,7 +116,7 @@ function measuredText(question: Question, report: IncentivesReport): string {
   if (report.pace.steady.lost) return lostPace
   if (question === 'cheating') return cheatingAnswer(report)
   const ties = report.gamma > 0 ? ' These chances are for γ = 0.' : ''
-  return report.payments ? paymentsAnswer(report.payments) + ties : ''
+  return report.payments ? paymentsAnswer(report.payments, report.budgetFactor) + ties : ''
 }
 
 /** The violation in one sentence. */

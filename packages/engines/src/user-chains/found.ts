@@ -7,6 +7,7 @@ import type { Confirmation } from './violations.ts'
 /** What the steps have found so far. A step is missing if honest miners lose the pace, or could not be measured. */
 export interface Found {
   readonly pace: PaceStudy
+  readonly forkChoice?: StepResult<'forkChoice'> | undefined
   readonly calibration?: Calibration | undefined
   readonly paceAttacks?: StepResult<'attackPace'> | undefined
   readonly cheating?: StepResult<'cheating'> | undefined

@@ -31,7 +31,7 @@ export function incentivesPage(report: IncentivesReport): string {
   sections.push(paceSection(pace))
   if (report.curve.length > 0) sections.push(cheatingSection(report))
   if (payments)
-    sections.push(paymentsSection(payments, report.doubleSpend?.command), {
+    sections.push(paymentsSection(payments, report.doubleSpend?.command, report.budgetFactor), {
       title: 'Not tried',
       text: `${upperBound} ${cutShortText(report) ?? ''}`.trim(),
       content: listOf(notTried.map((text) => sentenceItem(text))),

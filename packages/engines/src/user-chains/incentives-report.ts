@@ -1,4 +1,6 @@
+import type { LessWorkWin } from '@quorate/core/user-chains/double-spend/fork-choice'
 import type { Calibration } from '@quorate/core/user-chains/incentives/calibration'
+import type { PaceHorizon } from '@quorate/core/user-chains/incentives/pace-attacks'
 import { dishonestBlocks } from '@quorate/core/user-chains/incentives/probe'
 import type { Metric } from '@quorate/core/user-chains/incentives/revenue'
 import type { Measurement } from '@quorate/core/user-chains/incentives/thresholds'
@@ -9,7 +11,7 @@ import { strategyText } from '@quorate/core/user-chains/strategy-text'
 import type { Found } from './found.ts'
 import { notTried } from './not-tried.ts'
 import type { PaceReport } from './pace-report.ts'
-import { finalUndoerOf, type PaymentsReport } from './payments-report.ts'
+import { isUndecided, type PaymentsReport } from './payments-report.ts'
 import { type Asked, type ShownAttack, shownAttack } from './shown-attack.ts'
 import type { ChainViolation, Question } from './violations.ts'
 
@@ -35,6 +37,8 @@ export interface IncentivesReport {
   readonly policy: string | null
   /** The value of the option `budgetFactor`. */
   readonly budgetFactor: number
+  /** A reorg in which the chain's rule `head` preferred a branch with less work. Null if no such reorg was seen. */
+  readonly lessWork: LessWorkWin | null
   /** How well the difficulty keeps the time between blocks on target if all miners are honest. */
   readonly pace: PaceReport
   /** The attacks that tried to change the time between blocks. Null if honest mining could not be measured. */
@@ -46,6 +50,11 @@ export interface IncentivesReport {
      * is that factor.
      */
     readonly fastest: (ShownAttack & { readonly speed: number }) | null
+    /**
+     * How many periods of the difficulty rule the attacks have covered. Null if an attack made the chain too fast, if
+     * the rule has no period, or if the option `policy` was given.
+     */
+    readonly horizon: PaceHorizon | null
   } | null
   /**
    * The chances of double spending. It is null if the time between blocks misses its target even with honest miners,
@@ -128,6 +137,7 @@ export function reportOf(asked: Asked, found: Found, wallSeconds: number): Incen
     seed,
     policy: asked.policy ?? null,
     budgetFactor,
+    lessWork: found.forkChoice?.lessWork ?? null,
     pace,
     paceAttacks: paceAttacksOf(asked, found),
     payments,
@@ -154,33 +164,31 @@ function limitsOf({ pace, calibration, paceAttacks, cheating, payments }: Found)
     cutShort: where({
       pace: pace.unfinished.length > 0 || paceAttacks?.isCutShort,
       cheating: hasGaps || cheating?.isSearchCutShort || thresholds.some((one) => one.isCutShort),
-      payments: payments?.isCutShort,
+      payments: payments?.isCutShort || payments?.longRaces?.isCutShort,
     }),
     unanswered: where({
       pace: isUncalibrated || (paceAttacks?.isUnanswered && paceAttacks.violations.length === 0),
       cheating: isUncalibrated || (hasGaps && thresholds.length === 0),
+      payments: payments && isUndecided(payments),
     }),
   }
 }
 
 function paceAttacksOf(asked: Asked, { paceAttacks }: Found): IncentivesReport['paceAttacks'] {
   if (!paceAttacks) return null
-  const { tried, fastest } = paceAttacks
-  if (!fastest || fastest.speed <= maxKeptFactor) return { tried, fastest: null }
+  const { tried, fastest, horizon } = paceAttacks
+  if (!fastest || fastest.speed <= maxKeptFactor) return { tried, fastest: null, horizon }
   const { strategy, hashShare, speed, blocks } = fastest
   const run = { until: blocks, properties: [paceProperty] }
-  return { tried, fastest: { ...shownAttack(asked, strategy, hashShare, run), speed } }
+  return { tried, fastest: { ...shownAttack(asked, strategy, hashShare, run), speed }, horizon }
 }
 
-/** A run repeats the attack, so it shows even one with this chance. */
-const minShownChance = 0.5
 const minShownBlocks = 2_000
 
 function doubleSpendOf(asked: Asked, payments: PaymentsReport): ShownAttack | null {
-  const { finalDepth, maxRaceBlocks } = payments
-  const attacker = finalUndoerOf(payments, minShownChance)
-  if (!attacker || finalDepth === null) return null
-  const { strategy, hashShare } = attacker
+  const { finalDepth, maxRaceBlocks, likelyWinner } = payments
+  if (!likelyWinner || finalDepth === null) return null
+  const { strategy, hashShare } = likelyWinner
   const due = isAuthors(strategy)
     ? strategy
     : withChoices(strategy, { attackConfirmations: finalDepth })

@@ -3,6 +3,7 @@ import { formatInteger } from '@quorate/core/experiments'
 import type { Metric } from '@quorate/core/user-chains/incentives/revenue'
 import { maxHashShare, minHashShare } from '@quorate/core/user-chains/incentives/thresholds'
 import type { BestRevenue, IncentivesReport } from './incentives-report.ts'
+import { hasConstantDifficulty } from './pace-report.ts'
 
 // The sentences about cheating that the terminal and the page share.
 
@@ -63,7 +64,9 @@ export function thresholdText(report: IncentivesReport, metric: Metric): string 
   if (settlingBlocks === null)
     return 'not measured, because the difficulty did not settle within the budget'
   if (settlingBlocks === 0)
-    return `${result}; the difficulty does not react to the time between blocks`
+    return hasConstantDifficulty(report.pace)
+      ? `${result}; the difficulty does not react to the time between blocks`
+      : result
   const time = settlingBlocks === 1 ? 'one block' : `about ${formatInteger(settlingBlocks)} blocks`
   return `${result}, once the difficulty has settled (${time})`
 }

@@ -14,7 +14,7 @@ import { ThreadPool, ThreadsStopped } from '../process/thread-pool.ts'
 import { workerFile } from '../process/worker-file.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { loadForThreads, loadProtocols } from '../user-files/user-protocol.ts'
-import { type Answer, answerTo } from './answers.ts'
+import { type Answer, answerTo, forkChoiceAnswers } from './answers.ts'
 import type { Found } from './found.ts'
 import { type IncentivesReport, reportOf } from './incentives-report.ts'
 import type { Asked } from './shown-attack.ts'
@@ -66,7 +66,7 @@ export async function incentives(
   return runJob(validOptions(options, optionShapes), (job) => searchIncentives(file, options, job))
 }
 
-/** @param onAnswer is called with each of the three answers, in their order, as soon as it is known */
+/** @param onAnswer is called with each answer, in their order, as soon as it is known */
 export async function searchIncentives(
   protocol: string,
   options: IncentivesOptions,
@@ -91,9 +91,11 @@ export async function searchIncentives(
   const search = new Search(protocol, settings, threads ?? availableParallelism(), job)
   const timer = setInterval(() => search.showProgress(), progressIntervalMs)
   try {
-    const found = await searchAll(search, asked, only, (question, known) =>
-      onAnswer(answerTo(question, reportOf(asked, known, job.wallSeconds))),
-    )
+    const found = await searchAll(search, asked, only, (question, known) => {
+      const report = reportOf(asked, known, job.wallSeconds)
+      if (question === 'pace') for (const one of forkChoiceAnswers(report)) onAnswer(one)
+      onAnswer(answerTo(question, report))
+    })
     return reportOf(asked, found, job.wallSeconds)
   } catch (error) {
     throw error instanceof ThreadsStopped ? job.signal.reason : error
@@ -110,6 +112,7 @@ async function searchAll(
   answer: (question: Question, known: Found) => void,
 ): Promise<Found> {
   const { pace, settling } = await search.run('pace')
+  const forkChoice = settling && (await search.run('forkChoice', settling))
   const calibration = settling && (await search.run('calibrate', settling))
   const paceAttacks = calibration && (await search.run('attackPace', calibration, only))
   const lies = paceAttacks?.lies ?? { minority: [], alone: [] }
@@ -118,13 +121,14 @@ async function searchAll(
     ? search.run('confirmLostPace', asked, pace.steady).then((one) => [one])
     : confirmAll(search, asked, early.filter(isAboutPace), () => 'pace')
   const cheatingSearch = calibration && search.run('cheating', calibration, lies.minority, only)
-  const searchPayments = () => settling && search.run('payments', lies.alone)
+  const searchPayments = () =>
+    forkChoice && search.run('payments', lies.alone, { settling, forkChoice })
   // With cheap rules, starting a second thread would take longer than this search.
   const isCheap = cheatingSearch && (paceAttacks?.operations ?? 0) < minOperationsForThread
   const paymentSearch = isCheap ? cheatingSearch.then(searchPayments) : searchPayments()
   // If an earlier step fails, nobody waits for these two, which then fail as well.
   void Promise.allSettled([cheatingSearch, paymentSearch])
-  const first = { pace, calibration, paceAttacks, confirmations: await confirmPace }
+  const first = { pace, forkChoice, calibration, paceAttacks, confirmations: await confirmPace }
   answer('pace', first)
   const cheating = await cheatingSearch
   const isNew = ({ failure, hashShare }: AttackViolation) =>
@@ -183,6 +187,7 @@ function valuesOf(name: string, given: { readonly [name: string]: number }, node
 
 const stepTexts: { readonly [step in Step]: string } = {
   pace: 'measuring the pace',
+  forkChoice: 'trying the fork choice',
   payments: 'trying to double spend',
   calibrate: 'measuring honest mining',
   cheating: 'searching for ways to cheat',

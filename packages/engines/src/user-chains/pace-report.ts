@@ -87,6 +87,14 @@ const runsAway = 'the difficulty runs away'
 
 export const isConstant = ({ difficulty }: Hopping) => difficulty.min === difficulty.max
 
+/** Whether the difficulty stayed the same in every measurement. */
+export function hasConstantDifficulty({ steady, steps, hopping }: PaceReport): boolean {
+  const isFlat = ({ series }: StepResponse) =>
+    series.every(({ difficulty }) => Math.abs(difficulty / steady.difficulty.min - 1) < 1e-9)
+  const { min, max } = steady.difficulty
+  return min === max && steps.every(isFlat) && (!hopping || isConstant(hopping))
+}
+
 export const hoppingModel = `Steady miners have ${percentText(steadyPower)} of the normal hash power. A hopping miner adds ${percentText(hopperPower)}, and leaves while the difficulty is above normal.`
 
 function stepText({ recovery, blocks, finalIntervalMs }: StepResponse): string {

@@ -1,7 +1,8 @@
 import { percentText } from '@quorate/core/base/quantity'
 import { defaultComparison } from '@quorate/core/comparison/comparison-settings'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { chanceText } from '@quorate/core/user-chains/double-spend/chance-text'
+import { chanceText, minShownLowerBound } from '@quorate/core/user-chains/double-spend/chance-text'
+import type { LongRaces } from '@quorate/core/user-chains/double-spend/long-races'
 import type { PaymentsReport } from '@quorate/core/user-chains/double-spend/payment-study'
 import type { ReversalChances } from '@quorate/core/user-chains/double-spend/reversal-chances'
 import type { Chance } from '@quorate/core/user-chains/double-spend/sampling'
@@ -27,7 +28,13 @@ function enoughDepthOf(
 }
 
 /** The confirmations that the weakest attacker makes necessary, whether `final` is deep enough, and the split if there is one. */
-export function paymentsAnswer(payments: PaymentsReport): string {
+export function paymentsAnswer(payments: PaymentsReport, budgetFactor = 1): string {
+  const splitter = splitterOf(payments)
+  const split = splitter
+    ? ` An attacker with ${percentText(splitter.hashShare)} can split the nodes, with a chance of ${chanceText(splitter.split)}.`
+    : ''
+  if (payments.longRaces)
+    return lowerBoundAnswer(payments, payments.longRaces, budgetFactor) + split
   const weakest = payments.attackers[0] as ReversalChances
   const share = percentText(weakest.hashShare)
   const depth = enoughDepthOf(payments, weakest)
@@ -35,11 +42,57 @@ export function paymentsAnswer(payments: PaymentsReport): string {
     depth === undefined
       ? noDepthText(payments, weakest)
       : `With ${share} of the hash power, the best attack that we found has a chance below ${riskText} after ${confirmationsText(depth)}.`
-  const splitter = splitterOf(payments)
-  const split = splitter
-    ? ` An attacker with ${percentText(splitter.hashShare)} can split the nodes, with a chance of ${chanceText(splitter.split)}.`
-    : ''
   return `${when} ${finalSentence(payments)}${split}`
+}
+
+const winsAtEveryDepth = ({ byDepth }: ReversalChances) =>
+  (byDepth.at(-1) as Chance).low >= minShownLowerBound
+
+/** Whether the weakest attacker has not won, but the budget has ended its long races. */
+export function isUndecided({ longRaces, attackers }: PaymentsReport): boolean {
+  return Boolean(longRaces?.isCutShort) && !winsAtEveryDepth(attackers[0] as ReversalChances)
+}
+
+/** The answer if work may not decide a long race. It names no number of confirmations as enough. */
+function lowerBoundAnswer(payments: PaymentsReport, longRaces: LongRaces, budgetFactor: number) {
+  const { attackers, depths } = payments
+  const { win, periodBlocks, maxBlocks } = longRaces
+  const weakest = attackers[0] as ReversalChances
+  const share = percentText(weakest.hashShare)
+  const deepest = confirmationsText(depths.at(-1) as number)
+  if (win && win.hashShare === weakest.hashShare)
+    return `Yes, at every depth that was tried. ${longWinText(longRaces)}`
+  if (winsAtEveryDepth(weakest))
+    return `Yes, at every depth that was tried: after ${deepest}, the best attack that we found undoes a payment with ${share} of the hash power, and a chance of ${chanceText(weakest.byDepth.at(-1) as Chance)}.`
+  const open = isUndecided(payments)
+    ? `The budget did not cover races of ${lengthText(maxBlocks, periodBlocks)}, in which an attacker with ${share} of the hash power may win with less work: try --budget-factor ${4 * budgetFactor}.`
+    : `An attacker with ${share} of the hash power won none of a few races of ${lengthText(maxBlocks, periodBlocks)}, but another attack may win with less work.`
+  const stronger = win ? ` ${longWinText(longRaces)}` : ''
+  return `No number of confirmations was shown to be enough.${stronger} ${open}`
+}
+
+/** `25,000 blocks (12 periods of the difficulty rule)`. */
+function lengthText(blocks: number, periodBlocks: number): string {
+  const periods = periodBlocks > 0 ? Math.round(blocks / periodBlocks) : 0
+  const unit = periods > 1 ? ` (${formatInteger(periods)} periods of the difficulty rule)` : ''
+  return `${pluralize(blocks, 'block')}${unit}`
+}
+
+function longWinText({ win, periodBlocks }: LongRaces): string {
+  if (!win) return 'No attack won.'
+  const { hashShare, wins, races, undoneBlocks } = win
+  const count = wins > 0 ? `${wins} of ${pluralize(races, 'long race')}` : 'one long race'
+  return `An attacker with ${percentText(hashShare)} of the hash power won ${count}, and undid up to ${lengthText(undoneBlocks, periodBlocks)}.`
+}
+
+function longRacesText(longRaces: LongRaces): string {
+  const { win, hashShares, maxBlocks, periodBlocks } = longRaces
+  const length = lengthText(maxBlocks, periodBlocks)
+  if (win)
+    return `${longWinText(longRaces)} ${strategyText(win.strategy)} There is no command for this attack, because the simulator’s attacker gives up when it is far behind.`
+  if (hashShares.length === 0) return `The budget did not cover races of ${length}.`
+  const shares = hashShares.map((share) => percentText(share)).join(' or ')
+  return `No attack with ${shares} won within ${length}. The races are too few to bound a chance.`
 }
 
 function noDepthText({ depths }: PaymentsReport, { hashShare, byDepth }: ReversalChances) {
@@ -51,7 +104,7 @@ function noDepthText({ depths }: PaymentsReport, { hashShare, byDepth }: Reversa
 }
 
 /** The weakest attacker that undoes a final block with at least this chance. */
-export function finalUndoerOf({ attackers }: PaymentsReport, chance: number) {
+function finalUndoerOf({ attackers }: PaymentsReport, chance: number) {
   return attackers.find(({ final }) => final !== null && final.low >= chance)
 }
 
@@ -74,8 +127,11 @@ function splitterOf({ attackers }: PaymentsReport): ReversalChances | undefined 
 /** The details, as labels and sentences. */
 export function paymentsRows(payments: PaymentsReport): [label: string, text: string][] {
   const helped = payments.attackers.find(({ falseTimestamps }) => falseTimestamps)
+  const { longRaces } = payments
   const rows: [string, string][] = [
-    ['confirmations', enoughDepthsText(payments)],
+    longRaces
+      ? ['long races', longRacesText(longRaces)]
+      : ['confirmations', enoughDepthsText(payments)],
     ['final', finalText(payments)],
     ['split', splitText(payments)],
   ]
@@ -84,7 +140,7 @@ export function paymentsRows(payments: PaymentsReport): [label: string, text: st
       'false timestamps',
       `An attacker with ${percentText(helped.hashShare)} does better with the ${helped.falseTimestamps} valid timestamps. The chances include that.`,
     ])
-  return [...rows, ['the attack', attackText(payments)]]
+  return [...rows, [longRaces ? 'short races' : 'the attack', attackText(payments)]]
 }
 
 function enoughDepthsText(payments: PaymentsReport): string {
@@ -110,7 +166,10 @@ function finalText(payments: PaymentsReport): string {
   if (finalDepth === null)
     return `The rule final finalised none of ${formatInteger(historyBlocks)} honest blocks.`
   const depth = `A block typically becomes final with ${confirmationsText(finalDepth)}.`
-  const shown = finalUndoerOf(payments, risk) ?? attackers.findLast(({ final }) => final?.value)
+  const shown = payments.longRaces
+    ? finalUndoerOf(payments, minShownLowerBound)
+    : (finalUndoerOf(payments, risk) ?? attackers.findLast(({ final }) => final?.value))
+  if (!shown && payments.longRaces) return `${depth} The chance that it is undone is unknown.`
   if (!shown) return `${depth} No final block was undone in ${racesText(attackers)}.`
   return `${depth} An attacker with ${percentText(shown.hashShare)} undoes it with a chance of ${chanceText(shown.final as Chance)}.`
 }
@@ -134,7 +193,8 @@ function attackText(payments: PaymentsReport): string {
   const limit = attackers.every(({ followsMostWork }) => followsMostWork)
     ? `It never gives up: after ${blocks} blocks, a formula finishes the race.`
     : `A race ends after ${blocks} blocks, and a more patient attacker may do better.`
-  const { strategy } = finalUndoerOf(payments, risk) ?? (attackers.at(-1) as ReversalChances)
+  const shown = payments.longRaces ? payments.likelyWinner : finalUndoerOf(payments, risk)
+  const { strategy } = shown ?? (attackers.at(-1) as ReversalChances)
   return `${strategyText(strategy)} It starts with one block mined in advance. ${limit}`
 }
 

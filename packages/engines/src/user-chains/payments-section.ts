@@ -17,20 +17,26 @@ import {
 const plottedShares = [0.1, 0.2, 0.3, 0.4, 0.51]
 
 /** The part of the page about double spending. */
-export function paymentsSection(payments: PaymentsReport, command?: string): Section {
+export function paymentsSection(
+  payments: PaymentsReport,
+  command?: string,
+  budgetFactor = 1,
+): Section {
   const [[first = '', ...columns] = [], ...rows] = paymentsTable(payments)
   const head = [first, ...columns.map((name) => (/^\d/.test(name) ? `depth ${name}` : name))]
-  const details = paymentsRows(payments).map(([label, text]) => ({
+  const details = paymentsRows(payments).map(([label, text], i, all) => ({
     title: label.replace(/^./, (letter) => letter.toUpperCase()),
     sentences: [text],
-    commands: command && label === 'the attack' ? [`npx ${command}`] : [],
+    // The last row describes the attack that the command runs.
+    commands: command && i === all.length - 1 ? [`npx ${command}`] : [],
   }))
+  // A curve of lower bounds would look like the chances themselves.
+  const plots = payments.longRaces ? [] : [plotOf(payments)]
   return {
     title: questionTexts.payments,
-    text: paymentsAnswer(payments),
+    text: paymentsAnswer(payments, budgetFactor),
     content:
-      figures([plotOf(payments), element('div', {}, items(details))]) +
-      table(paymentsCaption, head, rows),
+      figures([...plots, element('div', {}, items(details))]) + table(paymentsCaption, head, rows),
   }
 }
 

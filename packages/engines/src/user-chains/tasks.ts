@@ -1,5 +1,6 @@
 import { Budget, budgets } from '@quorate/core/user-chains/budget'
-import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
+import { probeForkChoice } from '@quorate/core/user-chains/double-spend/fork-choice'
+import { type Observed, studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
 import { calibrate } from '@quorate/core/user-chains/incentives/calibrate'
 import type { Calibration } from '@quorate/core/user-chains/incentives/calibration'
 import { attackPace } from '@quorate/core/user-chains/incentives/pace-attacks'
@@ -11,7 +12,7 @@ import {
 } from '@quorate/core/user-chains/incentives/study'
 import { studyCheating } from '@quorate/core/user-chains/incentives/study-cheating'
 import type { Lie } from '@quorate/core/user-chains/incentives/timestamp-patterns'
-import type { Settling } from '@quorate/core/user-chains/pace/settling'
+import { periodOf, type Settling } from '@quorate/core/user-chains/pace/settling'
 import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
 import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
 import { RuleError } from '@quorate/core/user-chains/rules'
@@ -50,6 +51,11 @@ export const steps = {
   pace: (subject: Subject) =>
     studyPace(rulesFor(subject), subject.settings.seed, subject.settings.budgetFactor),
 
+  forkChoice(subject: Subject, settling: Settling) {
+    const { seed, budgetFactor } = subject.settings
+    return probeForkChoice(rulesFor(subject), periodOf(settling), seed, budgetFactor)
+  },
+
   calibrate: ({ protocol, settings }: Subject, settling: Settling) =>
     calibrate(chainNamed(protocol), settings, settling),
 
@@ -59,9 +65,9 @@ export const steps = {
   cheating: (subject: Subject, calibration: Calibration, lies: readonly Lie[], only?: Strategy) =>
     studied(subject, calibration, budgets.cheating, (study) => studyCheating(study, lies, only)),
 
-  payments(subject: Subject, lies: readonly Lie[]) {
+  payments(subject: Subject, lies: readonly Lie[], observed: Observed) {
     const { seed, budgetFactor } = subject.settings
-    return studyPayments(rulesFor(subject), seed, { budgetFactor, lies })
+    return studyPayments(rulesFor(subject), seed, { budgetFactor, lies }, observed)
   },
 
   confirmAttack: (

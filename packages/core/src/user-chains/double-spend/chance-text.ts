@@ -3,6 +3,8 @@ import type { Chance } from './sampling.ts'
 
 /** Smaller chances are only shown as below this. */
 const minShownChance = 1e-6
+/** A smaller lower bound could be mistaken for a small chance. */
+export const minShownLowerBound = 0.01
 /** An estimate whose upper bound is more than this many times as large says too little. */
 const maxBoundFactor = 3
 
@@ -12,12 +14,16 @@ export function isMeasured(chance: Chance): chance is Chance & { readonly value:
   return value !== null && value >= minShownChance && high <= maxBoundFactor * value
 }
 
-/** `0.059%`, `<1.5%` or `>99%`. Races can show neither that something is impossible, nor that it is certain. */
+/** `0.059%`, `<1.5%`, `>99%` or `unknown`. Races can show neither that something is impossible, nor that it is certain. */
 export function chanceText(chance: Chance): string {
-  if (!isMeasured(chance)) return `<${roundedUp(100 * Math.max(minShownChance, chance.high))}%`
-  // An interval that reaches 100% may owe that to races which the budget has ended, so its estimate may be too low.
-  if (chance.high > 0.99 && chance.low >= 0.01)
+  if (chance.high === 1 && chance.low < minShownLowerBound) return 'unknown'
+  // An interval that reaches 100% may owe that to races which were ended early, so its estimate may be too low.
+  if (
+    chance.high === 1 ||
+    (isMeasured(chance) && chance.high > 0.99 && chance.low >= minShownLowerBound)
+  )
     return `>${Math.min(99, Math.floor(100 * chance.low))}%`
+  if (!isMeasured(chance)) return `<${roundedUp(100 * Math.max(minShownChance, chance.high))}%`
   return percentText(chance.value, { significantDigits: 2 })
 }
 

@@ -34,12 +34,12 @@ export interface PaymentsScope {
 type Settings = Omit<RaceSettings, 'policy' | 'hashShare'>
 
 /** The race itself checks when the branch would win, so this strategy must never end the race. */
-const secretBranch = withChoices(selfishMining, {
+export const secretBranch = withChoices(selfishMining, {
   attackConfirmations: policyParameters.attackConfirmations.maximum,
 })
 
 /** The attacker claims a time this far from the true one, or the nearest time that is valid. */
-const attackMaxLie = 1_000
+export const attackMaxLie = 1_000
 /** A trial has this share of a measurement's blocks, and is made with every third hash share. */
 const [trialShare, trialStride] = [0.1, 3]
 /** A trial has many depths at which to be ahead by chance, so it must beat the best attack so far by this factor. */

@@ -155,7 +155,7 @@ function varianceOfSum(terms: readonly number[]): number {
 
 const z = 1.96
 
-function wilsonInterval(value: number, trials: number): { low: number; high: number } {
+export function wilsonInterval(value: number, trials: number): { low: number; high: number } {
   const center = value * trials + (z * z) / 2
   const margin = z * sqrt(value * (1 - value) * trials + (z * z) / 4)
   const end = (count: number) => count / (trials + z * z)

@@ -16,18 +16,18 @@ function medianTimeMs(block: Block): number {
 
 /** @param gaps how many intervals of each period are not measured */
 const retarget =
-  (gaps: number): NonNullable<ChainRules['difficulty']> =>
+  (gaps: number, blocks = period): NonNullable<ChainRules['difficulty']> =>
   (parent) => {
-    if ((parent.height + 1) % period !== 0) return parent.difficulty
-    const tookMs = Math.max(1, parent.timeMs - parent.ancestor(period - gaps).timeMs)
-    return parent.difficulty * Math.min(4, Math.max(1 / 4, (period * 10_000) / tookMs))
+    if ((parent.height + 1) % blocks !== 0) return parent.difficulty
+    const tookMs = Math.max(1, parent.timeMs - parent.ancestor(blocks - gaps).timeMs)
+    return parent.difficulty * Math.min(4, Math.max(1 / 4, (blocks * 10_000) / tookMs))
   }
 
 const afterMedian: NonNullable<ChainRules['valid']> = ({ timeMs, parent }, { nowMs }) =>
   timeMs > medianTimeMs(parent) && timeMs <= nowMs + aheadMs
 
-function violationsOf(rules: ChainRules) {
-  const study = studyOf(rules, 0, budgets.paceAttacks)
+function violationsOf(rules: ChainRules, operations: number = budgets.paceAttacks) {
+  const study = studyOf(rules, 0, operations)
   attackPace(study)
   return study.violations.map(({ failure, hashShare, strategy }) => ({
     failure,
@@ -50,20 +50,39 @@ test('timestamps matter even if a retarget reads none of the attacker’s in a s
   expect(studyOf({ difficulty }).calibration.readsTimestamps).toBe(true)
 })
 
+const afterLastPeriod: typeof afterMedian = (block, view) =>
+  afterMedian(block, view) &&
+  (block.height % period !== 0 || block.timeMs >= block.parent.timeMs - aheadMs)
+
+/** With so short a period, a selfish miner can slow the chain down. That is no time warp. */
+const timeWarpsOf = (rules: ChainRules, operations: number) =>
+  violationsOf(rules, operations).filter(({ failure }) => failure !== 'slow')
+
 test.each<[string, ChainRules]>([
   ['periods that touch', { difficulty: retarget(0), valid: afterMedian }],
-  [
-    'the rule of BIP 54',
-    {
-      difficulty: retarget(1),
-      valid: (block, view) =>
-        afterMedian(block, view) &&
-        (block.height % period !== 0 || block.timeMs >= block.parent.timeMs - aheadMs),
-    },
-  ],
-])('the time warp fails against %s', (_, rules) => {
-  // With so short a period, a selfish miner can slow the chain down. That is no time warp.
-  expect(violationsOf(rules).filter(({ failure }) => failure !== 'slow')).toEqual([])
+  ['the first rule of BIP 54', { difficulty: retarget(1), valid: afterLastPeriod }],
+])('only a time warp over several periods works against %s', (_, rules) => {
+  const explanation = expect.stringContaining('(a time warp over 3 periods)')
+  expect(timeWarpsOf(rules, 5e6)).toEqual(
+    [0.9, 0.6].map((hashShare) => ({ failure: 'fast', hashShare, explanation })),
+  )
+})
+
+test('no time warp works against both rules of BIP 54', () => {
+  const valid: typeof afterMedian = (block, view) =>
+    afterLastPeriod(block, view) &&
+    ((block.height + 1) % period !== 0 || block.timeMs >= block.ancestor(period - 1).timeMs)
+  expect(timeWarpsOf({ difficulty: retarget(1), valid }, 10e6)).toEqual([])
+})
+
+test('there is no answer if the budget covers too few periods', () => {
+  const valid: typeof afterMedian = ({ timeMs, parent }, { nowMs }) =>
+    timeMs > parent.timeMs && timeMs <= nowMs + aheadMs
+  const attacksWith = (operations: number) =>
+    attackPace(studyOf({ difficulty: retarget(0, 1_000), valid }, 0, operations))
+  const [small, large] = [attacksWith(3e6), attacksWith(16e6)]
+  expect(small).toMatchObject({ isUnanswered: true, horizon: { periodBlocks: 1_000 } })
+  expect(large).toMatchObject({ isUnanswered: false, horizon: { periods: 32 } })
 })
 
 test('without a limit on timestamps, one date from a small miner slows the chain', () => {

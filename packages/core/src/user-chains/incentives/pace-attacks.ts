@@ -15,6 +15,7 @@ import type { Study } from './study.ts'
 import {
   firstLies,
   type Lie,
+  longTimeWarpsFor,
   namedLies,
   neighbourOf,
   randomLie,
@@ -36,6 +37,12 @@ const shortRun = { warmUps: 2, minBlocks: 600, maxBlocks: 15_000 }
 const trendRun = { ...shortRun, maxBlocks: 2_500 }
 const longRun = { warmUps: 10, minBlocks: 4_000, maxBlocks: 60_000 }
 const longRunLies = 3
+/** A time warp runs for this many retarget periods, however long they are. Litecoin's takes 20 to break the chain. */
+const warpRunPeriods = 32
+/** Those runs come after the search, and may add this share to its budget. */
+const warpRunsShare = 0.5
+/** Without retarget periods, some run must last this many times as long as the difficulty takes to settle. */
+const minSettlingTimes = 3
 /** The share of an attacker's budget for its short runs. */
 const shortRunsShare = 0.65
 /** A lie that speeds the chain up by this factor may raise a minority's income, or help a branch to get ahead. */
@@ -50,13 +57,25 @@ export interface PaceAttack {
   readonly blocks: number
 }
 
+/** How far the attacks on the pace have looked, in the difficulty rule's own periods. */
+export interface PaceHorizon {
+  /** The retarget period. If the rule has none, the blocks that the difficulty takes to settle. */
+  readonly periodBlocks: number
+  /** The periods that the runs have covered, unless they broke the chain. */
+  readonly periods: number
+  /** If the budget has ended the runs before this many periods, the question is not answered. */
+  readonly neededPeriods: number
+}
+
 export interface PaceAttacks {
   /** The number of different strategies whose runs were long enough to show a trend. */
   readonly tried: number
   /** Whether the budget ended the search early. */
   readonly isCutShort: boolean
-  /** Whether the budget was too small for the time warp. If no timestamps are searched, for one of the named strategies. */
+  /** Whether the budget was too small for the time warp, or for the horizon. If no timestamps are searched, for one of the named strategies. */
   readonly isUnanswered: boolean
+  /** Null if no timestamps are searched, if they have already sped the chain up, or if the difficulty has no period. */
+  readonly horizon: PaceHorizon | null
   /** The strategies that were asked for by name, but for which the budget was too small. */
   readonly overBudget: readonly Strategy[]
   /** The fastest of the long runs. */
@@ -108,9 +127,11 @@ export function attackPace(study: Study, only?: Strategy): PaceAttacks {
     // If the fork choice counts blocks, a minority can win with a branch whose difficulty it has lowered.
     for (const lie of lies.alone) search.runLong(excluding(lie), minorityShares.slice(-1), budget)
   }
+  const horizon = isSearched ? search.coverPeriods() : null
   const { tried, isCutShort, fastest } = search
-  const isUnanswered = isSearched ? !search.hasTriedTimeWarp : overBudget.length > 0
-  return { tried: tried.size, isCutShort, isUnanswered, overBudget, fastest, lies }
+  const isTooShort = horizon !== null && horizon.periods < horizon.neededPeriods
+  const isUnanswered = isSearched ? !search.hasTriedTimeWarp || isTooShort : overBudget.length > 0
+  return { tried: tried.size, isCutShort, isUnanswered, horizon, overBudget, fastest, lies }
 }
 
 /** A lie with the speed of its short run. The speed is infinite or 0 if the lie broke the chain. */
@@ -132,6 +153,8 @@ class PaceSearch {
   isCutShort = false
   fastest: PaceAttack | undefined = undefined
   readonly #study: Study
+  /** The length of the longest run that left the chain intact. */
+  #reachedBlocks = 0
 
   constructor(study: Study) {
     this.#study = study
@@ -166,34 +189,67 @@ class PaceSearch {
     return trials
   }
 
+  /** Runs the time warps for many retarget periods. If the rule has no such periods, the search's own runs must suffice. */
+  coverPeriods(): PaceHorizon | null {
+    const { budget, calibration, rules, violations } = this.#study
+    const { retargets, settlingBlocks } = calibration
+    const isFast = () => violations.some(({ failure }) => failure === 'fast')
+    if (isFast()) return null
+    if (!retargets) {
+      if (!settlingBlocks) return null
+      const periods = this.#reachedBlocks / settlingBlocks
+      return { periodBlocks: settlingBlocks, periods, neededPeriods: minSettlingTimes }
+    }
+    const { periodBlocks } = retargets
+    const blocks = Math.max(longRun.minBlocks, warpRunPeriods * periodBlocks)
+    const length = { ...longRun, minBlocks: blocks, maxBlocks: blocks }
+    const all = new Budget(warpRunsShare * budget.operations)
+    const lies = [timeWarpFor(rules, retargets), ...longTimeWarpsFor(rules, retargets)]
+    let periods = blocks / periodBlocks
+    for (const [i, lie] of lies.entries()) {
+      const strategy = excluding({ ...lie, attackMaxLie: this.#maxLie })
+      const run = this.#runNoted(strategy, maxAttackShare, length, all.part(1 / (lies.length - i)))
+      if (isFast()) {
+        this.#weaken(strategy, majorityShares, all, length)
+        return null
+      }
+      if (run !== 'breaks the chain') periods = Math.min(periods, run / periodBlocks)
+    }
+    return { periodBlocks, periods, neededPeriods: warpRunPeriods }
+  }
+
   /** @returns false if the budget was too small for a run */
   runLong(strategy: Strategy, shares: readonly number[], budget: Budget): boolean {
-    const results = shares.map((hashShare, i) => {
-      const run = this.#run(strategy, hashShare, longRun, budget.part(1 / (shares.length - i)))
-      if (typeof run === 'string') return run
-      const [blocks, speed] = [blocksOf(run), this.#speedOf(run)]
-      if (speed > (this.fastest?.speed ?? 0)) this.fastest = { strategy, hashShare, speed, blocks }
-      return blocks < this.#lengthOf(this.#trendRun) ? 'over budget' : 'measured'
-    })
-    return !results.includes('over budget')
+    const runs = shares.map((hashShare, i) =>
+      this.#runNoted(strategy, hashShare, longRun, budget.part(1 / (shares.length - i))),
+    )
+    return runs.every((run) => run === 'breaks the chain' || run >= this.#lengthOf(this.#trendRun))
+  }
+
+  /**
+   * Runs a strategy, and notes it if it is the fastest so far.
+   * @returns the blocks that the budget has allowed
+   */
+  #runNoted(strategy: Strategy, hashShare: number, length: typeof longRun, budget: Budget) {
+    const run = this.#run(strategy, hashShare, length, budget)
+    if (typeof run === 'string') return run === 'over budget' ? 0 : run
+    const [blocks, speed] = [blocksOf(run), this.#speedOf(run)]
+    if (speed > (this.fastest?.speed ?? 0)) this.fastest = { strategy, hashShare, speed, blocks }
+    return blocks
   }
 
   /** Tries a strategy that has broken the chain with the smaller shares, until one of them breaks it too. */
-  #weaken(strategy: Strategy, shares: readonly number[], budget: Budget): void {
+  #weaken(strategy: Strategy, shares: readonly number[], budget: Budget, length = longRun): void {
     const smaller = shares.slice(0, -1)
     const found = this.#study.violations.length
     for (const [i, hashShare] of smaller.entries())
       if (this.#study.violations.length === found)
-        this.#run(strategy, hashShare, longRun, budget.part(1 / (smaller.length - i)))
+        this.#run(strategy, hashShare, length, budget.part(1 / (smaller.length - i)))
   }
 
   #shortRuns(kind: AttackerKind, hashShare: number, budget: Budget): Trial[] {
     const { strategyOf, searchedLies } = attackers[kind]
     const { calibration, settings, rules } = this.#study
-    const attackMaxLie = Math.max(
-      calibration.maxAheadIntervals,
-      policyParameters.attackMaxLie.initial,
-    )
     const random = new Random(settings.seed).split(kind)
     const isMajority = kind === 'majority'
     const first = [
@@ -208,7 +264,7 @@ class PaceSearch {
       if (i >= namedLies.length && best && scoreOf(best) === Number.POSITIVE_INFINITY) break
       const isRandom = !best || i < first.length + searched
       const next = first[i] ?? (isRandom ? randomLie(random) : neighbourOf(best.lie, random))
-      const lie = { ...next, attackMaxLie }
+      const lie = { ...next, attackMaxLie: this.#maxLie }
       const key = keyOf(strategyOf(lie))
       if (this.tried.has(key)) continue
       this.isCutShort ||= budget.isSpent
@@ -253,7 +309,13 @@ class PaceSearch {
     const reached = run === 'breaks the chain' ? blocks : run === 'over budget' ? 0 : blocksOf(run)
     if (reached >= this.#lengthOf(this.#trendRun)) this.tried.add(keyOf(strategy))
     this.isCutShort ||= reached < blocks
+    if (typeof run === 'object') this.#reachedBlocks = Math.max(this.#reachedBlocks, reached)
     return run
+  }
+
+  get #maxLie(): number {
+    const { maxAheadIntervals } = this.#study.calibration
+    return Math.max(maxAheadIntervals, policyParameters.attackMaxLie.initial)
   }
 
   get #trendRun(): typeof longRun {

@@ -4,6 +4,8 @@ import { RuleError, type Rules } from '../rules.ts'
 
 /** A retarget may read a block that lags this far, and the median of a few blocks. More late blocks would move the median time. */
 const [maxLagBlocks, maxLateBlocks] = [300, 5]
+/** A rule may ignore a period that took only twice its target time. */
+const latePeriods = 2
 /** More late blocks, or a greater lag, must lower the difficulty by this further factor. */
 const minGain = 1.02
 
@@ -25,7 +27,8 @@ export function lateBlocksOf(
   const extended = (from: LinkedBlock, isLate: (height: number) => boolean) => {
     let block = from
     while (block.height < height) {
-      const intervals = block.height + 1 + (isLate(block.height + 1) ? periodBlocks : 0)
+      const intervals =
+        block.height + 1 + (isLate(block.height + 1) ? latePeriods * periodBlocks : 0)
       block = new LinkedBlock(block, 0, intervals * rules.intervalMs, 1, 0.5)
     }
     return block

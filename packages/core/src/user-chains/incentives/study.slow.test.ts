@@ -6,6 +6,7 @@ import type { Measured } from '../measured.ts'
 import { settlingOf } from '../pace/settling.ts'
 import { Rules } from '../rules.ts'
 import { honestMining, selfishMining } from '../strategy.ts'
+import { retargeting } from '../testing/retargeting.ts'
 import { fingerprintOf } from './calibrate.ts'
 import type { Batch } from './lottery.ts'
 import type { Study } from './study.ts'
@@ -149,6 +150,16 @@ describe('the difficulty settles', () => {
     )
     expect(blocks).toBeGreaterThan(800)
     expect(blocks).toBeLessThan(1_200)
+  })
+
+  test.each<[string, (speed: number) => number]>([
+    ['ignores small changes', (speed) => (speed > 2 ? 2 : speed < 0.5 ? 0.5 : 1)],
+    ['only rises', (speed) => (speed > 1.5 ? speed : 1)],
+  ])('after whole periods if the rule %s', (_, factorOf) => {
+    const rules = new Rules(retargeting(factorOf), 2, parameters)
+    const { settlingBlocks, retargets } = settlingOf(rules, new Budget(budgets.settling))
+    expect(settlingBlocks).toBeGreaterThan(0)
+    expect(retargets?.periodBlocks ?? settlingBlocks).toBeLessThanOrEqual(200)
   })
 
   test('never if it keeps rising', () => {

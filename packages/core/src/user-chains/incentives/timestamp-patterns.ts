@@ -29,6 +29,22 @@ export function timeWarpFor(rules: Rules, retargets: Retargets | null): Lie {
   return { ...patternOf(digits), attackPeriod: periodBlocks, attackPhase: late.phase }
 }
 
+/** A longer cycle is needed if one retarget may raise the difficulty much more than it may lower it. */
+const warpPeriods = [3, 7]
+
+/** The time warps whose cycles span several retarget periods. They need no gap between the periods. */
+export function longTimeWarpsFor(rules: Rules, retargets: Retargets | null): Lie[] {
+  const late = retargets && lateBlocksOf(rules, retargets)
+  if (!late) return []
+  return warpPeriods.map((attackWarpPeriods) => ({
+    attackTimestamps: timestampLies.longTimeWarp,
+    attackPeriod: retargets.periodBlocks,
+    attackPhase: late.phase,
+    attackRepeat: late.count,
+    attackWarpPeriods,
+  }))
+}
+
 /** Real rules limit a solve time to six or seven intervals. */
 const firstStep = 6
 const maxStep = 1_000

@@ -16,6 +16,8 @@ const maxFollowedBlocks = 40_320
 const minRetargets = 8
 /** What is left of the hash power. Withholding wastes about as much. */
 const remainingPower = 0.6
+/** A rule may ignore a small change of the hash power, or never lower its difficulty. */
+const largeChanges = [0.1, 4]
 /** The difficulty has settled once it stays within this share of its final range. */
 const settledTolerance = 0.003
 /** The same if the waits are uneven, which leaves some noise in each retarget. */
@@ -34,14 +36,19 @@ export interface Retargets {
 
 /** How long a chain takes to reach its steady state. */
 export interface Settling {
-  /** The blocks after a loss of hash power. 0 if the difficulty does not react, and null if it did not settle. */
+  /** The blocks after a change of the hash power. 0 if the difficulty does not react, and null if it did not settle. */
   readonly settlingBlocks: number | null
-  /** The blocks for which the difficulty was followed after that loss. */
+  /** The blocks for which the difficulty was followed after that change. */
   readonly followedBlocks: number
   /** The blocks from the genesis block until the difficulty has begun to change, and is near its steady value. */
   readonly startUpBlocks: number
   /** Null unless the difficulty has changed at regular heights, and not after every block. */
   readonly retargets: Retargets | null
+}
+
+/** The unit in which attacks are measured: the retarget period, or else the blocks that the difficulty takes to settle. */
+export function periodOf({ retargets, settlingBlocks, followedBlocks }: Settling): number {
+  return retargets?.periodBlocks ?? settlingBlocks ?? followedBlocks
 }
 
 /**
@@ -51,10 +58,24 @@ export interface Settling {
  * @throws RuleError
  */
 export function settlingOf(rules: Rules, budget: Budget): Settling {
+  const first = settlingAfter(remainingPower, rules, budget)
+  if (first.settlingBlocks !== 0 || !rules.declared.difficulty) return first
+  for (const hashPower of largeChanges) {
+    const settling = settlingAfter(hashPower, rules, budget)
+    if (settling.settlingBlocks) return settling
+  }
+  return first
+}
+
+function settlingAfter(hashPower: number, rules: Rules, budget: Budget): Settling {
   const chain = new HonestChain(rules, new Random(1))
   const maker = Math.min(1, rules.nodes - 1)
-  const { periodBlocks, ...start } = growToRetarget(chain, maker, budget.part(1 / 2))
-  const miners = steadyMiners([remainingPower], maker)
+  const { periodBlocks, startUpBlocks, retargets } = growToRetarget(
+    chain,
+    maker,
+    budget.part(1 / 2),
+  )
+  const miners = steadyMiners([hashPower], maker)
   const dropHeight = chain.head.height
   const followed = () => chain.head.height - dropHeight
   // A rule that has not changed the difficulty so far may still have a very long period.
@@ -67,8 +88,10 @@ export function settlingOf(rules: Rules, budget: Budget): Settling {
     const tolerance = rules.hasReadTimestamp ? unevenTolerance : settledTolerance
     const settlingBlocks = isOff ? null : blocksUntilSteady(chain, followedBlocks, tolerance)
     const isLast = followedBlocks >= maxFollowedBlocks || budget.isSpent || chain.hasRunAway
-    if (isLast || (settlingBlocks !== null && settlingBlocks <= followedBlocks / 4))
-      return { settlingBlocks, followedBlocks, ...start }
+    if (!isLast && (settlingBlocks === null || settlingBlocks > followedBlocks / 4)) continue
+    // A long period, or a rule that ignores small changes, shows its retargets only now.
+    const schedule = retargets ?? scheduleOf(retargetHeights(chain).filter((height) => height > 0))
+    return { settlingBlocks, followedBlocks, retargets: schedule, startUpBlocks }
   }
 }
 
@@ -88,14 +111,25 @@ function growToRetarget(chain: HonestChain, maker: number, budget: Budget) {
   }
   const { height } = chain.head
   const [first] = retargets
-  const [before = 0, last = 0] = retargets.slice(-2)
-  const isRegular =
-    last - before > 1 && retargets.slice(1).every((one) => (last - one) % (last - before) === 0)
   return {
-    retargets: isRegular ? { periodBlocks: last - before, height: last } : null,
+    retargets: scheduleOf(retargets),
     startUpBlocks: Math.max(first ?? 0, blocksUntilSteady(chain, height, startUpTolerance)),
     periodBlocks: first === undefined ? undefined : Math.ceil(height / retargets.length),
   }
+}
+
+/** The heights of the blocks after which the difficulty has changed. */
+function retargetHeights({ head }: HonestChain): number[] {
+  const changed = head.latest(head.height).filter((one) => one.difficulty !== one.parent.difficulty)
+  return changed.map(({ height }) => height - 1).reverse()
+}
+
+/** The first change may be the one from the genesis block's difficulty, so it need not be on the schedule. */
+function scheduleOf(heights: readonly number[]): Retargets | null {
+  const [before = 0, last = 0] = heights.slice(-2)
+  const isRegular =
+    last - before > 1 && heights.slice(1).every((one) => (last - one) % (last - before) === 0)
+  return isRegular ? { periodBlocks: last - before, height: last } : null
 }
 
 function isDrifting({ head }: HonestChain, blocks: number): boolean {
