@@ -60,7 +60,11 @@ export default defineConfig({
   // Paths relative to the page, so that it can be served from any folder.
   base: './',
   // `quorate-lab` selects the browser's variants of some modules: see `imports` in the core's package.json.
-  resolve: { conditions: ['quorate-lab', sources, ...defaultClientConditions] },
+  resolve: {
+    conditions: ['quorate-lab', sources, ...defaultClientConditions],
+    // The example coin imports the library as a user's file does.
+    alias: [{ find: /^quorate$/, replacement: beside('../core/src/user-chains/define-chain.ts') }],
+  },
   worker: {
     format: 'es',
     rolldownOptions: { checks, output: { codeSplitting: { groups: workerGroups } } },

@@ -366,6 +366,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...engines('service'),
       ...sources('lab'),
       'packages/lab/src/site/',
+      'examples/chains/',
       'docs/',
     ],
   },

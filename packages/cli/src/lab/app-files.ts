@@ -46,7 +46,14 @@ function sourceTimes(root: string): number[] {
     'packages/bitcoin/src',
     'scripts/reference',
   ]
-  const folders = ['packages/lab', 'packages/core/src', 'packages/core/data', 'docs', ...ofApi]
+  const folders = [
+    'packages/lab',
+    'packages/core/src',
+    'packages/core/data',
+    'docs',
+    'examples/chains',
+    ...ofApi,
+  ]
   const pages = readdirSync(root).filter((name) => name.endsWith('.md'))
   return [
     ...folders.flatMap((folder) => timesIn(join(root, folder))),

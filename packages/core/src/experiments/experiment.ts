@@ -301,6 +301,21 @@ export class Experiment {
     if (!this.isOver) this.halted ??= limit
   }
 
+  /**
+   * @internal Resumes a chain's run that a violation has ended, to show how the nodes recover. Take the report first.
+   * @returns false if the run cannot go on
+   */
+  playOn(): boolean {
+    const { world } = this
+    if (!this.chains || !this.stoppedBy || world.outlastsViolations) return false
+    if (world.observers.hasNodeFailed || world.backlog.storm || this.isComplete) return false
+    if (world.nowMicros >= this.limitMicros) return false
+    world.outlastsViolations = true
+    world.stopped = false
+    this.isOver = false
+    return true
+  }
+
   /** Runs to the end. */
   complete(): this {
     while (!this.advance(Number.POSITIVE_INFINITY));

@@ -119,6 +119,8 @@ export interface Period {
    * and the first view may be 0.
    */
   readonly hue?: number
+  /** @internal Set by a recording if the period is a node's head, and no other head has the same `hue`. */
+  readonly isHead?: true
 }
 
 /** A node's progress towards a quorum. */

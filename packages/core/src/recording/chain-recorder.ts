@@ -10,7 +10,7 @@ import type {
 import { rosenfeldProbability } from '../reproduction/nakamoto/double-spend-formulas.ts'
 import type { RecordedBlock, RecordedChain, RecordedTip, ReversalRisk } from './family-recording.ts'
 
-/** The number of blocks below the nodes' tips with which a window starts. */
+/** A window starts with this many blocks below the nodes' tips, or with more if the tips fork earlier. */
 const blocksBefore = 24
 /** The greatest confirmation depth for which the probability of a reversal is computed. */
 const maxDepth = 12
@@ -33,6 +33,8 @@ export class ChainRecorder {
   >()
   readonly #last: ChainSummary[] = []
   #blocks: RecordedBlock[] = []
+  /** The height of the oldest block in this window. */
+  #firstHeight = 0
   #tips: RecordedTip[][] = []
   /** Maps a block's id to its index in `#blocks`. */
   readonly #indexes = new Map<string, number>()
@@ -49,6 +51,9 @@ export class ChainRecorder {
     this.#blocks = []
     this.#tips = this.#hashShares.map(() => [])
     this.#indexes.clear()
+    this.#firstHeight = firstHeightOf(
+      this.#last.flatMap(({ tip, minesOn }) => [tip, minesOn ?? tip]),
+    )
     for (const [node, chain] of this.#last.entries()) this.#recordSummary(node, chain, atMicros)
   }
 
@@ -96,9 +101,9 @@ export class ChainRecorder {
    */
   #indexOf(block: BlockSummary, node: NodeId, atMicros: Micros): number {
     const added: BlockSummary[] = []
-    const limit = this.#blocks.length === 0 ? blocksBefore : Number.POSITIVE_INFINITY
+    const firstHeight = this.#blocks.length === 0 ? this.#firstHeight : 0
     let next: BlockSummary | undefined = block
-    while (next && !this.#indexes.has(next.id) && added.length < limit) {
+    while (next && !this.#indexes.has(next.id) && next.height >= firstHeight) {
       added.push(next)
       next = next.parent
     }
@@ -128,6 +133,23 @@ export class ChainRecorder {
     }
     return this.#indexes.get(block.id) as number
   }
+}
+
+/** The height from which a window needs the blocks, so that it has the base of every fork between these tips. */
+function firstHeightOf(tips: readonly BlockSummary[]): number {
+  const unique = (blocks: readonly BlockSummary[]) => [
+    ...new Map(blocks.map((block) => [block.id, block])).values(),
+  ]
+  const highest = tips.reduce((most, { height }) => Math.max(most, height), 0)
+  let blocks = unique(tips)
+  let height = highest
+  for (; blocks.length > 1 && height > 0; height -= 1) {
+    const above = height
+    blocks = unique(
+      blocks.flatMap((block) => (block.height < above ? block : (block.parent ?? []))),
+    )
+  }
+  return Math.min(height, highest - blocksBefore + 1)
 }
 
 function attackerOf({ byzantine, hashShares }: Miners): Pick<ReversalRisk, 'share' | 'isReal'> {

@@ -25,6 +25,7 @@ import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { defaultPresentation, messageText } from './default-presentation.ts'
 import { FamilyRecorder } from './family-recorder.ts'
 import { FieldChanges } from './field-changes.ts'
+import { HeadColours } from './head-colours.ts'
 import { LogChanges } from './log-changes.ts'
 import { PathFields } from './path-fields.ts'
 import { recordedProtocol } from './recorded-protocol.ts'
@@ -111,6 +112,7 @@ type Nodes = ReadonlyMap<NodeId, AnyNode>
 
 class PathRecorder {
   readonly #presentation: Presentation
+  readonly #colours: HeadColours | undefined
   readonly #roles: NodeRoles
   readonly #byzantine: readonly NodeId[]
   readonly #endMicros: Micros
@@ -139,6 +141,7 @@ class PathRecorder {
     this.#presentation = protocol
       ? (protocol.presentation ?? defaultPresentation(protocol))
       : modelPresentation
+    this.#colours = HeadColours.of(this.#presentation)
     this.#roles = protocol && rolesOfNodes(protocol, nodes)
     this.#byzantine = [...twins, ...attackers].map(({ node }) => node)
     this.#endMicros = endMicros
@@ -224,10 +227,11 @@ class PathRecorder {
     this.#captions.push({ atMicros, ...this.#presentation.caption(nodes, faultState) })
     return this.#nodes.map(({ nodeStates, log, fields }, id) => {
       const node = nodes.get(id)
+      const summary = node && this.#presentation.summary(node)
       nodeStates.push({
         atMicros,
         condition: node ? 'up' : 'down',
-        summary: node && this.#presentation.summary(node),
+        summary: summary && (this.#colours?.coloured(`${id}`, summary) ?? summary),
         timer: undefined,
         byzantineStrategy: this.#byzantine.includes(id) ? 'Byzantine' : undefined,
       })

@@ -2,7 +2,7 @@ import type { Plan } from '../experiments/index.ts'
 import type { AnyNode, Micros, NodeId, Presentation, RelayedOrderSummary } from '../model/index.ts'
 import { BallotRecorder } from './ballot-recorder.ts'
 import { ChainRecorder, type Miners } from './chain-recorder.ts'
-import type { FamilyRecording, RecordedOrder } from './family-recording.ts'
+import type { FamilyRecording, RecordedOrder, RecordedPicture } from './family-recording.ts'
 import { PictureRecorder } from './picture-recorder.ts'
 import { VoteRecorder } from './vote-recorder.ts'
 
@@ -56,8 +56,21 @@ export class FamilyRecorder {
         kind: picture.kind,
         changes: this.#pictures.map(({ recorded }) => recorded),
         stakes: this.#stakes,
+        ...(picture.kind === 'slots' && this.#blockNames()),
       },
     }
+  }
+
+  #blockNames(): Pick<RecordedPicture, 'blockNames'> {
+    const { blockName } = this.#presentation
+    if (!blockName) return {}
+    const changes = this.#pictures.flatMap(({ recorded }) => recorded)
+    const keys = new Set(
+      changes.flatMap(({ key, item }) =>
+        item && 'kind' in item && item.kind === 'block' ? key : [],
+      ),
+    )
+    return { blockNames: Object.fromEntries([...keys].map((key) => [key, blockName(key)])) }
   }
 }
 

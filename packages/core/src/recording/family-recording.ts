@@ -19,6 +19,8 @@ export interface RecordedPicture {
   readonly kind: PictureKind
   /** One chronological list for each node. */
   readonly changes: readonly (readonly PictureChange[])[]
+  /** The name of each block of a picture of slots, by its key, if the presentation names blocks. */
+  readonly blockNames?: { readonly [key: string]: string }
   /** Each node's stake, if the protocol counts stake. */
   readonly stakes: readonly number[] | undefined
 }

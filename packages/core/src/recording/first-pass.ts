@@ -8,6 +8,8 @@ import { verdictsAtEnd } from './verdicts.ts'
 export interface Outcome {
   readonly report: RunReport
   readonly endMicros: Micros
+  /** Set if the run played on after a violation: the time at which the violation ended the reported run. */
+  readonly stoppedMicros?: Micros
   readonly verdicts: readonly RecordedVerdict[]
   readonly latency: readonly LatencyRange[]
   /** The number of decisions over time. It is sampled in a long run. */
@@ -26,10 +28,14 @@ export class FirstPass {
   #experiment: Experiment | undefined
   readonly #eventsInWindow: number
   readonly #windowStarts: Micros[] = [0]
+  readonly #playsOn: boolean
+  /** The outcome at a violation, while the run plays on. */
+  #stopped: Outcome | undefined
   #growth = [{ atMicros: 0, decisions: 0 }]
   #decisionsPerSample = 1
 
-  constructor(plan: Plan, eventsInWindow: number) {
+  constructor(plan: Plan, eventsInWindow: number, playsOn = false) {
+    this.#playsOn = playsOn
     this.#experiment = new Experiment(plan, { recordTrace: true })
     this.#eventsInWindow = eventsInWindow
   }
@@ -47,8 +53,21 @@ export class FirstPass {
       this.#sample(experiment.decisions)
     }
     if (!experiment.isOver || !experiment.decide()) return
+    const stopped = this.#stopped
+    const outcome = stopped
+      ? { ...stopped, endMicros: world.nowMicros, stoppedMicros: stopped.endMicros }
+      : this.#outcomeOf(experiment)
+    if (this.#playsOn && experiment.playOn()) {
+      this.#stopped = outcome
+      return
+    }
     this.#experiment = undefined
-    this.outcome = {
+    this.outcome = outcome
+  }
+
+  #outcomeOf(experiment: Experiment): Outcome {
+    const { world } = experiment
+    return {
       report: { ...experiment.report(0) },
       endMicros: world.nowMicros,
       verdicts: verdictsAtEnd(experiment),

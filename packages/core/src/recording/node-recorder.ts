@@ -1,9 +1,10 @@
 import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
 import { displayName } from '../model/display-name.ts'
-import type { Micros, NodeId, NodeSummary, Presentation } from '../model/index.ts'
+import type { AnyNode, Micros, NodeId, NodeSummary, Presentation } from '../model/index.ts'
 import type { SimulatedNode } from '../simulator/node/simulated-node.ts'
 import type { World } from '../simulator/world.ts'
 import { FieldChanges } from './field-changes.ts'
+import type { HeadColours } from './head-colours.ts'
 import { LogChanges } from './log-changes.ts'
 import type { RecordedChange, RecordedNodeState } from './recording.ts'
 
@@ -16,13 +17,15 @@ export class NodeRecorder {
   readonly #world: World
   readonly #host: SimulatedNode
   readonly #presentation: Presentation
+  readonly #colours: HeadColours | undefined
   /** Undefined if `RunFields` records the fields. */
   readonly #fields: FieldChanges | undefined
   #last: Shown = { summary: undefined }
   /** `#last` as JSON, for comparison with the next summary. */
   #text = ''
 
-  constructor(world: World, id: NodeId, presentation: Presentation) {
+  constructor(world: World, id: NodeId, presentation: Presentation, colours?: HeadColours) {
+    this.#colours = colours
     this.#world = world
     this.#host = world.hostOf(id)
     this.#presentation = presentation
@@ -96,14 +99,18 @@ export class NodeRecorder {
 
   /** The summaries of the node and its twin. Returns the same object while they are unchanged, to save memory. */
   #shown(): Shown {
-    const { summary: summaryOf } = this.#presentation
-    const summary = this.#host.node && summaryOf(this.#host.node)
+    const summary = this.#host.node && this.#summaryOf(this.#host.node, `${this.id}`)
     const [, second] = this.#world.copiesOf(this.id)
-    const twin = second?.node && summaryOf(second.node)
+    const twin = second?.node && this.#summaryOf(second.node, `${this.id} twin`)
     const text = JSON.stringify([summary, twin])
     if (text === this.#text) return this.#last
     this.#text = text
     return twin ? { summary, twin } : { summary }
+  }
+
+  #summaryOf(node: AnyNode, holder: string): NodeSummary {
+    const summary = this.#presentation.summary(node)
+    return this.#colours?.coloured(holder, summary) ?? summary
   }
 
   #timerOf(last: RecordedNodeState | undefined, setMicros: Micros, dueMicros: Micros) {

@@ -1,5 +1,8 @@
+import { Random } from '../base/random.ts'
+import { chainStateOf } from '../model/chain-state.ts'
 import { displayName } from '../model/display-name.ts'
 import type { Protocol } from '../model/index.ts'
+import { ProtocolError } from '../model/protocol-error.ts'
 import { assignmentsOf, rolesOfNodes } from '../system-model/role-assignment.ts'
 import type { RecordedProtocol } from './recording.ts'
 
@@ -19,6 +22,27 @@ export function recordedProtocol(
     shape,
     ...(bug && { bug: displayName(protocol, bug) }),
     attacks: names,
+    ...(shape === 'chain' &&
+      protocol.requests.submit && { transactions: drawnTransactions(protocol, nodes) }),
     ...(roles && { roles, sizes: [...assignmentsOf(protocol.nodeRoles ?? {}).keys()] }),
+  }
+}
+
+const draws = 50
+const maxTransactions = 6
+
+/** A chain may declare its transactions by a function, so they are drawn and not listed. */
+function drawnTransactions(protocol: Protocol, count: number): string[] {
+  const draw = chainStateOf(protocol)?.drawTransaction
+  if (!draw) return []
+  const nodes = Array.from({ length: count }, (_, node) => node)
+  const context = { client: 0, nodes, random: new Random(1) }
+  try {
+    const texts = Array.from({ length: draws }, (_, i) => draw({ ...context, sequence: i + 1 }))
+    return [...new Set(texts)].slice(0, maxTransactions).sort()
+  } catch (error) {
+    // A run whose clients draw transactions reports this.
+    if (error instanceof ProtocolError) return []
+    throw error
   }
 }

@@ -17,10 +17,17 @@ import { defaultPresentation } from './default-presentation.ts'
 import { FamilyRecorder } from './family-recorder.ts'
 import { FaultRecorder } from './fault-recorder.ts'
 import { faultStateOf } from './fault-state.ts'
+import { HeadColours } from './head-colours.ts'
 import { MessageRecorder } from './message-recorder.ts'
 import { NodeRecorder } from './node-recorder.ts'
 import { recordedProtocol } from './recorded-protocol.ts'
-import type { RecordedChange, RecordedMark, Recording, RecordingStep } from './recording.ts'
+import type {
+  RecordedChange,
+  RecordedMark,
+  RecordedProtocol,
+  Recording,
+  RecordingStep,
+} from './recording.ts'
 import { RunFields } from './run-fields.ts'
 import { eventTitle, hueOf, outputTitle, roleChangeOf, subjectOf } from './step-titles.ts'
 import { eventWords } from './step-words.ts'
@@ -38,6 +45,11 @@ const maxNodesForMarkCaptions = 64
 export interface RecorderOptions {
   /** A window ends after this many events, or a few more (default: 2,000). */
   readonly eventsInWindow?: number
+  /**
+   * Whether a chain's run goes on after a violation, until its time is over (default: false). The verdicts and the
+   * trace hash are still those of the run up to the violation.
+   */
+  readonly playsOn?: boolean
 }
 
 type Step = Omit<RecordingStep, 'sent'> & { readonly sent: number[] }
@@ -68,6 +80,10 @@ export class Recorder {
   #seen = 0
   #committedIndex = 0
   #isSkipping = false
+  readonly #playsOn: boolean
+  /** Undefined until the run has ended for the first time. */
+  #ending: Pick<Recording, 'verdicts' | 'traceHash'> | undefined
+  readonly #protocol: RecordedProtocol
 
   // The current window.
   #fromMicros: Micros = 0
@@ -81,6 +97,8 @@ export class Recorder {
 
   constructor(plan: Plan, options: RecorderOptions = {}) {
     this.#eventsInWindow = options.eventsInWindow ?? defaultEventsInWindow
+    this.#playsOn = options.playsOn ?? false
+    this.#protocol = recordedProtocol(plan.protocol, plan.nodes, plan.mutant?.name)
     this.#presentation = plan.protocol.presentation ?? defaultPresentation(plan.protocol)
     this.#roles = rolesOfNodes(plan.protocol, plan.nodes)
     this.#messages = new MessageRecorder(plan.node, this.#presentation)
@@ -102,8 +120,9 @@ export class Recorder {
       this.#recordOutput(world.trace.current, output)
       onOutput?.(node, output)
     }
+    const colours = HeadColours.of(this.#presentation)
     this.#nodes = world.hosts.map(({ self }) => {
-      return new NodeRecorder(world, self, this.#presentation)
+      return new NodeRecorder(world, self, this.#presentation, colours)
     })
     this.#faults = new FaultRecorder(
       world.hosts.map(({ self }) => self),
@@ -125,7 +144,7 @@ export class Recorder {
     const end = Math.min(trace.length + maxEvents, this.#windowEnd)
     let isOver = experiment.isOver
     while (!isOver && trace.length < end) {
-      isOver = experiment.advance(1)
+      isOver = this.#advanceOne()
       this.#observe()
     }
     return isOver || trace.length >= this.#windowEnd
@@ -141,7 +160,7 @@ export class Recorder {
     const end = world.trace.length + events
     this.#isSkipping = true
     while (!experiment.isOver && world.trace.length < end) {
-      experiment.advance(1)
+      this.#advanceOne()
       if (this.#contents.size === 0) continue
       this.#recordFaults()
       this.#contents.clear()
@@ -163,7 +182,7 @@ export class Recorder {
     const { nowMicros } = world
     for (const { id, isDown } of this.#nodes) if (isDown) this.#messages.wasDown(id, nowMicros)
     const recording: Recording = {
-      protocol: recordedProtocol(plan.protocol, plan.nodes, plan.mutant?.name),
+      protocol: this.#protocol,
       scenario: plan.scenario,
       nodes: plan.nodes,
       fromMicros: this.#fromMicros,
@@ -179,11 +198,26 @@ export class Recorder {
       captions: this.#captions,
       faults: this.#faults.between(this.#fromMicros, nowMicros),
       marks: this.#marks,
-      verdicts: isOver ? verdictsAtEnd(experiment) : verdictsSoFar(experiment),
-      traceHash: isOver ? world.trace.hash : '',
+      ...(experiment.submissions && { submissions: experiment.submissions.all }),
+      ...(this.#ending ??
+        (isOver ? this.#endingNow() : { verdicts: verdictsSoFar(experiment), traceHash: '' })),
     }
     this.#begin(nowMicros)
     return recording
+  }
+
+  /** @returns true if the run is over */
+  #advanceOne(): boolean {
+    const { experiment } = this
+    const isOver = experiment.advance(1)
+    if (!isOver || !this.#playsOn) return isOver
+    this.#ending ??= this.#endingNow()
+    return !experiment.playOn()
+  }
+
+  #endingNow(): Pick<Recording, 'verdicts' | 'traceHash'> {
+    const { experiment } = this
+    return { verdicts: verdictsAtEnd(experiment), traceHash: experiment.world.trace.hash }
   }
 
   #begin(atMicros: Micros): void {

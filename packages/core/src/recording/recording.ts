@@ -1,3 +1,4 @@
+import type { Submission } from '../experiments/clients/submission.ts'
 import type { Scenario } from '../experiments/index.ts'
 import type { Explanation } from '../explanation/explanation.ts'
 import type {
@@ -41,6 +42,8 @@ export interface Recording {
   readonly family: FamilyRecording
   /** The nodes' fields, the monitors and the clients. Set only if the protocol has no presentation. */
   readonly fields?: FieldRecording
+  /** The transactions that the scenario has given to nodes, from the start of the run until `toMicros`. */
+  readonly submissions?: readonly Submission[]
   readonly captions: readonly (Caption & { readonly atMicros: Micros })[]
   readonly faults: readonly FaultInterval[]
   readonly marks: readonly RecordedMark[]
@@ -61,6 +64,8 @@ export interface RecordedProtocol {
   readonly bug?: string
   /** The names of the protocol's attacks. */
   readonly attacks: readonly string[]
+  /** Set if a node takes any text as a transaction: some of the chain's own transactions, if it declares any. */
+  readonly transactions?: readonly string[]
   /** Each node's role, if the protocol declares roles with counts. */
   readonly roles?: readonly string[]
   /** What each node's symbol shows, if that is not its index. */

@@ -14,15 +14,18 @@ const skippingSpeed = 8
 export class SeekableRecording {
   readonly firstPass: FirstPass
   readonly #plan: Plan
+  readonly #options: RecorderOptions
   readonly #eventsInWindow: number
   #recorder: Recorder | undefined
   /** The start of the recorder's current window. */
   #fromMicros: Micros = 0
 
-  constructor(plan: Plan, { eventsInWindow = defaultEventsInWindow }: RecorderOptions = {}) {
+  constructor(plan: Plan, options: RecorderOptions = {}) {
+    const { eventsInWindow = defaultEventsInWindow, playsOn } = options
+    this.#options = options
     this.#plan = plan
     this.#eventsInWindow = eventsInWindow
-    this.firstPass = new FirstPass(plan, eventsInWindow)
+    this.firstPass = new FirstPass(plan, eventsInWindow, playsOn)
   }
 
   /** The progress towards the window that contains this time, from 0 to 1. */
@@ -45,7 +48,7 @@ export class SeekableRecording {
       return undefined
     }
     if (!this.#recorder || atMicros < this.#fromMicros) {
-      this.#recorder = new Recorder(this.#plan, { eventsInWindow: this.#eventsInWindow })
+      this.#recorder = new Recorder(this.#plan, this.#options)
       this.#fromMicros = 0
     }
     const recorder = this.#recorder

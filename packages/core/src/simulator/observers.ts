@@ -30,6 +30,8 @@ export const hostProperties = {
 export class Observers {
   /** The first violation: a checker's, or one that a host found in a node. */
   violation: Violation | undefined = undefined
+  /** @internal Whether a host has found a violation. The node may then be half changed. */
+  hasNodeFailed = false
   /** @internal Whether a timer of an observed node has fired. */
   hasTimedOut = false
   /** @internal Whether an observed node has crashed. */
@@ -190,6 +192,7 @@ export class Observers {
   /** Reports a violation that the host itself found in the current event. */
   report(what: keyof typeof hostProperties, id: NodeId, message: string): void {
     const property = hostProperties[what]
+    this.hasNodeFailed = true
     this.violation ??= { property, message, nodes: [id], events: [this.moment().event] }
   }
 

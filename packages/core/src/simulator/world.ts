@@ -88,6 +88,8 @@ export class World {
   nowMicros: Micros = 0
   /** Set to end `advance` after the current event. */
   stopped = false
+  /** @internal If set, a violation stops the world only if a node has failed. */
+  outlastsViolations = false
   /** Called with every output of a node. */
   onOutput: ((node: NodeId, output: Output) => void) | undefined = undefined
   /** Called whenever a node is about to handle a message. */
@@ -225,7 +227,8 @@ export class World {
   endEvent(): void {
     this.mining.settle(this.nowMicros)
     this.observers.poll()
-    if (this.observers.violation) this.stopped = true
+    if (this.observers.violation && (!this.outlastsViolations || this.observers.hasNodeFailed))
+      this.stopped = true
     const { messages } = this.transmission
     if (messages >= this.backlog.dueAtMessages && this.backlog.inspect(messages))
       this.stopped = true

@@ -7,6 +7,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { FaultInjector } from '../state/fault-injector.ts'
 import { lazy } from '../ui/lazy.tsx'
 
+const TransactionForm = lazy(() => import('./transaction-form.tsx'))
 const StrategyPicker = lazy(() => import('./strategy-picker.tsx'))
 
 /** The selected object, and the actions on it, keyed by button label. */
@@ -15,6 +16,9 @@ interface Offer {
   readonly actions: { readonly [text: string]: () => void }
   readonly children?: ComponentChildren
 }
+
+/** What an action on a node must ask the user first. */
+type Question = 'Strategy of' | 'Transaction for'
 
 /** The actions on the selected node or message or, if nothing is selected, on the network. */
 export function ActionBar({
@@ -27,7 +31,7 @@ export function ActionBar({
   const { player } = injector.edits
   const { roles } = player.recording.value.protocol
   const selection = player.selection.value
-  const [byzantineNode, setByzantine] = useState<typeof selection>(undefined)
+  const [asked, setAsked] = useState<{ of: typeof selection; question: Question } | undefined>()
   // A message that has arrived can no longer be changed.
   const message = useComputed(() => {
     const { value } = player.selection
@@ -38,19 +42,9 @@ export function ActionBar({
   let offer = unselected
   if (selection?.kind === 'node')
     offer =
-      selection === byzantineNode
-        ? {
-            subject: `Strategy of ${nodeName(roles, selection.node)}:`,
-            actions: {},
-            children: (
-              <StrategyPicker
-                injector={injector}
-                node={selection.node}
-                onClose={() => setByzantine(undefined)}
-              />
-            ),
-          }
-        : nodeOffer(injector, selection.node, () => setByzantine(selection))
+      selection === asked?.of
+        ? formOffer(injector, selection.node, asked.question, () => setAsked(undefined))
+        : nodeOffer(injector, selection.node, (question) => setAsked({ of: selection, question }))
   else if (message) {
     offer = {
       subject: `${message.kind} from ${nodeName(roles, message.from)} to ${nodeName(roles, message.to)}:`,
@@ -94,16 +88,36 @@ function Buttons({
   )
 }
 
-function nodeOffer(injector: FaultInjector, node: NodeId, askHow: () => void): Offer {
+function formOffer(
+  injector: FaultInjector,
+  node: NodeId,
+  question: Question,
+  onClose: () => void,
+): Offer {
   const { roles } = injector.edits.player.recording.value.protocol
+  const Form = question === 'Strategy of' ? StrategyPicker : TransactionForm
+  return {
+    subject: `${question} ${nodeName(roles, node)}:`,
+    actions: {},
+    children: <Form injector={injector} node={node} onClose={onClose} />,
+  }
+}
+
+function nodeOffer(
+  injector: FaultInjector,
+  node: NodeId,
+  ask: (question: Question) => void,
+): Offer {
+  const { roles, transactions } = injector.edits.player.recording.value.protocol
   const subject = `${capitalize(nodeName(roles, node))}:`
   if (injector.edits.player.nodeStates.value[node]?.value?.condition === 'down')
     return { subject, actions: { restart: () => injector.restart(node), ...cutAction(injector) } }
   const actions = {
+    ...(transactions && { 'submit a transaction': () => ask('Transaction for') }),
     crash: () => injector.crash(node),
     pause: () => injector.pause(node),
     isolate: () => injector.isolate(node),
-    'make Byzantine': askHow,
+    'make Byzantine': () => ask('Strategy of'),
     ...(injector.edits.player.cut.value && cutAction(injector)),
   }
   return { subject, actions }

@@ -69,6 +69,13 @@ export class FaultInjector {
     this.edits.change([...settings, strategySetting, ...allowed], atMicros)
   }
 
+  /** Gives a transaction to a chain's node, just after the cursor. */
+  submit(node: NodeId, text: string): void {
+    const atMicros = this.nextMicros
+    const request: Setting = ['request', `submit ${text} at ${node}@${exactText(atMicros)}`]
+    this.edits.change([...this.edits.settings.peek(), request], atMicros)
+  }
+
   /** Changes all random choices from now on. */
   reseed(): void {
     const earlier = this.edits.settings.peek().filter(([, text]) => text.startsWith('reseed:'))

@@ -1,12 +1,8 @@
 import { signal } from '@preact/signals'
-import type { Tone } from './period-tone.ts'
+import { headTones, type Tone } from './period-tone.ts'
 
 const names = [
-  't1',
-  't2',
-  't3',
-  't4',
-  't5',
+  ...headTones,
   'ink',
   'ink-2',
   'ink-3',

@@ -30,7 +30,7 @@ export class RecordingJob {
 
   constructor(plan: Plan, maxBytes: number, send: (update: RunUpdate) => void) {
     this.plan = plan
-    this.run = new SeekableRecording(plan)
+    this.run = new SeekableRecording(plan, { playsOn: true })
     this.bytesLeft = maxBytes
     this.send = send
   }
@@ -73,10 +73,10 @@ export class RecordingJob {
   }
 
   private async compressNext(): Promise<void> {
-    this.recorder ??= new Recorder(
-      this.plan,
-      this.hasShortWindows ? { eventsInWindow: eventsInShortWindow } : {},
-    )
+    this.recorder ??= new Recorder(this.plan, {
+      playsOn: true,
+      ...(this.hasShortWindows && { eventsInWindow: eventsInShortWindow }),
+    })
     if (!this.recorder.advance(eventsPerSlice)) return
     const recording = this.recorder.takeWindow()
     const window = await compress(recording)

@@ -9,7 +9,7 @@ import { changesText } from './submission.ts'
 /** The texts that the rule `apply` has seen. */
 const seen = new Set<string>()
 
-defineChain({
+defineChain<never, string>({
   name: 'one-ticket',
   state: {} as { [key: string]: string },
   apply(state, transaction) {

@@ -55,6 +55,17 @@ export function BlockFacts({ block }: { readonly block: BlockAt }) {
   )
 }
 
+/** Explains the lines under a block. */
+export function FactsKey({ block: { shownFields } }: { readonly block: BlockAt }) {
+  if (!shownFields) return null
+  return (
+    <p class="key facts-key">
+      Under each block: its difficulty d, {shownFields.contents && 'its transactions (tx), '}the
+      error of its timestamp, and its uncles.
+    </p>
+  )
+}
+
 /** Everything that the chosen block declares. */
 export function BlockDetails({ block }: { readonly block: BlockAt }) {
   if (!block.shownFields) return null
@@ -64,10 +75,6 @@ export function BlockDetails({ block }: { readonly block: BlockAt }) {
   const cited = uncles.map(({ name, height }) => `${name} at height ${height}`)
   return (
     <section class="block-details" aria-labelledby="block-details-title">
-      <p class="key">
-        Under each block: its difficulty d, {contents && 'its transactions (tx), '}the error of its
-        timestamp, and its uncles.
-      </p>
       <h3 id="block-details-title">{blockText(block).replace('block', 'Block')}</h3>
       <dl>
         <dt>difficulty</dt>

@@ -1,94 +1,149 @@
 import { useComputed, useSignal } from '@preact/signals'
-import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { FamilyProps } from '../playback.ts'
+import { pluralize } from '@quorate/core/base/quantity'
+import { ownEventsOf } from '@quorate/core/experiments/clients/submission'
+import { useRef } from 'preact/hooks'
+import { useSize } from '../../ui/use-size.ts'
+import type { FamilyProps, Playback } from '../playback.ts'
 import '../family.css'
 import './chain.css'
-import { BlockDetails, BlockFacts, blockText } from './block-details.tsx'
+import Submissions from '../submissions.tsx'
+import { BlockDetails, BlockFacts, blockText, FactsKey } from './block-details.tsx'
 import { type BlockAt, type ChainAt, chainAt } from './chain-at.ts'
 import { Reversal } from './reversal.tsx'
 import { StateTable } from './state-table.tsx'
+import { type PlacedBlock, type TreeLayout, treeLayoutOf } from './tree-layout.ts'
 
-const columnWidth = 74
 const plainRowHeight = 66
 /** It has room for three lines under a block. */
 const rowHeightWithFields = 96
-const blockWidth = 56
+/** The room between two blocks, and before the first. */
+const gapWidth = 16
+const foldWidth = 24
+const characterWidth = 6.6
 
-interface Layout {
+interface Geometry {
   readonly left: (height: number) => number
   readonly rowHeight: number
+  readonly blockWidth: number
 }
 
 /** The tree of blocks, with its forks, stale blocks and private branches, and the risk that a payment is reversed. */
 export default function BlockTree({ playback }: FamilyProps) {
-  const width = useSignal(600)
   const element = useRef<HTMLElement>(null)
-  useLayoutEffect(() => {
-    const { current } = element
-    if (!current) return undefined
-    const observer = new ResizeObserver(() => {
-      width.value = current.clientWidth
-    })
-    observer.observe(current)
-    return () => observer.disconnect()
-  }, [width])
-  const columns = Math.max(3, Math.floor((width.value - 30) / columnWidth))
-  const chain = useComputed(() =>
-    chainAt(
-      playback.recording.value,
-      playback.cursorMicros.value,
-      Math.max(3, Math.floor((width.value - 30) / columnWidth)),
-    ),
-  )
-  /** The height of the block whose reversal risk is shown. */
-  const payment = useSignal<number | undefined>(undefined)
-  /** The block whose difficulty, timestamp and uncles are shown in full. */
-  const chosen = useSignal<string | undefined>(undefined)
-  const at = chain.value
-  if (!at) return <p class="key">There is no block yet.</p>
-  const highest = Math.max(...at.blocks.map(({ height }) => height))
-  const left = (height: number) => 18 + (height - highest + columns - 1) * columnWidth
-  const paid =
-    payment.value !== undefined && payment.value <= at.tip.height
-      ? payment.value
-      : defaultPayment(at)
-  const hasFields = at.tip.shownFields !== undefined
-  const layout = { left, rowHeight: hasFields ? rowHeightWithFields : plainRowHeight }
-  const detailed = at.blocks.find((block) => keyOf(block) === chosen.value) ?? at.tip
-  const choose = (block: BlockAt) => {
-    chosen.value = keyOf(block)
-    if (block.state === 'chain') payment.value = block.height
-  }
+  const { width } = useSize(element)
+  const at = useComputed(() => chainAt(playback.recording.value, playback.cursorMicros.value)).value
   return (
     <section ref={element} class="family chain" aria-labelledby="chain-title">
       <div class="heading">
         <h2 id="chain-title">Block tree</h2>
         <p class="key">each block: its hash, its miner</p>
       </div>
-      <div class="tree" style={{ height: `${48 + at.rows * layout.rowHeight}px` }}>
-        <Heights at={at} from={highest - columns + 1} to={highest} paid={paid} left={left} />
-        <svg aria-hidden="true">
-          {at.blocks.map((block) => (
-            <Link key={block.index} block={block} at={at} layout={layout} />
-          ))}
-        </svg>
-        {at.blocks.map((block) => (
-          <Block
-            key={block.index}
-            block={block}
-            layout={layout}
-            isPaid={block.state === 'chain' && block.height === paid}
-            isDetailed={hasFields && block.index === detailed.index}
-            onChoose={() => choose(block)}
-          />
-        ))}
-        <Notes at={at} layout={layout} />
-      </div>
+      {at ? (
+        <TreeAndDetails playback={playback} at={at} width={width || 600} />
+      ) : (
+        <p class="key">There is no block yet.</p>
+      )}
+    </section>
+  )
+}
+
+interface TreeProps extends FamilyProps {
+  readonly at: ChainAt
+  readonly width: number
+}
+
+function TreeAndDetails(props: TreeProps) {
+  const { playback, at } = props
+  /** The height of the block whose reversal risk is shown. */
+  const payment = useSignal<number | undefined>(undefined)
+  /** The block whose difficulty, timestamp and uncles are shown in full. */
+  const chosen = useSignal<string | undefined>(undefined)
+  const paid =
+    payment.value !== undefined && payment.value <= at.tip.height
+      ? payment.value
+      : defaultPayment(at)
+  const detailed = at.blocks.find((block) => keyOf(block) === chosen.value) ?? at.tip
+  const choose = (block: BlockAt) => {
+    chosen.value = keyOf(block)
+    if (block.state === 'chain') payment.value = block.height
+  }
+  return (
+    <>
+      <Tree {...props} paid={paid} detailed={detailed} onChoose={choose} />
+      <FactsKey block={detailed} />
+      <Submissions playback={playback} />
       <BlockDetails block={detailed} />
       <StateTable heads={at.heads} chosen={detailed} />
       <Reversal playback={playback} at={at} paid={paid} />
-    </section>
+    </>
   )
+}
+
+function Tree({
+  playback,
+  at,
+  width,
+  paid,
+  detailed,
+  onChoose,
+}: TreeProps & {
+  readonly paid: number
+  readonly detailed: BlockAt
+  readonly onChoose: (block: BlockAt) => void
+}) {
+  const hasFields = at.tip.shownFields !== undefined
+  const nameLength = Math.min(8, Math.max(4, at.tip.name.length))
+  const blockWidth = Math.round(28 + nameLength * characterWidth)
+  const sizes = { width, columnWidth: blockWidth + gapWidth, foldWidth }
+  const layout = treeLayoutOf(at, sizes, heightsOfSubmissions(playback))
+  const geometry = {
+    left: (height: number) => gapWidth + (layout.lefts.get(height) ?? 0),
+    rowHeight: hasFields ? rowHeightWithFields : plainRowHeight,
+    blockWidth,
+  }
+  // Many forks on a narrow screen are drawn smaller, so that all their heads stay in view.
+  const scale = Math.min(1, width / layout.width)
+  const height = 48 + layout.rows * geometry.rowHeight
+  const style = { width: `${width / scale}px`, height: `${height}px`, scale: `${scale}` }
+  return (
+    <div class="tree-frame" style={{ height: `${height * scale}px` }}>
+      <div class="tree" style={{ ...style, '--block-width': `${blockWidth}px` }}>
+        <Heights layout={layout} geometry={geometry} from={paid} to={at.tip.height} />
+        <svg aria-hidden="true">
+          {layout.blocks.map((placed) => (
+            <Link key={placed.block.index} placed={placed} geometry={geometry} />
+          ))}
+        </svg>
+        {layout.blocks.map(({ block, row }) => (
+          <Block
+            key={block.index}
+            block={block}
+            style={{
+              left: `${geometry.left(block.height)}px`,
+              top: `${rowMiddle(row, geometry) - 16}px`,
+            }}
+            isPaid={block.state === 'chain' && block.height === paid}
+            isDetailed={hasFields && block.index === detailed.index}
+            onChoose={() => onChoose(block)}
+          />
+        ))}
+        <Folds layout={layout} geometry={geometry} />
+        <Notes at={at} layout={layout} geometry={geometry} />
+      </div>
+    </div>
+  )
+}
+
+/** The heights of the blocks that have had one of the reader's transactions. */
+function heightsOfSubmissions({ recording, cursorMicros }: Playback): number[] {
+  return (recording.value.submissions ?? [])
+    .flatMap((submission) => ownEventsOf(submission, cursorMicros.value))
+    .flatMap((event) => (event.kind === 'included' ? event.height : []))
+}
+
+interface PartProps {
+  readonly layout: TreeLayout
+  readonly geometry: Geometry
 }
 
 /** A block's index differs between the windows of a recording, but its height and name do not. */
@@ -96,33 +151,24 @@ function keyOf({ height, name }: Pick<BlockAt, 'height' | 'name'>): string {
   return `${height} ${name}`
 }
 
-/** The heights above the tree. Those that confirm the payment are underlined. */
+/** The heights above the tree. Those from `from` to `to` confirm the payment, and are underlined. */
 function Heights({
-  at,
+  layout,
+  geometry,
   from,
   to,
-  paid,
-  left,
-}: {
-  readonly at: ChainAt
-  readonly from: number
-  readonly to: number
-  readonly paid: number
-  readonly left: Layout['left']
-}) {
+}: PartProps & { readonly from: number; readonly to: number }) {
   return (
     <ol aria-hidden="true">
-      {Array.from({ length: to - from + 1 }, (_, column) => from + column)
-        .filter((height) => height >= 0)
-        .map((height) => (
-          <li
-            key={height}
-            class={height >= paid && height <= at.tip.height ? 'deep' : ''}
-            style={{ left: `${left(height)}px` }}
-          >
-            {height}
-          </li>
-        ))}
+      {[...layout.lefts.keys()].map((height) => (
+        <li
+          key={height}
+          class={from <= height && height <= to ? 'deep' : ''}
+          style={{ left: `${geometry.left(height)}px` }}
+        >
+          {height}
+        </li>
+      ))}
     </ol>
   )
 }
@@ -136,51 +182,63 @@ function defaultPayment({ blocks, tip }: ChainAt): number {
   return Math.max(1, Math.min(tip.height, hidden.length > 0 ? Math.min(...hidden) : tip.height - 2))
 }
 
-function Link({
-  block,
-  at,
-  layout,
-}: {
-  readonly block: BlockAt
-  readonly at: ChainAt
-  readonly layout: Layout
-}) {
-  if (block.parent === undefined) return null
-  const parent = at.blocks.find(({ index }) => index === block.parent)
-  const to = { x: layout.left(block.height), y: rowMiddle(block.row, layout) }
-  const from = {
-    x: to.x - columnWidth + blockWidth,
-    y: rowMiddle(parent?.row ?? block.row, layout),
-  }
-  const half = (to.x - from.x) / 2
-  const path =
-    from.y === to.y
-      ? `M${from.x} ${from.y}H${to.x}`
-      : `M${from.x} ${from.y}h${half - 4}q4 0 4 4V${to.y - 4}q0 4 4 4h${half - 4}`
+function Link({ placed, geometry }: { readonly placed: PlacedBlock; readonly geometry: Geometry }) {
+  const { block, row, from } = placed
+  if (block.height === 0) return null
+  const [toX, toY] = [geometry.left(block.height), rowMiddle(row, geometry)]
+  const x = from ? geometry.left(from.block.height) + geometry.blockWidth : toX - gapWidth + 4
+  const y = rowMiddle(from?.row ?? row, geometry)
+  const path = y === toY ? `M${x} ${y}H${toX}` : `M${x} ${y}h3q4 0 4 4V${toY - 4}q0 4 4 4H${toX}`
   return <path class={block.state} d={path} />
 }
 
-function rowMiddle(row: number, { rowHeight }: Layout): number {
+/** On each link that skips blocks, their number. */
+function Folds({ layout, geometry }: PartProps) {
+  return (
+    <>
+      {layout.blocks.map(({ block, row, from }) => {
+        const count = from ? block.height - from.block.height - 1 : 0
+        if (count === 0) return null
+        const text = `${pluralize(count, 'block')} not shown`
+        const left = geometry.left(block.height) - (gapWidth + foldWidth) / 2 + 3
+        const style = { left: `${left}px`, top: `${rowMiddle(row, geometry)}px` }
+        return (
+          <small
+            key={block.index}
+            class="fold"
+            style={style}
+            role="img"
+            aria-label={text}
+            title={text}
+          >
+            +{count}
+          </small>
+        )
+      })}
+    </>
+  )
+}
+
+function rowMiddle(row: number, { rowHeight }: Geometry): number {
   return 54 + row * rowHeight
 }
 
 function Block({
   block,
-  layout,
+  style,
   isPaid,
   isDetailed,
   onChoose,
 }: {
   readonly block: BlockAt
-  readonly layout: Layout
+  readonly style: { readonly left: string; readonly top: string }
   readonly isPaid: boolean
   readonly isDetailed: boolean
   readonly onChoose: () => void
 }) {
-  const { shownFields, height, miner, name, row, state, tipOf } = block
+  const { shownFields, miner, name, state, tipOf } = block
   const tone = tipOf.length > 0 ? block.tone : ''
   const text = blockText(block)
-  const style = { left: `${layout.left(height)}px`, top: `${rowMiddle(row, layout) - 16}px` }
   const shown = (
     <>
       {name} <b>{miner}</b>
@@ -216,21 +274,22 @@ function noteOn({ miner, state, tipOf }: BlockAt): string {
 }
 
 /** The label at the tip of each branch. */
-function Notes({ at, layout }: { readonly at: ChainAt; readonly layout: Layout }) {
+function Notes({ at, layout, geometry }: PartProps & { readonly at: ChainAt }) {
   // The space under a block with fields is taken, so its label is above it.
   const offset = at.tip.shownFields ? -35 : 17
-  const ends = at.blocks.filter(
-    (block) => block.state !== 'chain' && !at.blocks.some(({ parent }) => parent === block.index),
+  const parents = new Set(at.blocks.map(({ parent }) => parent))
+  const ends = layout.blocks.filter(
+    ({ block }) => block.state !== 'chain' && !parents.has(block.index),
   )
   return (
     <>
-      {ends.map((block) => (
+      {ends.map(({ block, row }) => (
         <small
           key={block.index}
           class={`note ${block.state === 'hidden' ? 'fault' : ''}`}
           style={{
-            left: `${layout.left(block.height)}px`,
-            top: `${rowMiddle(block.row, layout) + offset}px`,
+            left: `${geometry.left(block.height)}px`,
+            top: `${rowMiddle(row, geometry) + offset}px`,
           }}
         >
           {noteOn(block)}

@@ -4,7 +4,7 @@ import { chainAt } from './chain-at.ts'
 
 const minutes = 60_000_000
 
-test('a hidden branch has a separate row, and its miners work on it', () => {
+test('a hidden branch is marked, and its miners work on it', () => {
   const recording = recordRun({
     protocol: 'nakamoto',
     nodes: 10,
@@ -15,13 +15,13 @@ test('a hidden branch has a separate row, and its miners work on it', () => {
     parameters: { attackConfirmations: 3 },
   })
   const at = chainAt(recording, 92 * minutes, 5)
-  expect(at?.tip).toMatchObject({ height: 10, state: 'chain', row: 0 })
+  expect(at?.tip).toMatchObject({ height: 10, state: 'chain' })
   expect(at?.works.map(({ on, share }) => [on.state, Math.round(100 * share)])).toEqual([
     ['chain', 70],
     ['hidden', 30],
   ])
   expect(at?.blocks.filter(({ state }) => state === 'hidden')).toMatchObject([
-    { height: 7, miner: 0, row: 1, tipOf: [] },
+    { height: 7, miner: 0, tipOf: [] },
   ])
 })
 
@@ -35,7 +35,7 @@ test('during a partition, each side has a chain, and one of them is the fork', (
   })
   const at = chainAt(recording, recording.toMicros, 9)
   const forks = at?.blocks.filter(({ state, tipOf }) => state === 'fork' && tipOf.length > 0)
-  expect(forks).toMatchObject([{ tipOf: [0, 1, 2, 3], row: 1 }])
+  expect(forks).toMatchObject([{ tipOf: [0, 1, 2, 3] }])
   // Every other node is on the chain, at its end or one block before.
   expect(at?.tip.tipOf.every((node) => node > 3)).toBe(true)
 })

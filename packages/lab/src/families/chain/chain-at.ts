@@ -1,6 +1,7 @@
 import type { Micros, NodeId } from '@quorate/core/model'
-import type { RecordedBlock, RecordedChain, RecordedTip, Recording } from '@quorate/core/recording'
-import { type Tone, toneOf } from '../../ui/period-tone.ts'
+import type { RecordedBlock, RecordedTip, Recording } from '@quorate/core/recording'
+import type { Tone } from '../../ui/period-tone.ts'
+import { tonesOfHeads } from '../head-tones.ts'
 import { isByzantineAt, latestAt } from '../playback.ts'
 
 /** The state of a block at one time. */
@@ -11,11 +12,9 @@ export interface BlockAt extends RecordedBlock {
    * only to its miner. `stale`: abandoned.
    */
   readonly state: 'chain' | 'fork' | 'hidden' | 'stale'
-  /** In which row it is drawn: 0 for the chain. */
-  readonly row: number
   /** The nodes whose chain ends in it. */
   readonly tipOf: readonly NodeId[]
-  /** Its colour, which is shared by the nodes in the ring that have it as their tip. */
+  /** The colour of a head, which the nodes in the ring share. Other blocks have none. */
   readonly tone: Tone
 }
 
@@ -43,14 +42,13 @@ export interface ChainAt {
   readonly heads: readonly BlockAt[]
   readonly works: readonly Work[]
   readonly privateBranches: readonly PrivateBranch[]
-  readonly rows: number
 }
 
-/** The top `heights` levels of the tree of blocks at this time. */
+/** The tree of blocks at this time, or only its top `heights` levels. */
 export function chainAt(
   recording: Recording,
   micros: Micros,
-  heights: number,
+  heights = Number.POSITIVE_INFINITY,
 ): ChainAt | undefined {
   const { chain } = recording.family
   if (!chain) return undefined
@@ -84,26 +82,28 @@ export function chainAt(
         : hidden.has(index) && !known.has(index)
           ? 'hidden'
           : 'stale'
-  const rows = rowsOf(chain, shown, main)
+  const heads = [...new Set([...tipOf.keys(), ...minedOn])]
+  const tones = tonesOfHeads(
+    recording,
+    micros,
+    heads.map((index) => blocks[index] as RecordedBlock),
+  )
   const blockAt = (index: number): BlockAt => ({
     ...(blocks[index] as RecordedBlock),
     index,
     state: stateOf(index),
-    row: rows.get(index) ?? 0,
     tipOf: tipOf.get(index) ?? [],
-    tone: toneOf(Number.parseInt(blocks[index]?.name ?? '0', 16) || 1),
+    tone: tones[heads.indexOf(index)] ?? 'none',
   })
-  const all = new Map(shown.map((index) => [index, blockAt(index)]))
   return {
-    blocks: [...all.values()],
+    blocks: shown.map(blockAt),
     // A private branch may be so far ahead that the tip is not among the levels that are shown.
     tip: blockAt(best[0]),
     heads: [...tipOf.keys()].map(blockAt),
-    works: worksOf(positions, hashShares, all),
+    works: worksOf(positions, hashShares, blockAt),
     privateBranches: minedOn
       .filter((index) => stateOf(index) === 'hidden')
       .map((index) => privateBranchOf(blocks, index, main, seen)),
-    rows: 1 + [...rows.values()].reduce((most, row) => Math.max(most, row), 0),
   }
 }
 
@@ -131,7 +131,7 @@ function privateBranchOf(
 function worksOf(
   positions: readonly (RecordedTip | undefined)[],
   hashShares: readonly number[],
-  all: ReadonlyMap<number, BlockAt>,
+  blockAt: (index: number) => BlockAt,
 ): Work[] {
   const works = new Map<number, NodeId[]>()
   for (const [node, position] of positions.entries()) {
@@ -140,10 +140,9 @@ function worksOf(
       works.set(on, [...(works.get(on) ?? []), node])
   }
   return [...works]
-    .flatMap(([index, miners]) => {
-      const on = all.get(index)
+    .map(([index, miners]) => {
       const share = miners.reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
-      return on ? [{ on, miners, share }] : []
+      return { on: blockAt(index), miners, share }
     })
     .sort((left, right) => right.share - left.share)
 }
@@ -157,24 +156,4 @@ function branchOf(blocks: readonly RecordedBlock[], tip: number): Set<number> {
   const branch = new Set<number>()
   for (let at: number | undefined = tip; at !== undefined; at = blocks[at]?.parent) branch.add(at)
   return branch
-}
-
-/** Assigns each side branch the first row that is free. */
-function rowsOf({ blocks }: RecordedChain, shown: readonly number[], main: ReadonlySet<number>) {
-  const rows = new Map<number, number>()
-  /** The occupied heights of each row. */
-  const taken: Set<number>[] = [new Set()]
-  for (const index of shown) {
-    if (main.has(index)) {
-      rows.set(index, 0)
-      continue
-    }
-    const { height, parent } = blocks[index] as RecordedBlock
-    const before = parent === undefined ? 0 : (rows.get(parent) ?? 0)
-    let row = Math.max(1, before)
-    while (taken[row]?.has(height)) row += 1
-    taken[row] = (taken[row] ?? new Set()).add(height)
-    rows.set(index, row)
-  }
-  return rows
 }

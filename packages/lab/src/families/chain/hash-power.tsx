@@ -6,9 +6,7 @@ import { chainAt, type Work } from './chain-at.ts'
 
 /** The hash power of the miners, by the block that each builds on. */
 export default function HashPower({ playback }: FamilyProps) {
-  const chain = useComputed(() =>
-    chainAt(playback.recording.value, playback.cursorMicros.value, 12),
-  )
+  const chain = useComputed(() => chainAt(playback.recording.value, playback.cursorMicros.value, 1))
   const shares = playback.recording.value.family.chain?.hashShares ?? []
   const at = chain.value
   if (!at) return null

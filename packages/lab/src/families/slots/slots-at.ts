@@ -1,5 +1,7 @@
 import type { Micros, NodeId, SlotsBlock, SlotsPosition } from '@quorate/core/model'
 import type { Recording } from '@quorate/core/recording'
+import type { Tone } from '../../ui/period-tone.ts'
+import { tonesOfHeads } from '../head-tones.ts'
 import { itemsAt } from '../picture-at.ts'
 import { isByzantineAt } from '../playback.ts'
 
@@ -7,6 +9,9 @@ import { isByzantineAt } from '../playback.ts'
 export interface BlockAt extends SlotsBlock {
   /** `unseen`: another correct node has it. `hidden`: only Byzantine nodes have it. */
   readonly state: 'final' | 'chain' | 'fork' | 'unseen' | 'hidden'
+  readonly name: string
+  /** The nearest ancestor that is shown. Undefined if the block's branch starts out of view. */
+  readonly from: string | undefined
   readonly column: number
   readonly row: number
   /** The correct nodes whose head it is. */
@@ -15,7 +20,7 @@ export interface BlockAt extends SlotsBlock {
 
 export interface SlotsAt {
   readonly position: SlotsPosition
-  /** The slot of each column, ending in the current one. Other slots without a block are left out. */
+  /** The slot of each column, ending in the current one. Slots without a block are left out, and old slots are folded. */
   readonly slots: readonly number[]
   readonly blocks: readonly BlockAt[]
   readonly rows: number
@@ -33,7 +38,26 @@ export function positionsAt(recording: Recording, micros: Micros): Map<NodeId, S
   return positions
 }
 
-/** The latest part of the block tree, laid out for one node. Undefined if that node has not started. */
+export function blockNameOf({ family }: Recording, key: string): string {
+  return family.picture?.blockNames?.[key] ?? key.slice(-4)
+}
+
+/** The colour of each node's head, by the block's key. */
+export function headTonesAt(recording: Recording, micros: Micros): Map<string, Tone> {
+  const heights = new Map<string, number>()
+  for (const [node, { head }] of positionsAt(recording, micros)) {
+    const block = itemsAt(recording, 'slots', node, micros).find(({ key }) => key === head)
+    heights.set(head, block?.kind === 'block' ? block.height : 0)
+  }
+  const heads = [...heights].map(([key, height]) => ({ height, name: blockNameOf(recording, key) }))
+  const tones = tonesOfHeads(recording, micros, heads)
+  return new Map([...heights.keys()].map((key, index) => [key, tones[index] as Tone]))
+}
+
+/**
+ * The block tree, laid out for one node: every head, the bases of their forks, and as many of the latest blocks as fit
+ * into the columns. Undefined if that node has not started.
+ */
 export function slotsAt(
   recording: Recording,
   micros: Micros,
@@ -45,25 +69,50 @@ export function slotsAt(
   if (!position) return undefined
   const known = knownBlocks(recording, micros, viewer)
   const onChain = chainOf(position.head, known)
-  const blockSlots = [...known.values()].map(({ block }) => block.slot)
-  const slots = [...new Set([...blockSlots, position.slot])].sort((a, b) => a - b).slice(-columns)
+  const { live, landmarks } = branchesOf([position, ...positions.values()], known)
+  const chosen = new Set([position.slot, ...landmarks])
+  const latest = [...known.values()].map(({ block }) => block.slot).sort((a, b) => b - a)
+  for (const slot of latest) if (chosen.size < columns) chosen.add(slot)
+  const slots = [...chosen].sort((a, b) => a - b)
+  const foldedSlot = latest.find((slot) => !chosen.has(slot)) ?? -1
+  const isShown = (key: string) => {
+    const slot = known.get(key)?.block.slot ?? -1
+    return chosen.has(slot) && (live.has(key) || slot > foldedSlot)
+  }
   const shown = [...known.values()]
-    .filter(({ block }) => block.slot >= (slots[0] as number))
+    .filter(({ block }) => isShown(block.key))
     .sort((a, b) => a.block.slot - b.block.slot || a.block.height - b.block.height)
   const rows = new Rows()
   const blocks = shown.map(({ block, seenBy }): BlockAt => {
     const isOwn = onChain.has(block.key)
     const column = slots.indexOf(block.slot)
     const heads = [...positions].filter(([, { head }]) => head === block.key).map(([node]) => node)
+    // A stale branch may start at a folded block, so only a head's branch is linked across a fold.
+    const ancestors = live.has(block.key) ? [...chainOf(block.parent, known)] : [block.parent ?? '']
+    const from = ancestors.find(isShown)
     return {
       ...block,
+      name: blockNameOf(recording, block.key),
+      from,
       state: isOwn ? (block.slot <= position.finalised.slot ? 'final' : 'chain') : seenBy,
       column,
-      row: rows.place(block, column, isOwn),
+      row: rows.place({ ...block, parent: from }, column, isOwn),
       headOf: heads.filter((node) => !isByzantineAt(recording, node, micros)),
     }
   })
   return { position, slots, blocks, rows: rows.count }
+}
+
+/** The blocks of the nodes' chains, and the slots of their heads and of the blocks at which the chains part. */
+function branchesOf(positions: readonly SlotsPosition[], known: ReadonlyMap<string, Known>) {
+  const live = new Set<string>()
+  const landmarks = positions.flatMap(({ head }) => {
+    const chain = [...chainOf(head, known)]
+    const base = chain.find((key) => live.has(key)) ?? head
+    for (const key of chain) live.add(key)
+    return [head, base].flatMap((key) => known.get(key)?.block.slot ?? [])
+  })
+  return { live, landmarks }
 }
 
 interface Known {

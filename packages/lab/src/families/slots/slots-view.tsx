@@ -1,5 +1,6 @@
 import type { NodeId } from '@quorate/core/model'
 import { useRef, useState } from 'preact/hooks'
+import type { Tone } from '../../ui/period-tone.ts'
 import { useSize } from '../../ui/use-size.ts'
 import { type FamilyProps, isCorrectAt } from '../playback.ts'
 import '../family.css'
@@ -7,14 +8,16 @@ import './slots.css'
 import { percentText } from '@quorate/core/base/quantity'
 import { EpochOverview, epochWidth } from './epoch-overview.tsx'
 import { epochsAt } from './epochs-at.ts'
-import { type BlockAt, type SlotsAt, slotsAt } from './slots-at.ts'
-import { toneOfBlock } from './stake-bar.tsx'
+import { type BlockAt, headTonesAt, type SlotsAt, slotsAt } from './slots-at.ts'
 
 const columnWidth = 70
 const blockWidth = 52
 const blockHeight = 28
 const rowHeight = 72
 const rulerHeight = 74
+
+/** Fits a long name into a block. */
+const squeezed = { textLength: blockWidth - 4, lengthAdjust: 'spacingAndGlyphs' }
 
 const leftOf = (column: number) => 12 + column * columnWidth
 const topOf = (row: number) => rulerHeight + row * rowHeight
@@ -42,23 +45,42 @@ export default function SlotsView({ playback }: FamilyProps) {
           </select>
         </label>
       </div>
-      {at ? <Tree at={at} /> : <p class="key">Node {viewer} has not started.</p>}
+      {at ? (
+        <Tree at={at} tones={headTonesAt(recording, micros)} width={width || 600} />
+      ) : (
+        <p class="key">Node {viewer} has not started.</p>
+      )}
       {at && <Legend at={at} />}
       {epochs.length > 0 && <EpochOverview epochs={epochs} />}
     </section>
   )
 }
 
-function Tree({ at }: { readonly at: SlotsAt }) {
+function Tree({
+  at,
+  tones,
+  width,
+}: {
+  readonly at: SlotsAt
+  readonly tones: ReadonlyMap<string, Tone>
+  readonly width: number
+}) {
   const height = topOf(at.rows) - 6
+  // Many forks on a narrow screen are drawn smaller, so that all their heads stay in view.
+  const scale = Math.min(1, width / leftOf(at.slots.length))
   return (
-    <svg height={height} role="img" aria-label={summaryOf(at)}>
+    <svg
+      height={height * scale}
+      viewBox={`0 0 ${width / scale} ${height}`}
+      role="img"
+      aria-label={summaryOf(at)}
+    >
       <Ruler at={at} height={height} />
       {at.blocks.map((block) => (
         <Link key={block.key} block={block} at={at} />
       ))}
       {at.blocks.map((block) => (
-        <Block key={block.key} block={block} at={at} />
+        <Block key={block.key} block={block} at={at} tone={tones.get(block.key)} />
       ))}
     </svg>
   )
@@ -67,9 +89,10 @@ function Tree({ at }: { readonly at: SlotsAt }) {
 /** The text alternative of the picture. */
 function summaryOf({ blocks, position }: SlotsAt): string {
   const described = blocks.map(
-    ({ slot, key, state }) => `slot ${slot}: ${key.slice(-4)}, ${stateWords[state]}`,
+    ({ slot, name, state }) => `slot ${slot}: ${name}, ${stateWords[state]}`,
   )
-  return `It is slot ${position.slot}, and the head is ${position.head.slice(-4)}. The blocks are ${described.join('; ')}.`
+  const head = blocks.find(({ key }) => key === position.head)?.name
+  return `It is slot ${position.slot}, and the head is ${head}. The blocks are ${described.join('; ')}.`
 }
 
 function Ruler({
@@ -116,16 +139,26 @@ function Ruler({
 
 function Link({ block, at }: { readonly block: BlockAt; readonly at: SlotsAt }) {
   if (block.parent === undefined) return null
-  const parent = at.blocks.find(({ key }) => key === block.parent)
+  const parent = at.blocks.find(({ key }) => key === block.from)
   const [x, y] = [leftOf(block.column), topOf(block.row) + blockHeight / 2]
-  const fromX = parent ? leftOf(parent.column) + blockWidth : 0
+  const fromX = parent ? leftOf(parent.column) + blockWidth : x - 12
   const fromY = parent ? topOf(parent.row) + blockHeight / 2 : y
   const turn = Math.sign(y - fromY) * 4
   const path =
     fromY === y
       ? `M${fromX} ${y}H${x}`
       : `M${fromX} ${fromY}h2q4 0 4 ${turn}V${y - turn}q0 ${turn} 4 ${turn}H${x}`
-  return <path class={`edge is-${block.state}`} d={path} />
+  const folded = parent ? block.height - parent.height - 1 : 0
+  return (
+    <>
+      <path class={`edge is-${block.state}`} d={path} />
+      {folded > 0 && (
+        <text class="fold" x={x - 9} y={y + blockHeight / 2 + 12}>
+          +{folded}
+        </text>
+      )}
+    </>
+  )
 }
 
 const stateWords = {
@@ -136,8 +169,14 @@ const stateWords = {
   hidden: 'kept secret',
 }
 
-function Block({ block, at: { position } }: { readonly block: BlockAt; readonly at: SlotsAt }) {
-  const { key, slot, proposer, state, weight, boost = 0, headOf } = block
+interface BlockProps {
+  readonly block: BlockAt
+  readonly at: SlotsAt
+  readonly tone: Tone | undefined
+}
+
+function Block({ block, at: { position }, tone }: BlockProps) {
+  const { key, name, slot, proposer, state, weight, boost = 0, headOf } = block
   const isCheckpoint = position.justified !== undefined && key === position.finalised.id
   const mark = isCheckpoint
     ? 'finalised'
@@ -151,7 +190,7 @@ function Block({ block, at: { position } }: { readonly block: BlockAt; readonly 
       ? ''
       : percentText(weight, { maxDecimals: 0 }) + (boost > 0 ? `+${Math.round(100 * boost)}` : '')
   const label = [
-    `slot ${slot}: block ${key.slice(-4)}`,
+    `slot ${slot}: block ${name}`,
     proposer === undefined ? 'genesis' : `by node ${proposer}`,
     stateWords[state],
     mark,
@@ -160,7 +199,7 @@ function Block({ block, at: { position } }: { readonly block: BlockAt; readonly 
   const bar = (share: number) => Math.min(1, share) * blockWidth
   return (
     <g
-      class={`slot-block is-${state} is-${mark || 'plain'} ${headOf.length > 0 ? `tip ${toneOfBlock(key)}` : ''}`}
+      class={`slot-block is-${state} is-${mark || 'plain'} ${headOf.length > 0 ? `tip ${tone}` : ''}`}
       transform={`translate(${leftOf(block.column)} ${topOf(block.row)})`}
     >
       <title>{label.filter(Boolean).join(', ')}</title>
@@ -168,8 +207,8 @@ function Block({ block, at: { position } }: { readonly block: BlockAt; readonly 
         {mark}
       </text>
       <rect class="box" width={blockWidth} height={blockHeight} rx={3} />
-      <text class="hash" x={blockWidth / 2} y={18}>
-        {key.slice(-4)} <tspan>{proposer}</tspan>
+      <text class="hash" x={blockWidth / 2} y={18} {...(name.length > 4 && squeezed)}>
+        {name} <tspan>{proposer}</tspan>
       </text>
       {weight !== undefined && (
         <g transform={`translate(0 ${blockHeight + 4})`}>

@@ -1,14 +1,8 @@
 import type { NodeId } from '@quorate/core/model'
-import { type Tone, toneOf } from '../../ui/period-tone.ts'
 import '../chain/chain.css'
 import { percentText } from '@quorate/core/base/quantity'
 import { type FamilyProps, isByzantineAt } from '../playback.ts'
-import { positionsAt } from './slots-at.ts'
-
-/** The colour of a block, and of the nodes whose head it is. */
-export function toneOfBlock(id: string): Tone {
-  return toneOf(1 + Number.parseInt(id.slice(-4), 16))
-}
+import { blockNameOf, headTonesAt, positionsAt } from './slots-at.ts'
 
 /** The nodes' stake, by the head that each follows. Stake that has leaked away leaves a gap. */
 export default function StakeBar({ playback }: FamilyProps) {
@@ -26,6 +20,7 @@ export default function StakeBar({ playback }: FamilyProps) {
     const key = isByzantineAt(recording, node, micros) ? '' : head
     groups.set(key, [...(groups.get(key) ?? []), node])
   }
+  const tones = headTonesAt(recording, micros)
   const hasLeaked = positions.some(([node]) => leftOf(node) < 1)
   return (
     <section class="power" aria-labelledby="stake-title">
@@ -39,7 +34,7 @@ export default function StakeBar({ playback }: FamilyProps) {
         {[...groups].map(([head, nodes]) => (
           <li
             key={head}
-            class={head === '' ? 'hidden' : toneOfBlock(head)}
+            class={head === '' ? 'hidden' : tones.get(head)}
             style={{ flexGrow: 100 * nodes.reduce((sum, node) => sum + shareOf(node), 0) }}
           >
             <span
@@ -66,7 +61,7 @@ export default function StakeBar({ playback }: FamilyProps) {
                 { decimals: 0 },
               )}
             </b>
-            <small>{head === '' ? 'Byzantine' : `block ${head.slice(-4)}`}</small>
+            <small>{head === '' ? 'Byzantine' : `block ${blockNameOf(recording, head)}`}</small>
           </li>
         ))}
       </ul>

@@ -8,8 +8,10 @@ import {
 import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
 import { displayName, maxOf } from '@quorate/core/model'
 import type { LatencyRange } from '@quorate/core/simulator'
+import { exampleCoin, withCoinFile } from '../../example-coin.ts'
 import { listedProtocol } from '../../state/catalogue.ts'
 import type { Run } from '../../state/run.ts'
+import { seconds } from '../../ui/time-text.ts'
 import { useCopy } from '../../ui/use-copy.ts'
 import { VerdictMark } from '../../ui/verdict-mark.tsx'
 import { figuresOf } from './figures.ts'
@@ -18,12 +20,20 @@ import { figuresOf } from './figures.ts'
 export default function Report({ run }: { readonly run: Run }) {
   const ended = run.outcome.value
   if (!ended) return <p role="status">Finishing the run: {percentText(run.share.value)}.</p>
-  const { report, latency } = ended
+  const { report, latency, stoppedMicros } = ended
   const shown = (text: string) => displayName(listedProtocol(report.protocol), text)
+  const replay =
+    report.protocol === exampleCoin.name ? withCoinFile(report.replay) : shown(report.replay)
   return (
     <>
       <section aria-labelledby="properties-title">
         <h2 id="properties-title">At the end of the run</h2>
+        {stoppedMicros !== undefined && (
+          <p class="key">
+            This report ends at {seconds(stoppedMicros, 1)}, where the violation stops the run on
+            the command line. The lab plays on, but reports no later violation.
+          </p>
+        )}
         <ul>
           {report.properties.map((property) => (
             <Property key={property.name} property={{ ...property, name: shown(property.name) }} />
@@ -37,7 +47,7 @@ export default function Report({ run }: { readonly run: Run }) {
       </section>
       <Figures report={report} />
       {latency.length > 0 && <Latency ranges={latency} />}
-      <ReplayCommand report={{ ...report, replay: shown(report.replay) }} />
+      <ReplayCommand report={{ ...report, replay }} />
       <About report={report} />
     </>
   )

@@ -1,5 +1,6 @@
 import { nodeName } from '@quorate/core/model/roles'
 import type { RecordedProtocol } from '@quorate/core/recording'
+import { exampleCoin } from '../../example-coin.ts'
 import { fragmentOf, type Setting } from '../../setting-texts.ts'
 import { inWords } from '../../state/catalogue.ts'
 
@@ -17,7 +18,7 @@ export function faultPresetsFor(
   { name, shape }: Pick<RecordedProtocol, 'name' | 'shape'>,
   nodes: number,
 ): readonly FaultPreset[] {
-  const { at, lasts } = stakeChainTimes.get(name.split('+')[0]) ?? times[shape]
+  const { at, lasts } = fastChainTimes.get(name.split('+')[0]) ?? times[shape]
   const all = Array.from({ length: nodes }, (_, node) => node)
   const minority = Math.ceil(nodes / 2) - 1
   const sides = `${all.slice(0, minority).join()}|${all.slice(minority).join()}`
@@ -62,9 +63,10 @@ const times: {
 }
 
 /** Their runs are over long before Bitcoin's faults would begin. */
-const stakeChainTimes = new Map<string | undefined, (typeof times)['chain']>([
+const fastChainTimes = new Map<string | undefined, (typeof times)['chain']>([
   ['snowman', { at: '5s', lasts: '8s' }],
   ['praos', { at: '40s', lasts: '20s' }],
+  [exampleCoin.name, { at: '5s', lasts: '2min' }],
   ['gasper', { at: '3min', lasts: '3min' }],
 ])
 

@@ -1,4 +1,5 @@
 import type { RecordedProtocol } from '@quorate/core/recording'
+import { exampleCoin } from '../../example-coin.ts'
 import { type Setting, settingsOf } from '../../setting-texts.ts'
 
 const lightLoad: { readonly [shape in RecordedProtocol['shape']]: string } = {
@@ -29,6 +30,7 @@ export function lightLoadSettings(variant: string, shape: RecordedProtocol['shap
  * needs chaos to show up.
  */
 export function firstSettings(variant: string, shape: RecordedProtocol['shape']): Setting[] {
+  if (variant === exampleCoin.name) return [['protocol', variant], ...exampleCoin.settings]
   const rest: Setting[] = variant.includes('+')
     ? [['chaos', '']]
     : lightLoadSettings(variant, shape)

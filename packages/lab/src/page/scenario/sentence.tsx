@@ -1,5 +1,6 @@
 import type { RecordedProtocol } from '@quorate/core/recording'
 import { useState } from 'preact/hooks'
+import { exampleCoin } from '../../example-coin.ts'
 import { textOf, withSetting } from '../../setting-texts.ts'
 import { catalogue, inWords, listedProtocol } from '../../state/catalogue.ts'
 import type { Edits } from '../../state/edits.ts'
@@ -24,6 +25,7 @@ export function Sentence({ edits }: { readonly edits: Edits }) {
     <div class="sentence">
       <ProtocolWord
         name="Protocol"
+        hasCoin
         value={textOf(edits.settings.value, 'protocol') ?? ''}
         onChoose={(chosen) =>
           edits.change(firstSettings(chosen, listedProtocol(chosen)?.shape ?? 'none'))
@@ -129,16 +131,23 @@ function SeedWord(props: WordProps) {
   )
 }
 
-export function ProtocolWord({ name, value, onChoose }: WordProps & { readonly name: string }) {
+/** @param hasCoin whether to offer the example coin, which only the lab's main screen can run */
+export function ProtocolWord({
+  name,
+  value,
+  onChoose,
+  hasCoin,
+}: WordProps & { readonly name: string; readonly hasCoin?: boolean }) {
   const { protocols } = catalogue.value
   return (
     <ChoiceWord name={name} text={titleOf(value) || 'A protocol'} value={value} onChoose={onChoose}>
-      {!listedProtocol(value) && <option>{value}</option>}
+      {titleOf(value) === value && !listedProtocol(value) && <option>{value}</option>}
       {protocols.map((one) => (
         <option key={one.name} value={one.name}>
           {one.title}
         </option>
       ))}
+      {hasCoin && <option value={exampleCoin.name}>{exampleCoin.title}</option>}
       <optgroup label="With a planted bug">
         {listedProtocol(value)?.plantedBugs.map((bug) => {
           const variant = `${value.split('+')[0]}+${bug.name}`
@@ -155,6 +164,7 @@ export function ProtocolWord({ name, value, onChoose }: WordProps & { readonly n
 
 /** `raft+vote-not-persisted` as `Raft (vote not persisted)`. */
 export function titleOf(variant: string): string {
+  if (variant === exampleCoin.name) return exampleCoin.title
   const [, bug] = variant.split('+')
   const title = listedProtocol(variant)?.title
   if (!title) return variant

@@ -18,12 +18,13 @@ const blocksShown = 16
 
 export const praosPresentation: Presentation<Praos> = {
   summary,
+  blockName: (id) => nameOf({ id }),
   message: (message) => messageSummary(message as PraosMessage),
   picture: { kind: 'slots', items },
   caption,
 }
 
-const nameOf = ({ id }: Block) => id.slice(-4)
+const nameOf = ({ id }: Pick<Block, 'id'>) => id.slice(-4)
 
 function summary({ head: { block }, slot, host }: Praos): NodeSummary {
   const leads = block.height > 0 && block.slot === slot && block.issuer === host.self

@@ -15,6 +15,7 @@ import { stallCaption } from './stall.ts'
 
 export const snowmanPresentation: Presentation<Snowman> = {
   summary,
+  blockName: (id) => nameOf(id),
   message: (message) => messageSummary(message as SnowmanMessage),
   picture: { kind: 'population', items },
   caption,

@@ -1,0 +1,12 @@
+import type { DefinedProtocol } from '@quorate/core/model'
+import { registerProtocol } from '@quorate/core/user-protocols/registry'
+
+type Loader = () => Promise<{ readonly default: DefinedProtocol }>
+
+/** Vite replaces the call of `glob` by a dynamic import. A plain import would take the file into this package's build. */
+const loaders = Object.values(import.meta.glob('../../../../examples/chains/coin.ts')) as Loader[]
+
+/** Registers the example coin, and does so every time, because a user's chain may have taken its name meanwhile. */
+export async function loadCoin(): Promise<void> {
+  for (const load of loaders) registerProtocol((await load()).default)
+}
