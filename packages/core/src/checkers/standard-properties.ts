@@ -56,7 +56,7 @@ export const standardProperties = [
   { shape: 'chain', kind: 'safety', name: 'the head extends the finalised block',
     what: 'A node finalises only blocks of its own chain, in order, and never disconnects one.' },
   { shape: 'chain', kind: 'safety', name: 'receipts are true', request: 'submit',
-    what: 'The block that a reply names is on the node’s chain, and contains the transaction. If the client waited for finality, the block is also final.' },
+    what: 'The block that a reply names contains the transaction, and is on the node’s chain or was there until a reorg. If the client waited for finality, the block is also final.' },
   { shape: 'chain', kind: 'liveness', name: 'chain growth',
     what: 'The highest chain keeps growing.' },
   { shape: 'chain', kind: 'liveness', name: 'convergence',

@@ -72,6 +72,13 @@ describe("a difficulty that reads its block's timestamp", () => {
     expect([...adopted]).toEqual(expect.arrayContaining([0, 15_000]))
   })
 
+  test('is not blamed if a reorg undoes a block while its receipt waits for the disk', () => {
+    const chain = defineChain({ name: 'slow-disk' })
+    const fork = chain.worlds?.find(({ name }) => name === 'a fork') as CheckWorld
+    const result = explore(worldOptions(chain, { ...fork, disk: 'asynchronous' }))
+    expect([result.complete, result.violation]).toEqual([true, undefined])
+  })
+
   test('lets a miner that dates its blocks ahead mine at the minimum', () => {
     const policies: ChainDeclaration<never>['policies'] = {
       ahead: { timeMs: (parent, { parameters }) => parent.timeMs + 2 * parameters.intervalMs + 1 },

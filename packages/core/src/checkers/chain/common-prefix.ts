@@ -135,6 +135,21 @@ export class CommonPrefix<N extends AnyNode & { readonly activeChain: readonly s
   }
 }
 
+/** The common prefix as an invariant, which sees only the chains that these nodes have now. */
+export function commonPrefixNow(
+  nodes: ReadonlyMap<NodeId, AnyNode & { readonly activeChain: readonly string[] }>,
+  confirmations: number,
+): Pick<Violation, 'nodes' | 'message'> | undefined {
+  const longestFirst = [...nodes].sort(
+    ([, a], [, b]) => b.activeChain.length - a.activeChain.length,
+  )
+  const genesis = longestFirst[0]?.[1].activeChain[0] ?? ''
+  const checker = new CommonPrefix(0, confirmations, genesis)
+  for (const [id, node] of longestFirst) checker.restarted(id, node, { event: 0, timeMicros: 0 })
+  const { violation } = checker
+  return violation && { nodes: violation.nodes, message: violation.message }
+}
+
 /** The block of a chain at a height. */
 function at(end: ChainEnd, height: number): ChainEnd {
   let block = end

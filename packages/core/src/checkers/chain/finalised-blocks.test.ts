@@ -46,6 +46,7 @@ test.each([
   [['0 ab', '1 acd', '0 !b2', '1 !d3'], [agree]],
   [['0 abe', '1 ac', '0 !e3', '1 !c2'], [agree]],
   [['0 ab', '0 !b2', '0 x', '0 ac', '0 !c2'], [agree]],
+  [['0 ab', '1 cb', '0 !b2', '1 !b2'], [agree]],
   [['0 ab', '0 !b2', '0 acd'], [extend]],
   [['0 ab', '0 !c2'], [extend]],
   [['0 ab', '0 !b2', '0 !a1'], [extend]],

@@ -2,13 +2,21 @@ import type { Checker, Micros, Moment, NodeId, Output, Violation } from '../../m
 import { type Examined, examined } from '../../model/verdict.ts'
 import { compared } from '../compared.ts'
 import { Waits } from '../waits.ts'
-import { blockText } from './block-text.ts'
-import { follow, isChainOutput, type ReportedChain } from './reported-chain.ts'
+import {
+  addFinalBlocks,
+  type FinalBlock,
+  follow,
+  followCrash,
+  isChainOutput,
+  newChain,
+  type ReportedChain,
+} from './reported-chain.ts'
 
 interface Chain extends ReportedChain {
-  /** The events in which the node last finalised a block, and last disconnected one. */
+  /** The event in which the node last finalised a block. */
   finalisedIn: number
-  reorganisedIn: number
+  /** The node's finalised height before its latest output. */
+  finalisedBefore: number
 }
 
 /** Follows the chains of a run's correct nodes. It must see each output before the checkers that read it. */
@@ -35,13 +43,14 @@ export class Chains implements Checker {
 
   of(node: NodeId): Chain {
     while (this.#chains.length <= node)
-      this.#chains.push({ ids: [''], finalisedHeight: 0, finalisedIn: 0, reorganisedIn: -1 })
+      this.#chains.push({ ...newChain(), finalisedIn: 0, finalisedBefore: 0 })
     return this.#chains[node] as Chain
   }
 
   output(node: NodeId, output: Output, { event, timeMicros }: Moment): void {
     if (!isChainOutput(output)) return
     const chain = this.of(node)
+    chain.finalisedBefore = chain.finalisedHeight
     const flaw = follow(chain, output)
     if (flaw !== undefined) {
       const events = output.kind === 'adopted' ? [chain.finalisedIn, event] : [event]
@@ -52,7 +61,6 @@ export class Chains implements Checker {
       this.finalisedHeights[node] = Math.max(output.height, this.finalisedHeights[node] ?? 0)
       return
     }
-    if (output.disconnected > 0) chain.reorganisedIn = event
     for (const id of output.connected) {
       if (id !== this.#newest && !this.adoptedMicros.has(id)) this.adoptedMicros.set(id, timeMicros)
       this.#newest = id
@@ -64,7 +72,7 @@ export class Chains implements Checker {
   }
 
   crashed(node: NodeId): void {
-    this.of(node).finalisedHeight = 0
+    followCrash(this.of(node))
   }
 }
 
@@ -74,8 +82,7 @@ export class FinalisedBlocksAgree implements Checker {
   readonly kind = 'safety'
   violation: Violation | undefined
   readonly #chains: Chains
-  /** By height: the first block that was finalised. */
-  readonly #first = [{ id: '', node: 0, event: 0 }]
+  readonly #first: (FinalBlock & { readonly node: NodeId; readonly event: number })[] = []
 
   constructor(chains: Chains) {
     this.#chains = chains
@@ -87,21 +94,20 @@ export class FinalisedBlocksAgree implements Checker {
 
   output(node: NodeId, output: Output, { event }: Moment): void {
     if (output.kind !== 'finalised') return
-    const { ids } = this.#chains.of(node)
-    // A block identifies its ancestors, so chains that agree at one height also agree below it.
-    const common = Math.min(output.height, this.#first.length - 1)
-    const first = this.#first[common]
-    const own = ids[common]
-    if (first?.id && own !== undefined && own !== first.id) {
-      const message = `at height ${common} node ${node} finalised block ${blockText(own)}, but node ${first.node} finalised ${blockText(first.id)}`
-      this.violation ??= {
-        property: this.property,
-        message,
-        nodes: [first.node, node],
-        events: [first.event, event],
-      }
+    const chain = this.#chains.of(node)
+    const conflict = addFinalBlocks(this.#first, chain, chain.finalisedBefore, (key) => ({
+      key,
+      node,
+      event,
+    }))
+    if (!conflict) return
+    const { earlier, flaw } = conflict
+    this.violation ??= {
+      property: this.property,
+      message: `node ${node} ${flaw} by node ${earlier.node}`,
+      nodes: [earlier.node, node],
+      events: [earlier.event, event],
     }
-    for (const id of ids.slice(common + 1, output.height + 1)) this.#first.push({ id, node, event })
   }
 }
 

@@ -1,9 +1,9 @@
 import { readUtf8 } from '../../base/utf8.ts'
-import type { Awaited, Output } from '../../model/index.ts'
+import type { Output } from '../../model/index.ts'
 import { blockText } from './block-text.ts'
 
-// The rules for one node's chain, which the simulator and the model checker share. A flaw is the rest of a
-// sentence about that node.
+// The definitions of finality, which the simulator, the model checker and `chaos` share. A flaw is the rest of a
+// sentence about one node.
 
 /** A node's active chain, as its outputs describe it. */
 export interface ReportedChain {
@@ -11,6 +11,16 @@ export interface ReportedChain {
   readonly ids: string[]
   /** 0 after a crash, since the node then finalises its blocks again. */
   finalisedHeight: number
+  /** The blocks that reorgs have taken off the chain since the node started. */
+  readonly undone: string[]
+}
+
+export const newChain = (): ReportedChain => ({ ids: [''], finalisedHeight: 0, undone: [] })
+
+/** The blocks stay, because a node need not output its chain again after a restart. Bitcoin's nodes do not. */
+export function followCrash(chain: ReportedChain): void {
+  chain.finalisedHeight = 0
+  chain.undone.length = 0
 }
 
 export type ChainOutput = Extract<Output, { readonly kind: 'adopted' | 'finalised' }>
@@ -18,7 +28,7 @@ export type ChainOutput = Extract<Output, { readonly kind: 'adopted' | 'finalise
 export const isChainOutput = (output: Output): output is ChainOutput =>
   output.kind === 'adopted' || output.kind === 'finalised'
 
-/** Updates the chain. Returns the flaw if the head no longer extends the finalised block. */
+/** Updates the chain. The definition of `the head extends the finalised block` is that this returns no flaw. */
 export function follow(chain: ReportedChain, output: ChainOutput): string | undefined {
   const { ids, finalisedHeight } = chain
   const { height } = output
@@ -32,42 +42,45 @@ export function follow(chain: ReportedChain, output: ChainOutput): string | unde
     return `finalised block ${blockText(output.block)} of height ${height}, ${why}`
   }
   const fork = height - output.connected.length
-  const undone = finalisedHeight > Math.max(0, fork) ? (ids[finalisedHeight] ?? '') : undefined
+  const lost = finalisedHeight > Math.max(0, fork) ? (ids[finalisedHeight] ?? '') : undefined
+  if (output.disconnected > 0)
+    for (const id of ids.slice(Math.max(0, fork) + 1)) chain.undone.push(id)
   if (ids.length !== fork + 1) ids.length = Math.max(0, fork + 1)
   for (const id of output.connected) ids.push(id)
-  if (undone === undefined) return undefined
-  return `disconnected block ${blockText(undone)} of height ${finalisedHeight}, which it had finalised`
+  if (lost === undefined) return undefined
+  return `disconnected block ${blockText(lost)} of height ${finalisedHeight}, which it had finalised`
 }
 
-/** A reply to a transaction, and what an engine knows about the blocks that it may name. */
-export interface Receipt {
-  readonly result: Uint8Array
-  readonly awaits: Awaited
-  /** Whether a block with this id has been on a chain. */
-  isBlock(id: string): boolean
-  /** False if the block is known not to have the transaction, for example because it is older. */
-  mayHaveIt(id: string): boolean
-  /** A reply can wait for the disk, and a reorg can undo its block meanwhile. */
-  readonly mayBeUndone: boolean
+/** The first block that any node finalised at a height. */
+export interface FinalBlock {
+  readonly key: string
 }
 
-export function receiptFlaw(
+/**
+ * The definition of `finalised blocks agree`. Call it after `follow` for a `finalised` output.
+ * @param first by height. It gets an entry for each block that no node had finalised yet.
+ * @param comparedHeight the node's finalised height before this output
+ * @returns the earlier final block that conflicts with the node's, and the flaw
+ */
+export function addFinalBlocks<Entry extends FinalBlock>(
+  first: (Entry | undefined)[],
   { ids, finalisedHeight }: ReportedChain,
-  receipt: Receipt,
-): string | undefined {
-  const isFinal = receipt.awaits === 'final'
-  const highest = isFinal ? finalisedHeight : ids.length - 1
-  const id = blockNamedBy(receipt.result)
-  if (!receipt.isBlock(id)) {
-    if (ids.findLast((one, height) => height > 0 && height <= highest && receipt.mayHaveIt(one)))
-      return undefined
-    return `answered a client before any ${isFinal ? 'final ' : ''}block of its chain had the transaction`
+  comparedHeight: number,
+  entryOf: (id: string) => Entry,
+): { readonly earlier: Entry; readonly flaw: string } | undefined {
+  const highest = Math.min(finalisedHeight, ids.length - 1)
+  const shared = Math.max(0, Math.min(highest, first.length - 1))
+  for (let height = shared + 1; height <= highest; height += 1) {
+    const id = ids[height]
+    if (id) first[height] = entryOf(id)
   }
-  const told = `told a client that its transaction is in block ${blockText(id)}`
-  if (!receipt.mayHaveIt(id)) return `${told}, which does not have it`
-  if (ids.lastIndexOf(id, highest) > 0) return undefined
-  if (isFinal) return `${told}, which is not final`
-  return receipt.mayBeUndone ? undefined : `${told}, which is not on its chain`
+  for (let height = shared; height >= Math.min(shared, comparedHeight + 1); height -= 1) {
+    const [earlier, own] = [first[height], ids[height]]
+    if (!earlier || !own || own === earlier.key) continue
+    const flaw = `finalised block ${blockText(own)} at height ${height}, but ${blockText(earlier.key)} was finalised earlier`
+    return { earlier, flaw }
+  }
+  return undefined
 }
 
 /** A receipt is the id of a block, in UTF-8. Empty for any other bytes. */

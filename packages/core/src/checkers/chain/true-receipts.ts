@@ -1,6 +1,8 @@
+import { toHex } from '../../base/hex.ts'
 import type {
   AnyNode,
   Checker,
+  Micros,
   Moment,
   NodeId,
   Outcome,
@@ -11,12 +13,12 @@ import type {
 import { type Examined, examined } from '../../model/verdict.ts'
 import { type Meaning, meaningOf } from '../request-meaning.ts'
 import type { Chains } from './finalised-blocks.ts'
-import { blockNamedBy, receiptFlaw } from './reported-chain.ts'
+import { judgeReceipt } from './judge-receipt.ts'
 
-/** A request, and when it first reached a node. */
-type Submitted = Meaning & Moment
+/** A request, and when its transaction first reached a node. */
+type Submitted = Meaning & { readonly sinceMicros: Micros }
 
-/** A reply names a block that has the client's transaction, and is final if the client awaited that. */
+/** Checks each reply of a simulation with `judgeReceipt`. */
 export class TrueReceipts implements Checker {
   readonly property = 'receipts are true'
   readonly kind = 'safety'
@@ -24,6 +26,8 @@ export class TrueReceipts implements Checker {
   readonly #protocol: Protocol
   readonly #chains: Chains
   readonly #submitted = new Map<string, Submitted>()
+  /** By transaction. One that is submitted again may be in a block already. */
+  readonly #sinceMicros = new Map<string, Micros>()
   /** By node. They are checked after its step, since it may reply before it outputs the block. */
   readonly #replies = new Map<NodeId, [Submitted, Uint8Array][]>()
   #receipts = 0
@@ -39,8 +43,12 @@ export class TrueReceipts implements Checker {
 
   proposed(_id: NodeId, command: unknown, { client, sequence }: RequestId, moment: Moment): void {
     const key = `${client} ${sequence}`
-    if (!this.#submitted.has(key))
-      this.#submitted.set(key, { ...meaningOf(this.#protocol, command), ...moment })
+    if (this.#submitted.has(key)) return
+    const meaning = meaningOf(this.#protocol, command)
+    const transaction = toHex(meaning.body)
+    const sinceMicros = this.#sinceMicros.get(transaction) ?? moment.timeMicros
+    this.#sinceMicros.set(transaction, sinceMicros)
+    this.#submitted.set(key, { ...meaning, sinceMicros })
   }
 
   replied(id: NodeId, { client, sequence }: RequestId, outcome: Outcome): void {
@@ -65,30 +73,20 @@ export class TrueReceipts implements Checker {
     this.#replies.delete(id)
   }
 
-  #flawOf(
-    id: NodeId,
-    node: AnyNode,
-    { kind, body, event, timeMicros }: Submitted,
-    result: Uint8Array,
-  ) {
+  #flawOf(id: NodeId, node: AnyNode, { kind, body, sinceMicros }: Submitted, result: Uint8Array) {
     if (kind !== 'included' && kind !== 'final') return undefined
-    const protocol = this.#protocol
     const { adoptedMicros, finalisedHeights } = this.#chains
-    const chain = this.#chains.of(id)
-    // A chain may answer with something else, but not once it has named a block.
-    const isBlock = (block: string) =>
-      protocol.hasTransaction !== undefined || this.#receipts > 0 || adoptedMicros.has(block)
-    if (isBlock(blockNamedBy(result))) this.#receipts++
-    // With proof of work, a chain may go by depth alone and never output `finalised`.
-    const finalises = protocol.family !== 'proof-of-work' || finalisedHeights.length > 0
-    return receiptFlaw(chain, {
-      result,
-      awaits: finalises ? kind : 'included',
-      isBlock,
-      mayHaveIt: (block) =>
-        protocol.hasTransaction?.(node, block, body) ??
-        (adoptedMicros.get(block) ?? 0) >= timeMicros,
-      mayBeUndone: chain.reorganisedIn >= event,
-    })
+    const { namesBlock, flaw } = judgeReceipt(
+      this.#protocol,
+      { transaction: body, awaits: kind, result, node, chain: this.#chains.of(id) },
+      {
+        hasNamedBlock: this.#receipts > 0,
+        hasFinalised: finalisedHeights.length > 0,
+        isOtherNodesBlock: (block) => adoptedMicros.has(block),
+        isOlder: (block) => (adoptedMicros.get(block) ?? Number.POSITIVE_INFINITY) < sinceMicros,
+      },
+    )
+    if (namesBlock) this.#receipts++
+    return flaw
   }
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../base/random.ts'
-import type { CheckWorld, Protocol } from '../../model/index.ts'
+import { utf8Bytes } from '../../base/utf8.ts'
+import type { CheckWorld, Protocol, RequestId } from '../../model/index.ts'
 import { catalogue } from '../../protocols/index.ts'
 import { ClusterSizes } from '../../system-model/cluster-sizes.ts'
 import { defineProtocol, type ProtocolDeclaration } from '../../user-protocols/index.ts'
@@ -75,6 +76,17 @@ describe('the small worlds', () => {
     })
     const { violation } = explore(worldOptions(protocol, protocol.worlds?.[1] as CheckWorld))
     expect(violation?.message).toContain('which does not have it')
+  })
+
+  test('a receipt must not name a block that the node has never adopted', () => {
+    class Inventive extends MinedChain {
+      override propose(_: unknown, request: RequestId): void {
+        this.host.reply(request, { kind: 'done', result: utf8Bytes('elsewhere') })
+      }
+    }
+    const protocol = chain({ node: Inventive, hasTransaction: () => true })
+    const { violation } = explore(worldOptions(protocol, protocol.worlds?.[1] as CheckWorld))
+    expect(violation?.message).toContain('which is not on its chain')
   })
 })
 

@@ -1,11 +1,13 @@
-import { blockText } from '../../checkers/chain/block-text.ts'
+import { judgeReceipt } from '../../checkers/chain/judge-receipt.ts'
 import {
-  blockNamedBy,
+  addFinalBlocks,
   type ChainOutput,
+  type FinalBlock,
   follow,
+  followCrash,
   isChainOutput,
+  newChain,
   type ReportedChain,
-  receiptFlaw,
 } from '../../checkers/chain/reported-chain.ts'
 import { compared } from '../../checkers/compared.ts'
 import { equalBytes, type NodeId, type Protocol, type RequestId } from '../../model/index.ts'
@@ -21,17 +23,13 @@ interface NodeChain extends ReportedChain {
   receipts: number
 }
 
-interface FinalBlock {
-  readonly key: string
-}
-
 /** Recorded in place of a violation of finality, where that is assumed. */
 const brokenAssumption = 'assumption'
 
 /** Blocks differ in difficulty, but no single one outweighs this many. */
 const minBlocksAboveOne = 3
 
-/** The safety properties of chains. */
+/** The safety properties of chains, as `checkers/chain` defines them. */
 export function chainOutputsHistory(
   protocol: Protocol,
   requests: readonly Operation[],
@@ -85,34 +83,25 @@ function checkedOutputs(
     observes: ({ outputs, invoked, replies }) =>
       outputs.some(isChainOutput) || invoked !== undefined || replies.length > 0,
     update({ first, byNode }, step, fail) {
-      // Bitcoin's nodes do not output their chain again after a restart.
-      if (step.isCrash && !mines) byNode[step.node] = undefined
-      const { ids = [''], finalisedHeight = 0, older = {}, receipts = 0 } = byNode[step.node] ?? {}
-      const chain = {
-        ids: [...ids],
-        finalisedHeight: step.isCrash ? 0 : finalisedHeight,
-        older: { ...older },
-        receipts,
-      }
+      const before = byNode[step.node] ?? { ...newChain(), older: {}, receipts: 0 }
+      const { ids, undone, older } = before
+      const chain = { ...before, ids: [...ids], undone: [...undone], older: { ...older } }
+      if (step.isCrash) followCrash(chain)
+      const failFinality = (property: string, flaw: string, isExcused: boolean) =>
+        fail(assumesFinality && isExcused ? brokenAssumption : property, flaw + note)
       for (const output of step.outputs.filter(isChainOutput)) {
+        const { finalisedHeight } = chain
         const flaw = follow(chain, output)
-        const isExcused = assumesFinality && mayBeHeavier(output, mines)
         if (flaw !== undefined)
-          fail(isExcused ? brokenAssumption : 'the head extends the finalised block', flaw + note)
-        for (const [height, key] of chain.ids.slice(0, chain.finalisedHeight + 1).entries()) {
-          if (output.kind !== 'finalised' || !key || height === 0) continue
-          const known = first[height]?.key ?? key
-          first[height] = { key: known }
-          if (known !== key)
-            fail(
-              assumesFinality ? brokenAssumption : 'finalised blocks agree',
-              `finalised block ${blockText(key)} at height ${height}, but ${blockText(known)} was finalised earlier${note}`,
-            )
-        }
+          failFinality('the head extends the finalised block', flaw, mayBeHeavier(output, mines))
+        const conflict =
+          output.kind === 'finalised' &&
+          addFinalBlocks(first, chain, finalisedHeight, (key) => ({ key }))
+        if (conflict) failFinality('finalised blocks agree', conflict.flaw, true)
       }
-      checkReceipts(chain, ids, step, requests, protocol, fail)
-      const isBlank = chain.ids.length === 1 && chain.finalisedHeight === 0
-      byNode[step.node] = isBlank ? undefined : chain
+      noteOlderBlocks(chain, before, step, requests)
+      checkReceipts(chain, step, requests, protocol, fail)
+      byNode[step.node] = reduced(chain, step, requests, protocol)
     },
   })
 }
@@ -123,42 +112,73 @@ function mayBeHeavier(output: ChainOutput, mines: boolean): boolean {
   return !mines || output.connected.length > 1 || output.disconnected < minBlocksAboveOne
 }
 
+const indexOf = (requests: readonly Operation[], id: RequestId) =>
+  requests.findIndex(({ request }) => sameRequest(request, id))
+
 /** @param before the node's chain before the step */
-function checkReceipts(
+function noteOlderBlocks(
   chain: NodeChain,
-  before: readonly string[],
-  { invoked, replies, stateAfter }: Observation,
+  before: ReportedChain,
+  { invoked }: Observation,
   requests: readonly Operation[],
-  protocol: Protocol,
-  fail: Fail,
 ): void {
-  const indexOf = (id: RequestId) => requests.findIndex(({ request }) => sameRequest(request, id))
-  const sent = invoked && requests[indexOf(invoked)]
+  const index = invoked ? indexOf(requests, invoked) : -1
+  const sent = requests[index]
   // A transaction that is sent twice may be in a block already.
   if (
     sent &&
     sent.kind !== 'other' &&
     requests.filter(({ body }) => equalBytes(body, sent.body)).length === 1
   )
-    chain.older[indexOf(sent.request)] = before
+    chain.older[index] ??= before.ids
+}
+
+function checkReceipts(
+  chain: NodeChain,
+  { replies, stateAfter }: Observation,
+  requests: readonly Operation[],
+  protocol: Protocol,
+  fail: Fail,
+): void {
   for (const { request, outcome } of replies) {
-    const index = indexOf(request)
-    const kind = requests[index]?.kind
-    if (outcome.kind !== 'done' || (kind !== 'included' && kind !== 'final')) continue
-    const isBlock = (id: string) => chain.ids.indexOf(id) > 0
-    // With proof of work, a chain may go by depth alone and never output `finalised`.
-    const awaits =
-      protocol.family === 'proof-of-work' && chain.finalisedHeight === 0 ? 'included' : kind
-    if (awaits === kind && isBlock(blockNamedBy(outcome.result))) chain.receipts |= 1 << index
-    const [node, { body }] = [stateAfter?.(), requests[index] as Operation]
-    const flaw = receiptFlaw(chain, {
-      result: outcome.result,
-      awaits,
-      isBlock,
-      mayHaveIt: (id) =>
-        (node && protocol.hasTransaction?.(node, id, body)) ?? !chain.older[index]?.includes(id),
-      mayBeUndone: true,
-    })
+    const index = indexOf(requests, request)
+    const { kind, body } = requests[index] ?? {}
+    if (outcome.kind !== 'done' || !body || (kind !== 'included' && kind !== 'final')) continue
+    // The steps of different nodes must commute, so the evidence is only that of this node.
+    const { namesBlock, flaw } = judgeReceipt(
+      protocol,
+      { transaction: body, awaits: kind, result: outcome.result, node: stateAfter?.(), chain },
+      {
+        hasNamedBlock: chain.receipts !== 0,
+        hasFinalised: chain.finalisedHeight > 0,
+        isOtherNodesBlock: () => false,
+        isOlder: (id) => chain.older[index]?.includes(id) ?? false,
+      },
+    )
+    if (namesBlock) chain.receipts |= 1 << index
     if (flaw !== undefined) fail('receipts are true', flaw)
   }
+}
+
+/** Forgets what no later check needs, so that fewer states differ. */
+function reduced(
+  chain: NodeChain,
+  { stateAfter }: Observation,
+  requests: readonly Operation[],
+  { hasTransaction }: Protocol,
+): NodeChain | undefined {
+  if (chain.ids.length === 1 && chain.finalisedHeight === 0 && chain.undone.length === 0)
+    return undefined
+  if (chain.undone.length === 0) return chain
+  const node = stateAfter?.()
+  const mayGetReceipt = (id: string) =>
+    requests.some(
+      ({ kind, body }, index) =>
+        kind !== 'other' &&
+        ((node && hasTransaction?.(node, id, body)) ?? !chain.older[index]?.includes(id)),
+    )
+  const undone = [...new Set(chain.undone)].filter(
+    (id) => !chain.ids.includes(id) && mayGetReceipt(id),
+  )
+  return { ...chain, undone: undone.sort() }
 }

@@ -1,7 +1,6 @@
-import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
 import { blockText } from '../../../checkers/chain/block-text.ts'
-import { CommonPrefix } from '../../../checkers/chain/common-prefix.ts'
-import type { Checker, CheckerContext, Invariant, NodeId } from '../../../model/index.ts'
+import { CommonPrefix, commonPrefixNow } from '../../../checkers/chain/common-prefix.ts'
+import type { Checker, CheckerContext, Invariant } from '../../../model/index.ts'
 import type { NakamotoParameters } from '../nakamoto.parameters.ts'
 import { Nakamoto } from '../nakamoto.ts'
 import { BlockValidity } from './block-validity.ts'
@@ -61,22 +60,8 @@ function ofEachNode(
 const commonPrefix: Invariant<Nakamoto> = {
   property: 'common prefix',
   broken(nodes) {
-    // By height: the block that some node has with enough confirmations.
-    const final = new Map<number, { readonly id: Identifier; readonly node: NodeId }>()
-    for (const [node, { activeChain, parameters }] of nodes) {
-      for (let height = 0; height <= activeChain.length - parameters.confirmations; height += 1) {
-        final.set(height, { id: activeChain[height] as Identifier, node })
-      }
-    }
-    for (const [node, { activeChain }] of nodes) {
-      for (const [height, id] of activeChain.entries()) {
-        const other = final.get(height)
-        if (other === undefined || other.id === id) continue
-        const message = `at height ${height} one has ${blockText(other.id)} as final, the other ${blockText(id)}`
-        return { nodes: [other.node, node], message }
-      }
-    }
-    return undefined
+    const [first] = nodes.values()
+    return first && commonPrefixNow(nodes, first.parameters.confirmations)
   },
 }
 
