@@ -15,7 +15,8 @@
  *
  * The part `mutants` checks a seeded sample of Stryker's mutants of correct protocols. A third of it comes from the
  * log with snapshots and the two chains, and the rest from the fixed versions. A mutant is harmful if plain check
- * finds a violation, or if a larger budget of chaos and deep search finds one that the unmutated protocol lacks.
+ * finds a violation, or if a larger budget of chaos and deep search finds one. The part fails if an unmutated protocol
+ * violates anything.
  *
  *   --sample-seed S     1 is the sample to tune on. Never tune on the default, 2
  *   --count N           the size of the sample (default: 60)

@@ -49,10 +49,7 @@ function abortedAfter(budgetSeconds: number): AbortSignal {
   return controller.signal
 }
 
-/**
- * A sweep without shrinking and coverage, which would take most of the budget. It goes on after a violation,
- * since the unmutated subject may violate that property too.
- */
+/** A sweep without shrinking and coverage, which would take most of the budget. */
 async function chaos(task: Task): Promise<Findings> {
   const { file, budgetSeconds = 0, suspects } = task
   const seconds = stopwatch()
@@ -61,14 +58,10 @@ async function chaos(task: Task): Promise<Findings> {
   const firstSeeds = new Set(suspects?.flatMap(({ seed }) => seed ?? []))
   const rows: RunRow[] = []
   const violations = () => violationsIn(rows, ratesOf(rateBounds, rows))
-  const showsAllSuspects = () => {
-    const shown = violations().map(({ property }) => property)
-    return suspects?.every(({ property }) => shown.includes(property))
-  }
   for (const seed of seedsAfter(firstSeeds)) {
     const row = sweepRun(rows.length, chaosScenario(task, shape === 'log', seed))
     rows.push(row)
-    if (seconds() >= budgetSeconds || (row.violated && showsAllSuspects())) break
+    if (seconds() >= budgetSeconds || (row.violated && violations().length > 0)) break
   }
   return { violations: violations(), isAborted: false }
 }

@@ -40,7 +40,8 @@ export async function measureMutants(options: MutantsOptions): Promise<void> {
   }
   await Promise.all(Array.from({ length: jobs }, work))
   console.log(summaryLines(outcomes).join('\n'))
-  if (outcomes.some(({ kind }) => kind === 'crashed')) process.exitCode = 1
+  if (outcomes.some(({ kind }) => kind === 'crashed' || kind === 'false alarm'))
+    process.exitCode = 1
 }
 
 async function drawSample(count: number, seed: number): Promise<DrawnMutant[]> {

@@ -1,14 +1,23 @@
 import { join } from 'node:path'
 import { runTask } from './run-task.ts'
 import { bugsFolder, type Subject } from './subjects.ts'
-import type { Task } from './task.ts'
+import type { Task, Violation } from './task.ts'
 
 export interface Outcome {
   /**
    * `found` and `missed` are the harmful mutants: plain check showed a violation, or only the larger budget did.
-   * `unjudged` ones were not found, and got no larger budget.
+   * `unjudged` ones were not found, and got no larger budget. A `false alarm` is a violation in the unmutated
+   * subject, which is correct.
    */
-  readonly kind: 'found' | 'missed' | 'undetected' | 'unjudged' | 'invalid' | 'killed' | 'crashed'
+  readonly kind:
+    | 'found'
+    | 'missed'
+    | 'undetected'
+    | 'unjudged'
+    | 'invalid'
+    | 'killed'
+    | 'crashed'
+    | 'false alarm'
   /** The processor time of plain check. */
   readonly seconds: number
   readonly because: string
@@ -55,7 +64,8 @@ async function withLargerBudget(
   const notes: string[] = []
   for (const [engine, share] of shares) {
     const result = await tryEngine(engine, file, subject, share * seconds)
-    if (result.kind === 'missed') return { ...result, because: `${engine}: ${result.because}` }
+    if (result.kind === 'missed' || result.kind === 'false alarm')
+      return { ...result, because: `${engine}: ${result.because}` }
     // The deep search refuses some correct subjects too, which says nothing about the mutant.
     if (result.kind === 'killed' || result.kind === 'crashed') kind = result.kind
     if (result.because) notes.push(`${engine}: ${result.because}`)
@@ -63,7 +73,7 @@ async function withLargerBudget(
   return { kind, because: notes.join('; ') }
 }
 
-/** A violation counts only if the same engine, with twice the time, cannot show it in the unmutated subject. */
+/** After a violation, the same engine tries the unmutated subject, with twice the time. */
 async function tryEngine(
   engine: Task['engine'],
   file: string,
@@ -73,16 +83,19 @@ async function tryEngine(
   const result = await runTask(taskOf(engine, file, subject, seconds))
   if (result.kind !== 'ended') return result
   const suspects = result.violations
-  if (suspects.length === 0) return { kind: 'undetected', because: '' }
+  const [harm] = suspects
+  if (!harm) return { kind: 'undetected', because: '' }
   const unmutated = taskOf(engine, join(bugsFolder, subject.path), subject, 2 * seconds)
   const baseline = await runTask({ ...unmutated, suspects })
   if (baseline.kind !== 'ended')
     return { kind: 'crashed', because: `the unmutated subject: ${baseline.because}` }
-  const excused = baseline.violations.map(({ property }) => property)
-  const harm = suspects.find(({ property }) => !excused.includes(property))
-  if (!harm)
-    return { kind: 'undetected', because: `unmutated, it also violates ${excused.join(', ')}` }
-  return { kind: 'missed', because: `${harm.seed ? `seed ${harm.seed}: ` : ''}${harm.because}` }
+  const [alarm] = baseline.violations
+  if (alarm) return { kind: 'false alarm', because: `the unmutated subject: ${textOf(alarm)}` }
+  return { kind: 'missed', because: textOf(harm) }
+}
+
+function textOf({ seed, because }: Violation): string {
+  return `${seed ? `seed ${seed}: ` : ''}${because}`
 }
 
 function taskOf(

@@ -10,7 +10,7 @@ export function mutantLine(mutant: DrawnMutant, { kind, seconds, because }: Outc
     id,
     `${subject.name}.ts:${line}`.padEnd(34),
     `${abridged(original, 40)} → ${abridged(replacement, 40)}`.padEnd(60),
-    kind.padEnd(10),
+    kind.padEnd(11),
     secondsText(seconds * 1e6, { decimals: 1 }).padStart(7),
     abridged(because, 160),
   ].join('  ')
@@ -39,6 +39,8 @@ export function summaryLines(outcomes: readonly Outcome[]): string[] {
   ]
   if (count('unjudged') > 0) rows.push(['not found, and perhaps harmful', count('unjudged')])
   if (count('crashed') > 0) rows.push(['crashed Quorate or the benchmark', count('crashed')])
+  if (count('false alarm') > 0)
+    rows.push(['violations in an unmutated subject', count('false alarm')])
   return rows.map(([name, value]) => `${name.padEnd(48)} ${value}`)
 }
 

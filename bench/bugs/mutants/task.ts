@@ -8,7 +8,7 @@ export interface Task extends Pick<Subject, 'parameters' | 'counts'> {
   readonly budgetSeconds: number | undefined
   /** The process is killed after this time. */
   readonly maxSeconds: number
-  /** A mutant's violations, which this task tries to show in the unmutated subject. */
+  /** A mutant's violations, whose seeds this task tries first on the unmutated subject. */
   readonly suspects?: readonly Violation[]
 }
 
