@@ -161,10 +161,13 @@ export function lastEntryOf(protocol: Protocol, node: AnyNode): EntryId | undefi
   return log && { index: log.snapshotIndex + log.entries.length, term: log.lastTerm }
 }
 
-/** A node that only replays records, for which it needs nothing of a host but its number. */
+/** A node that only replays records, for which it needs nothing of a host but its number and a cache. */
 export function replayingNode(protocol: Protocol, self: NodeId): AnyNode {
   const parameters = parameterValues(protocol.node.schema.parameters, {})
-  return new protocol.node({ self, nodes: [self], peers: [] } as never, parameters as never)
+  return new protocol.node(
+    { self, nodes: [self], peers: [], arena: new Map() } as never,
+    parameters as never,
+  )
 }
 
 /** Fills a new node's durable fields from the log in a directory. */
