@@ -1,5 +1,5 @@
 import { isTiny } from '../../size.ts'
-import { type Budgets, type Outcome, outcomeOf } from './outcome.ts'
+import { type Budgets, falseAlarmIn, type Outcome, outcomeOf } from './outcome.ts'
 import { mutantLine, summaryLines } from './report.ts'
 import { ResultsFile } from './results-file.ts'
 import { type DrawnMutant, drawMutants, mutantsFolder, writeMutant } from './sample.ts'
@@ -25,6 +25,7 @@ export async function measureMutants(options: MutantsOptions): Promise<void> {
   const sample = (await drawSample(count, seed)).filter(
     ({ subject, id }) => isWanted(subject.name) || isWanted(id),
   )
+  await checkUnmutated(sample, budgets)
   const results = isTiny ? undefined : new ResultsFile(options.results, budgets)
   const outcomes: Outcome[] = []
   const queue = sample.values()
@@ -42,6 +43,16 @@ export async function measureMutants(options: MutantsOptions): Promise<void> {
   console.log(summaryLines(outcomes).join('\n'))
   if (outcomes.some(({ kind }) => kind === 'crashed' || kind === 'false alarm'))
     process.exitCode = 1
+}
+
+/** A false alarm would count every mutant of its subject as found. The part `fixed` checks the other subjects. */
+async function checkUnmutated(sample: readonly DrawnMutant[], budgets: Budgets): Promise<void> {
+  for (const subject of logAndChains()) {
+    if (!sample.some(({ path }) => path === subject.path)) continue
+    const alarm = await falseAlarmIn(subject, budgets)
+    console.log(`${subject.name}.ts, unmutated: ${alarm ?? 'no violation was found'}`)
+    if (alarm !== undefined) process.exitCode = 1
+  }
 }
 
 async function drawSample(count: number, seed: number): Promise<DrawnMutant[]> {

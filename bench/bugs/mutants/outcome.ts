@@ -55,6 +55,15 @@ export async function outcomeOf(
   return { ...(await withLargerBudget(file, subject, largerSeconds)), seconds }
 }
 
+/** The violation that plain check or the larger budget finds in a subject without a mutation. */
+export async function falseAlarmIn(
+  subject: Subject,
+  budgets: Budgets,
+): Promise<string | undefined> {
+  const { kind, because } = await outcomeOf(join(bugsFolder, subject.path), subject, budgets)
+  return kind === 'found' || kind === 'missed' || kind === 'false alarm' ? because : undefined
+}
+
 async function withLargerBudget(
   file: string,
   subject: Subject,
