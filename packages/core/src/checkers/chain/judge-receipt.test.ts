@@ -17,12 +17,16 @@ function flawsOf({ reply, has, awaits = 'included' }: Case) {
   const declarations = [{ hasTransaction: (_: unknown, id: string) => has.includes(id) }, {}]
   return declarations.map(
     (members) =>
-      judgeReceipt({ family: 'proof-of-work', ...members } as Protocol, receipt as never, {
-        hasNamedBlock: false,
-        hasFinalised: true,
-        isOtherNodesBlock: (id) => id === 'x',
-        isOlder: (id) => !has.includes(id),
-      }).flaw,
+      judgeReceipt(
+        { family: 'proof-of-work', ...members } as unknown as Protocol,
+        receipt as never,
+        {
+          hasNamedBlock: false,
+          hasFinalised: true,
+          isOtherNodesBlock: (id) => id === 'x',
+          isOlder: (id) => !has.includes(id),
+        },
+      ).flaw,
   )
 }
 
