@@ -140,12 +140,11 @@ export function commonPrefixNow(
   nodes: ReadonlyMap<NodeId, AnyNode & { readonly activeChain: readonly string[] }>,
   confirmations: number,
 ): Pick<Violation, 'nodes' | 'message'> | undefined {
-  const longestFirst = [...nodes].sort(
-    ([, a], [, b]) => b.activeChain.length - a.activeChain.length,
-  )
-  const genesis = longestFirst[0]?.[1].activeChain[0] ?? ''
+  // The chain with the most blocks has the most final ones, so the others are compared with it.
+  const byLength = [...nodes].sort(([, a], [, b]) => b.activeChain.length - a.activeChain.length)
+  const genesis = byLength[0]?.[1].activeChain[0] ?? ''
   const checker = new CommonPrefix(0, confirmations, genesis)
-  for (const [id, node] of longestFirst) checker.restarted(id, node, { event: 0, timeMicros: 0 })
+  for (const [id, node] of byLength) checker.restarted(id, node, { event: 0, timeMicros: 0 })
   const { violation } = checker
   return violation && { nodes: violation.nodes, message: violation.message }
 }
