@@ -1,7 +1,12 @@
-/** What a block of 100 payments costs one node of a chain with a state, at two heights and with two sizes of state. */
+/**
+ * What a block of 100 payments costs one node of a chain with a state: at two heights, with two sizes of state, and with
+ * a full mempool, which the node applies again at each new head.
+ */
 
 import { defineChain } from '@quorate/core'
+import { utf8Bytes } from '@quorate/core/base/utf8'
 import { Random } from '@quorate/core/model'
+import { chainParameters } from '@quorate/core/protocols/chains/chain-node'
 import { genesisBlock } from '@quorate/core/user-chains/messages'
 import { inColumns } from '@quorate/engines/output/text-layout'
 import { LoneNode } from '../packages/core/src/user-chains/state/testing/lone-node.ts'
@@ -11,9 +16,12 @@ const paymentsPerBlock = 100
 const lowHeight = sized(200, 10)
 const measuredBlocks = lowHeight / 2
 
-function coinWith(accounts: number) {
+const defaultMempool = chainParameters.maxMempoolTransactions
+
+function coinWith(accounts: number, mempool: number = defaultMempool.initial) {
   return defineChain({
     name: 'measured-coin',
+    parameters: { maxMempoolTransactions: { ...defaultMempool, initial: mempool } },
     state: Object.fromEntries(Array.from({ length: accounts }, (_, i) => [`account${i}`, 1e9])),
     apply(state, transaction) {
       const [from = '', to = ''] = transaction.split(' ')
@@ -73,3 +81,27 @@ function rowFor(accounts: number): string[] {
 const timeColumns = heights.flatMap((height) => [`p10 at height ${height}`, 'p50'])
 const rows = sized([0, 1_000, 100_000], [0, 10]).map(rowFor)
 console.log(inColumns([['accounts', ...timeColumns, 'memory per block'], ...rows]))
+
+/** The median processor time of five new heads. Each takes the oldest payments, and the mempool is then filled again. */
+function mempoolRow(size: number): string[] {
+  const lone = new LoneNode(coinWith(1_000, size))
+  const random = new Random(1)
+  const sent: string[] = []
+  let block = genesisBlock
+  const timesMs = Array.from({ length: 5 }, (_, i) => {
+    while (lone.node.mempool.size < size) {
+      sent.push(`account${random.below(1_000)} account${random.below(1_000)} #${sent.length}`)
+      lone.node.admit(utf8Bytes(sent.at(-1) as string))
+    }
+    block = lone.blockOn(block, sent.slice(i * paymentsPerBlock, (i + 1) * paymentsPerBlock))
+    const before = process.cpuUsage()
+    if (!lone.deliver(block)) throw new Error(lone.warnings.join())
+    const { user, system } = process.cpuUsage(before)
+    return (user + system) / 1_000
+  })
+  return [`${size}`, `${timesMs.sort((left, right) => left - right)[2]?.toFixed(0)} ms`]
+}
+
+const fullMempool = sized(defaultMempool.initial, 2 * paymentsPerBlock)
+const mempoolRows = [fullMempool, 10 * fullMempool].map(mempoolRow)
+console.log(`\n${inColumns([['mempool', 'processor time of a new head'], ...mempoolRows])}`)

@@ -21,6 +21,7 @@ describe.runIf(process.platform === 'linux')('the watchdog (needs Linux)', () =>
     'test, in a later seed',
     'up',
     'check() of an object',
+    'run() of a coin',
   ] as const)('names an endless loop: %s', (name) => expectLoopNamed(name))
 
   test.each(['loop of promises', 'loop of ticks', 'loop through the host'] as const)(

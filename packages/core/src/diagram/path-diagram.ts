@@ -40,7 +40,7 @@ export interface DrawnPath {
   readonly beyondBounds?: number
   /** The type in which the results of replies are encoded, if the protocol declares one. */
   readonly result?: Type<unknown>
-  /** By default, `pathWording`. */
+  /** @internal By default, `pathWording`. */
   readonly wording?: Wording
   /** Describes the current state in one sentence, which is shown whenever it changes. */
   readonly narrate?: (nodes: ReadonlyMap<NodeId, AnyNode>) => string

@@ -73,6 +73,9 @@ export function faultyProject(): string {
     'chain.mjs': `import { defineChain } from 'quorate'
       ${fromMistake}
       export default defineChain({ name: 'mine', difficulty: (parent) => (mistake('rule'), parent.difficulty) })`,
+    'coin.mjs': `import { defineChain } from 'quorate'
+      ${fromMistake}
+      export default defineChain({ name: 'mine', apply: (_, text) => void (text.startsWith('tx ') && mistake('apply')) })`,
     'model.mjs': `${fromMistake}
       mistake('load')
       export default { initial: 0, step: (state) => (mistake('model'), state) }`,

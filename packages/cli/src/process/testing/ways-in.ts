@@ -107,6 +107,8 @@ export const waysIn = {
     onlyInThread: true,
   },
   'incentives()': { call: "incentives('./chain.mjs', options)", place: 'rule', onlyInThread: true },
+  // The error is printed only if the trial of the rule has given the console back.
+  'run() of a coin': { call: "run({ protocol: './coin.mjs' }, options)", place: 'apply' },
   'compare()': {
     call: "compare({ protocols: ['./log.mjs'] }, options)",
     place: 'handler',

@@ -19,17 +19,17 @@ export class Draft {
   /** It has the values that the rule has read too, since the rule may change an object in place. */
   readonly #touched = new Map<string, unknown>()
 
-  readonly state: ChainState<unknown> = Object.freeze(
-    Object.assign(Object.create(statePrototype) as object, {
-      get: (key: string) => {
-        const value = this.#valueAt(key)
-        return value === absent ? undefined : value
-      },
-      has: (key: string) => this.#valueAt(key) !== absent,
-      set: (key: string, value: unknown) => this.#set(key, value),
-      delete: (key: string) => this.#set(key, absent),
-    }),
-  )
+  readonly state: ChainState<unknown> = Object.freeze({
+    // Members that are assigned to an object with this prototype would each take a call of its proxy.
+    __proto__: statePrototype,
+    get: (key: string) => {
+      const value = this.#valueAt(key)
+      return value === absent ? undefined : value
+    },
+    has: (key: string) => this.#valueAt(key) !== absent,
+    set: (key: string, value: unknown) => this.#set(key, value),
+    delete: (key: string) => this.#set(key, absent),
+  })
 
   constructor(target: ChangedState) {
     this.#target = target
@@ -71,8 +71,7 @@ const refusesReads = prototypeThatRefuses((name, known) =>
 )
 
 const statePrototype = new Proxy(refusesReads, {
-  set(target, name, value, state) {
-    if (Object.isExtensible(state)) return Reflect.set(target, name, value, state)
+  set(_target, name) {
     throw new RangeError(
       `the state has no members: write a key with state.set('${String(name)}', …)`,
     )

@@ -14,6 +14,7 @@ export interface CaughtCall {
 type Globals = { readonly [name: string]: object | undefined }
 type Replaced = readonly [owner: object, name: string, original: PropertyDescriptor | undefined]
 
+// oxlint-disable-next-line no-restricted-globals -- a user's rule can reach them, so the traps must too
 const globals = globalThis as unknown as Globals
 /** The year 2096, which is past any deadline that a rule may compare the time with. */
 const latestMs = 4e12
