@@ -60,6 +60,7 @@ const labAddresses = [
   ...core('recording'),
   ...engines('linearizable'),
   ...cli('lab'),
+  'packages/lab/src/example-coin.',
   'packages/lab/src/page/scenario/light-load.',
   'packages/lab/src/scenario-',
   'packages/lab/src/served-files.',

@@ -233,7 +233,8 @@ function Legend({ at: { blocks, position } }: { readonly at: SlotsAt }) {
       : `The chain is final up to slot ${finalised.slot}`
   return (
     <p class="key">
-      Each block shows its hash and its proposer; a coloured one is some node’s head. {finalText}
+      Each block shows its hash and its proposer; a coloured one is some node’s head. A number with
+      + counts blocks that are not shown. {finalText}
       {justified && justified.slot > finalised.slot
         ? `, and slot ${justified.slot} is justified.`
         : '.'}{' '}
