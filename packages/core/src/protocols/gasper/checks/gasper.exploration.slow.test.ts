@@ -10,7 +10,7 @@ describe('Gasper, every interleaving', () => {
     ],
     [
       'two nodes, one slot, a crash, asynchronous disks',
-      { uniqueStates: 31_624, generatedStates: 73_848, depth: 21 },
+      { uniqueStates: 33_451, generatedStates: 77_472, depth: 21 },
     ],
     [
       'three nodes, one of them twins with a quarter of the stake, six slots',

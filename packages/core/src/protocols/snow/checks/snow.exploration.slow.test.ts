@@ -41,7 +41,7 @@ describe('Snowman, every interleaving', () => {
       'two nodes, one slot, three polls each',
       { uniqueStates: 7_504, generatedStates: 12_896, depth: 14 },
     ],
-    ['two nodes, one slot, a crash', { uniqueStates: 10_881, generatedStates: 21_302, depth: 21 }],
+    ['two nodes, one slot, a crash', { uniqueStates: 10_907, generatedStates: 21_329, depth: 21 }],
   ])
   testInsertionOrder(snowman, 'two nodes, one slot, a crash')
 })
