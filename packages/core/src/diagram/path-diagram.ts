@@ -13,7 +13,8 @@ import { sameRequest } from '../model-checker/world/linearizability.ts'
 import type { Wording } from './chain-words.ts'
 import { withCommandLists } from './command-lists.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
-import { cycleNote, type Lane, type MessageDiagram } from './message-diagram.ts'
+import { cycleNote, type MessageDiagram } from './message-diagram.ts'
+import { laneOf } from './node-lane.ts'
 import { asRepeated, messageWords, valueWords } from './value-words.ts'
 
 /** A path found by the model checker, with the annotations for its diagram. */
@@ -120,18 +121,6 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
     builder.note('violation', path.violation.text)
   }
   return builder.build(path.title)
-}
-
-/** The lane of a node. */
-export function laneOf(roles: readonly string[] | undefined, node: NodeId, note?: string): Lane {
-  const nodeRole = roles?.[node]
-  const lane: Lane = {
-    name: nodeName(roles, node),
-    label: String(node),
-    role: 'node',
-    ...(nodeRole && { nodeRole }),
-  }
-  return note === undefined ? lane : { ...lane, note }
 }
 
 /** Finds the lanes of the copies of twins. A delivery does not say which copy sent its message. */

@@ -4,7 +4,7 @@ import { displayName } from '../model/display-name.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import type { Lane } from './message-diagram.ts'
-import { laneOf } from './path-diagram.ts'
+import { laneOf } from './node-lane.ts'
 
 /** With more nodes than this, only those that take part in the shown events get a lane. */
 const maxIdleNodes = 10
