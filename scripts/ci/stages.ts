@@ -101,7 +101,11 @@ const testCommand = [
 const coreEntryPoints = entryPointsOf(join(import.meta.dirname, '../../packages/core')).map(
   ({ source }) => posix.join('packages/core', source),
 )
-const doubleSpending = core('user-chains/double-spend')
+const doubleSpending = [
+  ...core('user-chains/double-spend'),
+  'packages/core/src/user-chains/incentives/retarget-probe.',
+  'packages/core/src/user-chains/incentives/timestamp-patterns.',
+]
 const incentivesCode = [
   ...doubleSpending,
   ...core('user-chains/incentives'),
@@ -179,6 +183,7 @@ export const stages: { readonly [name: string]: Stage } = {
     ],
     uses: [
       ...designCommands,
+      ...doubleSpending,
       // For `assertHeld`.
       ...core('user-systems'),
       ...engines('user-systems'),
@@ -222,7 +227,12 @@ export const stages: { readonly [name: string]: Stage } = {
   incentives: {
     description: "the search for attacks on users' chains",
     owns: [...incentivesCode, 'tests/chains/'],
-    uses: [...designCommands, ...compareCommand, ...core('reproduction'), 'examples/chains/'],
+    uses: [
+      ...designCommands,
+      ...compareCommand,
+      ...core('reproduction', 'user-chains/testing'),
+      'examples/chains/',
+    ],
   },
   comparison: {
     description: 'comparisons, placement and published results',
@@ -326,6 +336,7 @@ export const stages: { readonly [name: string]: Stage } = {
     ],
     uses: [
       ...serviceCommands,
+      ...doubleSpending,
       ...cluster('replica'),
       ...engines('linearizable'),
       ...cli('linearizable'),
