@@ -11,6 +11,7 @@ import type {
 import type { NodeRoles } from '../model/roles.ts'
 import { noEvent, type SentMessage } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
+import { blockIntervalOf } from '../system-model/block-interval.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { CauseTracker } from './cause-tracker.ts'
 import { defaultPresentation } from './default-presentation.ts'
@@ -98,7 +99,11 @@ export class Recorder {
   constructor(plan: Plan, options: RecorderOptions = {}) {
     this.#eventsInWindow = options.eventsInWindow ?? defaultEventsInWindow
     this.#playsOn = options.playsOn ?? false
-    this.#protocol = recordedProtocol(plan.protocol, plan.nodes, plan.mutant?.name)
+    const blockIntervalMicros = blockIntervalOf(plan)
+    this.#protocol = {
+      ...recordedProtocol(plan.protocol, plan.nodes, plan.mutant?.name),
+      ...(blockIntervalMicros && { blockIntervalMicros }),
+    }
     this.#presentation = plan.protocol.presentation ?? defaultPresentation(plan.protocol)
     this.#roles = rolesOfNodes(plan.protocol, plan.nodes)
     this.#messages = new MessageRecorder(plan.node, this.#presentation)

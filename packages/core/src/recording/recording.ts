@@ -66,6 +66,8 @@ export interface RecordedProtocol {
   readonly attacks: readonly string[]
   /** Set if a node takes any text as a transaction: some of the chain's own transactions, if it declares any. */
   readonly transactions?: readonly string[]
+  /** In a simulated run: the target time between blocks, if the protocol declares one. */
+  readonly blockIntervalMicros?: Micros
   /** Each node's role, if the protocol declares roles with counts. */
   readonly roles?: readonly string[]
   /** What each node's symbol shows, if that is not its index. */

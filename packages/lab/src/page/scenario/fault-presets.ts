@@ -1,5 +1,6 @@
 import { nodeName } from '@quorate/core/model/roles'
 import type { RecordedProtocol } from '@quorate/core/recording'
+import { formatDuration } from '@quorate/core/simulator/faults/units'
 import { exampleCoin } from '../../example-coin.ts'
 import { fragmentOf, type Setting } from '../../setting-texts.ts'
 import { inWords } from '../../state/catalogue.ts'
@@ -15,10 +16,10 @@ const faultSettings = ['fault', 'chaos', 'faults', 'intervene', 'byzantine', 'al
 
 /** The presets for a protocol. Each is timed to hit while the protocol is active. */
 export function faultPresetsFor(
-  { name, shape }: Pick<RecordedProtocol, 'name' | 'shape'>,
+  protocol: Pick<RecordedProtocol, 'name' | 'shape' | 'blockIntervalMicros'>,
   nodes: number,
 ): readonly FaultPreset[] {
-  const { at, lasts } = fastChainTimes.get(name.split('+')[0]) ?? times[shape]
+  const { at, lasts } = timesOf(protocol)
   const all = Array.from({ length: nodes }, (_, node) => node)
   const minority = Math.ceil(nodes / 2) - 1
   const sides = `${all.slice(0, minority).join()}|${all.slice(minority).join()}`
@@ -69,6 +70,18 @@ const fastChainTimes = new Map<string | undefined, (typeof times)['chain']>([
   [exampleCoin.name, { at: '5s', lasts: '2min' }],
   ['gasper', { at: '3min', lasts: '3min' }],
 ])
+
+function timesOf({ name, shape, blockIntervalMicros }: Parameters<typeof faultPresetsFor>[0]) {
+  const [base] = name.split('+')
+  const known = fastChainTimes.get(base)
+  if (known || !blockIntervalMicros || shape !== 'chain' || base === 'nakamoto')
+    return known ?? times[shape]
+  // A user's chain has its own pace. In twelve intervals, both sides of a partition find blocks.
+  const [at = '', lasts = ''] = [0.5, 12].map((intervals) =>
+    formatDuration(Math.round(intervals * blockIntervalMicros)),
+  )
+  return { at, lasts }
+}
 
 /** Describes the faults in these settings. */
 export function faultsText(settings: readonly Setting[], known: readonly FaultPreset[]): string {

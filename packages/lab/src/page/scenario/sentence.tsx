@@ -53,7 +53,7 @@ export function WorldWords({
   const settings = edits.settings.value
   const { nodes, scenario, protocol: recorded } = edits.player.recording.value
   const choose = (name: string) => (text: string) => edits.change(withSetting(settings, name, text))
-  const protocol = { name: textOf(settings, 'protocol') ?? '', shape }
+  const protocol = { ...recorded, name: textOf(settings, 'protocol') ?? '', shape }
   const presetsFor = (count: string) =>
     faultPresetsFor(protocol, Math.min(10_000, Number(count) || 0))
   // The settings come first, so that the words do not change when the recording arrives.
