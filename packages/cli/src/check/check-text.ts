@@ -13,6 +13,7 @@ import { worldText } from '@quorate/engines/check/world-text'
 import { columnsOf, labelled, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
+import { transactionNotes } from '../output/transaction-notes.ts'
 import { explanationText } from '../run/explanation-text.ts'
 import { checkAnswer } from './check-answer.ts'
 import { foundText } from './found-text.ts'
@@ -82,8 +83,9 @@ function answerLines(report: CheckReport, subject: CheckSubject, columns: number
   const doubts = doubtsAbout(report)
   const doubt = doubts.length > 0 ? `, but ${doubts.join(', and ')}` : ''
   const [answer, ...further] = checkAnswer(report, subject)
-  const [first = '', ...more] = [`${word}${doubt}: ${answer}`, ...further].flatMap((sentence) =>
-    wrapped(sentence, columns - 2),
+  const notes = transactionNotes(report.simulations?.transactions)
+  const [first = '', ...more] = [`${word}${doubt}: ${answer}`, ...further, ...notes].flatMap(
+    (sentence) => wrapped(sentence, columns - 2),
   )
   return [styledAs(verdict, word) + first.slice(word.length), ...more.map((line) => `  ${line}`)]
 }

@@ -6,7 +6,8 @@ import { labelled } from '@quorate/engines/output/text-layout'
 /** What a check's simulations have done, if none failed. */
 export function simulationLines({ simulations }: CheckReport, columns: number): string[] {
   if (!simulations) return []
-  const { runs, cutShort, undecided, events, neededNodes, refused } = simulations
+  const { runs, cutShort, undecided, events, neededNodes, refused, transactions } = simulations
+  const applied = transactions ? `, ${pluralize(transactions.applied, 'applied transaction')}` : ''
   const onPurpose = refused?.onPurpose
     ? `, of which checkParameters refused ${formatInteger(refused.onPurpose)}`
     : ''
@@ -14,7 +15,7 @@ export function simulationLines({ simulations }: CheckReport, columns: number): 
   const unfinished = `${pluralize(cutShort, 'run')} took too much work, so ${cutShort === 1 ? 'it was' : 'they were'} cut short and checked only for safety`
   return [
     `${styleText('bold', 'Simulations')} (they find bugs, but prove nothing)`,
-    labelled('', 2, `${pluralize(runs, 'run')}, ${pluralize(events, 'event')}`, columns),
+    labelled('', 2, `${pluralize(runs, 'run')}, ${pluralize(events, 'event')}${applied}`, columns),
     ...(refused
       ? [
           labelled(

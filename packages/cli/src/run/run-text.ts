@@ -13,7 +13,6 @@ import {
 } from '@quorate/core/experiments'
 import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
 import { addAll, displayName } from '@quorate/core/model'
-import { withoutNonce } from '@quorate/core/model/chain-state'
 import { defaultDelayBound } from '@quorate/core/simulator/network/synchrony'
 import { difficultyRangeText } from '@quorate/core/user-chains/pace/pace-text'
 import { entriesText } from '@quorate/core/user-chains/state/state-words'
@@ -22,6 +21,7 @@ import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/engines/
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { placementText } from '@quorate/engines/run/placement-text'
 import { histogramLines } from '../output/histogram.ts'
+import { transactionNotes } from '../output/transaction-notes.ts'
 import { withNpx } from '../output/with-npx.ts'
 
 const labelWidth = 15
@@ -104,6 +104,7 @@ function heading(report: RunReport, experiment: Experiment, columns: number): st
     ...scenarioLines(report, experiment, columns),
     styledAs(report.verdict, word) + verdict.slice(word.length),
     ...more.map((line) => `  ${line}`),
+    ...transactionNotes(chain?.state).map((note) => labelled('', 2, note, columns)),
   ]
 }
 
@@ -298,17 +299,9 @@ function paceRows({ intervalSeconds, difficulty, paceRemark }: ChainReport, row:
 }
 
 function stateRows({ state }: ChainReport, row: Row): string[] {
-  if (!state) return []
-  const { entries, hasMoreKeys, drawnWithNonce: drawn } = state
-  const nonce =
-    drawn &&
-    `the rule apply gets ${JSON.stringify(drawn)} as ${JSON.stringify(withoutNonce(drawn))}, because its end is a nonce. To pass the whole text, add another nonce: ${JSON.stringify(`${drawn} #1`)}`
-  return [
-    ...(entries
-      ? [row('state', entriesText(entries, entries.length) + (hasMoreKeys ? ', …' : ''))]
-      : []),
-    ...(nonce ? [row('nonce', nonce)] : []),
-  ]
+  if (!state?.entries) return []
+  const { entries, hasMoreKeys } = state
+  return [row('state', entriesText(entries, entries.length) + (hasMoreKeys ? ', …' : ''))]
 }
 
 function chainLines(chain: ChainReport, row: Row): string[] {

@@ -2,6 +2,7 @@ import { maxOf } from '../base/long-lists.ts'
 import type { Chains } from '../checkers/chain/finalised-blocks.ts'
 import { ExactlyOnce } from '../checkers/exactly-once.ts'
 import { unexercisedIn } from '../checkers/specification/declared-checks.ts'
+import { isStateProperty } from '../model/chain-state.ts'
 import type { Checker, Micros, NodeId, Output, Violation } from '../model/index.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
 import { FaultDriver } from '../simulator/faults/fault-driver.ts'
@@ -52,6 +53,7 @@ import {
   type Ending,
   endingOf,
   isAsExpected,
+  mainViolation,
   merged,
   reportOf,
   verdictOf,
@@ -413,7 +415,8 @@ export class Experiment {
     const { latency, stillWaiting } = withWaiting(this.waited, clients.waits(world))
     const outageMicros = this.outages.longestOutageMicros(world.nowMicros)
     const properties = this.properties()
-    const outside = this.outside()
+    const isAboutState = isStateProperty(plan.protocol, mainViolation(properties)?.name)
+    const outside = isAboutState ? [] : this.outside()
     const missed = missedFaults(plan, this.faults)
     const verdict = verdictOf(properties, outside, plan, this.ending())
     const chain = this.chainReport()

@@ -1,5 +1,6 @@
 import type { NodeId, Violation } from '../model/index.ts'
 import type { Examined, Verdict } from '../model/verdict.ts'
+import type { DrawnTransactionsReport } from '../simulator/workload/drawn-transactions.ts'
 import type { Scenario } from './scenario/scenario.ts'
 
 export type { Verdict }
@@ -78,14 +79,12 @@ export interface ChainReport {
 }
 
 /** What a run has done to the state of a chain. */
-export interface ChainStateReport {
+export interface ChainStateReport extends DrawnTransactionsReport {
   /** The number of transactions in the valid blocks of all branches. */
   readonly appliedTransactions: number
   /** The first keys of the state at the highest head, each with its value as JSON. Absent if no correct node is up. */
   readonly entries?: readonly (readonly [key: string, json: string])[]
   readonly hasMoreKeys: boolean
-  /** The first of the chain's `transactions` that a client drew and that ends with a nonce, which `apply` does not get. */
-  readonly drawnWithNonce?: string
 }
 
 /** A decided value, and the correct nodes that decided it, in order. */

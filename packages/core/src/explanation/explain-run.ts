@@ -12,6 +12,7 @@ import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
 import { brokenAssumptionsOf } from '../experiments/verdict/broken-assumptions.ts'
 import { messageWithoutWait } from '../experiments/verdict/progress.ts'
 import { membersOf } from '../experiments/verdict/properties.ts'
+import { isStateProperty } from '../model/chain-state.ts'
 import { displayName } from '../model/display-name.ts'
 import { nodeName } from '../model/roles.ts'
 import { faultText } from '../simulator/faults/fault-table.ts'
@@ -83,7 +84,9 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
       ...(plan.steps ? duplicatesIn(diagram) : []),
     ].sort((left, right) => (left.timeMicros ?? -1) - (right.timeMicros ?? -1)),
     diagram: states ? withReadFields(diagram, states.fields) : diagram,
-    outside: brokenAssumptionsOf(plan, experiment.faults.injected),
+    outside: isStateProperty(protocol, name)
+      ? []
+      : brokenAssumptionsOf(plan, experiment.faults.injected),
     remarks: [...lossRemarksOnRun(experiment, name), ...(plan.chaos ? [notShrunk] : [])],
     choosesDeliveries: plan.steps !== undefined,
     // The starts of all nodes are one step.

@@ -1,6 +1,7 @@
 import type { WorldCommand } from './check-world.ts'
 import type { AnyNode } from './machine.ts'
 import type { Outcome } from './output.ts'
+import type { Protocol } from './protocol.ts'
 import type { ClientContext } from './specification.ts'
 
 interface BlockAtHeight {
@@ -36,8 +37,16 @@ export interface ChainStateAccess<N = AnyNode> {
   appliedTransactions(arena: ReadonlyMap<string, unknown>): number
 }
 
-/** The evidence that a check of a chain with a state needs. */
-export const appliedTransaction = 'an applied transaction'
+export const purityProperty = 'purity'
+
+/** Whether a property is about a chain's state. Such a property must hold on every branch, whatever the network does. */
+export function isStateProperty(
+  protocol: Pick<Protocol, 'node' | 'invariants'>,
+  property: string | undefined,
+): boolean {
+  if (!chainStateOf(protocol)) return false
+  return property === purityProperty || protocol.invariants.some((one) => one.property === property)
+}
 
 /** Gives a drawn transaction a new nonce. The rule `apply` sees what it would see if a user submitted the drawn text. */
 export function withNonce(drawn: string, nonce: number): string {

@@ -63,6 +63,13 @@ describe('an invariant over the state', () => {
     },
   )
 
+  test('is not excused by a partition', async () => {
+    const faults = ['partition:0|1,2,3@0s']
+    const report = await run({ protocol: coin(true).name, faults }, { shrink: false })
+    expect([report.verdict, report.outside]).toEqual(['violated', undefined])
+    expect(report.explanation?.summary).not.toContain('outside')
+  })
+
   test('is checked at the genesis block', async () => {
     const { name } = withInvariant((state) => state.size === 3)
     const { because, explanation } = await run({ protocol: name })
@@ -98,6 +105,13 @@ describe('a chain that refuses every transaction', () => {
     const report = await run({ protocol: refusing().name, until: 20 })
     expect(report.unexercised).toEqual(['the rule apply'])
   })
+})
+
+test('a run and a check name the transactions that were always refused', async () => {
+  const chain = coin(false, { transactions: [...payments, 'bbo alice 5'], invariants: [] })
+  const alwaysRefused = [{ transaction: 'bbo alice 5', reason: 'too poor' }]
+  expect((await run({ protocol: chain.name })).chain?.state).toMatchObject({ alwaysRefused })
+  expect((await check(chain, quick)).simulations?.transactions).toMatchObject({ alwaysRefused })
 })
 
 test('a simulated client’s transaction loses its nonce, as a submitted one does', async () => {

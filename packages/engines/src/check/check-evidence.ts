@@ -9,7 +9,7 @@ import {
   standardPropertiesOf,
 } from '@quorate/core/checkers/standard-properties'
 import type { Evidence } from '@quorate/core/model'
-import { appliedTransaction, chainStateOf } from '@quorate/core/model/chain-state'
+import { chainStateOf } from '@quorate/core/model/chain-state'
 import { witnesses } from '@quorate/core/model/evidence'
 import { examined } from '@quorate/core/model/verdict'
 import type { CheckWorld } from '@quorate/core/model-checker'
@@ -21,6 +21,9 @@ import type { DeepOutcome } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'
 import { type SimulationsOutcome, simulatedProperties } from './simulations/simulations-report.ts'
 import type { CheckedProperty, CheckedWorldReport } from './world-report.ts'
+
+/** The evidence that a check of a chain with a state needs. */
+const appliedTransaction = 'an applied transaction'
 
 /**
  * Each property once, with the finding that tells the most. The protocol's standard properties are all there, even
@@ -88,10 +91,15 @@ export function mergedProperties(
   const progress = byName.get('progress')
   if (progress && protocol && promisesResults(protocol))
     byName.set('progress', withOtherEngines(progress, all))
+  // A world has one transaction, so the simulations are the stronger evidence for an invariant of a chain's state.
+  for (const { property } of protocol && chainStateOf(protocol) ? protocol.invariants : []) {
+    const lead = byName.get(property)
+    if (lead) byName.set(property, withOtherEngines(lead, all))
+  }
   return [...byName.values()]
 }
 
-/** Each engine checks a model's progress with other clients and faults, so the report names what each has examined. */
+/** Each engine checks such a property with other clients and faults, so the report names what each has examined. */
 function withOtherEngines(lead: CheckedProperty, all: readonly CheckedProperty[]): CheckedProperty {
   if (!lead.held || !lead.examined) return lead
   const others = [
@@ -152,7 +160,9 @@ export function evidenceOf(
   const reached = results.some(({ result }) => result.hasDecided) || isReached(witnesses.decision)
   // A world or a trial shows an applied transaction by its receipt, unless the user has chosen other properties.
   const receipts = properties.find(({ name }) => name === 'receipts are true')
-  const isApplied = isReached(appliedTransaction) || Boolean(receipts?.examined?.count)
+  const isApplied =
+    Boolean(receipts?.examined?.count) ||
+    (simulations?.batches ?? []).some(({ transactions }) => transactions.applied > 0)
   const mustApply = chainStateOf(protocol) && (receipts ?? simulations)
   return [
     ...(mustApply ? [{ name: appliedTransaction, reached: isApplied }] : []),

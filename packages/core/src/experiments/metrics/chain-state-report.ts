@@ -9,12 +9,11 @@ const maxKeys = 12
 export function chainStateReportOf(world: World, clients: Clients): Pick<ChainReport, 'state'> {
   const access = chainStateOf(world.options.protocol)
   if (!access) return {}
-  const drawnWithNonce = clients.transactions?.drawnWithNonce
   return {
     state: {
       appliedTransactions: access.appliedTransactions(world.hostOf(0).arena),
       ...firstEntries(world, access),
-      ...(drawnWithNonce !== undefined && { drawnWithNonce }),
+      ...clients.transactions?.drawn.report(),
     },
   }
 }

@@ -1,4 +1,4 @@
-import { chainStateOf, refusalReasonOf } from '../../model/chain-state.ts'
+import { chainStateOf, isStateProperty, refusalReasonOf } from '../../model/chain-state.ts'
 import type { Checker, RequestId } from '../../model/index.ts'
 import type { ChainCommand } from '../../protocols/chains/chain-node.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
@@ -17,9 +17,7 @@ export function* listTransactions(search: Search): Reductions {
   const best = search.best()
   const { plan, property } = best
   const { protocol, workload, scenario } = plan
-  const isAboutState =
-    property.name === 'assertion' ||
-    protocol.invariants.some((invariant) => invariant.property === property.name)
+  const isAboutState = property.name === 'assertion' || isStateProperty(protocol, property.name)
   if (!chainStateOf(protocol) || !isAboutState || workload !== 'transactions') return
   const sent = sentTransactions(best)
   for (const list of [[], sent.filter(({ isRefused }) => !isRefused), sent]) {

@@ -1,6 +1,6 @@
+import { purityProperty } from '../../model/chain-state.ts'
 import { displayName } from '../../model/display-name.ts'
 import { ProtocolError, protocolErrorText, thrownLocationOf } from '../../model/protocol-error.ts'
-import { purityProperty } from '../../user-chains/state/purity-checker.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { Experiment } from '../experiment.ts'
 import type { Plan } from '../plan/plan.ts'

@@ -1,6 +1,6 @@
 import { utf8Bytes } from '../../base/utf8.ts'
 import { Waits } from '../../checkers/waits.ts'
-import { refusalReasonOf, withNonce, withoutNonce } from '../../model/chain-state.ts'
+import { refusalReasonOf, withNonce } from '../../model/chain-state.ts'
 import type {
   Awaited,
   ClientContext,
@@ -11,6 +11,7 @@ import type {
 } from '../../model/index.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
 import type { Workload, World } from '../world.ts'
+import { DrawnTransactions } from './drawn-transactions.ts'
 
 interface TransactionSettings {
   readonly clients: number
@@ -26,6 +27,8 @@ interface TransactionSettings {
 interface ClientState {
   sequence: number
   transaction: string
+  /** The text that the chain has drawn for it, if any. */
+  drawn?: string
   /** When the outstanding transaction was first submitted; undefined during the think time. */
   calledMicros: Micros | undefined
 }
@@ -48,8 +51,8 @@ export class TransactionWorkload implements Workload {
   readonly unanswered: Waits
   /** @internal Once it is set, clients submit no new transaction. */
   isStopping = false
-  /** @internal The first drawn transaction whose end is a nonce, which its author may have meant as data. */
-  drawnWithNonce: string | undefined = undefined
+  /** @internal Empty unless the chain declares its transactions. */
+  readonly drawn = new DrawnTransactions()
   readonly #settings: TransactionSettings
   readonly #submit: NonNullable<RequestForms['submit']>
   readonly #clients: ClientState[]
@@ -84,7 +87,7 @@ export class TransactionWorkload implements Workload {
     if (state.calledMicros === undefined) {
       if (this.isStopping) return
       state.sequence++
-      state.transaction = this.#newTransaction(world, client, state.sequence)
+      state.transaction = this.#newTransaction(world, client, state)
       this.unanswered.begin(client, world.nowMicros)
       state.calledMicros = world.nowMicros
     }
@@ -109,6 +112,7 @@ export class TransactionWorkload implements Workload {
       this.#refusals += 1
       this.#firstRefusal ??= `'${state.transaction}' (${reason})`
     }
+    if (state.drawn !== undefined) this.drawn.add([state.drawn, refusalReasonOf(outcome) ?? null])
     this.completedSinceMark[client] = (this.completedSinceMark[client] as number) + 1
     this.unanswered.end(client, world.nowMicros)
     state.calledMicros = undefined
@@ -139,12 +143,13 @@ export class TransactionWorkload implements Workload {
     }
   }
 
-  #newTransaction(world: World, client: number, sequence: number): string {
+  #newTransaction(world: World, client: number, state: ClientState): string {
+    const { sequence } = state
     const { draw, clients } = this.#settings
     if (!draw) return `tx ${client}.${sequence}`.padEnd(this.minTransactionBytes)
     const nodes = world.hosts.map(({ self }) => self)
     const text = draw({ client, sequence, nodes, random: world.workloadRandom })
-    if (withoutNonce(text) !== text) this.drawnWithNonce ??= text
+    state.drawn = text
     return withNonce(text, (sequence - 1) * clients + client + 1)
   }
 

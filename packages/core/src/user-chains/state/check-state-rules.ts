@@ -1,7 +1,7 @@
 import { standardProperties } from '../../checkers/standard-properties.ts'
+import { purityProperty } from '../../model/chain-state.ts'
 import type { StateRules } from '../declaration.ts'
 import { paceProperty } from '../pace/pace-limit.ts'
-import { purityProperty } from './purity-checker.ts'
 import { checkKey, isPlainObject, jsonOf } from './stored-value.ts'
 
 /** @throws RangeError with a one-line message */

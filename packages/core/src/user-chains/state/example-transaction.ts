@@ -35,5 +35,7 @@ function isRefusedAtGenesis(rules: Rules, text: string): boolean {
   const transition = new StateTransition(rules, { height: 1, maker: 0 }, target, () => {
     hasFailed = true
   })
-  return transition.apply(utf8Bytes(text)) !== undefined && !hasFailed
+  const transaction = utf8Bytes(text)
+  if (transition.isImpureExample(transaction)) return false
+  return transition.apply(transaction) !== undefined && !hasFailed
 }

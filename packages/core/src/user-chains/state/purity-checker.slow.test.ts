@@ -43,6 +43,15 @@ test('a cap that a variable counts for transactions violates purity', () => {
   expect(because).toMatch(/^purity: .*is refused \(sold out\), although it was applied/)
 })
 
+test('a rule that keeps the texts that it has seen is blamed, although only its first call differs', () => {
+  const seen = new Set<string>()
+  const { because } = reportOf({
+    apply: (_, text) => (seen.has(text) ? 'seen before' : void seen.add(text)),
+    transactions: ['withdraw'],
+  })
+  expect(because).toMatch(/^assertion: .*two calls with the same state had different results/)
+})
+
 test('a violation of purity that does not repeat is still shrunk without an error', () => {
   let calls = 0
   const scenario = scenarioOf({ applyReward: (state) => void (++calls % 7_001 > 0 && pay(state)) })

@@ -1,4 +1,5 @@
 import { blockText } from '../../checkers/chain/block-text.ts'
+import { purityProperty } from '../../model/chain-state.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
 import { idOf, type NodeBlock, sealedOf } from '../messages.ts'
 import type { Rules } from '../rules.ts'
@@ -9,8 +10,6 @@ import { differences, valueAt } from './persistent-map.ts'
 import { StateTransition } from './state-transition.ts'
 import { keyText, transactionText, valueText } from './state-words.ts'
 import { type CaughtCall, impurityCause, trapVariants, withTraps } from './traps.ts'
-
-export const purityProperty = 'purity'
 
 /** A variable of the module may change a result only after many calls, as a cap on the supply does. */
 const minReplayed = { blocks: 10_000, transactions: 100_000 }

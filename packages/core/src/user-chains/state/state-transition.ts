@@ -12,6 +12,9 @@ import { impurityCause, trapVariants, withTraps } from './traps.ts'
 /** A reason may quote the transaction, and goes into logs and replies. */
 const maxReasonCharacters = 300
 
+/** By a chain's declaration: why the rule `apply` is impure for each of these texts. */
+const impureExamples = new WeakMap<object, Map<string, string>>()
+
 /** The block that a transaction is in, or would be in. */
 type BlockPosition = Pick<Block, 'height' | 'maker'>
 
@@ -59,14 +62,33 @@ export class StateTransition {
    * @returns a reason to refuse the transaction if the results differ
    */
   impurityOf(transaction: Uint8Array): string | undefined {
+    const text = textOf(transaction) ?? ''
+    const cause =
+      impureExamples.get(this.#declared)?.get(withoutNonce(text)) ?? this.#causeOf(transaction)
+    if (cause === undefined) return undefined
+    const problem = `two calls with the same state had different results, because ${cause}`
+    return encodable(this.#fail(`the rule apply, given ${quoted(text)},`, new RangeError(problem)))
+  }
+
+  /**
+   * Like `impurityOf`, for a transaction that is tried before any run. Only a rule's first call may differ from the
+   * others, as it does if the rule keeps the texts that it has seen in a variable. So the runs are told the result.
+   */
+  isImpureExample(transaction: Uint8Array): boolean {
+    const known = impureExamples.get(this.#declared) ?? new Map<string, string>()
+    const text = withoutNonce(textOf(transaction) ?? '')
+    const cause = known.get(text) ?? this.#causeOf(transaction)
+    if (cause !== undefined) impureExamples.set(this.#declared, known.set(text, cause))
+    return cause !== undefined
+  }
+
+  /** Why trials of the transaction differ; undefined if they do not. */
+  #causeOf(transaction: Uint8Array): string | undefined {
     const first = this.#trial(transaction, 0)
     const trials = first.call ? trapVariants : 2
     for (let variant = 1; variant < trials; variant += 1) {
       const { result, call = first.call } = this.#trial(transaction, variant)
-      if (result === first.result) continue
-      const problem = `two calls with the same state had different results, because ${impurityCause(call)}`
-      const rule = `the rule apply, given ${quoted(textOf(transaction) ?? '')},`
-      return encodable(this.#fail(rule, new RangeError(problem)))
+      if (result !== first.result) return impurityCause(call)
     }
     return undefined
   }

@@ -11,11 +11,14 @@ import { faultsEndOf, progressBoundOf } from '@quorate/core/experiments/plan/der
 import { explicitScenario } from '@quorate/core/experiments/shrinking/explicit-scenario'
 import { mainViolation } from '@quorate/core/experiments/verdict/verdict'
 import type { Evidence } from '@quorate/core/model'
-import { appliedTransaction } from '@quorate/core/model/chain-state'
 import type { Examined } from '@quorate/core/model/verdict'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import type { BacklogSummary } from '@quorate/core/simulator/network/backlog'
 import { delayPatternOf } from '@quorate/core/simulator/network/synchrony'
+import {
+  type DrawnOutcome,
+  DrawnTransactions,
+} from '@quorate/core/simulator/workload/drawn-transactions'
 import { atLeast } from '@quorate/core/sweep/rates'
 import type { DeclaredFault } from '@quorate/core/system-model/declared-faults'
 import { type PropertyBehaviour, SpecificationProbe } from '../remarks/specification-probe.ts'
@@ -70,6 +73,8 @@ export interface SimulationResult {
   readonly neededNodes: readonly string[]
   /** What the protocol's monitors and goals have done. */
   readonly behaviours: readonly PropertyBehaviour[]
+  /** For a chain with a state: how many were applied, and what became of each drawn text. */
+  readonly transactions: { readonly applied: number; readonly outcomes: readonly DrawnOutcome[] }
   readonly failure?: FailedRun
   readonly storm?: MessageStorm
   readonly refused?: RefusedRuns
@@ -106,6 +111,8 @@ export class SimulationBatch {
   readonly #aimedScenarios: Iterator<Scenario, undefined>
   /** The work at which the aimed runs began. Undefined before that. */
   #workBeforeAimed: number | undefined
+  readonly #transactions = new DrawnTransactions()
+  #applied = 0
   #drawn = 0
   #runs = 0
   #cutShort = 0
@@ -165,6 +172,7 @@ export class SimulationBatch {
       parameters: this.#parameters,
       neededNodes: [...this.#promised.neededNodes],
       behaviours: this.#probe.behaviours(),
+      transactions: { applied: this.#applied, outcomes: this.#transactions.outcomes },
       ...(this.#failure && { failure: this.#failure }),
       ...(this.#refused && { refused: this.#refused }),
       ...(this.#storm && { storm: this.#storm }),
@@ -233,7 +241,9 @@ export class SimulationBatch {
     for (const [name, value] of Object.entries(experiment.plan.parameters))
       this.#parameters[name] = [...new Set(this.#parameters[name]).add(value)]
     const report = isCutShort ? safetyOf(experiment) : experiment.report(0)
-    if (report.chain?.state?.appliedTransactions) this.#evidence.set(appliedTransaction, true)
+    this.#applied += report.chain?.state?.appliedTransactions ?? 0
+    for (const outcome of experiment.clients.transactions?.drawn.outcomes ?? [])
+      this.#transactions.add(outcome)
     for (const { name, kind, held, examined } of report.properties)
       if (held && examined && examined.count > (this.#examined.get(name)?.count ?? -1))
         this.#examined.set(name, { name, kind, ...examined })

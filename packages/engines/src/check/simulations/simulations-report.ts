@@ -7,7 +7,12 @@ import {
   type Shrunk,
 } from '@quorate/core/experiments'
 import { displayName, type Protocol } from '@quorate/core/model'
+import { chainStateOf } from '@quorate/core/model/chain-state'
 import { stormDescription } from '@quorate/core/simulator/network/backlog'
+import {
+  DrawnTransactions,
+  type DrawnTransactionsReport,
+} from '@quorate/core/simulator/workload/drawn-transactions'
 import type { Job } from '../../job.ts'
 import { displayedCommand } from '../../output/display-names.ts'
 import { shrinkToEnd } from '../../run/shrink-to-end.ts'
@@ -28,6 +33,8 @@ export interface SimulationsReport {
   readonly neededNodes: readonly string[]
   /** Absent if every run that was drawn could start. */
   readonly refused?: RefusedRuns
+  /** For a chain with a state: the number of transactions that were applied, and those that were not. */
+  readonly transactions?: DrawnTransactionsReport & { readonly applied: number }
   readonly failure?: SimulationFailure
 }
 
@@ -89,6 +96,7 @@ export function simulationsReport(
     events: batches.reduce((sum, { events }) => sum + events, 0),
     neededNodes: [...new Set(batches.flatMap(({ neededNodes }) => neededNodes))].sort(),
     ...(refused && { refused }),
+    ...(chainStateOf(protocol) && { transactions: transactionsOf(batches) }),
   }
   if (!failure) return totals
   const { scenario, shrunk, shorter, property } = failure
@@ -106,6 +114,14 @@ export function simulationsReport(
       ...(shorter && { shorter }),
     },
   }
+}
+
+function transactionsOf(batches: readonly SimulationResult[]) {
+  const drawn = new DrawnTransactions()
+  for (const outcome of batches.flatMap(({ transactions }) => transactions.outcomes))
+    drawn.add(outcome)
+  const applied = batches.reduce((sum, { transactions }) => sum + transactions.applied, 0)
+  return { applied, ...drawn.report() }
 }
 
 /** Why the check is inconclusive, if a simulation ended in a storm of messages. */
