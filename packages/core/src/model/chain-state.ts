@@ -23,6 +23,8 @@ export interface StateAtBlock {
 export interface ChainStateAccess<N = AnyNode> {
   /** Undefined unless the node has the block. */
   stateAfter(node: N, block: string): StateAtBlock | undefined
+  /** How the states after two of the node's blocks differ, in at most `maxKeys` keys: `alice 10 → 5, bob absent → 5`. */
+  changesText(node: N, before: string, after: string, maxKeys: number): string
   /** Whether the transaction is in the node's mempool or on its chain. */
   hasTransaction(node: N, transaction: Uint8Array): boolean
   /** Why the rules would refuse the transaction now. Undefined if they accept it, or if the node has it already. */

@@ -1,8 +1,9 @@
 import { capitalize } from '@quorate/core/captions/caption-text'
 import {
-  changesText,
+  adviceOf,
   elsewhereText,
   ownEventsOf,
+  repeatText,
   type Submission,
   type SubmissionEvent,
   statusText,
@@ -40,7 +41,8 @@ function History({
   readonly submission: Submission
   readonly micros: Micros
 }) {
-  const { text, node, atMicros } = submission
+  const { text, node, atMicros, isRepeat } = submission
+  const advice = adviceOf(submission, micros).join(' ')
   const events = ownEventsOf(submission, micros)
   const elsewhere = elsewhereText(submission, micros)
   return (
@@ -49,6 +51,7 @@ function History({
       <small>
         to node {node} at {seconds(atMicros, 1)}
       </small>
+      {isRepeat && <p class="repeat">This transaction was {repeatText}.</p>}
       <ol>
         {events.map((event, index) =>
           event.kind === 'pending' && index < events.length - 1 ? null : (
@@ -60,11 +63,12 @@ function History({
       </ol>
       {events.length === 0 && <p class="key">No answer yet.</p>}
       {elsewhere && <p class="key">It is {elsewhere}.</p>}
+      {advice && <p class="key">{advice}</p>}
     </li>
   )
 }
 
 function eventText(event: SubmissionEvent): string {
-  const changes = event.kind === 'undone' ? changesText(event.changes) : ''
+  const changes = event.kind === 'undone' ? event.changes : ''
   return capitalize(statusText(event)) + (changes && `, which changed ${changes}`)
 }

@@ -1,4 +1,5 @@
 import { timeSpan } from '../../base/quantity.ts'
+import { visibleText } from '../../base/visible-text.ts'
 import { answerText } from '../../checkers/operation-text.ts'
 import type { Micros, NodeId, Outcome, RequestForms } from '../../model/index.ts'
 import type { FaultDriver } from '../../simulator/faults/fault-driver.ts'
@@ -70,12 +71,12 @@ export class ScriptedRequests {
     )
   }
 
-  /** The outcome of each request, one line each. */
+  /** The outcome of each request, one line each. Users choose the text of a transaction and the reason for a refusal. */
   report(): string[] {
     return [
       ...this.#sent.map((sent) => `${formatScriptedRequest(sent.explicit)}: ${outcomeText(sent)}`),
       ...this.#unsent().map((request) => `${formatScriptedRequest(request)}: never sent`),
-    ]
+    ].map(visibleText)
   }
 
   #unsent(): ScriptedRequest[] {

@@ -1,4 +1,5 @@
-import { listText, nodesText } from '../../captions/caption-text.ts'
+import { shortened } from '../../base/shortened-text.ts'
+import { nodesText } from '../../captions/caption-text.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 
 /** A transaction that a scenario gives to one node, and what has become of it. */
@@ -6,6 +7,10 @@ export interface Submission {
   readonly text: string
   readonly node: NodeId
   readonly atMicros: Micros
+  /** Whether a correct node had the same text, in its mempool or on its chain, when the transaction arrived. */
+  readonly isRepeat: boolean
+  /** What the rule `apply` sees, if the chain has a state and the text ends in a nonce. */
+  readonly appliedText: string | undefined
   /** In chronological order. Only the node that got the transaction has events that are not about a block. */
   readonly events: readonly SubmissionEvent[]
 }
@@ -16,19 +21,19 @@ export type SubmissionEvent = {
   readonly node: NodeId
 } & SubmissionStatus
 
-/** `missed`: the node was down when the transaction arrived. `lost`: it crashed with the transaction in its mempool. */
+/**
+ * `missed`: the node was down when the transaction arrived. `lost`: it crashed with the transaction in its mempool.
+ * `changes` says how the reorg changed the state, and is empty if it changed nothing.
+ */
 export type SubmissionStatus =
   | { readonly kind: 'missed' | 'pending' | 'lost' | 'final' }
   | { readonly kind: 'refused'; readonly reason: string }
   | { readonly kind: 'included'; readonly height: number; readonly name: string }
-  | { readonly kind: 'undone'; readonly changes: readonly StateChange[] }
+  | { readonly kind: 'undone'; readonly changes: string }
 
-/** A key whose value a reorg has changed. The values are JSON, or undefined if the state lacks the key. */
-export interface StateChange {
-  readonly key: string
-  readonly before: string | undefined
-  readonly after: string | undefined
-}
+const maxQuotedCharacters = 60
+
+export const repeatText = 'submitted before, and counts only once'
 
 /** What has happened at the node that got the transaction, up to a time. */
 export function ownEventsOf({ node, events }: Submission, micros: Micros): SubmissionEvent[] {
@@ -55,13 +60,20 @@ export function statusText(status: SubmissionStatus): string {
   }
 }
 
-/** `bob from 60 to nothing and carol from nothing to 60` */
-export function changesText(changes: readonly StateChange[]): string {
-  return listText(
-    changes.map(
-      ({ key, before = 'nothing', after = 'nothing' }) => `${key} from ${before} to ${after}`,
-    ),
-  )
+/** Sentences for a reader whose text may not have done what the reader meant. */
+export function adviceOf(submission: Submission, micros: Micros): string[] {
+  const { text, isRepeat, appliedText } = submission
+  const advice: string[] = []
+  if (appliedText !== undefined) {
+    const quoted = JSON.stringify(shortened(appliedText, maxQuotedCharacters))
+    advice.push(`The rule apply sees ${quoted}, without the nonce.`)
+    if (ownEventsOf(submission, micros).at(-1)?.kind === 'refused')
+      advice.push('To send the whole text, add " #1".')
+  }
+  const nonce = text.endsWith(' #2') ? 3 : 2
+  if (isRepeat)
+    advice.push(`To make another one like it, end it with a new nonce, such as " #${nonce}".`)
+  return advice
 }
 
 /** The other nodes whose chains have the transaction, in words. Undefined if none has, or if its own node has it too. */
@@ -81,5 +93,8 @@ export function historyText(submission: Submission): string {
   const notable = events.filter((event) => event.kind !== 'pending' || event === events.at(-1))
   const own = notable.map(statusText).join(', then ') || 'no answer'
   const elsewhere = elsewhereText(submission, Number.POSITIVE_INFINITY)
-  return elsewhere === undefined ? own : `${own}, but ${elsewhere}`
+  const outcome = elsewhere === undefined ? own : `${own}, but ${elsewhere}`
+  const history = submission.isRepeat ? `${repeatText}: ${outcome}` : outcome
+  const advice = adviceOf(submission, Number.POSITIVE_INFINITY).join(' ')
+  return advice ? `${history}. ${advice}` : history
 }

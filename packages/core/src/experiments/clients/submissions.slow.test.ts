@@ -4,7 +4,6 @@ import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { Shrinking } from '../shrinking/shrinking.ts'
-import { changesText } from './submission.ts'
 
 /** The texts that the rule `apply` has seen. */
 const seen = new Set<string>()
@@ -15,6 +14,8 @@ defineChain<never, string>({
   apply(state, transaction) {
     seen.add(transaction)
     if (transaction === 'explode' && state.has('ticket')) throw new Error('exploded')
+    if (transaction.startsWith('refuse')) return transaction
+    if (transaction.startsWith('store')) state.set(transaction, 'stored')
     const [, buyer] = /^(\w+) buys$/.exec(transaction) ?? []
     if (buyer === undefined) return undefined
     if (state.has('ticket')) return `${state.get('ticket')} has it`
@@ -23,6 +24,7 @@ defineChain<never, string>({
   },
 })
 defineChain({ name: 'opaque-texts' })
+defineChain({ name: 'one-text', state: {}, apply: () => undefined, transactions: ['hello'] })
 
 const quiet = { protocol: 'one-ticket', workload: 'none', for: '300s' }
 
@@ -46,7 +48,7 @@ test.each(['partition:0|1,2,3@0s+100s', 'isolate:0@0s+100s'])(
       includedAndFinal,
     ])
     const undone = submissions[0]?.events.find((event) => event.kind === 'undone')
-    expect(changesText(undone?.changes ?? [])).toBe('ticket from "ann" to "ben"')
+    expect(undone?.changes).toBe('ticket "ann" → "ben"')
   },
 )
 
@@ -55,7 +57,49 @@ test('a refusal is immediate, and the same text counts only once', () => {
   const requests = texts.map((text, index) => `submit ${text}@${1 + 50 * index}s`)
   const { outcomes = [] } = run({ ...quiet, requests })
   const refused = 'refused (ann has it)'
-  expect(outcomes).toEqual([includedAndFinal, refused, outcomes[0], refused])
+  expect(outcomes).toEqual([
+    includedAndFinal,
+    refused,
+    `submitted before, and counts only once: ${outcomes[0]}. To make another one like it, end it with a new nonce, such as " #2".`,
+    `${refused}. The rule apply sees "ann buys", without the nonce. To send the whole text, add " #1".`,
+  ])
+})
+
+test.each([
+  ['one-ticket', 'a at 0@1s', 'a at 0@1s', true],
+  ['one-ticket', 'a at 0@1s', 'a at 1@1s', true],
+  ['opaque-texts', 'a at 0@1s', 'a at 1@1s', true],
+  ['one-ticket', 'a at 0@1s', 'a #2 at 0@2s', false],
+  ['one-ticket', 'refuse at 0@1s', 'refuse at 0@2s', false],
+  ['one-ticket', 'a at 3@1s', 'a at 0@2s', false],
+])('on %s without node 3, after %j, is %j a repeat? %s', (protocol, first, second, isRepeat) => {
+  const requests = [`submit ${first}`, `submit ${second}`]
+  const { submissions } = run({ ...quiet, protocol, for: '3s', faults: ['crash:3@0s'], requests })
+  expect(submissions.map((one) => one.isRepeat)).toEqual([false, isRepeat])
+})
+
+test('the text of a simulated client is a repeat too', () => {
+  const { outcomes } = run({ protocol: 'one-text', for: '61s', requests: ['submit hello #2@60s'] })
+  expect(outcomes?.[0]).toMatch(/^submitted before.*such as " #3"\.$/)
+})
+
+test('only a chain with a state removes a nonce, and only a refusal needs advice', () => {
+  const requests = ['submit seat #5@1s']
+  expect(run({ ...quiet, requests }).outcomes?.[0]).toMatch(
+    /final\. The rule apply sees "seat", without the nonce\.$/,
+  )
+  expect(run({ ...quiet, protocol: 'opaque-texts', requests }).outcomes).toEqual([includedAndFinal])
+})
+
+test('control characters in a text, a reason or a key are escaped', () => {
+  const requests = ['submit refuse\n\u001b[2J@1s', 'submit store\n\u001b[2J@1s']
+  const plan = planOf({ ...quiet, faults: ['isolate:0@0s+100s'], requests })
+  const experiment = new Experiment(plan).complete()
+  const lines = experiment.report(0).requests ?? []
+  expect(lines[0]).toContain('refused (refuse\\n\\u001b[2J)')
+  expect(lines.join()).not.toMatch(/\p{Cc}/u)
+  const undone = experiment.submissions?.all[1]?.events.find((event) => event.kind === 'undone')
+  expect(undone?.changes).toBe('"store\\n\\u001b[2J" "stored" → absent')
 })
 
 test.each([' two  spaces ', 'Meet at 5', 'a@b', 'two\nlines', 'é 🪙'])(

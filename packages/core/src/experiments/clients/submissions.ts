@@ -1,8 +1,7 @@
-import { shortened } from '../../base/shortened-text.ts'
 import { utf8Bytes } from '../../base/utf8.ts'
 import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
 import { blockNamedBy } from '../../checkers/chain/reported-chain.ts'
-import { chainStateOf, refusalReasonOf, type StateAtBlock } from '../../model/chain-state.ts'
+import { chainStateOf, refusalReasonOf, withoutNonce } from '../../model/chain-state.ts'
 import type {
   AnyNode,
   Checker,
@@ -16,10 +15,11 @@ import type {
 import type { World } from '../../simulator/world.ts'
 import type { Plan } from '../plan/plan.ts'
 import { isSubmission } from '../scenario/request-spec.ts'
-import type { StateChange, Submission, SubmissionEvent, SubmissionStatus } from './submission.ts'
+import type { Submission, SubmissionEvent, SubmissionStatus } from './submission.ts'
 
 interface Followed extends Submission {
   readonly events: SubmissionEvent[]
+  isRepeat: boolean
   readonly transaction: Uint8Array
   /** The block that has the transaction, for each node whose chain has one. */
   readonly blocks: Map<NodeId, { readonly id: string; readonly height: number }>
@@ -30,9 +30,7 @@ interface Followed extends Submission {
 }
 
 // A state may be large, and a reader needs only an impression of what a reorg has changed.
-const maxComparedKeys = 10_000
-const maxChanges = 8
-const maxValueCharacters = 40
+const maxChangedKeys = 8
 
 /**
  * Gives a scenario's transactions to their nodes, and follows each on the chains of the correct nodes. It observes the
@@ -50,6 +48,8 @@ export class Submissions implements Checker {
   readonly #changedFrom = new Map<NodeId, number>()
   /** Each node's head after its last step. */
   readonly #heads = new Map<NodeId, string>()
+  /** Known from the first transaction on, because the world is created after its observers. */
+  #world: World | undefined
 
   constructor(plan: Plan, chains: Chains) {
     this.#plan = plan
@@ -57,12 +57,16 @@ export class Submissions implements Checker {
   }
 
   get all(): Submission[] {
-    return [...this.#followed.values()].map(({ text, node, atMicros, events }) => ({
-      text,
-      node,
-      atMicros,
-      events: [...events],
-    }))
+    return [...this.#followed.values()].map(
+      ({ text, node, atMicros, isRepeat, appliedText, events }) => ({
+        text,
+        node,
+        atMicros,
+        isRepeat,
+        appliedText,
+        events: [...events],
+      }),
+    )
   }
 
   /**
@@ -70,12 +74,17 @@ export class Submissions implements Checker {
    * @param endpoint the client to which the node replies
    */
   submit(world: World, endpoint: number, node: NodeId, text: string): Submission {
+    this.#world = world
     const { nowMicros: atMicros } = world
+    const { protocol, awaits = 'included' } = this.#plan
+    const applied = chainStateOf(protocol) ? withoutNonce(text) : text
     const transaction = utf8Bytes(text)
     const followed: Followed = {
       text,
       node,
       atMicros,
+      isRepeat: false,
+      appliedText: applied === text ? undefined : applied,
       events: [],
       transaction,
       blocks: new Map(),
@@ -88,7 +97,6 @@ export class Submissions implements Checker {
     if (!world.hostOf(node).node) note(followed, node, atMicros, { kind: 'missed' })
     // The same text may be on a chain already.
     for (const [id, state] of world.correct()) this.#update(followed, id, state, 1, atMicros)
-    const { protocol, awaits = 'included' } = this.#plan
     const command = protocol.requests.submit?.(transaction, awaits)
     world.requestListed(endpoint, node, command, { client, sequence: 1 }, 0)
     return followed
@@ -96,7 +104,10 @@ export class Submissions implements Checker {
 
   proposed(id: NodeId, _command: unknown, { client }: RequestId, { timeMicros }: Moment): void {
     const followed = this.#followed.get(client)
-    if (followed && !followed.blocks.has(id)) note(followed, id, timeMicros, { kind: 'pending' })
+    if (!followed) return
+    // `submit` cannot decide this, because an equal transaction of the same instant has not reached its node by then.
+    followed.isRepeat = this.#isKnown(followed)
+    if (!followed.blocks.has(id)) note(followed, id, timeMicros, { kind: 'pending' })
   }
 
   replied(id: NodeId, { client }: RequestId, outcome: Outcome, { timeMicros }: Moment): void {
@@ -148,7 +159,7 @@ export class Submissions implements Checker {
     const before = blocks.get(id)
     if (before && ids[before.height] !== before.id) {
       blocks.delete(id)
-      const changes = isOwn ? this.#reorgChanges(id, node) : []
+      const changes = isOwn ? this.#reorgChanges(id, node) : ''
       note(followed, id, atMicros, { kind: 'undone', changes })
     }
     for (let height = from; height < ids.length && !blocks.has(id); height += 1) {
@@ -165,12 +176,23 @@ export class Submissions implements Checker {
     if (reason) note(followed, id, atMicros, { kind: 'refused', reason })
   }
 
+  /** Whether a correct node has the text already. Only a chain with a state lets us look into a mempool. */
+  #isKnown({ text, transaction, blocks }: Followed): boolean {
+    if (blocks.size > 0) return true
+    const state = chainStateOf(this.#plan.protocol)
+    if (!state)
+      return [...this.#followed.values()].some((one) => one.text === text && isInMempool(one))
+    const nodes = [...(this.#world as World).correct().values()]
+    return nodes.some((node) => state.hasTransaction(node, transaction))
+  }
+
   /** How the state at the node's head has changed in its current step. */
-  #reorgChanges(id: NodeId, node: AnyNode): StateChange[] {
-    const [before, after] = [this.#heads.get(id), this.#chains.of(id).ids.at(-1)].map((head) =>
-      chainStateOf(this.#plan.protocol)?.stateAfter(node, head ?? ''),
-    )
-    return before && after ? changesBetween(before, after) : []
+  #reorgChanges(id: NodeId, node: AnyNode): string {
+    const state = chainStateOf(this.#plan.protocol)
+    const [before = '', after = ''] = [this.#heads.get(id), this.#chains.of(id).ids.at(-1)]
+    // A crash may have erased the old head.
+    if (!state?.stateAfter(node, before) || !state.stateAfter(node, after)) return ''
+    return state.changesText(node, before, after, maxChangedKeys)
   }
 }
 
@@ -187,19 +209,4 @@ function note(followed: Followed, node: NodeId, atMicros: Micros, status: Submis
 /** The transactions of an undone block return to the mempool. */
 function isInMempool({ status }: Followed): boolean {
   return status === 'pending' || status === 'undone'
-}
-
-function changesBetween(before: StateAtBlock, after: StateAtBlock): StateChange[] {
-  const shown = (json: string | undefined) => json && shortened(json, maxValueCharacters)
-  return [...new Set([...firstKeysOf(before), ...firstKeysOf(after)])]
-    .filter((key) => before.get(key) !== after.get(key))
-    .sort()
-    .slice(0, maxChanges)
-    .map((key) => ({ key, before: shown(before.get(key)), after: shown(after.get(key)) }))
-}
-
-function firstKeysOf(state: StateAtBlock): string[] {
-  const keys: string[] = []
-  for (const [key] of state.entriesFrom('')) if (keys.push(key) === maxComparedKeys) break
-  return keys
 }

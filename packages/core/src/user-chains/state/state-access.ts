@@ -6,9 +6,10 @@ import { transactionIdOf } from '../../protocols/chains/mempool.ts'
 import type { ChainDeclaration } from '../declaration.ts'
 import { type Rules, wrongResult } from '../rules.ts'
 import { exampleTransaction } from './example-transaction.ts'
-import { entriesFrom, valueAt } from './persistent-map.ts'
+import { differences, entriesFrom, valueAt } from './persistent-map.ts'
 import { stateHash } from './state-hash.ts'
 import { type StateNode, statesIn } from './state-node.ts'
+import { changesText } from './state-words.ts'
 import { refusalOf } from './valid-mempool.ts'
 
 export function stateAccessOf(
@@ -27,6 +28,10 @@ export function stateAccessOf(
         entriesFrom: (first) => entriesFrom(state, first),
         hash: () => stateHash(state),
       }
+    },
+    changesText(node, before, after, maxKeys) {
+      const stateAfter = (id: string) => node.stateAfter(node.linked(id))
+      return changesText(differences(stateAfter(before), stateAfter(after)), maxKeys)
     },
     hasTransaction(node, transaction) {
       const id = transactionIdOf(node, transaction)
