@@ -23,19 +23,38 @@ describe.skipIf(!chromiumFound)(`the coin in a browser${unlessFound}`, () => {
     await user.page.locator('main.column').waitFor()
     await user.press('Blocks', 'tab')
     await expectFork(user, 375)
+    expect(await user.page.locator('.fold-contents').allInnerTexts()).toEqual(['1 tx', '1 tx'])
     await user.press('Network', 'tab')
     await user.press('heal the network')
     await goTo(user, 420)
     await user.press('Blocks', 'tab')
     expect(await user.read('.submissions')).toMatch(
-      /bob 60.*Included.*Undone.*bob from 60 to nothing.*Refused \(alice has only 40\).*carol 60.*Final$/s,
+      /bob 60.*Included.*Undone.*bob 60 → absent.*Refused \(alice has only 40\).*carol 60.*Final$/s,
     )
     expect(await user.read('.state-table')).not.toContain('bob')
     expect(await user.read('.tree .note')).toBe('stale')
+    expect(await user.read('.tree .block.stale')).toContain('1 tx')
     expect(await user.barriers()).toEqual([])
     await user.press('Report')
     expect(await user.read('.command')).toMatch(
       /^quorate new coin --example coin; quorate run \.\/coin\.ts .*'submit alice pays bob 60 at 0@/,
+    )
+  })
+
+  test('the list of transactions explains a repeat and a nonce', async () => {
+    const user = await lab.open('#protocol=paxos', 'mouse', {
+      viewport: { width: 1366, height: 800 },
+    })
+    await user.find('Protocol', 'combobox').selectOption('An example coin')
+    await submit(user, 0, 'alice pays bob 60')
+    await submit(user, 1, 'alice pays bob 60')
+    await user.press(/^2 mines/)
+    await user.press('submit a transaction')
+    await user.find('Transaction', 'textbox').fill('alice pays bob #5')
+    await user.press('submit')
+    await goTo(user, 100)
+    expect(await user.read('.submissions')).toMatch(
+      /node 1.*submitted before.*" #2".*Refused.*apply sees "alice pays bob".*add " #1"/s,
     )
   })
 })

@@ -1,9 +1,8 @@
 import { useComputed, useSignal } from '@preact/signals'
 import { pluralize } from '@quorate/core/base/quantity'
-import { ownEventsOf } from '@quorate/core/experiments/clients/submission'
 import { useRef } from 'preact/hooks'
 import { useSize } from '../../ui/use-size.ts'
-import type { FamilyProps, Playback } from '../playback.ts'
+import type { FamilyProps } from '../playback.ts'
 import '../family.css'
 import './chain.css'
 import Submissions from '../submissions.tsx'
@@ -11,6 +10,7 @@ import { BlockDetails, BlockFacts, blockText, FactsKey } from './block-details.t
 import { type BlockAt, type ChainAt, chainAt } from './chain-at.ts'
 import { Reversal } from './reversal.tsx'
 import { StateTable } from './state-table.tsx'
+import { submittedBlocksOf } from './submitted-blocks.ts'
 import { type PlacedBlock, type TreeLayout, treeLayoutOf } from './tree-layout.ts'
 
 const plainRowHeight = 66
@@ -95,7 +95,8 @@ function Tree({
   const nameLength = Math.min(8, Math.max(4, at.tip.name.length))
   const blockWidth = Math.round(28 + nameLength * characterWidth)
   const sizes = { width, columnWidth: blockWidth + gapWidth, foldWidth }
-  const layout = treeLayoutOf(at, sizes, heightsOfSubmissions(playback))
+  const submitted = submittedBlocksOf(playback.recording.value, at, playback.cursorMicros.value)
+  const layout = treeLayoutOf(at, sizes, [...submitted.keys()])
   const geometry = {
     left: (height: number) => gapWidth + (layout.lefts.get(height) ?? 0),
     rowHeight: hasFields ? rowHeightWithFields : plainRowHeight,
@@ -106,39 +107,44 @@ function Tree({
   const height = 48 + layout.rows * geometry.rowHeight
   const style = { width: `${width / scale}px`, height: `${height}px`, scale: `${scale}` }
   return (
-    <div class="tree-frame" style={{ height: `${height * scale}px` }}>
-      <div class="tree" style={{ ...style, '--block-width': `${blockWidth}px` }}>
-        <Heights layout={layout} geometry={geometry} from={paid} to={at.tip.height} />
-        <svg aria-hidden="true">
-          {layout.blocks.map((placed) => (
-            <Link key={placed.block.index} placed={placed} geometry={geometry} />
+    <>
+      <div class="tree-frame" style={{ height: `${height * scale}px` }}>
+        <div class="tree" style={{ ...style, '--block-width': `${blockWidth}px` }}>
+          <Heights layout={layout} geometry={geometry} from={paid} to={at.tip.height} />
+          <svg aria-hidden="true">
+            {layout.blocks.map((placed) => (
+              <Link key={placed.block.index} placed={placed} geometry={geometry} />
+            ))}
+          </svg>
+          {layout.blocks.map(({ block, row }) => (
+            <Block
+              key={block.index}
+              block={block}
+              style={{
+                left: `${geometry.left(block.height)}px`,
+                top: `${rowMiddle(row, geometry) - 16}px`,
+              }}
+              isPaid={block.state === 'chain' && block.height === paid}
+              isDetailed={hasFields && block.index === detailed.index}
+              onChoose={() => onChoose(block)}
+            />
           ))}
-        </svg>
-        {layout.blocks.map(({ block, row }) => (
-          <Block
-            key={block.index}
-            block={block}
-            style={{
-              left: `${geometry.left(block.height)}px`,
-              top: `${rowMiddle(row, geometry) - 16}px`,
-            }}
-            isPaid={block.state === 'chain' && block.height === paid}
-            isDetailed={hasFields && block.index === detailed.index}
-            onChoose={() => onChoose(block)}
-          />
-        ))}
-        <Folds layout={layout} geometry={geometry} />
-        <Notes at={at} layout={layout} geometry={geometry} />
+          <Folds layout={layout} geometry={geometry} submitted={submitted} />
+          <Notes at={at} layout={layout} geometry={geometry} />
+        </div>
       </div>
-    </div>
+      <OutOfView blocks={layout.outOfView} />
+    </>
   )
 }
 
-/** The heights of the blocks that have had one of the reader's transactions. */
-function heightsOfSubmissions({ recording, cursorMicros }: Playback): number[] {
-  return (recording.value.submissions ?? [])
-    .flatMap((submission) => ownEventsOf(submission, cursorMicros.value))
-    .flatMap((event) => (event.kind === 'included' ? event.height : []))
+function OutOfView({ blocks: { length } }: { readonly blocks: readonly BlockAt[] }) {
+  if (length === 0) return null
+  return (
+    <p class="key out-of-view">
+      Not shown: {pluralize(length, 'earlier block')} with your transactions.
+    </p>
+  )
 }
 
 interface PartProps {
@@ -192,14 +198,20 @@ function Link({ placed, geometry }: { readonly placed: PlacedBlock; readonly geo
   return <path class={block.state} d={path} />
 }
 
-/** On each link that skips blocks, their number. */
-function Folds({ layout, geometry }: PartProps) {
+/** On each link that skips blocks, their number, and the number of the reader's transactions in them. */
+function Folds({
+  layout,
+  geometry,
+  submitted,
+}: PartProps & { readonly submitted: ReadonlyMap<BlockAt, number> }) {
   return (
     <>
-      {layout.blocks.map(({ block, row, from }) => {
+      {layout.blocks.map(({ block, row, from, folded }) => {
         const count = from ? block.height - from.block.height - 1 : 0
         if (count === 0) return null
-        const text = `${pluralize(count, 'block')} not shown`
+        const transactions = folded.reduce((sum, one) => sum + (submitted.get(one) ?? 0), 0)
+        const contents = transactions > 0 ? `, with ${transactions} of your transactions` : ''
+        const text = `${pluralize(count, 'block')} not shown${contents}`
         const left = geometry.left(block.height) - (gapWidth + foldWidth) / 2 + 3
         const style = { left: `${left}px`, top: `${rowMiddle(row, geometry)}px` }
         return (
@@ -212,6 +224,7 @@ function Folds({ layout, geometry }: PartProps) {
             title={text}
           >
             +{count}
+            {transactions > 0 && <span class="fold-contents">{transactions} tx</span>}
           </small>
         )
       })}
@@ -273,11 +286,11 @@ function noteOn({ miner, state, tipOf }: BlockAt): string {
   return state === 'fork' ? `${tipOf.length} ${tipOf.length === 1 ? 'node' : 'nodes'}` : 'stale'
 }
 
-/** The label at the tip of each branch. */
+/** The label at the last block that is drawn of each branch. */
 function Notes({ at, layout, geometry }: PartProps & { readonly at: ChainAt }) {
   // The space under a block with fields is taken, so its label is above it.
   const offset = at.tip.shownFields ? -35 : 17
-  const parents = new Set(at.blocks.map(({ parent }) => parent))
+  const parents = new Set(layout.blocks.map(({ from }) => from?.block.index))
   const ends = layout.blocks.filter(
     ({ block }) => block.state !== 'chain' && !parents.has(block.index),
   )

@@ -8,6 +8,7 @@ import { toneOf } from '../../ui/period-tone.ts'
 import { latestAt } from '../playback.ts'
 import { headTonesAt, positionsAt, slotsAt } from '../slots/slots-at.ts'
 import { type ChainAt, chainAt } from './chain-at.ts'
+import { submittedBlocksOf } from './submitted-blocks.ts'
 import { type TreeLayout, treeLayoutOf } from './tree-layout.ts'
 
 defineChain({
@@ -95,6 +96,27 @@ test.each<Scenario>([
     { numRuns: scaled(5), examples: [[fourSides, 1, 0]] },
   )
   expect(maxHeads).toBeGreaterThanOrEqual(3)
+})
+
+test("after a reorg, the tree shows the reader's blocks, or says where they are", () => {
+  const requests = ['submit a at 0@1s', 'submit b at 1@100s', 'submit b at 2@100s']
+  const faults = ['partition:0|1,2,3@0s+300s']
+  const scenario = { protocol: 'signed', nodes: 4, workload: 'none', for: '400s', faults, requests }
+  const [recording] = windowsOf(scenario, 100_000) as [Recording]
+  const at = chainAt(recording, recording.toMicros) as ChainAt
+  const submitted = submittedBlocksOf(recording, at, recording.toMicros)
+  const wanted = [...submitted.keys()]
+  expect(wanted.map(({ state }) => state).sort()).toEqual(['chain', 'stale'])
+  expect([...submitted.values()]).toEqual([1, 1])
+  const layoutIn = (width: number) =>
+    treeLayoutOf(at, { width, columnWidth: 99, foldWidth: 20 }, wanted)
+  expect(layoutIn(460).blocks.map(({ block }) => block)).toEqual(expect.arrayContaining(wanted))
+  const [onChain, stale] = wanted
+  const { blocks, outOfView } = layoutIn(340)
+  expect(blocks.map(({ block }) => block)).toContain(stale)
+  expect(blocks.flatMap(({ folded }) => folded)).toContain(onChain)
+  expect(outOfView).toEqual([])
+  expect(layoutIn(100).outOfView).toEqual(wanted)
 })
 
 test('nine nodes that are all cut off have nine colours', () => {

@@ -17,12 +17,16 @@ export interface PlacedBlock {
   readonly row: number
   /** The nearest ancestor that is drawn. Undefined if the block's branch starts out of view. */
   readonly from: PlacedBlock | undefined
+  /** The ancestors between this block and `from`, which are not drawn. */
+  readonly folded: readonly BlockAt[]
 }
 
 export interface TreeLayout {
   /** The left edge of the column of each height that is drawn, lowest height first. */
   readonly lefts: ReadonlyMap<number, number>
   readonly blocks: readonly PlacedBlock[]
+  /** The wanted blocks that are neither drawn nor in a fold between two blocks that are drawn. */
+  readonly outOfView: readonly BlockAt[]
   readonly rows: number
   /** It exceeds the room only if the heads and the bases of their forks alone need more. */
   readonly width: number
@@ -33,34 +37,39 @@ const maxAbandonedAge = 20
 
 /**
  * Lays out the tree with one column for each height that it shows. It always shows every head and the base of every fork
- * between heads, fills the remaining room with the latest blocks, and folds the other heights.
- * @param wanted more heights to show, if there is room
+ * between heads. The remaining room goes to the wanted blocks, then to the latest abandoned branch, and then to the latest
+ * blocks. The other heights are folded.
+ * @param wanted the most important block first
  */
 export function treeLayoutOf(
   at: ChainAt,
   sizes: TreeSizes,
-  wanted: readonly number[] = [],
+  wanted: readonly BlockAt[] = [],
 ): TreeLayout {
   const tree = new Tree(at)
   const heads = [...at.heads, ...at.works.map(({ on }) => on)]
   const live = tree.branchesOf(heads)
   const highest = maxOf(at.blocks.map(({ height }) => height))
   const heights = new Set(tree.landmarksOf(heads))
-  const forkHeight = minOf([...heights])
   const addIfRoom = (more: readonly number[]) => {
     const fits = widthOf(leftsOf([...heights, ...more], sizes), sizes) <= sizes.width
     if (fits) for (const height of more) heights.add(height)
     return fits
   }
+  // A block off the chain goes first, because it brings the base of its branch into view, and with it the fork.
+  const isOnChain = ({ state }: BlockAt) => Number(state === 'chain')
+  for (const block of wanted.toSorted((one, other) => isOnChain(one) - isOnChain(other)))
+    addIfRoom(tree.landmarksOf([at.tip, block]))
   const abandoned = tree.lastAbandoned()
   if (abandoned) addIfRoom(tree.landmarksOf([abandoned, at.tip]))
-  for (const height of wanted) if (height > forkHeight && height <= highest) addIfRoom([height])
   const lowest = minOf(at.blocks.map(({ height }) => height))
   for (let height = highest; height >= lowest && addIfRoom([height]); height -= 1);
   const lefts = leftsOf([...heights], sizes)
   const blocks = placed(tree, lefts, live)
   const rows = 1 + maxOf(blocks.map(({ row }) => row))
-  return { lefts, blocks, rows, width: widthOf(lefts, sizes) }
+  const inView = new Set(blocks.flatMap(({ block, folded }) => [block, ...folded]))
+  const outOfView = wanted.filter((block) => !inView.has(block))
+  return { lefts, blocks, outOfView, rows, width: widthOf(lefts, sizes) }
 }
 
 function leftsOf(heights: readonly number[], sizes: TreeSizes): Map<number, number> {
@@ -88,6 +97,18 @@ class Tree {
 
   parentOf({ parent }: BlockAt): BlockAt | undefined {
     return parent === undefined ? undefined : this.#byIndex.get(parent)
+  }
+
+  /** The ancestors of a block that are higher than `ancestor`. */
+  between(block: BlockAt, ancestor: BlockAt): BlockAt[] {
+    const blocks: BlockAt[] = []
+    for (
+      let one = this.parentOf(block);
+      one && one.height > ancestor.height;
+      one = this.parentOf(one)
+    )
+      blocks.push(one)
+    return blocks
   }
 
   /** The indexes of these blocks and their ancestors. */
@@ -152,7 +173,7 @@ function placed(
     while (isTaken(row)) row += 1
     spans.push({ row, ...span })
     for (const block of branch) {
-      from = { block, row, from }
+      from = { block, row, from, folded: from ? tree.between(block, from.block) : [] }
       done.set(block.index, from)
     }
   }

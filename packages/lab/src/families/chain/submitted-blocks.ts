@@ -1,0 +1,21 @@
+import type { Micros } from '@quorate/core/model'
+import type { Recording } from '@quorate/core/recording'
+import type { BlockAt, ChainAt } from './chain-at.ts'
+
+/** The number of the reader's transactions in each block that has any. The block of the latest transaction is first. */
+export function submittedBlocksOf(
+  { submissions = [] }: Recording,
+  { blocks }: ChainAt,
+  micros: Micros,
+): Map<BlockAt, number> {
+  const byName = new Map(blocks.map((block) => [`${block.height} ${block.name}`, block]))
+  // Every node reports the same block, and a repeated text is in that block only once.
+  const texts = new Map<BlockAt, Set<string>>()
+  for (const { text, events } of submissions.toReversed())
+    for (const event of events) {
+      if (event.kind !== 'included' || event.atMicros > micros) continue
+      const block = byName.get(`${event.height} ${event.name}`)
+      if (block) texts.set(block, (texts.get(block) ?? new Set<string>()).add(text))
+    }
+  return new Map([...texts].map(([block, { size }]) => [block, size]))
+}
