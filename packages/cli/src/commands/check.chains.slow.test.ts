@@ -1,4 +1,4 @@
-import { copyFileSync } from 'node:fs'
+import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
@@ -22,4 +22,26 @@ test.each([
 test.each(['clique.ts --param fixed=1', 'proof-of-work.ts'])('%s holds', async (words) => {
   const [file, ...flags] = words.split(' ')
   expect((await check(file as string, ...flags, '--steps', '300000')).exitCode).toBe(0)
+})
+
+test('the headlines say that a chain has refused every transaction, and why', async () => {
+  const folder = temporaryFolder()
+  writeFileSync(
+    join(folder, 'seats.mjs'),
+    `import { defineChain } from 'quorate'
+      export default defineChain({
+        name: 'seats',
+        apply: (state, text) => (/#\\d+$/.test(text) ? state.set(text, Date.now()) : 'which seat?'),
+        transactions: ['ann buys seat #5'],
+        invariants: [{ property: 'few', holds: (state) => state.size < 2 }],
+      })`,
+  )
+  const run = await quorateIn(folder, 'run', './seats.mjs', '--until', '10')
+  expect(run.stdout).toContain('held, but the rule apply was not exercised: no transaction')
+  expect(run.stdout).toContain('gets "ann buys seat #5" as "ann buys seat"')
+  expect(run.stdout).toContain('always refused "ann buys seat #5" (which seat?)')
+  const flags = ['--property', 'few', '--world', '1', '--steps', '0']
+  const { exitCode, stdout, stderr } = await quorateIn(folder, 'check', './seats.mjs', ...flags)
+  expect([exitCode, stdout]).toEqual([3, expect.stringContaining('no transaction was applied')])
+  expect(stderr).toContain('calls Date.now(), so the nodes may get different states')
 })

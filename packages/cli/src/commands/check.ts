@@ -30,6 +30,7 @@ import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
 import { foundViolation, showFound } from '../lab/found.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { checkEngine } from '../sweep/engine-flags.ts'
+import { warnOfImpureState } from '../user-files/named-protocols.ts'
 
 const help = `
 Run this command after each edit. It uses three searches, and stops at the first
@@ -211,6 +212,7 @@ async function prepare(
     isCustom: newWorldFlags(flags).length > 0,
     apply: (world) => worldWith(world, flags),
   })
+  warnOfImpureState(prepared.subject.protocol)
   for (const { data } of prepared.subject.worlds) checkNodes(data as CheckWorld, flags)
   return prepared
 }

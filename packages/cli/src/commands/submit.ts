@@ -102,9 +102,11 @@ async function printOutcome(
   noteOf?: () => Promise<NonceNote | undefined>,
 ): Promise<boolean> {
   const printNoted = async (document: object, text: string) => {
+    if (flags.json) return print(flags, { ...document, nonce: await noteOf?.() }, text)
+    // The note takes another request, for which the receipt need not wait.
+    print(flags, document, text)
     const nonce = await noteOf?.()
-    print(flags, { ...document, nonce }, text)
-    if (nonce && !flags.json) printNotice(nonceText(nonce))
+    if (nonce) printNotice(nonceText(nonce))
   }
   try {
     const receipt = await submit(send, flags)

@@ -41,6 +41,7 @@ import { checkListenSecurity, insecureFlag } from '../service/exposure.ts'
 import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
 import { withPartitionRequests } from '../service/partition-requests.ts'
 import { portsOf, refuseOverlappingPorts, refuseUnrecordedMove } from '../service/ports.ts'
+import { warnOfImpureState } from '../user-files/named-protocols.ts'
 
 interface UpFlags {
   readonly nodes?: number
@@ -145,6 +146,7 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
   const loaded = await (name === undefined && saved
     ? savedProtocol(folder, saved, `quorate up FILE --data ${shellWord(folder)}`)
     : servedProtocol(name ?? 'raft'))
+  warnOfImpureState(loaded.protocol)
   const settings = settingsOf(loaded, saved, flags)
   const nodeFlags = [...nodeFlagsOf(loaded, settings), '--bind', bind]
   const options = checkNodeFlags(loaded.protocol, settings.nodes, nodeFlags)

@@ -1,3 +1,5 @@
+import type { Protocol } from '@quorate/core/model'
+import { chainStateOf } from '@quorate/core/model/chain-state'
 import { protocolFile } from '@quorate/core/user-protocols'
 import { impureCallWarning } from '@quorate/engines/user-files/impure-call-warning'
 import { loadedFiles, loadProtocols } from '@quorate/engines/user-files/user-protocol'
@@ -13,9 +15,15 @@ export async function loadNamedProtocols(names: readonly string[]): Promise<void
   warnOfImpureCalls(loadedFiles().slice(earlier.length))
 }
 
-export function warnOfImpureCalls(files: readonly string[]): void {
+/** A chain's state differs silently, and a check sees only the calls that happen. So such a chain always gets the warning. */
+export function warnOfImpureState(protocol: Protocol | undefined): void {
+  if (protocol && chainStateOf(protocol))
+    warnOfImpureCalls(loadedFiles(), 'the nodes may get different states')
+}
+
+export function warnOfImpureCalls(files: readonly string[], consequence?: string): void {
   for (const file of files) {
-    const warning = impureCallWarning(file)
+    const warning = impureCallWarning(file, consequence)
     if (warning) printNotice(warning)
   }
 }

@@ -2,7 +2,7 @@
 
 import { fromHex } from '../base/hex.ts'
 import { blockText } from '../checkers/chain/block-text.ts'
-import { plainValueText } from '../checkers/value-text.ts'
+import { hexText, plainValueText } from '../checkers/value-text.ts'
 import type { ViewWords } from '../experiments/words/view-words.ts'
 import type { Protocol } from '../model/index.ts'
 import type { View } from '../model/schema/type.ts'
@@ -40,7 +40,9 @@ function receiptWords(hex: string): string | undefined {
   return isHash(id) ? `it is in block ${blockText(id)}` : undefined
 }
 
-const isHash = (text: string) => /^[0-9a-f]{64}$/.test(text)
+/** Bytes of the same length may be a text, which `hexText` quotes. */
+const isHash = (text: string) =>
+  /^(?:[0-9a-f]{32}){1,2}$/.test(text) && !hexText(text).endsWith("'")
 
 /** A schema does not say which hashes are blocks. The ellipsis keeps the rest of a hash from being read as text. */
 function withHashEnds(view: View): View {

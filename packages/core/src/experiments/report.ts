@@ -80,7 +80,7 @@ export interface ChainReport {
 
 /** What a run has done to the state of a chain. */
 export interface ChainStateReport extends DrawnTransactionsReport {
-  /** The number of transactions in the valid blocks of all branches. */
+  /** The most transactions that a correct node has in its blocks, on all branches. */
   readonly appliedTransactions: number
   /** The first keys of the state at the highest head, each with its value as JSON. Absent if no correct node is up. */
   readonly entries?: readonly (readonly [key: string, json: string])[]

@@ -35,8 +35,8 @@ export interface ChainStateAccess<N = AnyNode> {
   readonly drawTransaction: ((context: ClientContext) => string) | undefined
   /** A transaction that is valid at genesis, if one is found. Each index gives another. */
   exampleTransaction(index: number): string | undefined
-  /** The number of different transactions in the valid blocks, on any branch, of the hosts that share this arena. */
-  appliedTransactions(arena: ReadonlyMap<string, unknown>): number
+  /** The number of transactions in the node's blocks, on any branch. */
+  appliedTransactions(node: N): number
 }
 
 export const purityProperty = 'purity'

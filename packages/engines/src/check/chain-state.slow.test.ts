@@ -101,6 +101,16 @@ describe('a chain that refuses every transaction', () => {
     },
   )
 
+  test('has not exercised its rule if only a Byzantine node has applied a transaction', async () => {
+    const scenario = {
+      byzantine: ['3=silent'],
+      requests: ['submit alice bob 5 at 3@3s'],
+      until: 10,
+    }
+    const report = await run({ protocol: coin(false).name, workload: 'none', ...scenario })
+    expect(report.unexercised).toEqual(['the rule apply'])
+  })
+
   test('has not exercised its rule in a run', async () => {
     const report = await run({ protocol: refusing().name, until: 20 })
     expect(report.unexercised).toEqual(['the rule apply'])

@@ -158,14 +158,9 @@ export function evidenceOf(
   ].flatMap(({ evidence }) => evidence)
   const isReached = (name: string) => sampled.some((one) => one.name === name && one.reached)
   const reached = results.some(({ result }) => result.hasDecided) || isReached(witnesses.decision)
-  // A world or a trial shows an applied transaction by its receipt, unless the user has chosen other properties.
-  const receipts = properties.find(({ name }) => name === 'receipts are true')
-  const isApplied =
-    Boolean(receipts?.examined?.count) ||
-    (simulations?.batches ?? []).some(({ transactions }) => transactions.applied > 0)
-  const mustApply = chainStateOf(protocol) && (receipts ?? simulations)
+  const isApplied = () => hasAppliedTransaction(searched, properties, simulations)
   return [
-    ...(mustApply ? [{ name: appliedTransaction, reached: isApplied }] : []),
+    ...(chainStateOf(protocol) ? [{ name: appliedTransaction, reached: isApplied() }] : []),
     ...(mustDecide ? [{ name: witnesses.decision, reached }] : []),
     ...Object.values(witnesses)
       .filter((name) => name !== witnesses.decision && sampled.some((one) => one.name === name))
@@ -174,6 +169,18 @@ export function evidenceOf(
       .filter(({ kind }) => kind === 'sometimes')
       .map(({ name, held }) => ({ name, reached: held || isReached(name) })),
   ]
+}
+
+function hasAppliedTransaction(
+  searched: readonly SearchedWorld[],
+  properties: readonly CheckedProperty[],
+  simulations: SimulationsOutcome | undefined,
+): boolean {
+  if (simulations?.batches.some(({ transactions }) => transactions.applied > 0)) return true
+  const receipts = properties.find(({ name }) => name === 'receipts are true')
+  if (receipts) return Boolean(receipts.examined?.count)
+  // The user has chosen other properties. A derived world submits only a transaction that is valid at genesis.
+  return searched.some(({ world }) => (world.data as CheckWorld).commands?.length)
 }
 
 /** What the protocol declares, and no search has exercised. */

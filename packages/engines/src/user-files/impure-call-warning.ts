@@ -6,7 +6,10 @@ import { mayHaveImpureCall } from './syntax/impure-calls.ts'
 import { ownFilesOf } from './user-protocol.ts'
 
 /** A warning, if a loaded protocol reads the real clock or draws its own random numbers in one of the user's files. */
-export function impureCallWarning(file: string): string | undefined {
+export function impureCallWarning(
+  file: string,
+  consequence = 'a seed may not repeat its run',
+): string | undefined {
   const [first] = ownFilesOf(file).flatMap((path, index) => {
     const code = compiledCode(path)
     // If TypeScript has changed, this thread has loaded the parser, and spares the other threads that.
@@ -16,6 +19,6 @@ export function impureCallWarning(file: string): string | undefined {
   })
   return (
     first &&
-    `warning: ${first}, so a seed may not repeat its run: take time and randomness from the host, or from a rule's arguments`
+    `warning: ${first}, so ${consequence}: take time and randomness from the host, or from a rule's arguments`
   )
 }

@@ -1,4 +1,5 @@
 import { type ChainStateAccess, chainStateOf } from '../../model/chain-state.ts'
+import { maxOf } from '../../model/index.ts'
 import type { World } from '../../simulator/world.ts'
 import type { Clients } from '../clients/clients.ts'
 import type { ChainReport, ChainStateReport } from '../report.ts'
@@ -9,9 +10,12 @@ const maxKeys = 12
 export function chainStateReportOf(world: World, clients: Clients): Pick<ChainReport, 'state'> {
   const access = chainStateOf(world.options.protocol)
   if (!access) return {}
+  const counts = [...world.correct().values()].map((node) => access.appliedTransactions(node))
+  // The nodes that have applied the transactions may be down by now.
+  counts.push(clients.transactions?.receipts ?? 0)
   return {
     state: {
-      appliedTransactions: access.appliedTransactions(world.hostOf(0).arena),
+      appliedTransactions: maxOf(counts, 0),
       ...firstEntries(world, access),
       ...clients.transactions?.drawn.report(),
     },

@@ -1,3 +1,4 @@
+import { purityProperty } from '../../model/chain-state.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
@@ -52,6 +53,8 @@ const maxRepeatedEvents = 100_000
  */
 export function* reductions(search: Search): Reductions {
   const original = search.best()
+  // Once rules are known to be impure, every run reports that, even one that would not show it alone.
+  if (original.property.name === purityProperty) return search.settle()
   const mayReseed = !original.plan.steps && !original.plan.scenario.interventions?.length
   // Repeating a very long run may use up the budget, and is needless if another seed fails sooner.
   const reseedsFirst = mayReseed && failsLate(original) && lengthOf(original) > maxRepeatedEvents

@@ -1,4 +1,3 @@
-import { purityProperty } from '../../model/chain-state.ts'
 import { displayName } from '../../model/display-name.ts'
 import { ProtocolError, protocolErrorText, thrownLocationOf } from '../../model/protocol-error.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
@@ -234,9 +233,6 @@ export class Shrinking {
 
   private verified(experiment: Experiment, property: PropertyReport | undefined): void {
     const { plan } = experiment
-    this.running = undefined
-    // Impure rules need not repeat their violation, and it stands all the same.
-    if (!property && this.best?.property.name === purityProperty) return
     if (!property) {
       const what = `the shrunk run does not show the violation of ${this.best?.property.name}`
       if (userProtocolNamed(plan.protocol.name) === undefined) throw new Error(what)
@@ -247,6 +243,7 @@ export class Shrinking {
     const shown = { scenario: plan.scenario, plan, experiment, property }
     if (this.settled) this.settled = shown
     else this.best = shown
+    this.running = undefined
   }
 
   private tried(shown: FailingRun | undefined, scenario: Scenario): void {

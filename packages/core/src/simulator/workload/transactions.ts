@@ -51,12 +51,13 @@ export class TransactionWorkload implements Workload {
   readonly unanswered: Waits
   /** @internal Once it is set, clients submit no new transaction. */
   isStopping = false
+  /** @internal */
+  receipts = 0
   /** @internal Empty unless the chain declares its transactions. */
   readonly drawn = new DrawnTransactions()
   readonly #settings: TransactionSettings
   readonly #submit: NonNullable<RequestForms['submit']>
   readonly #clients: ClientState[]
-  #receipts = 0
   #refusals = 0
   /** The first transaction that the chain's rules refused, with their reason. */
   #firstRefusal: string | undefined
@@ -103,7 +104,7 @@ export class TransactionWorkload implements Workload {
     const { calledMicros } = state
     if (calledMicros === undefined || request.sequence !== state.sequence) return
     if (outcome.kind === 'done') {
-      this.#receipts += 1
+      this.receipts += 1
       this.onLatency?.(world.nowMicros - calledMicros)
       this.onReply?.(client, from, world.nowMicros - calledMicros)
     } else {
@@ -125,7 +126,7 @@ export class TransactionWorkload implements Workload {
    */
   get examinedIfRefused(): Examined | undefined {
     if (this.#refusals === 0) return undefined
-    const receipts = examined(this.#receipts, 'receipt')
+    const receipts = examined(this.receipts, 'receipt')
     const text = `${receipts.text} and ${examined(this.#refusals, 'refused transaction').text}`
     if (receipts.count > 0) return { count: receipts.count + this.#refusals, text }
     const advice = "list some valid ones in the chain's member transactions"

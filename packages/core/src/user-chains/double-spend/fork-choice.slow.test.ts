@@ -42,6 +42,14 @@ test.each<[string, ChainRules]>([
   ['the most blocks', { ...retargeting(), head: longestChain }],
   ['the most blocks, with a tie-break', { ...retargeting(), head: lowestHashInTie }],
   ['the most blocks, with a retarget after every block', { ...perBlock, head: longestChain }],
+  [
+    'the most blocks, if only a day without a block lowers the difficulty',
+    {
+      difficulty: (parent, { timeMs }) =>
+        timeMs - parent.timeMs > 86_400_000 ? 0.01 : Math.min(1, parent.difficulty * 1.002),
+      head: longestChain,
+    },
+  ],
   ['GHOST by the count of blocks', { ...retargeting(), head: ghostBy(() => 1) }],
   [
     'the most blocks, if blocks must be published at once',

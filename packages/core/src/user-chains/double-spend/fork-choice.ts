@@ -3,7 +3,7 @@ import { Budget, budgets } from '../budget.ts'
 import { attackerNode, equalMiners, firstHonestNode, steadyMiners } from '../miner-group.ts'
 import { RuleError, type Rules } from '../rules.ts'
 import { BranchMiners } from './branch-miners.ts'
-import { drawBase, mineHistory } from './history.ts'
+import { drawBase, type History, mineHistory } from './history.ts'
 import type { Fork, FoundBlock } from './observer.ts'
 import { switchesTo } from './reorg.ts'
 
@@ -39,6 +39,10 @@ const enoughLengthFactor = 2
 /** A branch has clearly less work if it lacks this share of a block. */
 const minMissingBlocks = 0.5
 const historyBudgetShare = 1 / 4
+/** A rule may lower the difficulty only after a long time without a block. So a second branch begins this many intervals late. */
+const pauseBlocks = 10_000
+
+const workDecides: ForkChoice = { lessWork: null, isUnlimited: false, isCutShort: false }
 
 /** @param periodBlocks as from `periodOf` */
 export function probeForkChoice(
@@ -47,11 +51,25 @@ export function probeForkChoice(
   seed: number,
   budgetFactor: number,
 ): ForkChoice {
-  const found = { lessWork: null as LessWorkWin | null, isUnlimited: false, isCutShort: false }
-  if (!rules.declared.head) return found
+  if (!rules.declared.head) return workDecides
   const budget = new Budget(Math.max(1, budgetFactor) * budgets.forkChoice)
   try {
-    const fork = new UnevenFork(rules, new Random(seed).split('fork choice'), budget)
+    const random = new Random(seed).split('fork choice')
+    const history = mineHistory(rules, random, budget.part(historyBudgetShare))
+    const steady = probe(new UnevenFork(history, 0, random, budget), periodBlocks)
+    if (steady.lessWork || steady.isCutShort) return steady
+    const paused = probe(new UnevenFork(history, pauseBlocks * rules.intervalMs, random, budget), 0)
+    return paused.lessWork ? paused : steady
+  } catch (error) {
+    // The other steps report a rule that fails.
+    if (error instanceof RuleError) return workDecides
+    throw error
+  }
+}
+
+function probe(fork: UnevenFork, periodBlocks: number): ForkChoice {
+  const found = { ...workDecides }
+  try {
     for (let blocks = 1; ; blocks *= 2) {
       const heavierBlocks = fork.grow(blocks)
       if (heavierBlocks === undefined) return { ...found, isCutShort: !found.lessWork }
@@ -62,7 +80,6 @@ export function probeForkChoice(
         return found
     }
   } catch (error) {
-    // The other steps report a rule that fails.
     if (error instanceof RuleError) return found
     throw error
   }
@@ -76,8 +93,9 @@ class UnevenFork {
   readonly #random: Random
   readonly #budget: Budget
 
-  constructor(rules: Rules, random: Random, budget: Budget) {
-    const history = mineHistory(rules, random, budget.part(historyBudgetShare))
+  /** @param pauseMs the time before the small miner begins */
+  constructor(history: History, pauseMs: number, random: Random, budget: Budget) {
+    const { rules } = history
     const base = drawBase(history, random)
     const fork: Fork = { rules, history: history.blocks, base, honest: [], secret: [] }
     this.#fork = fork
@@ -85,6 +103,7 @@ class UnevenFork {
     this.#honest = new BranchMiners(fork, fork.honest, equalMiners(rules, 1, firstHonestNode))
     this.#random = random
     this.#budget = budget
+    if (pauseMs > 0) this.#small.findAlone((base.data as number) + pauseMs, random)
   }
 
   /**

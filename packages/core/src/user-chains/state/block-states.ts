@@ -21,6 +21,14 @@ export function genesisStateOf({ declared }: Rules): State {
   return state
 }
 
+/** @param changes as a `Draft` commits them */
+export function withChanges(before: State, changes: ReadonlyMap<string, string>): State {
+  let state = before
+  for (const [key, json] of changes)
+    state = json === deleted ? withoutKey(state, key) : withEntry(state, key, json)
+  return state
+}
+
 /**
  * The state after each block. It follows from the block's id, so the nodes of a simulation share it. A reorg or a side
  * branch needs no undoing, because the states of earlier blocks stay as they are.
@@ -34,11 +42,6 @@ export class BlockStates {
   constructor(rules: Rules) {
     this.#rules = rules
     this.#states.set(genesisBlock.id, genesisStateOf(rules))
-  }
-
-  /** The number of different transactions in the valid blocks. */
-  get transactionCount(): number {
-    return this.#blocksWith.size
   }
 
   /** The state after a block for which `execute` has succeeded. */
@@ -83,10 +86,7 @@ export class BlockStates {
       seen.add(text)
     }
     transition.payRewards(block)
-    let state = parentState
-    for (const [key, json] of changes)
-      state = json === deleted ? withoutKey(state, key) : withEntry(state, key, json)
-    this.#states.set(idOf(block), state)
+    this.#states.set(idOf(block), withChanges(parentState, changes))
     return undefined
   }
 

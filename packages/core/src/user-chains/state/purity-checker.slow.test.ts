@@ -34,13 +34,15 @@ test.each<[string, () => boolean]>([
 test.each([5, 100, 9_000])('a cap of %i that a variable counts violates purity', (cap) => {
   let minted = 0
   const { because } = reportOf({ applyReward: (state) => void (++minted <= cap && pay(state)) })
-  expect(because).toMatch(/^purity: when block \w{8} at height \d+ is replayed.*a variable/)
+  expect(because).toMatch(
+    /^purity: when (block \w{8}|an empty block) at height \d+ is replayed.*a variable/,
+  )
 })
 
 test('a cap that a variable counts for transactions violates purity', () => {
   let sold = 0
-  const { because } = reportOf({ apply: () => (++sold > 5_000 ? 'sold out' : undefined) })
-  expect(because).toMatch(/^purity: .*is refused \(sold out\), although it was applied/)
+  const { because } = reportOf({ apply: () => (++sold > 4_000 ? 'sold out' : undefined) })
+  expect(because).toMatch(/^purity: .*is refused \(sold out\), unlike the first time/)
 })
 
 test('a rule that keeps the texts that it has seen is blamed, although only its first call differs', () => {
@@ -52,10 +54,29 @@ test('a rule that keeps the texts that it has seen is blamed, although only its 
   expect(because).toMatch(/^assertion: .*two calls with the same state had different results/)
 })
 
-test('a violation of purity that does not repeat is still shrunk without an error', () => {
+test('a counter that the first replay has used up violates purity in later runs too', () => {
+  let minted = 0
+  const scenario = scenarioOf({ applyReward: (state) => void (++minted <= 50 && pay(state)) })
+  const [first, again, other] = [1, 1, 2].map(
+    (seed) => new Experiment(planOf({ ...scenario, seed })).complete().report(0).because,
+  )
+  expect(again).toBe(first)
+  expect(other).toMatch(/^purity: in an earlier run, when block/)
+  expect(shrink(scenario)).toMatchObject({ property: 'purity', scenario })
+})
+
+test('a reward that is random only at a height beyond the run violates purity', () => {
+  const { because } = reportOf({
+    applyReward: (state, _node, _amount, { height }) =>
+      void (height === 1_000 && chance() < 0.5 && pay(state)),
+  })
+  expect(because).toMatch(/^purity: when an empty block at height 1000 .*Math\.random/)
+})
+
+test('the replays call a costly rule only a few thousand times', () => {
   let calls = 0
-  const scenario = scenarioOf({ applyReward: (state) => void (++calls % 7_001 > 0 && pay(state)) })
-  expect(shrink(scenario, { maxEvents: 5_000 })?.property).toBe('purity')
+  expect(reportOf({ apply: () => void ++calls, applyReward: pay }).verdict).toBe('held')
+  expect(calls).toBeLessThan(6_000)
 })
 
 test('a rule that logs the time, parses dates or keeps a cache is pure', () => {
@@ -65,7 +86,7 @@ test('a rule that logs the time, parses dates or keeps a cache is pure', () => {
     apply(state, text) {
       log.push(`${new Date().toISOString()} ${Math.random()}`)
       cache.set(text, cache.get(text) ?? new Date('2030-01-01').getTime() + Date.UTC(1970, 0))
-      state.set(text, new Date(0) instanceof Date ? (cache.get(text) as number) : 0)
+      state.set(text, new Date(0).constructor === Date ? (cache.get(text) as number) : 0)
     },
   })
   expect(report.verdict).toBe('held')

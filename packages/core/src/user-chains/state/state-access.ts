@@ -8,7 +8,7 @@ import { type Rules, wrongResult } from '../rules.ts'
 import { exampleTransaction } from './example-transaction.ts'
 import { differences, entriesFrom, valueAt } from './persistent-map.ts'
 import { stateHash } from './state-hash.ts'
-import { type StateNode, statesIn } from './state-node.ts'
+import type { StateNode } from './state-node.ts'
 import { changesText } from './state-words.ts'
 import { refusalOf } from './valid-mempool.ts'
 
@@ -43,7 +43,8 @@ export function stateAccessOf(
       return block && !isOnChain(node, block) ? { id: block.id, height: block.height } : undefined
     },
     drawTransaction: draw,
-    appliedTransactions: (arena) => statesIn(arena)?.transactionCount ?? 0,
+    appliedTransactions: ({ blocks }) =>
+      [...blocks.values()].reduce((sum, { transactions }) => sum + transactions.length, 0),
     exampleTransaction: (index) => exampleTransaction(defaultRules, draw ?? (() => 'tx'), index),
   }
 }

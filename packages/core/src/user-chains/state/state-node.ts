@@ -97,14 +97,9 @@ export function stateIfAny(
   }
 }
 
-/** Undefined until a node has started. */
-export function statesIn(arena: ReadonlyMap<string, unknown>): BlockStates | undefined {
-  return arena.get('block states') as BlockStates | undefined
-}
-
 function statesOf({ host: { arena }, rules }: RulesNode): BlockStates {
-  if (!statesIn(arena)) arena.set('block states', new BlockStates(rules))
-  return statesIn(arena) as BlockStates
+  if (!arena.has('block states')) arena.set('block states', new BlockStates(rules))
+  return arena.get('block states') as BlockStates
 }
 
 function execute(node: StateNode, block: NodeBlock): string | undefined {

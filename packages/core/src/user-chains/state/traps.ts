@@ -44,6 +44,7 @@ export function withTraps<T>(variant: number, work: (caught: CaughtCall) => T): 
     replace(globals.performance, 'now', trap('performance.now()', 'nowMs'))
     replace(date, 'now', trap('Date.now()', 'nowMs'))
     replace(globals, 'Date', trappedDate)
+    replace(date.prototype, 'constructor', trappedDate)
     replace(globals, 'console', silentConsole)
     return work(caught)
   } finally {
