@@ -66,7 +66,7 @@ export class StateTransition {
     const cause =
       impureExamples.get(this.#declared)?.get(withoutNonce(text)) ?? this.#causeOf(transaction)
     if (cause === undefined) return undefined
-    const problem = `two calls with the same state had different results, because ${cause}`
+    const problem = `it is impure: two calls with the same state had different results, because ${cause}`
     return encodable(this.#fail(`the rule apply, given ${quoted(text)},`, new RangeError(problem)))
   }
 
