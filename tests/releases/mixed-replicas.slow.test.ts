@@ -83,7 +83,8 @@ describe.runIf(releases.every(({ commit }) => hasCommit(commit))).for(releases)(
         (snapshotNumbers(index)[0] ?? 0) >= number + 2
       let missed = 97
       for (; !before.every(hasCompacted); missed += 1) await at(0).call('add', 0)
-      await restart(lone, { version: 1 })
+      // The others restart too, because their send queues may still hold the entries that it has missed.
+      for (const index of all) await restart(index, { version: 1 })
       await expectAgreement(100, 1)
       expect((await at(lone).call('status')).commandsSinceOpen).toBeLessThan(missed)
 
