@@ -126,7 +126,7 @@ describe('validity', () => {
     watch.recorded(1, { kind: 'block', block: make(network, network.node(0).tip), active: true })
     const [[property, violation] = []] = watch.broken()
     expect(property).toBe('validity')
-    expect(violation).toMatch(/^node 1 adopted block …[0-9a-f]{8} of height 9: /)
+    expect(violation).toMatch(/^node 1 adopted block [0-9a-f]{8} of height 9: /)
     expect(violation).toMatch(message)
   })
 
@@ -152,7 +152,7 @@ describe('validity', () => {
     expect(watch.broken()).toEqual([])
     watch.recorded(1, { kind: 'mark', block, as: 'invalid' })
     expect(watch.broken()[0]?.[1]).toMatch(
-      /^node 1 holds block …\w+ of height 2 invalid, which keeps/,
+      /^node 1 holds block \w+ of height 2 invalid, which keeps/,
     )
   })
 })
@@ -169,7 +169,7 @@ describe('validity of mined blocks', () => {
     watch.output(1, found(other))
     expect(watch.broken()).toEqual([])
     watch.finished()
-    expect(watch.broken()[0]?.[1]).toMatch(/^node 1 found block …\w+ of height 3, and refuses it/)
+    expect(watch.broken()[0]?.[1]).toMatch(/^node 1 found block \w+ of height 3, and refuses it/)
   })
 
   test('a miner that crashed is not reported', () => {
@@ -240,7 +240,7 @@ describe('common prefix', () => {
     expect(watch.broken()).toEqual([])
     watch.output(1, adopted('b', 1, 1, ['b']))
     expect(watch.broken()[0]?.[1]).toMatch(
-      /^node 1 disconnected block …000000a1 of height 1, which had 6 confirmations at node 0$/,
+      /^node 1 disconnected block 000000a1 of height 1, which had 6 confirmations at node 0$/,
     )
   })
 
@@ -288,7 +288,7 @@ describe('most work', () => {
     expect(watch.broken()[0]).toEqual([
       'most work',
       expect.stringMatching(
-        /^node 1 stays on block …\w+ of height 3, though it has block …\w+ of height 4 with more work$/,
+        /^node 1 stays on block \w+ of height 3, though it has block \w+ of height 4 with more work$/,
       ),
     ])
   })
@@ -374,7 +374,7 @@ describe('final payments', () => {
     watch.replied(0, 1, { block: blocks[0].id, height: 9 })
     network.mineChain(1, 6)
     watch.finished()
-    expect(violation()).toMatch(/ of height 9, but node 0 has …[0-9a-f]{8} there$/)
+    expect(violation()).toMatch(/ of height 9, but node 0 has [0-9a-f]{8} there$/)
   })
 })
 
