@@ -26,7 +26,7 @@ describe('an attack works without its defence, and fails with it', () => {
   test('the long-range attack, and erased keys', () => {
     const name = 'a new node, and old keys that were not erased'
     const { undefended, defended } = withAndWithout(name, { keyPeriodSlots: 10 })
-    expect(undefended.because).toMatch(/^finalised blocks agree: .* node 3 finalised/)
+    expect(undefended.because).toMatch(/^finalised blocks agree: node 3 finalised/)
     expect(defended.verdict).toBe('held')
   })
 
