@@ -1,9 +1,10 @@
 /**
  * Measures durable commands of `createReplica` on three processes, beside hashicorp/raft and an earlier commit,
- * then how long a large state blocks the event loop, and then commands during an upgrade.
+ * then how long a large state blocks the event loop, what waits for its snapshots, and then commands during an upgrade.
  * README.md has the method.
  * `--callers 1,16,256` and `--rounds N` set the load, `--baseline COMMIT` the earlier commit, and
- * `--parts commands,blocks,upgrade` picks parts. `snapshots` is another name for `blocks`.
+ * `--parts commands,blocks,waits,upgrade` picks parts. `snapshots` is another name for `blocks`.
+ * The part `waits` takes `--snapshots N` snapshots, beside the commit `--waits-baseline COMMIT`.
  */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -13,23 +14,28 @@ import { refuse } from './refuse.ts'
 import { compareCommands } from './replicas/command-costs.ts'
 import { measureLargeSnapshots, shapes } from './replicas/large-snapshot.ts'
 import { ReplicaGroup } from './replicas/replica-group.ts'
+import { compareWaits } from './replicas/store-waits.ts'
 import { measureUpgrade, migrations, printUpgradeHeading } from './replicas/upgrade.ts'
 import { countFlag } from './service/count-flag.ts'
 import { print } from './service/table.ts'
 import { sized } from './size.ts'
 
-const allParts = ['commands', 'blocks', 'upgrade']
+const allParts = ['commands', 'blocks', 'waits', 'upgrade']
 const { values } = parseArgs({
   options: {
     callers: { type: 'string', default: '1,16,256' },
     rounds: { type: 'string', default: sized('5', '1') },
     // Release 0.5.0.
     baseline: { type: 'string', default: 'ed16890f' },
+    // The last release in which the store waited for the state.
+    'waits-baseline': { type: 'string', default: 'f4c2959b' },
+    snapshots: { type: 'string', default: sized('10', '1') },
     parts: { type: 'string', default: allParts.join() },
   },
 })
 const callerCounts = values.callers.split(',').map((text) => countFlag('--callers', text))
 const rounds = countFlag('--rounds', values.rounds)
+const snapshots = countFlag('--snapshots', values.snapshots)
 const parts = values.parts.split(',').map((part) => (part === 'snapshots' ? 'blocks' : part))
 if (parts.some((part) => !allParts.includes(part)))
   refuse(`--parts is '${values.parts}': the parts are ${allParts.join(', ')}`)
@@ -41,11 +47,15 @@ function quorateIn(name: string, benchFolder: string, ...flags: string[]): Progr
   return [name, [process.execPath, '--conditions=quorate-source', script, ...flags]]
 }
 
+function earlierPrograms(name: string): Program[] {
+  const commit = commitNamed(name)
+  if (commit !== undefined) return [quorateIn(name, join(checkoutOf(commit), 'bench'))]
+  print(`Skipped ${name}: git has no such commit.`)
+  return []
+}
+
 function otherPrograms(): Program[] {
-  const programs: Program[] = []
-  const commit = commitNamed(values.baseline)
-  if (commit === undefined) print(`Skipped ${values.baseline}: git has no such commit.`)
-  else programs.push(quorateIn(values.baseline, join(checkoutOf(commit), 'bench')))
+  const programs = earlierPrograms(values.baseline)
   try {
     const { name, path } = hashicorpRaft()
     programs.push([name, [path]])
@@ -86,6 +96,10 @@ else {
     const program = quorateIn('Quorate', import.meta.dirname, `--machine=${shape.machine}`)
     await withGroups([program], ([group]) => measureLargeSnapshots(group as ReplicaGroup, shape))
   }
+  if (parts.includes('waits'))
+    await withGroups([own, ...earlierPrograms(values['waits-baseline'])], (groups) =>
+      compareWaits(groups, snapshots),
+    )
   if (parts.includes('upgrade')) {
     printUpgradeHeading()
     for (const migration of migrations)

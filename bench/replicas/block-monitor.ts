@@ -29,6 +29,6 @@ export class BlockMonitor {
   }
 }
 
-function threadTimeMs(): number {
+export function threadTimeMs(): number {
   return Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10) / 1e6
 }

@@ -15,7 +15,7 @@ const inMap: Shape = { name: 'one Map', machine: 'map', jobs: 600_000 }
 const inObject: Shape = { name: 'one plain object', machine: 'object', jobs: sized(410_000, 10) }
 export const shapes = sized([inMap, inObject], [inObject])
 
-const payloadBytes = 20
+export const payloadBytes = 20
 const load = { kind: 'load', callers: 16, commands: sized(2_000, 20), payloadBytes } as const
 /** The log before the second one is discarded, so a replica that has missed both needs a snapshot. */
 const snapshotsPerStep = sized(2, 0)
@@ -63,9 +63,14 @@ async function measureHash(group: ReplicaGroup, leader: number, restarted: numbe
   })
 }
 
-async function loadUntilSnapshots(group: ReplicaGroup, leader: number): Promise<number> {
+/** @returns the latency of the slowest command */
+export async function loadUntilSnapshots(
+  group: ReplicaGroup,
+  leader: number,
+  snapshots = snapshotsPerStep,
+): Promise<number> {
   const count = async () => (await group.ask(leader, { kind: 'status' })).snapshots
-  const wanted = (await count()) + snapshotsPerStep
+  const wanted = (await count()) + snapshots
   return await loadUntil(group, leader, async () => (await count()) >= wanted)
 }
 

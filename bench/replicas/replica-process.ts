@@ -14,6 +14,7 @@ import { BlockMonitor } from './block-monitor.ts'
 import { jobOf, type jobQueue } from './job-queue.ts'
 import { type MachineName, machines } from './machines.ts'
 import type { Answers, PacedCalls, Request } from './requests.ts'
+import { StoreProbe } from './store-probe.ts'
 
 const { values, positionals } = parseArgs({
   options: { machine: { type: 'string', default: 'map' } },
@@ -37,6 +38,7 @@ const replica = await createReplica({
 /** Started on request, since their timers cost processor time. */
 let delays: ReturnType<typeof monitorEventLoopDelay> | undefined
 let blocks: BlockMonitor | undefined
+let probe: StoreProbe | undefined
 
 for await (const line of createInterface({ input: process.stdin }))
   process.stdout.write(`${JSON.stringify(await answer(JSON.parse(line)))}\n`)
@@ -47,6 +49,10 @@ async function answer(request: Request): Promise<Answers[Request['kind']]> {
   if (request.kind === 'load') return await load(request)
   if (request.kind === 'paced') return await paced(request)
   if (request.kind === 'delay') return maxDelay()
+  if (request.kind === 'probe') {
+    probe ??= new StoreProbe(replica, `probe ${self}`)
+    return probe.take()
+  }
   await (request.kind === 'fill'
     ? replica.run.fill(request.jobs, request.payloadBytes)
     : replica.ready())

@@ -14,6 +14,8 @@ export type Request =
   | { readonly kind: 'ready' }
   /** Only for Quorate: the longest event-loop delay and the longest block since the last such request. */
   | { readonly kind: 'delay' }
+  /** Only for Quorate: how the store's calls and a lock have fared since the last such request. The first one starts them. */
+  | { readonly kind: 'probe' }
   /** Only for Quorate: one caller reads a job, and another runs commands. A late call delays the caller's next one. */
   | {
       readonly kind: 'paced'
@@ -48,5 +50,10 @@ export interface Answers {
   }
   readonly ready: object
   readonly delay: { readonly maxMs: number; readonly blockMs: number }
+  readonly probe: {
+    readonly maxMs: number
+    readonly maxProcessorMs: number
+    readonly lostLocks: number
+  }
   readonly paced: { readonly reads: PacedCalls; readonly commands: PacedCalls }
 }
