@@ -6,7 +6,7 @@ import type { ReplicaGroup } from './replica-group.ts'
 import type { Answers } from './requests.ts'
 
 /** Together they make a snapshot of 50 MB. */
-const jobs = sized(1_200_000, 10)
+const jobs = sized(1_180_000, 10)
 
 interface Turn {
   readonly commandMs: number

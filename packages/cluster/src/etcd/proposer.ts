@@ -32,6 +32,7 @@ import { PooledEncoder } from '../runtime/pooled-encoder.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
 import { corruptFailure, type StoreGuard } from './comparison/store-guard.ts'
 import { type Attempt, LeaderRequests, requestTimeoutMs } from './leader-requests.ts'
+import { PendingResult } from './pending-result.ts'
 
 const ForwardedWrite = struct({ client: natural, sequence: natural, command: bytes })
 /** `applied` is the leader's applied index when it replied. */
@@ -101,8 +102,13 @@ export class Proposer {
     this.#serve('write', async (body) => {
       const { client, sequence, command } = decode(ForwardedWrite, body)
       const requestId = { client, sequence }
-      const outcome = await this.proposeHere(protocol.requests.write?.(command), requestId)
+      let outcome = await this.proposeHere(protocol.requests.write?.(command), requestId)
       this.#announce()
+      if (outcome.kind === 'done' && outcome.result instanceof PendingResult)
+        outcome = {
+          kind: 'done',
+          result: await outcome.result.settled(performance.now() + forwardMs),
+        }
       // The result comes from this node's store.
       const comparing = guard.untilCompared(failures.timedOut)
       if (comparing) await comparing
@@ -201,6 +207,7 @@ export class Proposer {
         ? this.#commit(command, given, deadlineMs)
         : this.#commitInOwnSession(command, deadlineMs))
       if (result === undefined) throw new CallError(codes.aborted, sessionExpired)
+      if (result instanceof PendingResult) result = await result.settled(deadlineMs)
       const comparing = this.#guard.untilCompared(failures.timedOut)
       if (comparing) await comparing
     } catch (error) {

@@ -119,7 +119,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
       acceptsSnapshot: (head, index) => this.acceptsSnapshot?.(head, index) ?? true,
       durable: (position) => this.#becameDurable(position),
       written: () => this.#snapshotWritten(),
-      damaged: () => setImmediate(() => this.#step(() => this.node.snapshotDamaged?.())),
+      damaged: () => setImmediate(() => this.saveIfDue()),
       report: (event) => options.report?.(event),
       failed: (error) => this.fail(error),
     })
@@ -240,7 +240,11 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   /** @internal Migrates a directory of format 2, while the node keeps running. */
   async addLabels(): Promise<void> {
     await this.#storage.log.addLabels()
-    // This makes the node check whether a snapshot is due.
+    this.saveIfDue()
+  }
+
+  /** @internal Makes the node check whether a snapshot is due, as it does after each commit. */
+  saveIfDue(): void {
     this.#step(() => this.node.snapshotDamaged?.())
   }
 

@@ -1,11 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Channel } from '../client/channel.ts'
 import { wholeNumber } from '../client/entries.ts'
-import { RetryingChannel } from '../client/retrying-channel.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
 import { methods } from '../wire/etcd-api.ts'
 import { isolated, printWarning } from './events.ts'
-import { LocalRoute } from './local-route.ts'
+import { localChannel } from './local-channel.ts'
 import { MachineCoordinator } from './machine/machine-coordinator.ts'
 import { parseOnDivergence } from './machine/on-divergence.ts'
 import { warningsAbout } from './machine/versions.ts'
@@ -75,8 +74,7 @@ export async function createReplica<
     throw failure.error
   }
   monitor.watch(node)
-  const timeouts = { timeoutMs, attemptTimeoutMs: timeoutMs }
-  const channel = failure.explaining(new RetryingChannel(new LocalRoute(node), timeouts))
+  const channel = failure.explaining(localChannel(node, store.deferred, timeoutMs))
   coordinator = new MachineCoordinator({
     node,
     channel,

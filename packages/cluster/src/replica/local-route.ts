@@ -1,3 +1,4 @@
+import { rangeRequest } from '@quorate/core/machines/etcd'
 import { type Failure, failureOf } from '../client/failures.ts'
 import type { CallOptions, OpenStream, StreamListener } from '../client/link.ts'
 import type { Route, Target } from '../client/retrying-channel.ts'
@@ -6,6 +7,7 @@ import { requestTimeoutMs } from '../etcd/leader-requests.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { ClusterNode } from '../node/cluster-node.ts'
 import { callOnce } from '../wire/call-once.ts'
+import { methods } from '../wire/etcd-api.ts'
 import {
   CallError,
   type Connection,
@@ -15,9 +17,14 @@ import {
   type Method,
   type StreamMethod,
 } from '../wire/method.ts'
+import type { DeferredEntries } from './machine/deferred-entries.ts'
 
 /** The method for commands of the user's machine. It is not exposed on any port. */
 export const runMethod = 'run'
+/** The read barrier of the user's state: it waits for every write and every command that was acknowledged before. */
+export const catchUpMethod = 'catch up'
+/** Any linearizable read is a barrier for the store. */
+const dummyRead = rangeRequest.encode({ key: '\0', countOnly: true })
 
 /** The proposer looks for expired requests only now and then. */
 const marginMs = 1_000
@@ -33,11 +40,13 @@ export class LocalRoute implements Route, Target {
   readonly closedMessage = replicaClosed
   readonly #service: EtcdService
   readonly #host: ProcessHost
+  readonly #deferred: DeferredEntries
   readonly #connection: Connection = { unreadBytes: 0, close: () => {} }
   /** A callback to fail each pending call. */
   readonly #waiting = new Set<(error: unknown) => void>()
 
-  constructor({ clientSide, host }: ClusterNode) {
+  constructor({ clientSide, host }: ClusterNode, deferred: DeferredEntries) {
+    this.#deferred = deferred
     this.#service = clientSide.etcd as EtcdService
     this.#host = host
   }
@@ -81,13 +90,22 @@ export class LocalRoute implements Route, Target {
         forget()
         resolve(answer)
       }
+      const deadlineMs = performance.now() + timeoutMs
+      // The leader may have answered, but the caller's next read must find the command in this replica's state too.
+      const succeedOnceRun = (answer: Uint8Array) => {
+        const { latest } = this.#deferred
+        if (latest) latest.settled(deadlineMs).then(() => succeed(answer), fail)
+        else succeed(answer)
+      }
       this.#waiting.add(fail)
-      if (method !== runMethod) this.#callStore(method, body, options).then(succeed, fail)
+      if (method === catchUpMethod)
+        this.#callStore(methods.range, dummyRead, options).then(succeedOnceRun, fail)
+      else if (method !== runMethod) this.#callStore(method, body, options).then(succeed, fail)
       else if (this.#host.status.leader === undefined) fail(failures.noLeader())
       else
         this.#service.proposer
           .write(body, options.name)
-          .then((answer) => succeed(answer.body), fail)
+          .then((answer) => succeedOnceRun(answer.body), fail)
     })
   }
 

@@ -3,6 +3,7 @@ import { EtcdStore, encodeAnswer } from '@quorate/core/machines/etcd'
 import { readingSnapshot } from '@quorate/core/machines/etcd/snapshot'
 import { bytes, decode, encode } from '@quorate/core/model'
 import type { SnapshotTiming } from '../storage/snapshot-files.ts'
+import { DeferredEntries } from './machine/deferred-entries.ts'
 import {
   comparisonEntry,
   machineEntry,
@@ -27,6 +28,12 @@ const retrySnapshotMs = 2_000
 export interface StoreCoordinator {
   /** An entry asks for a hash of the state. */
   hashRequested(): void
+  /** Every `PendingResult` has its result now, and a snapshot may follow. */
+  resultsSettled(): void
+  /** Deferred entries have run, outside a step of the node. */
+  deferredEntriesRan(): void
+  /** A deferred entry could not be run. */
+  fail(error: Error): void
   /** False while the state may differ from that of the others. A snapshot would make that permanent, and spread it. */
   readonly maySnapshot: boolean
   /** Waits for a comparison of the current state. Resolves to false if that state must not be saved. */
@@ -38,6 +45,7 @@ export interface StoreCoordinator {
 /** Combines the MVCC store and a user's state machine into one, with one log and one snapshot. */
 export class MachineStore<State extends object> extends EtcdStore implements SnapshotTiming {
   readonly machine: RunningMachine
+  readonly deferred: DeferredEntries
   coordinator: StoreCoordinator | undefined
   #retrySnapshotAtMs = 0
 
@@ -45,6 +53,15 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   constructor(machine: Machine<State, Commands<State>>) {
     super()
     this.machine = new RunningMachine(versionsOf(machine))
+    this.deferred = new DeferredEntries(this.machine, {
+      // Without a coordinator, this is a replay from files, which defers nothing.
+      isReady: (command) =>
+        command[0] === comparisonEntry || !this.coordinator || this.machine.prepare(command),
+      run: (command, revision) => this.#run(command, revision),
+      emptied: () => this.coordinator?.resultsSettled(),
+      progressed: () => this.coordinator?.deferredEntriesRan(),
+      failed: (error) => this.coordinator?.fail(error),
+    })
   }
 
   get commandsRun(): number {
@@ -52,21 +69,31 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   }
 
   override get isUnused(): boolean {
-    return super.isUnused && this.commandsRun === 0
+    return super.isUnused && this.commandsRun === 0 && this.deferred.isEmpty
   }
 
   override prepare(command: Uint8Array): boolean {
     if (command[0] !== machineEntry) return super.prepare(command)
     // The node starts before its coordinator, which must see the whole replay.
-    return this.coordinator !== undefined && this.machine.prepare(command)
+    return this.coordinator !== undefined
   }
 
   override apply(command: Uint8Array): Uint8Array {
-    this.machine.countEntry()
-    if (command[0] === machineEntry) return encodeAnswer(this.revision, this.machine.apply(command))
-    if (command[0] !== comparisonEntry) return super.apply(command)
+    if (command[0] === machineEntry || command[0] === comparisonEntry)
+      return this.deferred.apply(command, this.revision)
+    this.deferred.countStoreEntry()
+    return super.apply(command)
+  }
+
+  #run(command: Uint8Array, revision: number): Uint8Array {
+    this.machine.countEntries(1)
+    if (command[0] === machineEntry) return encodeAnswer(revision, this.machine.apply(command))
     this.coordinator?.hashRequested()
-    return encodeAnswer(this.revision, noBytes)
+    return encodeAnswer(revision, noBytes)
+  }
+
+  get canSave(): boolean {
+    return this.deferred.isEmpty
   }
 
   get snapshotTiming(): SnapshotTiming['snapshotTiming'] {
@@ -87,6 +114,7 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
 
   /** It yields empty chunks while it serializes the state, and then may throw BadRequestError. */
   override pieces(): Generator<Uint8Array, void> {
+    if (!this.canSave) throw new Error('the state was saved while commands were deferred')
     const { readers, saved, commandsRun } = this.machine
     const reader = readers.start(serializing(saved, this.coordinator?.hasOldPeer))
     return this.#withState(new PieceReader(super.pieces()), commandsRun, reader)
@@ -125,6 +153,7 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
         : (found as SavedMachine)
     return () => {
       this.machine.adopt(machine, commandsRun)
+      this.deferred.discard()
       this.adopt({ ...saved, settings: store })
     }
   }

@@ -1,4 +1,3 @@
-import { rangeRequest } from '@quorate/core/machines/etcd'
 import type { Channel } from '../client/channel.ts'
 import { BadRequestError, RefusedError } from '../client/client-errors.ts'
 import { idText } from '../client/entries.ts'
@@ -7,10 +6,9 @@ import type { EtcdService } from '../etcd/etcd-service.ts'
 import { addressText, parseAddress } from '../network/address.ts'
 import type { ClusterNode } from '../node/cluster-node.ts'
 import type { InitialFields } from '../storage/backup-file.ts'
-import { methods } from '../wire/etcd-api.ts'
 import { writeBackup } from './backup.ts'
 import { DrainingChannel } from './draining-channel.ts'
-import { replicaClosed } from './local-route.ts'
+import { catchUpMethod, replicaClosed } from './local-route.ts'
 import { membersOf, type ReplicaStatus, statusOf } from './status.ts'
 
 export interface OperationParts {
@@ -71,8 +69,10 @@ export class ReplicaOperations extends StoreWithMembers {
       await this.catchUp('backup')
       await comparison.compare()
       if (guard.differs) throw new RefusedError("'backup' was not done: the replicas' keys differ")
-      const { revision } = store
-      const snapshot = store.pieces()
+      const { revision, snapshot } = await this.capture(() => ({
+        revision: store.revision,
+        snapshot: store.pieces(),
+      }))
       await this.confirmBackup()
       return { revision, bytes: await writeBackup(path, snapshot, this.initialFields()) }
     }
@@ -99,14 +99,22 @@ export class ReplicaOperations extends StoreWithMembers {
     return {}
   }
 
+  /** Calls `take` at a moment when the store can be saved. @throws RefusedError */
+  protected async capture<Captured>(take: () => Captured): Promise<Captured> {
+    return take()
+  }
+
   /** Called as a backup captures the state. @throws RefusedError if that state must not be saved */
   protected async confirmBackup(): Promise<void> {}
 
   /** Resolves once this replica has applied every write that was acknowledged before the call. */
   protected async catchUp(what: string): Promise<void> {
-    // Any linearizable read does that.
-    const request = rangeRequest.encode({ key: '\0', countOnly: true })
-    await this.channel.call({ method: methods.range, request, effect: 'read', what })
+    await this.channel.call({
+      method: catchUpMethod,
+      request: new Uint8Array(),
+      effect: 'read',
+      what,
+    })
   }
 
   #idOf(member: string): string {

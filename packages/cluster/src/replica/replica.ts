@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { RefusedError } from '../client/client-errors.ts'
 import { counter, gauge } from '../etcd/prometheus-text.ts'
 import type { InitialFields } from '../storage/backup-file.ts'
+import { replicaClosed } from './local-route.ts'
 import { CommandCalls } from './machine/command-calls.ts'
 import { initialFieldsOf } from './machine/initial-fields.ts'
 import type { MachineCoordinator } from './machine/machine-coordinator.ts'
@@ -168,7 +169,11 @@ export class Replica<
   }
 
   override close(): Promise<void> {
-    this.#closing ??= super.close().then(() => this.#coordinator.rounds.close())
+    const { deferred, rounds } = this.#coordinator
+    this.#closing ??= super
+      .close()
+      .then(() => deferred.finished())
+      .then(() => rounds.close())
     this.#coordinator.stop()
     return this.#closing
   }
@@ -180,6 +185,14 @@ export class Replica<
 
   protected override initialFields(): InitialFields {
     return initialFieldsOf(this.#coordinator.machine.versions)
+  }
+
+  protected override async capture<Captured>(take: () => Captured): Promise<Captured> {
+    const coordinator = this.#coordinator
+    while (!coordinator.deferred.isEmpty)
+      if (!(await coordinator.deferred.finished()))
+        throw await coordinator.refusal('backup', replicaClosed)
+    return take()
   }
 
   protected override async confirmBackup(): Promise<void> {

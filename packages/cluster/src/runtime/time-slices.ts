@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 
-const sliceMs = 4
+export const sliceMs = 4
 
 /** Runs an incremental computation in short time slices, between which the node handles its messages. */
 export async function inSlices<T>(work: Generator<void, T>, signal?: AbortSignal): Promise<T> {

@@ -39,6 +39,8 @@ export type StorageEvent =
 
 /** A state machine that has a say in when it is saved. */
 export interface SnapshotTiming {
+  /** False while it has not run every command that it was given. */
+  readonly canSave: boolean
   /** `now` also discards all earlier entries, even those that a lagging peer could use. */
   readonly snapshotTiming: 'now' | 'when due' | 'not now'
   /** Called as the state is captured. The snapshot waits for the answer, and is dropped if that is false. */
@@ -134,6 +136,10 @@ export class SnapshotFiles implements SnapshotStore {
 
   get maxTrailingBytes(): number {
     return this.#replacesLog ? 0 : Math.max(minTrailingBytes, logFraction * this.#lastBytes)
+  }
+
+  get canSave(): boolean {
+    return this.#options.application.canSave ?? true
   }
 
   isDue(hasEnoughEntries: boolean): boolean {

@@ -32,6 +32,8 @@ export interface SnapshotStore {
    * own with a new one, and discard one that it received.
    */
   isDamaged?(handle: SnapshotHandle): boolean
+  /** False while the machine cannot be saved at all, not even to replace a corrupt snapshot (default: true). */
+  readonly canSave?: boolean
   /** Whether to save a snapshot now. The protocol counts entries; the store may weigh bytes too. */
   isDue(hasEnoughEntries: boolean): boolean
   /**

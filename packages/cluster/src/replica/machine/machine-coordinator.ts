@@ -1,9 +1,11 @@
 import { EventEmitter, once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeId } from '@quorate/core/model'
+import type { Raft } from '@quorate/core/protocols'
 import type { Channel } from '../../client/channel.ts'
 import { BadRequestError, RefusedError } from '../../client/client-errors.ts'
 import { isOutage } from '../../client/failures.ts'
+import { PendingResult } from '../../etcd/pending-result.ts'
 import type { ClusterNode } from '../../node/cluster-node.ts'
 import { scrubUntil } from '../../node/scrubber.ts'
 import type { Report } from '../events.ts'
@@ -11,6 +13,7 @@ import { replicaClosed, runMethod } from '../local-route.ts'
 import { CommandError } from '../machine.ts'
 import type { MachineStore, StoreCoordinator } from '../machine-store.ts'
 import { ClusterClock } from './cluster-clock.ts'
+import type { DeferredEntries } from './deferred-entries.ts'
 import type { DivergenceDetector } from './divergence-detector.ts'
 import {
   comparisonEntry,
@@ -54,12 +57,13 @@ const maxConfirmationMs = 30_000
 /** Runs the background work for a replica's machine: comparisons and migrations. Calls wait here until they may go on. */
 export class MachineCoordinator implements StoreCoordinator {
   readonly machine: RunningMachine
+  readonly deferred: DeferredEntries
   readonly clock: ClusterClock
   readonly rollout: Rollout
   readonly rounds: HashRounds
   readonly detector: DivergenceDetector
   readonly sender: StateSender
-  /** Emits `change` whenever the node has committed something. At each tick, it emits that and `tick`. */
+  /** Emits `change` whenever the node has committed something, or deferred entries have run. At each tick, it emits that and `tick`. */
   readonly changes = new EventEmitter().setMaxListeners(0)
   readonly #options: CoordinatorOptions
   readonly #versionSwitch: VersionSwitch
@@ -71,6 +75,7 @@ export class MachineCoordinator implements StoreCoordinator {
     this.#options = options
     const { node, store, directory, onlyWarns } = options
     this.machine = store.machine
+    this.deferred = store.deferred
     const parts = {
       node,
       machine: this.machine,
@@ -88,7 +93,7 @@ export class MachineCoordinator implements StoreCoordinator {
     this.sender = new StateSender(parts)
     store.coordinator = this
     this.machine.observer = this.#observer()
-    this.#run().catch((error: Error) => node.host.fail(error))
+    this.#run().catch((error: Error) => this.fail(error))
     void this.#keepIntact(parts.file)
   }
 
@@ -127,6 +132,21 @@ export class MachineCoordinator implements StoreCoordinator {
 
   hashRequested(): void {
     this.rounds.hashRequested()
+  }
+
+  resultsSettled(): void {
+    for (const session of (this.#options.node.host.node as Raft).sessions.values())
+      if (session.result instanceof PendingResult)
+        session.result = session.result.result as Uint8Array
+  }
+
+  deferredEntriesRan(): void {
+    this.changes.emit('change')
+    this.#options.node.host.saveIfDue()
+  }
+
+  fail(error: Error): void {
+    this.#options.node.host.fail(error)
   }
 
   connectionChanged(peer: NodeId): void {
@@ -272,7 +292,7 @@ export class MachineCoordinator implements StoreCoordinator {
     } catch (error) {
       // A CommandError comes from a new leader of release 0.5, whose own migration has failed.
       if (!(error instanceof CommandError || isOutage(error) || this.isStopped))
-        this.#options.node.host.fail(error as Error)
+        this.fail(error as Error)
     }
     this.#isSwitching = false
   }

@@ -45,7 +45,6 @@ export interface MachineObserver {
   foundReducer?(warning: string): void
 }
 
-const sliceMs = 4
 /** A result of this size costs each replica milliseconds, and is often a mistake. */
 export const largeResultBytes = 100_000
 
@@ -112,11 +111,11 @@ export class RunningMachine {
   }
 
   /** To be called for every entry of the log, also those of the store. */
-  countEntry(): void {
-    if (this.transfer?.outlasts() === false) this.transfer = undefined
+  countEntries(count: number): void {
+    if (this.transfer?.outlasts(count) === false) this.transfer = undefined
   }
 
-  /** Does a few milliseconds of what must come before this entry. Returns true once that is done. */
+  /** Begins the walks that must come before this entry. @returns whether all walks have ended */
   prepare(command: Uint8Array): boolean {
     this.observer.leaving?.()
     if (this.#prepared !== command && mayChangeWholeState(command)) {
@@ -127,13 +126,13 @@ export class RunningMachine {
       if (entry.kind === 'replace' && this.transfer?.parts.length === entry.parts)
         this.#replacement = this.readers.start(decoding(joinPieces(this.transfer.parts)))
     }
-    return this.readers.workFor(sliceMs)
+    return this.readers.areDone
   }
 
   /** @throws Error if this program cannot apply the entry. To stop is better than to go on with another state. */
   apply(command: Uint8Array): Uint8Array {
-    // A replay from files has no heartbeats to send, and does not call `prepare`.
-    for (let isReady = false; !isReady; ) isReady = this.prepare(command)
+    // A replay from files has nothing else to do, so it does not defer the entry.
+    if (!this.prepare(command)) this.readers.finishNow()
     const entry = unpack(command, 1) as Entry
     const outcome = this.#outcomeOf(entry)
     this.#forgetPrepared()

@@ -1,5 +1,6 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { withoutPauses } from '@quorate/core/machines'
-import { inSlices } from '../../runtime/time-slices.ts'
+import { sliceMs } from '../../runtime/time-slices.ts'
 
 /** A computation that reads the whole state, in steps. */
 export class StateReader<T> {
@@ -8,6 +9,8 @@ export class StateReader<T> {
   costMs = 0
   readonly #steps: Generator<void, T>
   #outcome: { readonly value: T } | { readonly error: unknown } | undefined
+  #stepsTaken = 0
+  #finished: Promise<void> | undefined
 
   constructor(steps: Generator<void, T>) {
     this.#steps = steps
@@ -22,6 +25,7 @@ export class StateReader<T> {
     } catch (error) {
       this.#outcome = { error }
     }
+    this.#stepsTaken += 1
     this.isDone = this.#outcome !== undefined
     this.costMs += performance.now() - startMs
   }
@@ -35,16 +39,32 @@ export class StateReader<T> {
 
   /** Takes the steps that are left, in time slices. @throws what the computation has thrown */
   async result(): Promise<T> {
-    return this.isDone ? withoutPauses(this.finishing()) : await inSlices(this.finishing())
+    if (!this.isDone) await this.finished()
+    return withoutPauses(this.finishing())
+  }
+
+  /** However many callers wait, it takes one time slice in each turn of the event loop. */
+  finished(): Promise<void> {
+    this.#finished ??= this.#finish()
+    return this.#finished
+  }
+
+  async #finish(): Promise<void> {
+    while (!this.isDone) {
+      const before = this.#stepsTaken
+      await nextTurn()
+      // The writer of a snapshot takes steps too.
+      if (this.#stepsTaken > before) continue
+      const endMs = performance.now() + sliceMs
+      do this.step()
+      while (!this.isDone && performance.now() < endMs)
+    }
   }
 }
 
-/**
- * Commands change the state in place, so a snapshot or a hash must be complete before the next one runs. The node
- * holds that command back and goes on with its heartbeats, which a large state would otherwise delay.
- */
+/** Commands change the state in place, so a snapshot or a hash must be complete before the next one runs. */
 export class StateReaders {
-  #pending: StateReader<unknown>[] = []
+  readonly #pending: StateReader<unknown>[] = []
 
   start<T>(steps: Generator<void, T>): StateReader<T> {
     const reader = new StateReader(steps)
@@ -53,13 +73,18 @@ export class StateReaders {
     return reader
   }
 
-  /** @returns whether the state may change now */
-  workFor(durationMs: number): boolean {
-    if (this.#pending.length === 0) return true
-    const endMs = performance.now() + durationMs
-    for (const reader of this.#pending)
-      while (!reader.isDone && performance.now() < endMs) reader.step()
-    this.#pending = this.#pending.filter(({ isDone }) => !isDone)
+  /** Whether the state may change now. */
+  get areDone(): boolean {
+    while (this.#pending[0]?.isDone) this.#pending.shift()
     return this.#pending.length === 0
+  }
+
+  /** Completes the readers in time slices. */
+  async finished(): Promise<void> {
+    while (!this.areDone) await this.#pending[0]?.finished()
+  }
+
+  finishNow(): void {
+    while (!this.areDone) this.#pending[0]?.step()
   }
 }

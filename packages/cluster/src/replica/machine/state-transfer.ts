@@ -18,9 +18,9 @@ export class StateTransfer {
     this.id = id
   }
 
-  /** Counts an entry of the log. @returns false if the transfer is given up */
-  outlasts(): boolean {
-    this.#entries += 1
+  /** Counts entries of the log. @returns false if the transfer is given up */
+  outlasts(entries: number): boolean {
+    this.#entries += entries
     return this.#entries <= maxEntries
   }
 }
