@@ -40,7 +40,7 @@ import {
 import { checkListenSecurity, insecureFlag } from '../service/exposure.ts'
 import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
 import { withPartitionRequests } from '../service/partition-requests.ts'
-import { portsOf, refuseOverlappingPorts, refuseUnrecordedMove } from '../service/ports.ts'
+import { portsOf, refuseOverlappingPorts } from '../service/ports.ts'
 import { warnOfImpureState } from '../user-files/named-protocols.ts'
 
 interface UpFlags {
@@ -156,7 +156,6 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
   refuseOverlappingPorts(settings)
   refuseOtherData(folder)
   await asOwnerOf(folder, async () => {
-    refuseUnrecordedMove(folder, settings)
     const ports = await portsOf(settings)
     writeClusterSettings(folder, { ...settings, peerPorts: ports.peerPorts })
     const run = (links?: ProxiedLinks) =>

@@ -1,6 +1,3 @@
-import { join } from 'node:path'
-import { readableIdentity } from '@quorate/cluster/members/member-identity'
-import { activeEntries } from '@quorate/cluster/members/member-table'
 import { freePorts, isFreePort } from '@quorate/cluster/runtime/free-ports'
 import { type ClusterSettings, clientPorts } from '@quorate/engines/service/cluster-folder'
 import { UsageError } from '@quorate/engines/usage-error'
@@ -15,27 +12,6 @@ export function refuseOverlappingPorts({
   throw new UsageError(
     `--port ${port} and --peer-port ${peerPort} overlap: they must differ by at least ${nodes}, the number of nodes`,
   )
-}
-
-/**
- * After the first membership change, the log records every member's address. A member that joins knows only
- * those addresses, so it could not reach a node that has moved.
- * @throws UsageError if `peerPort` moves a node away from its recorded address
- */
-export function refuseUnrecordedMove(folder: string, settings: ClusterSettings): void {
-  const { nodes, peerPort, peerPorts: earlier = [] } = settings
-  if (peerPort === undefined) return
-  for (let node = 0; node < nodes; node++) {
-    const port = peerPort + node
-    if (port === earlier[node]) continue
-    const table = readableIdentity(join(folder, `node-${node}`))?.table
-    if (table === undefined || table.version === 0) continue
-    const recorded = activeEntries(table).find((entry) => entry.node === node)?.address
-    if (recorded === undefined || recorded.endsWith(`:${port}`)) continue
-    throw new UsageError(
-      `'${folder}' has had a membership change, so its log records node ${node} at ${recorded}: leave out --peer-port, or first move the node to port ${port} with etcdctl member update`,
-    )
-  }
 }
 
 /** @throws UsageError if a client port, or a peer port that the user chose, is not free */

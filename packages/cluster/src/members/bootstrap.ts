@@ -20,7 +20,7 @@ import {
   readIdentity,
   withNewDirectory,
 } from './member-identity.ts'
-import { nameOf } from './member-table.ts'
+import { canChangeMembers, haveMembersChanged, nameOf } from './member-table.ts'
 import { checkNotOldCopy } from './old-copy.ts'
 import { checkOwnAddress } from './own-address.ts'
 import { howToJoin, howToRejoin, howToRestoreAll } from './remedies.ts'
@@ -67,17 +67,35 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
 
 /** @throws NotAMemberError if the flags contradict the directory */
 function resumedIdentity(saved: MemberIdentity, options: NodeOptions): MemberIdentity {
-  const { join, addresses } = options
+  const { join, addresses, self } = options
+  const isUnsettled = hasNeverConnected(saved) && self === saved.self
   const identity =
-    hasNeverConnected(saved) && join === undefined
+    isUnsettled && join === undefined
       ? { ...saved, initialCluster: initialClusterOf(options) }
       : withGivenName(saved, options)
   checkFlags(identity, options)
   const { initialCluster, table } = identity
-  const listsAllMembers = !join?.knowsNoPeers || initialCluster.nodes === 1
-  return table.version === 0 && listsAllMembers
-    ? { ...identity, table: initialTable(addresses, initialCluster) }
-    : identity
+  const own = addresses[self] as Address
+  const withAddresses = (all: readonly Address[]) => ({
+    ...identity,
+    table: initialTable(all, initialCluster),
+  })
+  if (table.version === 0 && initialCluster.nodes === 1) return withAddresses([own])
+  const isFirstList = isSeeded(identity) || isUnsettled
+  if (isFirstList && addresses.length === initialCluster.nodes) return withAddresses(addresses)
+  if (!isMoveOfAll(identity, options)) checkOwnAddress(identity, own, options)
+  return identity
+}
+
+/**
+ * Whether a node may listen where the table has another member, as it does when all ports shift by one. Only its `--id`
+ * can tell that from a start on the wrong directory.
+ */
+function isMoveOfAll(identity: MemberIdentity, { addresses, self, join }: NodeOptions): boolean {
+  if (join?.knowsNoPeers || self !== identity.self) return false
+  const isRecorded = (given: Address) =>
+    identity.table.entries.some(({ address }) => address === addressText(given))
+  return !haveMembersChanged(identity) || !addresses.every(isRecorded)
 }
 
 /**
@@ -85,9 +103,8 @@ function resumedIdentity(saved: MemberIdentity, options: NodeOptions): MemberIde
  * empty, or else a majority of such nodes would found a cluster in spite of that flag.
  */
 function mustStillJoin(saved: MemberIdentity, options: NodeOptions): boolean {
-  const { directory, join, protocol, publicKeysPath } = options
-  const canJoin = protocol.membershipOf !== undefined && publicKeysPath === undefined
-  if (!canJoin || join?.isImplied || !hasNeverConnected(saved)) return false
+  const { directory, join } = options
+  if (!canChangeMembers(options) || join?.isImplied || !hasNeverConnected(saved)) return false
   return logFormatOf(directory) !== 1 && !hasRecords(directory)
 }
 
@@ -98,7 +115,7 @@ function hasRecords(directory: string): boolean {
 
 /**
  * An initial member that needs peers and has reached none has committed nothing, so its flags may still be
- * corrected.
+ * corrected. Byzantine nodes exchange no directory ids, so for them this is always true.
  */
 export function hasNeverConnected({ initialCluster, directories, table }: MemberIdentity): boolean {
   return (
@@ -128,11 +145,11 @@ export function lostDataError(
   hasServed: boolean,
   peer?: NodeId,
 ): NotAMemberError {
-  const { directory, protocol } = options
+  const { directory } = options
   const written = hasServed
     ? ` Its cluster does not have what was written to ${directory} since: 'quorate backup FILE --from ${directory}' saves that.`
     : ''
-  const remedy = protocol.membershipOf
+  const remedy = canChangeMembers(options)
     ? `or with an empty one and ${howToRejoin(options)}`
     : `or ${howToRestoreAll}`
   const source = peer === undefined ? '' : ` Its peer, ${nameOf(table, peer)}, has reported this.`
@@ -243,15 +260,24 @@ function checkFlags(identity: MemberIdentity, options: NodeOptions): void {
     throw removedError(self, options)
   if (isSeeded(identity) && initialCluster.nodes !== options.addresses.length)
     throw restoredSizeError(identity, options)
-  // A node that replaced an initial member may keep that member's flags.
-  if (options.join?.knowsNoPeers || self >= initialCluster.nodes) {
-    checkOwnAddress(identity, options.addresses[options.self] as Address, options)
-    return
-  }
-  if (table.version === 0 && initialCluster.nodes !== options.addresses.length) {
+  // Until a node has met its peers, only the order of the list says which member is which.
+  const isFirstMeeting = hasNeverConnected(identity) && options.protocol.family === 'crash'
+  if (isSeeded(identity) || (isFirstMeeting && !options.join?.knowsNoPeers))
+    check('--id', 'node', self, options.self)
+  if (table.version === 0 && hasWrongSize(initialCluster, options)) {
     throw new NotAMemberError(
       `${options.directory} belongs to a cluster of ${initialCluster.nodes}, but --nodes lists ${options.addresses.length}: keep the list, and start further nodes with --join. If the other nodes are lost for good, run 'quorate recover ${options.directory}'`,
     )
   }
-  check('--id', 'node', self, options.self)
+}
+
+/**
+ * Members may have joined or left while this node was down. So a list of another size is an error only if the members
+ * are fixed, if the list asks for a cluster of one, or if its further nodes could found a cluster of their own.
+ */
+function hasWrongSize({ nodes }: InitialCluster, options: NodeOptions): boolean {
+  const { addresses, join } = options
+  if (join?.knowsNoPeers || addresses.length === nodes) return false
+  if (!canChangeMembers(options)) return true
+  return join === undefined && (addresses.length === 1 || addresses.length >= 2 * nodes)
 }

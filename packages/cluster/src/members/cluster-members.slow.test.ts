@@ -160,7 +160,7 @@ test('after first contact with a peer, a directory rejects flags that change its
   await nodes.stop(0)
   await nodes.startAll()
   await nodes.stopAll()
-  await expect(nodes.start(0, '--id 1')).rejects.toThrow('belongs to node 0, but --id says 1')
+  await expect(nodes.start(0, '--id 1')).rejects.toThrow('is the address of node 1')
   await expect(nodes.start(0, '--cluster x')).rejects.toThrow("but --cluster says 'x'")
   await expect(nodes.start(0, `--nodes ${nodes.address(0)}`)).rejects.toThrow(
     'a cluster of 3, but --nodes lists 1',

@@ -19,8 +19,7 @@ import { Raft } from '@quorate/core/protocols'
 import type { RaftMessage } from '@quorate/core/protocols/raft/raft.messages'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
-import type { Address } from '../network/address.ts'
-import { addressText, parseAddress, urlOf } from '../network/address.ts'
+import { addressText, urlOf } from '../network/address.ts'
 import type { PeerAuthorizer } from '../network/handshake.ts'
 import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
@@ -29,7 +28,8 @@ import { ignoredParameter } from './bootstrap.ts'
 import { hasClientData } from './client-data.ts'
 import { watchForLostEntries } from './lost-entries.ts'
 import { isUpgradedDirectory, memberPath, writeIdentity } from './member-identity.ts'
-import { activeEntries, Change } from './member-table.ts'
+import { MemberSearch, peersToDial } from './member-search.ts'
+import { activeEntries, Change, memberAddress, withMoves } from './member-table.ts'
 import {
   type Member,
   type Membership,
@@ -38,7 +38,7 @@ import {
   type PeerVersions,
   unlistedAddressRefusal,
 } from './membership.ts'
-import { checkAddressAtPeer } from './own-address.ts'
+import { OwnAddressCheck } from './own-address.ts'
 import { unknownNode } from './peer-probe.ts'
 import { commitTimeoutMs, RaftMembership } from './raft-membership.ts'
 import { RefusedPeers } from './refused-peers.ts'
@@ -46,6 +46,7 @@ import { howToRejoin } from './remedies.ts'
 import { dialledWarning, SoleMemberCheck } from './sole-member.ts'
 import { StalledMembers } from './stalled-members.ts'
 import { warnOfUnmetVoters } from './unmet-voters-warning.ts'
+import { warnOfUnreachablePeers } from './unreachable-peers.ts'
 
 const Answer = union({
   done: { node: nodeId, table: MemberTable },
@@ -75,6 +76,7 @@ export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'evicted'>
   /** Stops the node, because going on would hide or worsen a loss of data. */
   readonly stop: (error: Error) => void
   readonly reportProgress: (event: ProgressEvent) => void
+  readonly reportUnreachable: (message: string) => void
 }
 
 /**
@@ -85,21 +87,21 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   readonly clusterId: bigint
   readonly #parts: ClusterMembersParts
   readonly #known: KnownMembers
+  readonly #search: MemberSearch
+  readonly #ownAddress: OwnAddressCheck
   /** Undefined if the membership is fixed. */
   readonly #replicated: RaftMembership | undefined
   readonly #firstElection: FirstElection | undefined
   readonly #unanimousElection: UnanimousFirstElection | undefined
   readonly #refusedPeers: RefusedPeers
   readonly #logComparison: Pick<LogComparison<unknown>, 'forget'> | undefined
-  #endWarnings: (() => void) | undefined
+  readonly #endWarnings: (() => void)[] = []
   #progressTimer: NodeJS.Timeout | undefined
   readonly #ids: bigint[] = []
   #isStopped = false
   #isUpgraded = false
   /** The pending joins, by address. An earlier one is from a process that has died, and would replace its successor. */
   readonly #latestJoins = new Map<string, Change>()
-  #wasDialled = false
-  #hasCheckedAddress = false
   #hasWarnedOfOtherCluster = false
 
   constructor(parts: ClusterMembersParts) {
@@ -111,8 +113,15 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
       { changed: (next) => this.#changed(next), evicted, hasData: () => hasClientData(host) },
       randomUUID,
     )
+    const current = { ...parts, identity: () => this.#known.identity }
+    this.#search = new MemberSearch({
+      ...current,
+      changed: () => this.#connect(this.#known.identity),
+      fail: (error) => host.fail(error),
+    })
+    this.#ownAddress = new OwnAddressCheck({ ...current, search: this.#search })
     if (host.node instanceof Raft && options.publicKeysPath === undefined) {
-      this.#replicated = new RaftMembership(host.node, host, transport, this.#known)
+      this.#replicated = new RaftMembership(host.node, parts, this.#known, this.#search)
       this.#firstElection = new FirstElection(host.node, host, this.#known)
     }
     if (host.node instanceof Raft && options.unanimousFirstElection) {
@@ -136,6 +145,11 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     })
   }
 
+  /** @throws NotAMemberError if this member already runs elsewhere */
+  async checkBeforeListening(): Promise<void> {
+    await this.#ownAddress.checkNotRunningTwice()
+  }
+
   start(): void {
     if (isUpgradedDirectory(this.#parts.options.directory)) this.refuseOlder()
     else this.#save(this.#known.identity)
@@ -146,7 +160,9 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     const isForeign = (node: NodeId) => this.#refusedPeers.isForeign(node)
     // Only a gate exchanges directory ids.
     if (transport.gate)
-      this.#endWarnings = warnOfUnmetVoters(this.#known, isWaiting, isForeign, warn)
+      this.#endWarnings.push(warnOfUnmetVoters(this.#known, isWaiting, isForeign, warn))
+    const tried = (peer: NodeId) => this.addressesTriedFor(peer)
+    this.#endWarnings.push(warnOfUnreachablePeers(transport, tried, this.#parts.reportUnreachable))
     if (this.#replicated) {
       const changed = (node: NodeId, isStalled: boolean) => this.#reportProgress(node, isStalled)
       const stalled = new StalledMembers(this.#replicated.raft, transport, changed)
@@ -163,6 +179,8 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     const { options, host, warn } = this.#parts
     if (!host.isRunning) return
     this.#firstElection?.schedule()
+    this.#search.start()
+    this.#ownAddress.watch(() => !host.isRunning).catch((error: Error) => host.fail(error))
     const check = new SoleMemberCheck(() => this.#known.identity, options, warn)
     await check.checkOnce()
     check.watch(() => this.#isStopped).catch((error: Error) => host.fail(error))
@@ -170,7 +188,8 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
 
   stop(): void {
     this.#isStopped = true
-    this.#endWarnings?.()
+    this.#search.stop()
+    for (const end of this.#endWarnings) end()
     clearInterval(this.#progressTimer)
   }
 
@@ -180,6 +199,12 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     if ((await hasValidChecksum(path)) || this.#isStopped) return
     report(path)
     this.#save(this.#known.identity)
+  }
+
+  /** Where this node looks for a peer that it cannot reach, beginning with the address that it dials. */
+  addressesTriedFor(peer: NodeId): string[] {
+    const entry = this.#known.identity.table.entries.find(({ node }) => node === peer)
+    return entry ? this.#search.addressesTriedFor(entry) : []
   }
 
   // ── PeerVersions. ──
@@ -262,7 +287,6 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   }
 
   dialled(cluster: string, from?: NodeId): void {
-    this.#wasDialled = true
     if (from !== undefined) this.#refusedPeers.dialled(this.#known.identity, from, cluster)
     if (this.#firstElection?.isForbiddenBy(cluster)) this.#parts.evicted('address taken')
     else if (!this.#hasWarnedOfOtherCluster) {
@@ -278,7 +302,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     if (refusal === undefined) {
       this.#refusedPeers.accepted(peer)
       this.#logComparison?.forget(peer)
-      this.#checkAddressAt(theirs)
+      this.#ownAddress.accepted(peer, theirs)
     } else if (isOutgoing && this.#parts.host.isRunning)
       this.#refusedPeers.refused(this.#known.identity, peer, theirs)
     return refusal
@@ -308,23 +332,12 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     writeIdentity(this.#parts.options.directory, identity, this.#isUpgraded)
   }
 
-  #checkAddressAt(peer: MemberIdentity): void {
-    if (this.#hasCheckedAddress) return
-    this.#hasCheckedAddress = true
-    const { options, host, warn } = this.#parts
-    const wasDialled = () => this.#wasDialled || this.#isStopped
-    checkAddressAtPeer(this.#known.identity, peer, options, wasDialled).then(
-      (warning) => warning && warn(warning),
-      (error: Error) => host.fail(error),
-    )
-  }
-
   #reportProgress(node: NodeId, isStalled: boolean): void {
     const { options, reportProgress } = this.#parts
     const entry = activeEntries(this.#known.identity.table).find((entry) => entry.node === node)
     // A member that was removed has not caught up.
     if (entry === undefined) return
-    const name = `node ${node} at ${addressText(this.#addressOf(entry))}`
+    const name = `node ${node} at ${this.#search.addressOf(entry)}`
     const warning = `${name} is connected, but its log does not advance, so it cannot help to commit writes. Check its disk. If it was started from an old copy of its directory, stop it, and start it with an empty directory and ${howToRejoin(options)}`
     if (isStalled) reportProgress({ level: 'warning', message: warning })
     else reportProgress({ level: 'info', message: `${name} has caught up` })
@@ -339,7 +352,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   #memberOf(entry: MemberEntry): Member {
     const { options, host, transport } = this.#parts
     const { node, hasJoined, role } = entry
-    const address = this.#addressOf(entry)
+    const address = memberAddress(this.#search.addressOf(entry))
     const port = node === host.self ? options.clientPort : transport.clientPortOf(node)
     const hasTls = options.tls !== undefined
     const { etcd } = options
@@ -357,32 +370,16 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     }
   }
 
-  /**
-   * For an initial member, this node's flags take precedence, unless they only repeat an address that has
-   * since been updated.
-   */
-  #addressOf({ node, address, firstAddress }: MemberEntry): Address {
-    const { options, identity } = this.#parts
-    const { nodes } = identity.initialCluster
-    const listsInitialMembers = !options.join?.knowsNoPeers && options.addresses.length >= nodes
-    const given = listsInitialMembers && node < nodes ? options.addresses[node] : undefined
-    const found = given && addressText(given) !== firstAddress ? given : parseAddress(address)
-    if (found === undefined) throw new MembershipError('bad url')
-    return found
-  }
-
-  #connect({ self, table }: MemberIdentity): void {
-    const { proxyFor = (address: Address) => address } = this.#parts.options
-    const peers = table.entries.filter(({ node, hasJoined }) => hasJoined && node !== self)
-    this.#parts.transport.setPeers(
-      new Map(peers.map((entry) => [entry.node, proxyFor(this.#addressOf(entry))])),
-    )
-    this.#parts.host.growTo(table.nextNode)
+  #connect(identity: MemberIdentity): void {
+    const { options, host, transport } = this.#parts
+    transport.setPeers(peersToDial(identity, options, (entry) => this.#search.addressOf(entry)))
+    host.growTo(identity.table.nextNode)
   }
 
   #changed(identity: MemberIdentity): void {
     const { host, transport } = this.#parts
     if (this.#isStopped) throw new Error('the node is stopping')
+    this.#search.tableChanged(identity)
     this.#connect(identity)
     try {
       this.#save(identity)
@@ -399,10 +396,16 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   }
 
   async #reconcileUntilStopped(): Promise<void> {
-    while (this.#replicated !== undefined && !this.#isStopped) {
-      await this.#replicated.reconcile()
+    while (!this.#isStopped) {
+      if (this.#replicated) await this.#replicated.reconcile()
+      else this.#storeMoves()
       await sleep(2 * pauseMs, undefined, { ref: false })
     }
+  }
+
+  #storeMoves(): void {
+    const moved = withMoves(this.#known.identity.table, this.#search.moves())
+    if (moved) this.#known.relocate(moved)
   }
 
   /** Returns the member that the change was about. */
@@ -458,9 +461,7 @@ function idFrom(name: string | Uint8Array): bigint {
 }
 
 function checkedAddress(url: string): string {
-  const address = parseAddress(url)
-  if (address === undefined) throw new MembershipError('bad url')
-  return addressText(address)
+  return addressText(memberAddress(url))
 }
 
 async function until(isDone: () => boolean): Promise<void> {

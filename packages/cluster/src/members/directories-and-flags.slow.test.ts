@@ -184,26 +184,23 @@ const lostData = /has lost its data.* with an empty one and ('join: true'|--join
 const restoredAlone = /restored or recovered as a new cluster of 1, .* only its own address/
 const twoClusters = /there would be two clusters.* start this node with an empty directory/
 const keepList = /belongs to a cluster of \d, but .* keep the list/
-const otherNumber = /belongs to node 1, but .* says 2: give each node a data directory/
+const otherNumber = /belongs to node 2, but .* says 0: give each node a data directory/
 const otherAddress = /belongs to node 1, but .* is the address of node 2.* its own directory/
 
 /** What machine 2 does while machines 0 and 1 run the cluster. */
 function tableOf(program: Program) {
   const table = {
     own: [keepList, member, member],
-    copied: [keepList, otherNumber, otherAddress],
+    copied: [keepList, otherAddress, otherAddress],
     restored: ['alone', restoredAlone, restoredAlone],
     'ran alone': ['alone', keepList, twoClusters],
     empty: [lostData, lostData, member],
     joined: [member, member, member],
-    'never connected': [lostData, lostData, member],
+    'never connected': [otherNumber, lostData, member],
   } satisfies Record<string, Row>
   const differences: Record<Program, Partial<Record<keyof typeof table, Row>>> = {
     createReplica: {},
-    'quorate node --nodes': {
-      copied: [keepList, otherNumber, otherNumber],
-      'ran alone': ['alone', keepList, keepList],
-    },
+    'quorate node --nodes': {},
     'quorate node --listen': { restored: ['alone', restoredAlone, twoClusters] },
     'quorate etcd': {
       own: [member, member, member],
@@ -341,5 +338,7 @@ test('at an address that its peers do not know, a member warns, and a second cop
   await second.expectOutcome(/belongs to node 2, which already runs at/)
   await expect
     .poll(() => moved.warnings, pollOptions)
-    .toContainEqual(expect.stringMatching(/its peers dial it at .* call moveMember$/))
+    .toContainEqual(
+      expect.stringMatching(/its peers dial it at .* in 'members', or call moveMember$/),
+    )
 })

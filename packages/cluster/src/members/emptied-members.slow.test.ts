@@ -1,5 +1,5 @@
 // A service manager restarts members that have lost their directories, with their old flags.
-import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, rmSync } from 'node:fs'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import type { Protocol } from '@quorate/core/model'
 import { protocolNamed, type Raft } from '@quorate/core/protocols'
@@ -9,7 +9,7 @@ import { type SeedOptions, seedDataDirectory } from '../node/seed-directory.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { memberPath } from './member-identity.ts'
+import { memberPath, readIdentity } from './member-identity.ts'
 
 /** The node never campaigns, however slow the machine is. */
 const patient = '--param electionTimeoutMs=600000'
@@ -124,14 +124,14 @@ test('a cluster of one with data only warns when a member of a restored cluster 
   await nodes.stopAll()
   await nodes.startAll()
   await nodes.fill('own', 1)
-  const identity = readFileSync(memberPath(nodes.directory(0)))
+  const identity = readIdentity(nodes.directory(0))
   nodes.reasons.length = 0
   await nodes.start(1, `--join ${nodes.address(0)}`)
   await until(() => nodes.reasons.some((reason) => reason.includes('another')))
   await nodes.fill('later', 1)
   expect(nodes.failures.size).toBe(0)
   expect(nodes.peerWarnings.join()).toContain('a node of another cluster expects')
-  expect(readFileSync(memberPath(nodes.directory(0)))).toEqual(identity)
+  expect(readIdentity(nodes.directory(0))).toEqual(identity)
 })
 
 test('a member that a second restore has left out stops a single node, but not a majority', async () => {

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import type { NodeOptions } from '../config/node-options.ts'
 import { writeMarkerFile } from '../storage/marker-file.ts'
 import { NotAMemberError } from './member-identity.ts'
+import { canChangeMembers } from './member-table.ts'
 import { howToRejoin, howToRestoreAll } from './remedies.ts'
 
 export function lastCopyPath(directory: string): string {
@@ -28,11 +29,10 @@ export function checkNotLastCopy(options: NodeOptions): void {
 
 /** @param subject what lacks the writes */
 export function lastCopyError(subject: string, options: NodeOptions): NotAMemberError {
-  const { directory, protocol, publicKeysPath } = options
-  const giveUp =
-    protocol.membershipOf && publicKeysPath === undefined
-      ? `start this node with an empty directory and ${howToRejoin(options)}`
-      : howToRestoreAll
+  const { directory } = options
+  const giveUp = canChangeMembers(options)
+    ? `start this node with an empty directory and ${howToRejoin(options)}`
+    : howToRestoreAll
   return new NotAMemberError(
     `${subject} lacks committed writes that ${directory} holds, probably because a member was started from an old copy of its directory. This node must not run, since it may have the last copy of those writes. To keep the writes, stop the other nodes too, and run 'quorate recover' on all their data directories, including this one. To give the writes up, ${giveUp}. If the other members have their current directories back, delete ${lastCopyPath(directory)}, and start this node again`,
   )

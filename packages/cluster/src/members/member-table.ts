@@ -1,5 +1,11 @@
-import type { MemberEntry, MemberTable } from '@quorate/core/members/member-identity'
+import type {
+  MemberEntry,
+  MemberIdentity,
+  MemberTable,
+} from '@quorate/core/members/member-identity'
 import { type Infer, type NodeId, nodeId, oneOf, option, text, union } from '@quorate/core/model'
+import type { NodeOptions } from '../config/node-options.ts'
+import { type Address, parseAddress } from '../network/address.ts'
 import { MembershipError } from './membership.ts'
 
 export const Change = union({
@@ -32,6 +38,13 @@ export function activeEntries({ entries }: MemberTable): MemberEntry[] {
   return entries.filter(({ role }) => role !== 'leaving')
 }
 
+/** @throws MembershipError unless the text is a peer URL or `HOST:PORT` */
+export function memberAddress(url: string): Address {
+  const address = parseAddress(url)
+  if (address === undefined) throw new MembershipError('bad url')
+  return address
+}
+
 /** How a message names a node. */
 export function nameOf({ entries }: MemberTable, peer: NodeId): string {
   const entry = entries.find(({ node }) => node === peer)
@@ -56,6 +69,44 @@ export function applyChange(present: MemberTable, change: Change, health: Health
     case 'join':
       return join(table, change, health)
   }
+}
+
+/**
+ * The table with the addresses at which members were found; undefined if that changes nothing. A member cannot take the
+ * address of one that has not moved away.
+ */
+export function withMoves(
+  table: MemberTable,
+  moves: ReadonlyMap<NodeId, string>,
+): MemberTable | undefined {
+  const entries = table.entries.map((entry) => ({
+    ...entry,
+    address: moves.get(entry.node) ?? entry.address,
+  }))
+  const moved = { ...table, entries }
+  const active = activeEntries(moved)
+  const blocked = active.find(
+    ({ node, address }) =>
+      moves.has(node) && active.some((other) => other.node !== node && other.address === address),
+  )
+  if (blocked)
+    return withMoves(table, new Map([...moves].filter(([node]) => node !== blocked.node)))
+  return entries.some(({ address }, index) => address !== table.entries[index]?.address)
+    ? moved
+    : undefined
+}
+
+export function canChangeMembers({ protocol, publicKeysPath }: NodeOptions): boolean {
+  return protocol.membershipOf !== undefined && publicKeysPath === undefined
+}
+
+/** Whether a member was ever added, promoted or removed. A move does not count. */
+export function haveMembersChanged({ initialCluster, table }: MemberIdentity): boolean {
+  const { nodes, voters } = initialCluster
+  const isInitial = ({ node, role }: MemberEntry) => role === (node < voters ? 'voter' : 'learner')
+  const isSame =
+    table.nextNode === nodes && table.entries.length === nodes && table.entries.every(isInitial)
+  return table.version > 0 && !isSame
 }
 
 /**

@@ -1,19 +1,10 @@
-import { randomBytes } from 'node:crypto'
 import { MemberIdentity } from '@quorate/core/members/member-identity'
 import { DecodeError, decode } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { Address } from '../network/address.ts'
-import {
-  challengeBytes,
-  type Hello,
-  handshakeTimeoutMs,
-  magic,
-  version,
-} from '../network/handshake.ts'
+import { handshakeTimeoutMs, helloOf, probeTimeoutMs } from '../network/handshake.ts'
 import { sendHandshake } from '../network/handshake-request.ts'
 
-/** A start waits this long for a machine that is down. */
-export const probeTimeoutMs = 1_000
 /** No member has this number. Peers of every release welcome an unknown node, since it may have joined recently. */
 export const unknownNode = 1_000_000
 
@@ -27,19 +18,11 @@ export async function probePeer(
   { protocol, cluster }: MemberIdentity['initialCluster'],
   { tls, proxyFor }: NodeOptions,
 ): Promise<MemberIdentity | 'unrelated' | undefined> {
-  const hello: Hello = {
-    kind: 'hello',
-    magic,
-    version,
-    protocol,
-    cluster,
-    from: unknownNode,
-    to: 0,
-    clientPort: 0,
-    challenge: randomBytes(challengeBytes),
-  }
+  const hello = helloOf({ protocol, cluster, self: unknownNode, clientPort: 0 }, 0)
   const dialled = proxyFor?.(address) ?? address
-  const reply = await sendHandshake(dialled, tls, hello, handshakeTimeoutMs, probeTimeoutMs)
+  const reply = await sendHandshake(dialled, tls, hello, handshakeTimeoutMs, {
+    connectTimeoutMs: probeTimeoutMs,
+  })
   if (reply.kind !== 'welcome') return reply.kind === 'refused' ? 'unrelated' : undefined
   try {
     return decode(MemberIdentity, reply.identity)

@@ -5,12 +5,14 @@ import { AddressBook, type Raft } from '@quorate/core/protocols'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Transport } from '../network/transport.ts'
 import { internalRequest } from './internal-request.ts'
+import type { MemberSearch } from './member-search.ts'
 import {
   activeEntries,
   applyChange,
   type Change,
   type Changed,
   type Health,
+  withMoves,
 } from './member-table.ts'
 import { MembershipError } from './membership.ts'
 
@@ -29,12 +31,19 @@ export class RaftMembership implements Health {
   readonly #host: ProcessHost
   readonly #transport: Transport
   readonly #known: KnownMembers
+  readonly #search: MemberSearch
 
-  constructor(raft: Raft, host: ProcessHost, transport: Transport, known: KnownMembers) {
+  constructor(
+    raft: Raft,
+    { host, transport }: { readonly host: ProcessHost; readonly transport: Transport },
+    known: KnownMembers,
+    search: MemberSearch,
+  ) {
     this.raft = raft
     this.#host = host
     this.#transport = transport
     this.#known = known
+    this.#search = search
   }
 
   isRunning(node: NodeId): boolean {
@@ -55,25 +64,25 @@ export class RaftMembership implements Health {
   /** @throws MembershipError; with `no leader`, the change may be tried again */
   async change(change: Change): Promise<Changed> {
     if (!this.#leads) throw new MembershipError('no leader')
-    const changed = applyChange(this.#table(), change, this)
+    const table = this.#table()
+    // A node that joins at the new address of a moved member must replace that member.
+    const changed = applyChange(withMoves(table, this.#search.moves()) ?? table, change, this)
     const outcome = await this.#commit(changed.table)
     if (outcome?.kind !== 'done') throw new MembershipError(outcome ? 'no leader' : 'timed out')
     return changed
   }
 
   /**
-   * On the leader, moves Raft's configuration one step towards the member table. A failed step is retried
-   * on the next call.
+   * On the leader, commits the addresses of members that have moved, or else takes Raft's configuration one step
+   * towards the member table. A failed step is retried on the next call.
    */
   async reconcile(): Promise<void> {
     const { raft } = this
     const table = this.#table()
-    if (
-      table.version === 0 ||
-      !this.#leads ||
-      raft.isJoint ||
-      raft.commitIndex < raft.configurationIndex
-    )
+    if (!this.#leads) return
+    const moved = withMoves(table, this.#search.moves())
+    if (moved) await this.#commit({ ...moved, version: table.version + 1 })
+    if (moved || table.version === 0 || raft.isJoint || raft.commitIndex < raft.configurationIndex)
       return
     const entries = activeEntries(table)
     const voters = entries

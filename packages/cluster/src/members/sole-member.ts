@@ -7,10 +7,11 @@ import { maxRedialMs } from '@quorate/core/members/redial-backoff'
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
+import { probeTimeoutMs } from '../network/handshake.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { activeEntries } from './member-table.ts'
 import { peerAddressOf } from './peer-addresses.ts'
-import { probePeer, probeTimeoutMs, unknownNode } from './peer-probe.ts'
+import { probePeer, unknownNode } from './peer-probe.ts'
 import { howToJoin } from './remedies.ts'
 
 /** A node that runs at an address in the flags. */

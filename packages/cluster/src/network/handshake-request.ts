@@ -22,14 +22,19 @@ export function sendHandshake(
   tls: NodeTls | undefined,
   handshake: HandshakeMessage,
   timeoutMs: number,
-  connectTimeoutMs = timeoutMs,
+  {
+    connectTimeoutMs = timeoutMs,
+    signal,
+  }: { connectTimeoutMs?: number; signal?: AbortSignal } = {},
 ): Promise<Reply> {
   return new Promise((resolve) => {
     let reason =
       'no member answers there; check the address, and that both nodes use TLS with the same authority, or neither'
     let refusal: PeerRefusal | undefined
     const socket = dialPeer(address, tls, () => writeFrame(socket, encodeHandshake(handshake)))
-    const deadline = setTimeout(() => socket.destroy(), timeoutMs)
+    const giveUp = () => socket.destroy()
+    const deadline = setTimeout(giveUp, timeoutMs)
+    signal?.addEventListener('abort', giveUp)
     // This process may have been paused, so let it see first whether the connection was made.
     const giveUpConnecting = () => setImmediate(() => socket.connecting && socket.destroy())
     const connectDeadline = setTimeout(giveUpConnecting, connectTimeoutMs)
@@ -55,6 +60,7 @@ export function sendHandshake(
       reason = error.message
     })
     socket.on('close', () => {
+      signal?.removeEventListener('abort', giveUp)
       clearTimeout(deadline)
       clearTimeout(connectDeadline)
       resolve(refusal ? { kind: 'refused', refusal } : { kind: 'unanswered', reason })

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import type { PeerStanding } from '@quorate/core/members/known-members'
 import {
   bytes,
@@ -78,6 +79,8 @@ export const maxHandshakeBytes = 1 << 17
 export const challengeBytes = 32
 /** A handshake that takes longer than this fails. */
 export const handshakeTimeoutMs = 5_000
+/** A probe waits this long for a machine that is down. */
+export const probeTimeoutMs = 1_000
 /** A request to join may have to wait for a leader and a commit. */
 export const joinTimeoutMs = 10_000
 
@@ -121,6 +124,14 @@ export interface LocalNode {
   readonly nodes: number
   readonly clientPort: number
   readonly keys: NodeKeys | undefined
+}
+
+export function helloOf(
+  { protocol, cluster, self, clientPort }: Omit<LocalNode, 'nodes' | 'keys'>,
+  to: NodeId,
+): Hello {
+  const challenge = randomBytes(challengeBytes)
+  return { kind: 'hello', magic, version, protocol, cluster, from: self, to, clientPort, challenge }
 }
 
 /** Why this node refuses the hello; undefined if it accepts. */

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { RedialBackoff } from '@quorate/core/members/redial-backoff'
 import type { NodeId } from '@quorate/core/model'
@@ -7,22 +6,20 @@ import type { Address } from './address.ts'
 import { FrameDecoder } from './frame-decoder.ts'
 import { writeBatch, writeFrame } from './frame-writer.ts'
 import {
-  challengeBytes,
   decodeHandshake,
   downgradeRefusal,
   encodeHandshake,
   type HandshakeMessage,
   type Hello,
+  helloOf,
   identityOf,
   identityRefusal,
   isProven,
   type LocalNode,
-  magic,
   maxHandshakeBytes,
   type PeerAuthorizer,
   prove,
   receivedRefusal,
-  version,
   versionRefusal,
 } from './handshake.ts'
 import { PeerRefusal, type RefusalKind } from './peer-refusal.ts'
@@ -80,7 +77,10 @@ export class OutgoingLink {
     failures: 0,
     roundTrips: Histogram.doubling(0.0001, 16),
   }
+  /** Whether the latest connection ended because either node refused the other. */
+  wasRefused = false
   readonly #options: OutgoingLinkOptions
+  #address: Address
   #socket: Socket | undefined
   #state: 'idle' | 'waiting' | 'handshake' | 'open' | 'stopped' = 'idle'
   #retry: NodeJS.Timeout | undefined
@@ -96,6 +96,7 @@ export class OutgoingLink {
 
   constructor(options: OutgoingLinkOptions) {
     this.#options = options
+    this.#address = options.address
   }
 
   get isOpen(): boolean {
@@ -111,7 +112,18 @@ export class OutgoingLink {
   }
 
   get address(): Address {
-    return this.#options.address
+    return this.#address
+  }
+
+  /** Dials another address from now on. Waiting messages are kept. */
+  moveTo(address: Address): void {
+    this.#address = address
+    this.wasRefused = false
+    if (this.#state === 'idle' || this.#state === 'stopped') return
+    clearTimeout(this.#retry)
+    this.#socket?.destroy()
+    this.#backoff.reset()
+    this.#dial()
   }
 
   /** The peer is known to be up again, so skip the backoff. */
@@ -195,21 +207,11 @@ export class OutgoingLink {
   }
 
   #dial(): void {
-    const { party, peer, address, tls, silenceMs } = this.#options
+    const { party, peer, tls, silenceMs } = this.#options
     this.#state = 'handshake'
-    const socket = dialPeer(address, tls, () => writeFrame(socket, encodeHandshake(hello)))
+    const hello = helloOf(party, peer)
+    const socket = dialPeer(this.#address, tls, () => writeFrame(socket, encodeHandshake(hello)))
     this.#socket = socket
-    const hello: Hello = {
-      kind: 'hello',
-      magic,
-      version,
-      protocol: party.protocol,
-      cluster: party.cluster,
-      from: party.self,
-      to: peer,
-      clientPort: party.clientPort,
-      challenge: randomBytes(challengeBytes),
-    }
     let failure: Error | undefined
     let refusal: PeerRefusal | undefined
     const decoder = new FrameDecoder(maxHandshakeBytes)
@@ -254,6 +256,7 @@ export class OutgoingLink {
   #onClose(refusal: PeerRefusal | undefined, failure: Error | undefined): void {
     this.#socket = undefined
     this.traffic.failures += 1
+    this.wasRefused = refusal !== undefined || failure instanceof PeerRefusal
     if (refusal) this.#options.closed(`the peer refused: ${refusal.message}`, refusal.kind)
     else {
       const kind = failure instanceof PeerRefusal ? failure.kind : undefined
@@ -290,6 +293,7 @@ export class OutgoingLink {
     // The peer refuses this node in turn, which ends the connection.
     if (refusal) return
     this.#state = 'open'
+    this.wasRefused = false
     this.version = handshake.version
     this.#backoff.reset()
     this.#options.opened(clientPort)

@@ -3,7 +3,18 @@ import { createServer, type Server, type Socket } from 'node:net'
 import type { NodeId } from '@quorate/core/model'
 import type { Address } from './address.ts'
 import { addressText, connectionOptions } from './address.ts'
-import { downgradeRefusal, type LocalNode, type PeerAuthorizer, version } from './handshake.ts'
+import {
+  downgradeRefusal,
+  type Hello,
+  handshakeTimeoutMs,
+  helloOf,
+  isProven,
+  type LocalNode,
+  type PeerAuthorizer,
+  probeTimeoutMs,
+  version,
+} from './handshake.ts'
+import { sendHandshake } from './handshake-request.ts'
 import { IncomingConnection } from './incoming-connection.ts'
 import { OutgoingLink, type PeerTraffic } from './outgoing-link.ts'
 import { callPrefix, PeerCalls } from './peer-calls.ts'
@@ -45,6 +56,13 @@ export interface TransportOptions {
   readonly silenceMs?: number
 }
 
+interface Greeting {
+  readonly hello: Hello
+  readonly abort: AbortController
+  /** Whether this process has received the greeting itself. */
+  hasReturned: boolean
+}
+
 const defaultMaxFrameBytes = 32 << 20
 const defaultMaxQueueBytes = 64 << 20
 const defaultBanMs = 1_000
@@ -80,6 +98,8 @@ export class Transport {
   readonly #otherServers: Server[] = []
   /** All accepted sockets, including those still in the TLS handshake. */
   readonly #sockets = new Set<Socket>()
+  /** The pending calls of `greet`. */
+  readonly #greetings = new Set<Greeting>()
   #paused = false
   #minVersion = 0
 
@@ -114,6 +134,7 @@ export class Transport {
 
   async stop(): Promise<void> {
     for (const peer of this.#links.keys()) this.#disconnect(peer)
+    for (const { abort } of this.#greetings) abort.abort()
     for (const socket of this.#sockets) socket.destroy()
     for (const connection of this.#incoming) connection.close()
     for (const server of this.#otherServers) server.close()
@@ -126,9 +147,13 @@ export class Transport {
   setPeers(peers: ReadonlyMap<NodeId, Address>): void {
     for (const [peer, link] of this.#links) {
       const address = peers.get(peer)
-      if (address !== undefined && addressText(address) === addressText(link.address)) continue
-      this.#disconnect(peer)
-      this.#links.delete(peer)
+      if (address === undefined) {
+        this.#disconnect(peer)
+        this.#links.delete(peer)
+      } else if (addressText(address) !== addressText(link.address)) {
+        link.moveTo(address)
+        this.calls.disconnected(peer)
+      }
     }
     for (const [peer, address] of peers) {
       if (!this.#links.has(peer)) this.#links.set(peer, this.#linkTo(peer, address))
@@ -138,6 +163,38 @@ export class Transport {
 
   hasPeer(node: NodeId): boolean {
     return this.#links.has(node)
+  }
+
+  /** @internal Whether the peer's own connection to this node is open. */
+  isDialledBy(peer: NodeId): boolean {
+    return [...this.#incoming].some((connection) => connection.peer === peer)
+  }
+
+  /** @internal Whether a node has answered at the peer's address, and the handshake has failed. */
+  wasRefusedBy(peer: NodeId): boolean {
+    return this.#links.get(peer)?.wasRefused === true
+  }
+
+  /**
+   * @internal Finds out who answers at an address, from the first half of a handshake.
+   * @returns the identity of a node that welcomes a greeting for node `to`
+   */
+  async greet(
+    address: Address,
+    from: NodeId,
+    to: NodeId,
+  ): Promise<Uint8Array | 'this process' | 'other' | 'nobody'> {
+    const { party, tls } = this.#options
+    const hello = helloOf({ ...party, self: from }, to)
+    const greeting = { hello, abort: new AbortController(), hasReturned: false }
+    this.#greetings.add(greeting)
+    const limits = { connectTimeoutMs: probeTimeoutMs, signal: greeting.abort.signal }
+    const reply = await sendHandshake(address, tls, hello, handshakeTimeoutMs, limits)
+    this.#greetings.delete(greeting)
+    if (greeting.hasReturned) return 'this process'
+    if (reply.kind !== 'welcome') return reply.kind === 'refused' ? 'other' : 'nobody'
+    const { challenge, proof, identity } = reply
+    return isProven(party.keys, to, 'welcome', hello, challenge, proof) ? identity : 'other'
   }
 
   /** Closes both connections with a peer, so that the handshake is made again. */
@@ -256,8 +313,7 @@ export class Transport {
       gate: this.gate,
       maxFrameBytes: maxFrameBytes ?? defaultMaxFrameBytes,
       keepAliveMs: (silenceMs ?? defaultSilenceMs) / keepAlivesPerTimeout,
-      refuses: (hello) =>
-        this.#refuses(hello.from) ?? downgradeRefusal(hello.version, this.#minVersion),
+      refuses: (hello) => this.#refuses(hello) ?? downgradeRefusal(hello.version, this.#minVersion),
       opened: (opened, hello) => {
         for (const other of this.#incoming) {
           if (other !== opened && other.peer === hello.from) other.close()
@@ -281,7 +337,9 @@ export class Transport {
     this.#incoming.add(connection)
   }
 
-  #refuses(peer: NodeId): string | undefined {
+  #refuses({ from: peer, challenge }: Hello): string | undefined {
+    for (const greeting of this.#greetings)
+      greeting.hasReturned ||= Buffer.compare(greeting.hello.challenge, challenge) === 0
     if (this.#cut.has(peer)) return 'the link is cut'
     const until = this.#bannedUntil.get(peer)
     return until !== undefined && performance.now() < until ? 'you sent garbage' : undefined

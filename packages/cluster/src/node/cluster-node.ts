@@ -21,6 +21,7 @@ import { isRefusedAs } from '../members/join.ts'
 import { checkNotLastCopy } from '../members/last-copy.ts'
 import { transferLeadership } from '../members/leadership-transfer.ts'
 import { fileOwnerOf, memberPath, NotAMemberError } from '../members/member-identity.ts'
+import { peersToDial } from '../members/member-search.ts'
 import type { Membership } from '../members/membership.ts'
 import { isOldCopy } from '../members/old-copy.ts'
 import type { Address } from '../network/address.ts'
@@ -54,6 +55,8 @@ export interface NodeEvents {
    * have. It is also called with the protocol's own warnings, for example about a block that the node has rejected.
    */
   peerWarning?(message: string): void
+  /** @internal A peer has been unreachable for some seconds. The message has the addresses that were tried. */
+  unreachable?(message: string): void
   /** A member's log has stopped advancing, or has caught up again. */
   progress?(event: ProgressEvent): void
   /** The members have compared their stores. */
@@ -119,7 +122,6 @@ export class ClusterNode {
       saveMaxSessions(options, host.fileOwner, reportDamage)
       const leave = (why: Eviction | Error, peer?: NodeId) =>
         void started.#leave(why, peer, identity, options).catch(events.failed)
-      const warn = (message: string) => events.peerWarning?.(message)
       const members = new ClusterMembers({
         options,
         identity,
@@ -127,8 +129,9 @@ export class ClusterNode {
         transport,
         evicted: leave,
         stop: leave,
-        warn,
+        warn: (message) => events.peerWarning?.(message),
         reportProgress: (event) => events.progress?.(event),
+        reportUnreachable: (message) => listener.unreachable?.(message),
       })
       clientSide = createClientServices({
         options: { ...options, cluster: identity.initialCluster.cluster },
@@ -140,6 +143,7 @@ export class ClusterNode {
         warn: (message) => events.clientWarning?.(message),
       })
       started.#services = { members, clientSide, keyFile, options }
+      await members.checkBeforeListening()
       members.start()
       migrateWhenAllUpgraded(host, transport, started.#stopping.signal).catch((error: Error) =>
         host.fail(error),
@@ -173,6 +177,11 @@ export class ClusterNode {
 
   get members(): Membership {
     return this.#started.members
+  }
+
+  /** @internal Where this node looks for a peer that it cannot reach, beginning with the address that it dials. */
+  addressesTriedFor(peer: NodeId): string[] {
+    return this.#started.members.addressesTriedFor(peer)
   }
 
   get clientSide(): ClientServices {
@@ -313,15 +322,10 @@ async function startHost(
   const { cluster } = identity.initialCluster
   const { self } = identity
   const nodes = identity.table.nextNode
-  const keys = keysOf(options)
+  const keys = keysOf(options, self, nodes)
   const transport = new Transport({
     party: { protocol: protocol.name, cluster, self, nodes, clientPort, keys },
-    // The member table replaces these later. They are needed for the messages that a node sends at
-    // startup.
-    addresses:
-      identity.table.version === 0 && !options.join
-        ? options.addresses.map((address) => options.proxyFor?.(address) ?? address)
-        : [],
+    addresses: [],
     listen: options.addresses[options.self] as Address,
     bind,
     listeners: options.etcd?.peerListeners,
@@ -333,6 +337,8 @@ async function startHost(
       events.network?.(event)
     },
   })
+  // The links must exist for the messages that a node sends at startup.
+  transport.setPeers(peersToDial(identity, options, ({ address }) => address))
   const warn = (text: string) => events.peerWarning?.(text)
   const announceParameters = exchangeParameters(transport.calls, options, warn)
   const host = await ProcessHost.start({
@@ -386,17 +392,13 @@ function networkOf(transport: Transport, clientSide: () => ClientServices | unde
   }
 }
 
-function keysOf({
-  protocol,
-  directory,
-  publicKeysPath,
-  self,
-  addresses,
-}: NodeOptions): NodeKeys | undefined {
+function keysOf(
+  { protocol, directory, publicKeysPath }: NodeOptions,
+  self: NodeId,
+  nodes: number,
+): NodeKeys | undefined {
   const keys =
-    publicKeysPath === undefined
-      ? undefined
-      : readNodeKeys(directory, publicKeysPath, self, addresses.length)
+    publicKeysPath === undefined ? undefined : readNodeKeys(directory, publicKeysPath, self, nodes)
   return protocol.clients?.signs ? withClientKeys(keys, publicKeysPath) : keys
 }
 

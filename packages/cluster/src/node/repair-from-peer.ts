@@ -4,7 +4,7 @@ import type { NodeOptions } from '../config/node-options.ts'
 import { isUnlisted, requestJoin } from '../members/join.ts'
 import { becomeMember, memberFilesIn } from '../members/joined-directory.ts'
 import { NotAMemberError, readableIdentity } from '../members/member-identity.ts'
-import { activeEntries } from '../members/member-table.ts'
+import { activeEntries, canChangeMembers } from '../members/member-table.ts'
 import { howToJoin, howToRestoreAll } from '../members/remedies.ts'
 import { isSoleMember } from '../members/sole-member.ts'
 import { type Address, parseAddress } from '../network/address.ts'
@@ -44,7 +44,7 @@ export async function repairFromPeer(
       `${damage}: ${listPeers}restore a backup, or run 'quorate recover ${directory}' to keep what can still be read`,
     )
   }
-  if (protocol.membershipOf === undefined || options.publicKeysPath !== undefined) {
+  if (!canChangeMembers(options)) {
     throw new LogDamageError(
       `${damage}, and the members of this cluster are fixed: ${howToRestoreAll}`,
     )

@@ -32,6 +32,7 @@ async function start(log: Logger, options: NodeOptions): Promise<ClusterNode> {
     storage: ({ kind, ...details }) => log.warn(details, storageMessages[kind]),
     clientWarning: (message) => log.warn(message),
     peerWarning: (message) => log.warn(message),
+    unreachable: (message) => log.warn(message),
     progress: ({ level, message }) => (level === 'info' ? log.info(message) : log.warn(message)),
     comparison: ({ level, message }) => (level === 'info' ? log.info(message) : log.warn(message)),
     output: (event) => options.onOutput?.(event),

@@ -1,5 +1,6 @@
 import { Sessions, withoutPauses } from '@quorate/core/machines'
 import { encode, type StateMachine, type StoredLog } from '@quorate/core/model'
+import { haveMembersChanged } from '../members/member-table.ts'
 import { readChecksummed } from '../storage/checksummed-file.ts'
 import { replayingLog } from '../storage/log-replay.ts'
 import { handleOf } from '../storage/snapshot-format.ts'
@@ -137,6 +138,7 @@ function describeSources(sources: readonly DirectoryContents[]) {
   return {
     hasQuorum: cluster !== undefined && 2 * intact.size > cluster.voters,
     hasOneMember:
-      cluster?.nodes === 1 && sources.every(({ identity }) => identity?.table.version === 0),
+      cluster?.nodes === 1 &&
+      sources.every(({ identity }) => identity && !haveMembersChanged(identity)),
   }
 }

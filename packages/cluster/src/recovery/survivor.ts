@@ -1,4 +1,5 @@
 import type { EtcdStore } from '@quorate/core/machines/etcd'
+import { haveMembersChanged } from '../members/member-table.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import {
   type Candidate,
@@ -178,7 +179,7 @@ function meetsEveryMajority(nodes: readonly SalvagedNode[]): boolean {
   const identities = nodes.flatMap(({ identity }) => identity ?? [])
   const voters = identities[0]?.initialCluster.voters
   // After a membership change, the majority of an earlier or a later configuration may have acknowledged writes.
-  if (voters === undefined || identities.some(({ table }) => table.version > 0)) return false
+  if (voters === undefined || identities.some(haveMembersChanged)) return false
   if (!nodes[0]?.contents.rules.isCompleteWithQuorum) return voters === 1
   const countVoters = (all: number[]) => new Set(all.filter((node) => node < voters)).size
   const met = identities.flatMap(({ directories }) => directories.map(({ node }) => node))

@@ -5,16 +5,18 @@ import { parseEndpoints } from '../client/endpoint-address.ts'
 import { wholeNumber } from '../client/entries.ts'
 import type { ClientOptions } from '../config/client-flags.ts'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
-import { isSeeded, readableIdentity } from '../members/member-identity.ts'
 import { howToRejoin } from '../members/remedies.ts'
 import { addressText, isLoopback } from '../network/address.ts'
 import type { ReplicaEvent } from './events.ts'
 
 /** The options of `createReplica` that do not concern its machine. */
 export interface MemberOptions {
-  /** The replicas' peer addresses, as `HOST:PORT`. Every replica must get the same list, in the same order. */
+  /**
+   * The replicas' peer addresses, as `HOST:PORT`. The replicas of a new cluster must get the same list, in the same
+   * order. After that, the list only tells a replica where to look for its peers.
+   */
   readonly members: readonly string[]
-  /** Says which member this replica is. Give its address, or its index in `members`, counted from 0. */
+  /** Says where this replica listens. Give its address, or its index in `members`, counted from 0. */
   readonly self: number | string
   /** This replica's data directory. It is created if it is missing. */
   readonly directory: string
@@ -98,13 +100,15 @@ export function nodeOptionsOf(options: MemberOptions): NodeOptions {
       `other machines can reach ${host}: give tls, or insecure: true on a network that you trust`,
     )
   }
-  const texts = addresses.map(addressText)
+  const listed = addresses.map(addressText)
+  // With `join`, the list may be put together from this replica's address and those of running replicas.
+  const texts = join ? [...new Set(listed)] : listed
+  const position = join ? texts.indexOf(addressText(own)) : index
   const flags = [
     '--protocol=raft',
-    ...(join ? [`--join=${texts.toSpliced(index, 1).join()}`] : []),
-    ...(join && !listsInitialMembers(directory, texts, index)
-      ? [`--listen=${texts[index]}`]
-      : [`--id=${index}`, `--nodes=${texts.join()}`]),
+    ...(join ? [`--join=${listed.toSpliced(index, 1).join()}`] : []),
+    `--id=${position}`,
+    `--nodes=${texts.join()}`,
     ...(unanimousFirstElection ? ['--unanimous-first-election'] : []),
     // The program may change its working directory later.
     `--data=${resolve(directory)}`,
@@ -129,28 +133,6 @@ function spaceOptions(quotaBytes?: number, revisions?: number): Partial<ClientOp
     quotaBytes: quotaBytes === undefined ? undefined : wholeNumber('quotaBytes', quotaBytes, 1),
     retention: revisions === undefined ? undefined : { revisions },
   }
-}
-
-/**
- * Whether `addresses` still has each initial member at its position, so that a new address there means that the
- * member has moved. With `join`, it may instead be any list of peers, and then the member table applies.
- */
-function listsInitialMembers(directory: string, addresses: string[], index: number): boolean {
-  const saved = readableIdentity(directory)
-  if (saved === undefined) return false
-  // A restored directory has no member table yet that could stand in for the list.
-  if (isSeeded(saved)) return true
-  const { self, table, initialCluster } = saved
-  const { nodes } = initialCluster
-  if (table.version === 0 ? addresses.length !== nodes : addresses.length < nodes) return false
-  if (self < nodes && self !== index) return false
-  const isKnown = (text?: string) => table.entries.some(({ address }) => address === text)
-  return table.entries.every(
-    ({ node, address }) =>
-      node >= nodes ||
-      addresses[node] === address ||
-      !(addresses.includes(address) || isKnown(addresses[node])),
-  )
 }
 
 /** Translates the flags and the commands that a node's advice names into the library's options and functions. */

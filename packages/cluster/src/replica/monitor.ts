@@ -1,5 +1,6 @@
 import type { NodeId } from '@quorate/core/model'
 import { allHaveMet } from '../members/unmet-voters-warning.ts'
+import { cannotReach, graceMs } from '../members/unreachable-peers.ts'
 import { sanitizePeerText } from '../network/peer-text.ts'
 import type { TransportEvent } from '../network/transport.ts'
 import type { ClusterNode, NodeEvents } from '../node/cluster-node.ts'
@@ -9,8 +10,6 @@ import { inOptionNames } from './member-options.ts'
 import { type MemberView, membersOf, statusOf } from './status.ts'
 
 const pollMs = 250
-/** An election or a quick restart of a peer takes less, and is not worth a warning. */
-const graceMs = 5_000
 /** A warning that the node repeats is passed on at most once in this time. */
 const repeatMs = 60_000
 /** A peer chooses the text of its refusals, so it could otherwise cause any number of warnings. */
@@ -56,7 +55,7 @@ export class Monitor {
     const timer = setInterval(() => {
       if (!node.host.isRunning) return clearInterval(timer)
       this.#checkMembers(membersOf(node))
-      for (const member of this.#members) this.#checkConnection(member)
+      for (const member of this.#members) this.#checkConnection(member, node)
       this.#checkLeader(node)
       this.#checkSpace(node)
     }, pollMs).unref()
@@ -89,7 +88,7 @@ export class Monitor {
     this.#members = members
   }
 
-  #checkConnection(member: MemberView): void {
+  #checkConnection(member: MemberView, own: ClusterNode): void {
     const { node, isReachable } = member
     const outage = this.#outages.get(node) ?? { sinceMs: performance.now(), reported: new Set() }
     const { sinceMs, reported } = outage
@@ -106,7 +105,8 @@ export class Monitor {
     if (reported.has(cause) || reported.size >= maxCausesPerOutage) return
     reported.add(cause)
     const advice = adviceFor(disconnection)
-    this.#emit('network', 'warning', `cannot reach ${nameOf(member)}: ${cause.trim()}. ${advice}`)
+    const problem = cannotReach(node, own.addressesTriedFor(node))
+    this.#emit('network', 'warning', `${problem}: ${cause.trim()}. ${advice}`)
   }
 
   #checkLeader({ host }: ClusterNode): void {

@@ -29,6 +29,7 @@ export class LocalNodes {
   /** Why connections ended. */
   readonly reasons: string[] = []
   readonly peerWarnings: string[] = []
+  readonly unreachable: string[] = []
   readonly comparisonMessages: string[] = []
   readonly progressEvents: ProgressEvent[] = []
   readonly storageEvents: StorageEvent[] = []
@@ -85,6 +86,7 @@ export class LocalNodes {
         },
         storage: (event) => this.storageEvents.push(event),
         peerWarning: (message) => this.peerWarnings.push(message),
+        unreachable: (message) => this.unreachable.push(message),
         comparison: ({ message }) => this.comparisonMessages.push(message),
         progress: (event) => this.progressEvents.push(event),
         failed: ({ message }) => {

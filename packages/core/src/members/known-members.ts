@@ -126,6 +126,11 @@ export class KnownMembers {
     if (table.version > this.#identity.table.version) this.#learn(table, [])
   }
 
+  /** Stores new addresses for the same members. Where no log replicates the table, each node does that for itself. */
+  relocate(table: MemberTable): void {
+    this.#learn(table, [])
+  }
+
   /** Whether a peer's identity shows that its cluster has had another directory in this node's place. */
   protected provesLoss(peer: NodeId, theirs: MemberIdentity, isOutgoing: boolean): boolean {
     const { initialCluster, self, table } = this.#identity

@@ -24,7 +24,7 @@ const MemberEntry = struct({
 })
 export type MemberEntry = Immutable<Infer<typeof MemberEntry>>
 
-/** The members and their addresses. Version 0 comes from the flags; Raft commits each later version. */
+/** The members and their addresses. Version 0 comes from the flags of the first start; Raft commits each later version. */
 export const MemberTable = struct({
   version: natural,
   nextNode: nodeId,

@@ -1,0 +1,220 @@
+// A directory says which member a node is, and the flags say only where to look. A member that does not answer at its
+// address in the member table is looked for at the other addresses that this node knows. That needs no quorum, so all
+// members can move at once.
+
+import {
+  directoryIdOf,
+  type MemberEntry,
+  MemberIdentity,
+} from '@quorate/core/members/member-identity'
+import { DecodeError, decode, type NodeId } from '@quorate/core/model'
+import type { NodeOptions } from '../config/node-options.ts'
+import { type Address, addressText, parseAddress } from '../network/address.ts'
+import type { Transport } from '../network/transport.ts'
+import { memberAddress } from './member-table.ts'
+
+const checkMs = 100
+const retryMs = 1_000
+
+export interface MemberSearchParts {
+  readonly options: NodeOptions
+  readonly transport: Transport
+  identity(): MemberIdentity
+  /** `addressOf` has changed for a peer. */
+  changed(): void
+  fail(error: Error): void
+}
+
+/** Who answers at an address: the member in question, this very process, another node, or nobody. */
+export type Occupant = 'member' | 'this process' | 'other' | 'nobody'
+
+/** A member has answered here, and not at its address in the table. */
+interface Sighting {
+  readonly address: string
+  /** Whether a whole handshake has succeeded there. */
+  isConfirmed: boolean
+}
+
+/** Finds the members that have moved. All addresses are `HOST:PORT`. */
+export class MemberSearch {
+  readonly #parts: MemberSearchParts
+  readonly #sightings = new Map<NodeId, Sighting>()
+  /** The table's addresses, as of the latest call of `tableChanged`. */
+  #recorded = new Map<NodeId, string>()
+  /**
+   * The address that the table had for a member before its latest change. An operator may update the table first, and
+   * move the member afterwards. Until the member has answered at the new address, the old one must not be recorded again.
+   */
+  readonly #superseded = new Map<NodeId, string>()
+  /** When each address is next tried. */
+  readonly #dueMs = new Map<string, number>()
+  readonly #trying = new Set<string>()
+  /** The unreachable peers that had a connection to this node at the latest check. */
+  #callers: NodeId[] = []
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(parts: MemberSearchParts) {
+    this.#parts = parts
+    this.tableChanged(parts.identity())
+  }
+
+  start(): void {
+    this.#timer = setInterval(() => this.#check(), checkMs).unref()
+    this.#check()
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+    this.#timer = undefined
+  }
+
+  tableChanged({ table }: MemberIdentity): void {
+    const recorded = new Map(table.entries.map(({ node, address }) => [node, address]))
+    for (const [node, before] of this.#recorded) {
+      if (recorded.get(node) === before) continue
+      this.#sightings.delete(node)
+      this.#superseded.set(node, before)
+    }
+    this.#recorded = recorded
+  }
+
+  /** Where a member was last found, or else its address in the table. */
+  addressOf({ node, address }: MemberEntry): string {
+    return this.#sightings.get(node)?.address ?? address
+  }
+
+  /** The addresses that the table should have in place of its own. */
+  moves(): Map<NodeId, string> {
+    this.#noteOpenLinks()
+    const moves = new Map<NodeId, string>()
+    for (const [node, { address, isConfirmed }] of this.#sightings)
+      if (isConfirmed && address !== this.#superseded.get(node)) moves.set(node, address)
+    return moves
+  }
+
+  /** This node's peers have found it at the address where it listens. */
+  confirmOwnAddress(): void {
+    const address = listeningAddress(this.#parts.options)
+    this.#sightings.set(this.#parts.identity().self, { address, isConfirmed: true })
+  }
+
+  /** The addresses at which an unreachable member is looked for, beginning with the one that is dialled. */
+  addressesTriedFor(entry: MemberEntry): string[] {
+    return [...new Set([this.addressOf(entry), ...this.#candidates()])]
+  }
+
+  async occupantOf(address: string, node: NodeId): Promise<Occupant> {
+    const { transport, options } = this.#parts
+    const own = this.#parts.identity()
+    // A node shows its directory id only to a number that it knows, and every member knows the initial numbers.
+    const isKnownToAll = own.self < own.initialCluster.nodes
+    const from = isKnownToAll && own.self !== node ? own.self : Number(node === 0)
+    const parsed = parseAddress(address)
+    if (parsed === undefined) return 'nobody'
+    const reply = await transport.greet(options.proxyFor?.(parsed) ?? parsed, from, node)
+    if (typeof reply === 'string') return reply
+    // Without a gate, nodes send no identities, and a node welcomes only a greeting with its own number.
+    return transport.gate === undefined || isIdentityOf(node, reply, own) ? 'member' : 'other'
+  }
+
+  #check(): void {
+    const { transport, fail } = this.#parts
+    this.#noteOpenLinks()
+    const unreachable = this.#unreachable().map(({ node }) => node)
+    const callers = unreachable.filter((node) => transport.isDialledBy(node))
+    // A peer that has just dialled this node is running, so it is worth looking for it at once.
+    if (callers.some((node) => !this.#callers.includes(node))) this.#dueMs.clear()
+    this.#callers = callers
+    if (unreachable.length === 0) return this.#dueMs.clear()
+    for (const address of this.#candidates()) {
+      if (this.#trying.has(address) || performance.now() < (this.#dueMs.get(address) ?? 0)) continue
+      this.#trying.add(address)
+      this.#dueMs.set(address, performance.now() + retryMs)
+      this.#lookAt(address).then(() => this.#trying.delete(address), fail)
+    }
+  }
+
+  #noteOpenLinks(): void {
+    for (const node of this.#parts.transport.connected()) {
+      const sighting = this.#sightings.get(node)
+      if (sighting) sighting.isConfirmed = true
+      else this.#superseded.delete(node)
+    }
+  }
+
+  #unreachable(): MemberEntry[] {
+    const connected = this.#parts.transport.connected()
+    return peersOf(this.#parts.identity()).filter(({ node }) => !connected.includes(node))
+  }
+
+  /** An address that is dialled anyway is left out, unless a node has answered there and refused the connection. */
+  #candidates(): string[] {
+    const { options, transport } = this.#parts
+    const peers = peersOf(this.#parts.identity())
+    const clientPorts = [
+      options.clientPort,
+      ...peers.map(({ node }) => transport.clientPortOf(node)),
+    ]
+    // etcd's flags count only at the first start, and an address after `--join` may be a client port.
+    const through = options.etcd ? [] : (options.join?.through ?? [])
+    const given = [
+      ...options.addresses,
+      ...through.filter(({ port }) => !clientPorts.includes(port)),
+    ]
+    const candidates = new Set([...given.map(addressText), ...peers.map(({ address }) => address)])
+    candidates.delete(listeningAddress(options))
+    for (const peer of peers)
+      if (!transport.wasRefusedBy(peer.node)) candidates.delete(this.addressOf(peer))
+    return [...candidates]
+  }
+
+  async #lookAt(address: string): Promise<void> {
+    for (const entry of this.#unreachable()) {
+      if (this.addressOf(entry) === address) continue
+      const occupant = await this.occupantOf(address, entry.node)
+      if (occupant === 'member') return await this.#found(entry, address)
+      if (occupant !== 'other') return
+    }
+  }
+
+  async #found({ node, address: recorded }: MemberEntry, address: string): Promise<void> {
+    // If the member answers at both addresses, the other one is another name for it, or has a copy of its directory.
+    const hasMoved = address !== recorded && (await this.occupantOf(recorded, node)) !== 'member'
+    const isOutdated =
+      this.#recorded.get(node) !== recorded || this.#parts.transport.connected().includes(node)
+    if (isOutdated || this.#timer === undefined) return
+    if (hasMoved) this.#sightings.set(node, { address, isConfirmed: false })
+    else this.#sightings.delete(node)
+    this.#parts.changed()
+  }
+}
+
+export function peersToDial(
+  identity: MemberIdentity,
+  { proxyFor = (address) => address }: NodeOptions,
+  addressOf: (entry: MemberEntry) => string,
+): Map<NodeId, Address> {
+  return new Map(
+    peersOf(identity).map((entry) => [entry.node, proxyFor(memberAddress(addressOf(entry)))]),
+  )
+}
+
+function peersOf({ self, table }: MemberIdentity): MemberEntry[] {
+  return table.entries.filter(({ node, hasJoined }) => hasJoined && node !== self)
+}
+
+export function listeningAddress({ addresses, self }: NodeOptions): string {
+  return addressText(addresses[self] as Address)
+}
+
+/** If this node has never heard of the member's directory, the whole handshake must decide. */
+function isIdentityOf(node: NodeId, identity: Uint8Array, own: MemberIdentity): boolean {
+  try {
+    const theirs = decode(MemberIdentity, identity)
+    const id = directoryIdOf(own, node)
+    return theirs.self === node && (id === undefined || id === directoryIdOf(theirs, node))
+  } catch (error) {
+    if (error instanceof DecodeError) return false
+    throw error
+  }
+}
