@@ -22,8 +22,10 @@ speaks etcd's API, HTTP and a line protocol. On SIGTERM it transfers leadership
 and stops. To listen on an address that other machines can reach, the node needs
 either TLS and authentication, or --insecure.
 
-A new member starts with --join, and may give --listen in place of --id and
---nodes.
+The nodes of a new cluster need the same --nodes, in the same order. After that,
+the directory says which member a node is, --id selects its own address, and the
+other addresses say where to look for its peers. A new member starts with
+--join, and may give --listen in place of --id and --nodes.
 
 All nodes of a chain need the same --clock-origin-seconds. This is the time, in
 seconds since 1970, at which their clocks read 0.
