@@ -311,6 +311,7 @@ export const stages: { readonly [name: string]: Stage } = {
     owns: [
       ...cluster('replica'),
       'tests/replica-search/',
+      'tests/runbook-sequences/',
       'tests/storage-sweep/',
       'packages/cluster/src/members/directories-and-flags.',
       'packages/engines/src/user-systems/systems/examples.',

@@ -1,0 +1,59 @@
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+
+/** A bundled version of the product. */
+export interface Build {
+  readonly name: string
+  /** The path of the command `quorate`. */
+  readonly command: string
+  /** The URL of `quorate/cluster`. */
+  readonly library: string
+}
+
+const root = fileURLToPath(new URL('../../..', import.meta.url))
+
+function buildIn(checkout: string, name: string): Build {
+  const bundle = join(checkout, 'packages/cli/bundle-under-test')
+  return {
+    name,
+    command: join(bundle, 'main.js'),
+    library: pathToFileURL(join(bundle, 'cluster.js')).href,
+  }
+}
+
+function bundle(checkout: string): void {
+  execFileSync(process.execPath, ['scripts/bundle.js', '--tests'], {
+    cwd: checkout,
+    stdio: 'inherit',
+  })
+}
+
+/** The bundle of this checkout. Vitest makes it before the tests, and other programs call `bundleCheckout`. */
+export const checkoutBuild = buildIn(root, 'this checkout')
+
+export function bundleCheckout(): Build {
+  bundle(root)
+  return checkoutBuild
+}
+
+/** Bundles a commit in an empty folder, with the commit's own script and this checkout's dependencies. */
+export function bundleCommit(commit: string, folder: string): Build {
+  const archive = execFileSync('git', ['archive', commit], {
+    cwd: root,
+    maxBuffer: 1 << 28,
+  })
+  execFileSync('tar', ['-x'], { cwd: folder, input: archive })
+  mkdirSync(join(folder, 'node_modules/@quorate'), { recursive: true })
+  const link = (path: string) => symlinkSync(join(root, path), join(folder, path))
+  for (const name of readdirSync(join(root, 'node_modules')))
+    if (!name.endsWith('quorate')) link(join('node_modules', name))
+  for (const name of readdirSync(join(folder, 'packages'))) {
+    symlinkSync(join(folder, 'packages', name), join(folder, 'node_modules/@quorate', name))
+    const dependencies = join('packages', name, 'node_modules')
+    if (existsSync(join(root, dependencies))) link(dependencies)
+  }
+  bundle(folder)
+  return buildIn(folder, commit)
+}
