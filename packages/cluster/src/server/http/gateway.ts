@@ -4,6 +4,7 @@ import { methodAt, type NodeApi } from '../optional-service.ts'
 import { gatewayRoutes } from './gateway-routes.ts'
 import { gatewayStatusOf, type HttpCall, HttpError } from './http-call.ts'
 import { fromJson, jsonPieces, maxConvertedBytes } from './json-mapping.ts'
+import { inLargeChunks, inOneChunk } from './response-body.ts'
 
 /** etcd's JSON gateway: every method as `POST /v3/...`. */
 export async function serveGateway(call: HttpCall, service: NodeApi): Promise<void> {
@@ -16,7 +17,7 @@ export async function serveGateway(call: HttpCall, service: NodeApi): Promise<vo
   const line = lineOf('', jsonPieces(method.response, response), '')
   if (response.length <= maxConvertedBytes)
     return call.reply(200, 'application/json', [...line].join(''))
-  call.write('application/json', line, response.length)
+  call.write('application/json', inLargeChunks(line), response.length)
   call.end()
 }
 
@@ -30,7 +31,7 @@ function* lineOf(start: string, pieces: Iterable<string>, end: string): Generato
   yield `${end}\n`
 }
 
-/** The request body is a sequence of JSON objects. The response has one object per line. */
+/** The request body is a sequence of JSON objects. The response has one object per line, and one line per HTTP chunk. */
 async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> {
   const write = (content: object) =>
     call.write('application/json', [`${JSON.stringify(content)}\n`])
@@ -44,7 +45,7 @@ async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> 
     send: (response) =>
       call.write(
         'application/json',
-        lineOf('{"result":', jsonPieces(method.response, response), '}'),
+        inOneChunk(lineOf('{"result":', jsonPieces(method.response, response), '}')),
         response.length,
       ),
     end,

@@ -20,6 +20,7 @@ import { methodAt, type OptionalService } from '../optional-service.ts'
 import { serveEvents } from './event-stream.ts'
 import { type HttpCall, HttpError } from './http-call.ts'
 import { integerOf, itemsOf, maxConvertedBytes } from './json-mapping.ts'
+import { inLargeChunks } from './response-body.ts'
 import { allowOptions, entryOf, isSet, keysOf, naturalOf } from './rest-format.ts'
 
 /** A range's response without its keys, which are decoded one by one. */
@@ -62,7 +63,8 @@ async function get(call: HttpCall, service: OptionalService): Promise<void> {
   if (isSet(call, 'prefix')) {
     if (response.length <= maxConvertedBytes)
       return call.replyJson(200, { revision, count, more, entries: Array.from(pairs, entryOf) })
-    call.write('application/json', listPieces({ revision, count, more }, pairs), response.length)
+    const chunks = inLargeChunks(listPieces({ revision, count, more }, pairs))
+    call.write('application/json', chunks, response.length)
     return call.end()
   }
   const [found] = pairs
