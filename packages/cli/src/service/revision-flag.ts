@@ -2,13 +2,14 @@ import {
   clockBump,
   type RevisionBump,
   recoveryRevisionBump,
+  revisionAgeMs,
 } from '@quorate/cluster/recovery/new-revision'
 import { formatInteger } from '@quorate/core/experiments'
 import type { NewCluster } from '@quorate/engines/service/new-cluster'
 import { UsageError } from '@quorate/engines/usage-error'
 import { integerFlag } from '../run/run-flags.ts'
 
-const dayMicros = 24 * 3_600 * 1e6
+const dayMs = 24 * 3_600_000
 
 /** Parses the value of `--bump-revision`. */
 export function revisionBumpFlag(text: string): RevisionBump {
@@ -51,15 +52,15 @@ export function revisionText(
     return `The revision was not raised, so fencing tokens may repeat. To prevent that, ${remedy}.`
   const continues = `The new cluster continues at revision ${formatInteger(revision)}`
   if (cluster.bumpRevision !== 'auto') {
+    const ageMs = revisionAgeMs(revision)
+    const mayRepeat = `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat.`
+    // The clock would give a lower revision, so it is no remedy.
+    if (ageMs < 0) return mayRepeat
     // A number that reaches the clock comes from `sharedBump`. Advising a new one would make the members differ.
-    const isFromClock =
-      cluster.bumpRevision !== recoveryRevisionBump &&
-      (clockBump(revision) ?? dayMicros) < dayMicros
-    return isFromClock
-      ? `${continues}.`
-      : `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat. To prevent that, ${remedy}.`
+    const isFromClock = cluster.bumpRevision !== recoveryRevisionBump && ageMs < dayMs
+    return isFromClock ? `${continues}.` : `${mayRepeat} To prevent that, ${remedy}.`
   }
   return clockBump(lastRevision) === undefined
     ? `${continues}. The old revision is ahead of this machine's clock, so fencing tokens may repeat if this data was restored before.`
-    : `${continues}, which is the time in microseconds. So open watches fail, and fencing tokens do not repeat.`
+    : `${continues}, which comes from the clock. So open watches fail and fencing tokens do not repeat, unless clients have seen a higher revision, as after a later recovery by Quorate 0.7.0.`
 }

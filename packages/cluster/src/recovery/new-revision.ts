@@ -7,6 +7,9 @@ export const recoveryRevisionBump = 1_000_000_000
 /** Counting from here keeps revisions far below 2^53. */
 const epochMs = Date.UTC(2020, 0, 1)
 
+/** Lua prints numbers with 14 digits, so its clients of etcd would round a revision from here on. */
+const firstLongRevision = 1e14
+
 /** How much to add to the revision. `auto` takes that from the clock. */
 export type RevisionBump = number | 'auto'
 
@@ -20,12 +23,27 @@ export interface RaisedSnapshot {
 }
 
 /**
- * What raises a revision to the time in microseconds. No cluster makes a million writes per second, so the result is
- * above the revisions of every earlier cluster, even of one that was restored from the same backup.
+ * The clock for data at this revision has steps of 10 µs, which reach 15 digits in 2051. Data that has 15 digits
+ * already, as after a recovery by 0.7.0, keeps steps of 1 µs, so that its revisions never go back.
+ */
+function stepsPerMs(revision: number, elapsedMs: number): number {
+  return Math.max(revision, 100 * elapsedMs) < firstLongRevision ? 100 : 1_000
+}
+
+/** How long ago the clock showed this revision. It is negative if the clock is behind the revision. */
+export function revisionAgeMs(revision: number): number {
+  const elapsedMs = Date.now() - epochMs
+  return elapsedMs - revision / stepsPerMs(revision, elapsedMs)
+}
+
+/**
+ * What raises a revision to the clock. No cluster makes 100,000 writes per second on average, so the result is above
+ * the revisions of every earlier cluster, even of one that was restored from the same backup.
  * @returns undefined if the clock is behind this revision
  */
 export function clockBump(revision: number): number | undefined {
-  const bump = 1_000 * (Date.now() - epochMs) - revision
+  const elapsedMs = Date.now() - epochMs
+  const bump = stepsPerMs(revision, elapsedMs) * elapsedMs - revision
   return bump > 0 ? bump : undefined
 }
 
