@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto'
-import { linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { renameWithRetrySync } from '../runtime/rename.ts'
 import { isSocketAlive, LivenessSocket } from './liveness-socket.ts'
@@ -9,6 +9,9 @@ import { readIfThere, statusOf } from './process-status.ts'
 export class DirectoryInUseError extends Error {
   override readonly name = 'DirectoryInUseError'
 }
+
+/** The lock names a running process, but seems to have been copied with its directory. */
+class CopiedLockError extends DirectoryInUseError {}
 
 const fileName = 'lock'
 const unwritableCodes = ['EROFS', 'ENOSPC', 'EDQUOT', 'EACCES', 'EPERM']
@@ -54,17 +57,18 @@ export class DirectoryLock {
 
   /**
    * The lock for a process that only reads. If the disk is full or the directory is read-only, it only checks that
-   * no process holds the lock, and returns undefined.
+   * no process holds the lock, and returns undefined. It also returns undefined for a copy of a locked directory.
    * @throws DirectoryInUseError
    */
   static acquireIfWritable(directory: string): DirectoryLock | undefined {
     try {
       return DirectoryLock.acquire(directory)
     } catch (error) {
+      if (error instanceof CopiedLockError) return undefined
       if (!unwritableCodes.includes((error as NodeJS.ErrnoException).code ?? '')) throw error
     }
     const held = readIfThere(join(directory, fileName))
-    if (held !== undefined) checkStale(held, directory)
+    if (held !== undefined && !isCopied(held, directory)) checkStale(held, directory)
     return undefined
   }
 
@@ -137,8 +141,12 @@ function checkStale(held: string, directory: string): void {
     isRunning(holder) &&
     (!isWindows || isSocketAlive(directory, socket) !== false)
   ) {
-    throw new DirectoryInUseError(
-      `${directory} is in use by process ${holder.pid}: stop it, or give this node a directory of its own`,
+    const inUse = `${directory} is in use by process ${holder.pid}`
+    if (isWindows || isSocketAlive(directory, socket) !== false)
+      throw new DirectoryInUseError(`${inUse}: stop it, or give this node a directory of its own`)
+    // A second mount of the directory looks like a copy, so the lock is not taken over.
+    throw new (isCopied(held, directory) ? CopiedLockError : DirectoryInUseError)(
+      `${inUse}, or is a copy of that process's directory: stop the process, or delete the file ${fileName} in the copy`,
     )
   }
   const isAlive = !isWindows && isSocketAlive(directory, socket)
@@ -148,6 +156,12 @@ function checkStale(held: string, directory: string): void {
       ? `${directory} is in use by a process of another container: stop it, or give this node a directory of its own`
       : `${directory} may be in use, since its socket ${socket} cannot be checked: if no process of another user or container uses the directory, delete ${join(directory, fileName)}`,
   )
+}
+
+/** The copy of a socket accepts no connections. Some tools do not copy sockets, and some systems have none. */
+function isCopied(held: string, directory: string): boolean {
+  const socket = socketNameOf(held)
+  return existsSync(join(directory, socket)) && isSocketAlive(directory, socket) === false
 }
 
 /** Removes the lock if its holder is gone. */
