@@ -1,5 +1,10 @@
-import { readBackupHeader } from '@quorate/cluster'
-import { BackupWriteError, writeBackupFile } from '@quorate/cluster/recovery/backup-files'
+import {
+  BackupWriteError,
+  laterRevisionAt,
+  writeBackupFile,
+} from '@quorate/cluster/recovery/backup-files'
+import { type BackupHead, BackupSummary } from '@quorate/cluster/storage/backup-summary'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { plainReason } from '@quorate/engines/input/text-file'
 import type { Job } from '@quorate/engines/job'
 import { backupOfStopped } from '@quorate/engines/service/stopped-nodes'
@@ -53,11 +58,14 @@ async function save(
   flags: BackupFlags,
 ): Promise<boolean> {
   let bytes = 0
-  let isLocal = false
+  let replacedRevision: number | undefined
+  const summary = new BackupSummary()
   const size = () => `${bytes.toLocaleString('en-US')} bytes`
   async function* withSize(job: Job) {
     for await (const chunk of chunks) {
-      if (bytes === 0) isLocal = readBackupHeader(chunk).info.isLocal
+      const hadHead = summary.head !== undefined
+      summary.add(chunk)
+      if (!hadHead && summary.head) replacedRevision = await checkReplacement(path, summary.head)
       bytes += chunk.length
       job.progress(size)
       yield chunk
@@ -69,11 +77,35 @@ async function save(
     if (!(error instanceof BackupWriteError)) throw error
     throw new UsageError(`cannot write '${path}': ${plainReason(error.cause)}`)
   }
+  const { keys } = summary
+  const { isLocal, revision } = summary.head as BackupHead
+  if (replacedRevision !== undefined) {
+    process.stderr.write(
+      `quorate: warning: ${path} held a later revision, ${formatInteger(replacedRevision)}: unless the cluster was restored or created anew, it has lost writes\n`,
+    )
+  }
   if (isLocal) {
     process.stderr.write(
       "quorate: this is one node's copy, which no quorum has confirmed: it may lack the latest writes\n",
     )
   }
-  print(flags, { file: path, bytes, isLocal }, `saved ${size()} in ${path}`)
+  print(
+    flags,
+    { file: path, bytes, isLocal, keys, revision, replacedRevision },
+    `saved ${size()} in ${path}: ${pluralize(keys, 'key')}, up to revision ${formatInteger(revision)}`,
+  )
   return true
+}
+
+/**
+ * Only a backup that a quorum has confirmed may replace a later one, as it must after a restore.
+ * @returns the revision of that later backup
+ * @throws UsageError
+ */
+async function checkReplacement(path: string, head: BackupHead): Promise<number | undefined> {
+  const later = await laterRevisionAt(path, head)
+  if (later === undefined || !head.isLocal) return later
+  throw new UsageError(
+    `${path} was kept, because it goes up to revision ${formatInteger(later)}, and this copy without a quorum only to ${formatInteger(head.revision)}: to save the copy too, name another file`,
+  )
 }

@@ -7,6 +7,7 @@ import { readSurvivor } from '@quorate/engines/service/stopped-nodes'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { integerFlag } from '../run/run-flags.ts'
+import { alarmWarnings } from '../service/alarm-warnings.ts'
 import { loadProtocolOfData, protocolOfDataFlag } from '../service/cluster-flags.ts'
 import { print } from '../service/connection.ts'
 import {
@@ -46,7 +47,7 @@ export function addRecover(program: Command): void {
     )
     .option(
       '--bump-revision <n>',
-      `raise the revision by this much, or with auto to the time in microseconds, so that no revision is used twice (default: auto, or ${recoveryRevisionBump} for one of several members)`,
+      `raise the revision by this much, or with auto to a number from the clock, so that no revision is used twice (default: auto, or ${recoveryRevisionBump} for one of several members)`,
       revisionBumpFlag,
     )
     .option(...protocolOfDataFlag)
@@ -74,8 +75,8 @@ async function recover(paths: readonly string[], flags: RecoverFlags): Promise<v
   checkNodeId({ id, nodes })
   const file = await loadProtocolOfData(paths, flags.protocol)
   const survivor = await readSurvivor(paths)
-  const { node, cluster, store, sessions, directories, problems, warnings, mayHaveLostWrites } =
-    survivor
+  const { node, cluster, store, sessions, directories, problems, mayHaveLostWrites } = survivor
+  const warnings = [...survivor.warnings, ...alarmWarnings(store.alarms.raised)]
   const { protocol } = node
   if (protocol.bootstrapRecords === undefined) {
     throw new UsageError(

@@ -1,4 +1,5 @@
 import type { RevisionBump } from '@quorate/cluster/recovery/new-revision'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { revisionOfSnapshot } from '@quorate/core/machines/etcd/snapshot'
 import { describeImport, importWarnings } from '@quorate/engines/etcd-snapshot/import-report'
 import { defaultFolder } from '@quorate/engines/service/cluster-folder'
@@ -13,6 +14,7 @@ import {
 } from '../etcd/restore-flags.ts'
 import { withProgress } from '../process/terminal-job.ts'
 import { integerFlag } from '../run/run-flags.ts'
+import { alarmWarnings } from '../service/alarm-warnings.ts'
 import { requireLog, servedProtocol } from '../service/cluster-flags.ts'
 import { print } from '../service/connection.ts'
 import { checkRevisionBump, revisionBumpFlag, revisionText } from '../service/revision-flag.ts'
@@ -49,7 +51,7 @@ export function addRestore(program: Command): void {
     .option('--cluster <name>', 'name of the new cluster (default: the name in the backup)')
     .option(
       '--bump-revision <n>',
-      'raise the revision by this much, or with auto to the time in microseconds, and compact the history',
+      'raise the revision by this much, or with auto to a number from the clock, and compact the history',
       revisionBumpFlag,
     )
     .option('--mark-compacted', 'compact the history, so that watches from earlier revisions fail')
@@ -94,17 +96,18 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
   const source = await withProgress((job) =>
     readRestoreSource(path, { ...flags, markCompacted }, job),
   )
-  const { imported } = source
+  const { imported, keys, alarms } = source
   const snapshot = [...source.snapshot]
   const { cluster = flags.initialClusterToken ?? source.cluster, bumpRevision = 0 } = flags
   const target = { data, protocol, file, nodes, id, cluster, snapshot, bumpRevision, etcd: member }
   checkRevisionBump(target, revisionOfSnapshot(snapshot))
   const revisions = await writeNewCluster(target)
-  const warnings = imported ? importWarnings(imported) : []
+  const warnings = imported ? importWarnings(imported) : alarmWarnings(alarms)
   for (const warning of warnings) process.stderr.write(`quorate: warning: ${warning}\n`)
   const lines = [
     ...(imported ? [describeImport(imported.summary)] : []),
-    `Restored. Start it: ${startCommand(target)}`,
+    `Restored ${pluralize(keys, 'key')}, up to revision ${formatInteger(revisions.lastRevision)}.`,
+    `Start it: ${startCommand(target)}`,
     revisionText(target, revisions),
   ]
   print(
@@ -115,6 +118,7 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
       nodes,
       id,
       cluster,
+      keys,
       ...revisions,
       imported: imported?.summary,
     },

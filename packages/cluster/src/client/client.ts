@@ -1,4 +1,3 @@
-import { BackupEncoder, isBackup } from '../storage/backup-file.ts'
 import type { BlockState } from '../wire/chain-status.ts'
 import {
   /** A member of the cluster. */
@@ -6,18 +5,14 @@ import {
   memberAddRequest,
   memberAddResponse,
   methods,
-  snapshotRequest,
-  snapshotResponse,
 } from '../wire/etcd-api.ts'
-import { CallError } from '../wire/method.ts'
+import { bestBackupFile, snapshotChunks } from './backup.ts'
 import type { Channel } from './channel.ts'
 import { BadRequestError } from './client-errors.ts'
 import type { Endpoint, NodeStatus } from './endpoint.ts'
 import type { Value } from './entries.ts'
-import { finalError } from './failures.ts'
 import { type Member, memberCall, memberOf, StoreWithMembers } from './members.ts'
 import { type ReadStateOptions, readState, type StateReading } from './read-state.ts'
-import { streamMessages } from './stream-messages.ts'
 import { type SubmitOptions, submitTransaction, type TransactionReceipt } from './submit.ts'
 
 /** The status of one endpoint, or the error that occurred when the status was requested. */
@@ -25,14 +20,19 @@ export type EndpointStatus =
   | ({ readonly endpoint: string; readonly error: undefined } & NodeStatus)
   | { readonly endpoint: string; readonly error: string }
 
-const nothing = new Uint8Array()
-
 /** The client that `connect` returns. It has the methods of the store, and methods to administer the cluster. */
 export class Client extends StoreWithMembers {
   readonly #endpoints: readonly Endpoint[]
+  readonly #channelsToEach: () => Channel[]
 
-  constructor(channel: Channel, endpoints: readonly Endpoint[]) {
+  /** @param channelsToEach opens a channel to each single endpoint, which the caller closes */
+  constructor(
+    channel: Channel,
+    endpoints: readonly Endpoint[],
+    channelsToEach = (): Channel[] => [],
+  ) {
     super(channel)
+    this.#channelsToEach = channelsToEach
     this.#endpoints = endpoints
   }
 
@@ -132,42 +132,15 @@ export class Client extends StoreWithMembers {
    * @throws RefusedError if the stream is interrupted; discard the chunks received so far
    */
   backup(): AsyncGenerator<Uint8Array, void> {
-    return this.#snapshot(nothing)
+    return snapshotChunks(this.channel)
   }
 
   /**
-   * A backup file for `quorate restore`, in chunks. If the cluster has no quorum, the file holds the local copy of one
-   * node, which may lack the latest writes.
+   * A backup file for `quorate restore`, in chunks. If the cluster has no quorum, the file holds the most recent copy
+   * that one of the endpoints has, which may lack the latest writes.
    * @throws RefusedError if the stream is interrupted; discard the chunks received so far
    */
-  async *backupFile(): AsyncGenerator<Uint8Array, void> {
-    let encoder: BackupEncoder | undefined
-    let isFirst = true
-    for await (const chunk of this.#snapshot(snapshotRequest.encode({ asFile: true }))) {
-      // A node of version 0.2.0 sends the bare snapshot.
-      if (isFirst && !isBackup(chunk)) {
-        encoder = new BackupEncoder()
-        yield encoder.header({ cluster: '', isLocal: false })
-      }
-      isFirst = false
-      yield encoder?.body(chunk) ?? chunk
-    }
-    if (encoder) yield encoder.trailer()
-  }
-
-  async *#snapshot(body: Uint8Array): AsyncGenerator<Uint8Array, void> {
-    const request = {
-      method: methods.snapshot,
-      request: body,
-      maxUnreadBytes: 1 << 30,
-      signals: [],
-    }
-    try {
-      for await (const chunk of streamMessages(this.channel, request)) {
-        yield Buffer.from(snapshotResponse.decode(chunk).blob, 'latin1')
-      }
-    } catch (error) {
-      throw error instanceof CallError ? finalError('backup', error, false) : error
-    }
+  backupFile(): AsyncGenerator<Uint8Array, void> {
+    return bestBackupFile(this.channel, this.#channelsToEach)
   }
 }

@@ -55,13 +55,17 @@ export function connect(options: ConnectOptions): Client {
   }
   // A Byzantine node must not be able to exhaust the client's memory.
   const maxAnswerBytes = keys === undefined ? 1 << 30 : 64 << 20
-  const nodes = parseEndpoints(endpoints).map(
-    (address) => new Endpoint(address, { tls, maxAnswerBytes, ...timeouts }),
-  )
-  const login = user === undefined ? undefined : new Login(user, password ?? '')
-  const channel =
-    keys === undefined
-      ? new RetryingChannel(new LeaderRoute(nodes, login), timeouts)
-      : new QuorumChannel(nodes, readClientKeys(keys), timeouts)
-  return new Client(channel, nodes)
+  const addresses = parseEndpoints(endpoints)
+  const newEndpoints = () =>
+    addresses.map((address) => new Endpoint(address, { tls, maxAnswerBytes, ...timeouts }))
+  const nodes = newEndpoints()
+  if (keys !== undefined)
+    return new Client(new QuorumChannel(nodes, readClientKeys(keys), timeouts), nodes)
+  const routeTo = (some: Endpoint[]) =>
+    new LeaderRoute(some, user === undefined ? undefined : new Login(user, password ?? ''))
+  // An endpoint that is down must not delay the others for the whole timeout.
+  const oneAttempt = { ...timeouts, timeoutMs: timeouts.attemptTimeoutMs }
+  const channelsToEach = () =>
+    newEndpoints().map((node) => new RetryingChannel(routeTo([node]), oneAttempt))
+  return new Client(new RetryingChannel(routeTo(nodes), timeouts), nodes, channelsToEach)
 }

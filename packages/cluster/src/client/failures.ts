@@ -34,7 +34,9 @@ export function failureOf({ code, message }: CallError): Failure {
   switch (code) {
     case codes.invalidArgument:
     case codes.failedPrecondition:
-      return hasKind(message, 'notLeader', 'wrongRole', 'oldAuthRevision') ? 'retryable' : 'invalid'
+      return hasKind(message, 'notLeader', 'neverHadLeader', 'wrongRole', 'oldAuthRevision')
+        ? 'retryable'
+        : 'invalid'
     case codes.notFound:
     case codes.permissionDenied:
     case codes.outOfRange:

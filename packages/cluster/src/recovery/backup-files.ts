@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto'
-import { createWriteStream, realpathSync, statSync } from 'node:fs'
+import { createReadStream, createWriteStream, realpathSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { inSlices } from '../runtime/time-slices.ts'
 import { BackupFormatError, type BackupInfo, isBackup, readBackup } from '../storage/backup-file.ts'
+import { type BackupHead, readBackupHead } from '../storage/backup-summary.ts'
 import { Disk } from '../storage/disk.ts'
 
 type Chunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array>
@@ -111,4 +112,26 @@ export async function readBackupFile(
   }
   if (chunks.length === 0) throw new BackupFormatError('is empty')
   return readBackup(chunks)
+}
+
+/** The revision of the backup at this path, if that is an intact backup of the same cluster, and later than this one. */
+export async function laterRevisionAt(
+  path: string,
+  { cluster, revision }: BackupHead,
+): Promise<number | undefined> {
+  const open = () => createReadStream(path, { highWaterMark: batchBytes })
+  try {
+    // Reading a pipe would take what is written to it.
+    if (!statSync(path).isFile()) return undefined
+    const file = open()
+    const { head } = await readBackupHead(file[Symbol.asyncIterator]()).finally(() =>
+      file.destroy(),
+    )
+    if (head?.cluster !== cluster || head.revision <= revision) return undefined
+    await readBackupFile(open(), () => 'has changed')
+    return head.revision
+  } catch {
+    // A file that is missing, unreadable or damaged must not prevent a new backup.
+    return undefined
+  }
 }

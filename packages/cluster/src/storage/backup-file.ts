@@ -25,6 +25,8 @@ export interface BackupInfo {
   readonly cluster: string
   /** True if it was taken from one node without a quorum, so that it may lack the latest writes. */
   readonly isLocal: boolean
+  /** The term of the last entry in that one node's log, if the node knows it. Earlier releases leave it out. */
+  readonly lastTerm?: number
   /** Set if a replica inside a program wrote it. Its snapshot then has the state of the program's machine too. */
   readonly isReplica?: true
   /** Those of that machine. Earlier releases leave them out. */
@@ -94,10 +96,11 @@ export function readBackupHeader(firstBytes: Uint8Array): {
   const start = bytes.indexOf('\n', secondLine) + 1
   try {
     const line = bytes.toString('utf8', secondLine, start)
-    const { cluster, isLocal, isReplica, initialFields } = JSON.parse(line)
+    const { cluster, isLocal, lastTerm, isReplica, initialFields } = JSON.parse(line)
     const info = {
       cluster,
       isLocal: isLocal === true,
+      ...(Number.isSafeInteger(lastTerm) && { lastTerm }),
       ...(isReplica === true && { isReplica }),
       ...(initialFields && { initialFields }),
     }

@@ -5,6 +5,7 @@
  */
 export const errorPhrases = {
   notLeader: 'not leader',
+  neverHadLeader: 'has never had a leader',
   wrongRole: 'takes no transactions in its role',
   oldAuthRevision: 'revision of auth store is old',
   overloaded: 'too many',

@@ -4,6 +4,8 @@ import { BackupFormatError, isBackup } from '@quorate/cluster'
 import { readBackupFile } from '@quorate/cluster/recovery/backup-files'
 import { shellWord } from '@quorate/core/experiments'
 import { withBumpedRevision } from '@quorate/core/machines/etcd'
+import type { Alarm } from '@quorate/core/machines/etcd/alarms'
+import { SnapshotSummary } from '@quorate/core/machines/etcd/snapshot-summary'
 import { type FileBytes, isBoltFile } from '../etcd-snapshot/bolt-file.ts'
 import {
   type EtcdImport,
@@ -19,6 +21,8 @@ export interface RestoreSource {
   /** The cluster's name; empty if it has none. */
   readonly cluster: string
   readonly snapshot: Iterable<Uint8Array>
+  readonly keys: number
+  readonly alarms: readonly Alarm[]
   /** Set if the file came from etcd. */
   readonly imported?: EtcdImport
 }
@@ -37,7 +41,13 @@ export async function readRestoreSource(
       if (isBackup(file.read(0, Math.min(file.size, 64))) || !isBoltFile(file))
         return await readQuorateBackup(handle, options)
       const imported = importEtcdSnapshot(file, options)
-      return { cluster: '', snapshot: imported.snapshot, imported }
+      return {
+        cluster: '',
+        snapshot: imported.snapshot,
+        keys: imported.summary.keys,
+        alarms: [],
+        imported,
+      }
     } finally {
       await handle.close()
     }
@@ -61,8 +71,12 @@ async function readQuorateBackup(
   const { info, snapshot } = await readBackupFile(file, describeOtherFile)
   if (info.isReplica)
     throw new BackupFormatError('is the backup of a replica inside a program: use restoreReplica')
+  const summary = new SnapshotSummary()
+  for (const piece of snapshot) summary.add(piece)
   return {
     cluster: info.cluster,
+    keys: summary.keys,
+    alarms: summary.alarms,
     snapshot: markCompacted ? withBumpedRevision(snapshot, 0) : snapshot,
   }
 }

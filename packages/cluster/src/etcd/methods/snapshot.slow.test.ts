@@ -1,10 +1,12 @@
+import { rmSync } from 'node:fs'
 import { bytesOf, EtcdStore } from '@quorate/core/machines/etcd'
 import { expect, test } from 'vitest'
 import { readBackup } from '../../storage/backup-file.ts'
 import { clientOf } from '../../testing/library-clients.ts'
 import { snapshotResponse } from '../../wire/etcd-api.ts'
-import type { Method } from '../../wire/method.ts'
+import { codes, type Method } from '../../wire/method.ts'
 import { eventually } from '../testing/eventually.ts'
+import { http, post } from '../testing/http-client.ts'
 import { protocols, startService } from '../testing/service-cluster.ts'
 
 function restored(chunks: readonly Uint8Array[]) {
@@ -37,10 +39,49 @@ test.each(protocols)(
     expect(restored(await all(alone.backupFile()))).toEqual({
       cluster: 'prod',
       isLocal: true,
+      lastTerm: expect.any(Number),
       value: 'v',
     })
   },
 )
+
+test('a member that has never had a leader refuses a backup', async () => {
+  const cluster = await startService({ nodes: 3 })
+  for (const id of [0, 1, 2]) await cluster.stop(id)
+  rmSync(cluster.directoryOf(0), { recursive: true })
+  await cluster.start(0)
+  const [viaGateway] = await Promise.all([
+    post(cluster.url, 'maintenance/snapshot'),
+    expect(all(clientOf([cluster.port]).backupFile())).rejects.toThrow('never had a leader'),
+  ])
+  expect(viaGateway.error).toMatchObject({
+    grpc_code: codes.failedPrecondition,
+    message: expect.stringContaining('never had a leader'),
+  })
+})
+
+test('without a quorum, the backup comes from the endpoint that has the acknowledged writes', async () => {
+  const cluster = await startService({ nodes: 3 })
+  const deposed = await cluster.leader()
+  const [fresh, other] = [(deposed + 1) % 3, (deposed + 2) % 3] as const
+  const portOf = (id: number) => Number(new URL(cluster.urlOf(id)).port)
+  // The deposed leader has the higher revision, but only from writes that were never committed.
+  await http('PUT', `${cluster.urlOf(deposed)}/kv/k`, 'old')
+  cluster.links(deposed, 'cut')
+  const lost = [1, 2, 3].map(() =>
+    http('PUT', `${cluster.urlOf(deposed)}/kv/k`, 'uncommitted').catch(() => {}),
+  )
+  await clientOf([fresh, other].map(portOf)).put('k', 'acknowledged')
+  await clientOf([portOf(fresh)]).get('k')
+  await cluster.stop(other)
+  await eventually(() => expect(cluster.node(fresh).host.status.leader).toBeUndefined())
+  const client = clientOf([deposed, other, fresh].map(portOf))
+  expect(restored(await all(client.backupFile()))).toMatchObject({
+    isLocal: true,
+    value: 'acknowledged',
+  })
+  await Promise.all(lost)
+})
 
 test('without a quorum, only root gets a backup', async () => {
   const cluster = await startService({ nodes: 3 })

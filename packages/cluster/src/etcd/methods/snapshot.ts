@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { byteString, EtcdStore } from '@quorate/core/machines/etcd'
 import { backupFile } from '../../storage/backup-file.ts'
+import { errorPhrases } from '../../wire/call-error-kind.ts'
 import { etcdClusterVersion, snapshotRequest, snapshotResponse } from '../../wire/etcd-api.ts'
-import { CallError, failures, type MessageStream } from '../../wire/method.ts'
+import { CallError, codes, failures, type MessageStream } from '../../wire/method.ts'
 import type { Authenticator } from '../authenticator.ts'
 import type { Backend } from '../backend.ts'
 import { type Call, type Handlers, type StreamSession, streaming } from '../handler.ts'
@@ -52,9 +53,10 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
         throw error
     }
     backend.guard.demandNoDifference()
+    const lastTerm = lastTermOfCopy(backend)
     const copy = await replayLocally()
     await authenticator.demandRootIn(copy, caller)
-    return backupFile({ cluster, isLocal: true }, copy.pieces())
+    return backupFile({ cluster, isLocal: true, ...(lastTerm > 0 && { lastTerm }) }, copy.pieces())
   }
 
   return {
@@ -66,6 +68,20 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
       (stream, call) => sending(backend, stream, call, (request) => chunksFor(request, call)),
     ),
   }
+}
+
+/** @throws CallError if the node has nothing from a leader, so that its copy is empty, or is a restored backup */
+function lastTermOfCopy({ options: { protocol, host } }: Backend): number {
+  const log = protocol.storedLogOf?.(host.node)
+  // The snapshot of a restored directory has the index 1.
+  if (log?.entries.length === 0 && log.snapshotIndex <= 1) {
+    // With the code `unavailable`, etcdctl would retry for ever.
+    throw new CallError(
+      codes.failedPrecondition,
+      `this member ${errorPhrases.neverHadLeader}, so it has none of the cluster's writes: back up another member`,
+    )
+  }
+  return log?.lastTerm ?? 0
 }
 
 /** An election should not make a backup stale. @throws CallError */

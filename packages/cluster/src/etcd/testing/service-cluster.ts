@@ -26,6 +26,7 @@ export async function startService({
   const ports = await freePorts(2 * nodes)
   const peers = ports.splice(nodes).map((port) => `127.0.0.1:${port}`)
   const directory = temporaryDirectory()
+  const directoryOf = (id: number) => join(directory, String(id))
   const running = new Map<number, ClusterNode>()
   const warnings: string[] = []
   const clientWarning = (message: string) => warnings.push(message)
@@ -34,7 +35,7 @@ export async function startService({
       ...`--protocol ${protocol} --id ${id} --nodes ${peers.join()} --client-port ${ports[id]}`.split(
         ' ',
       ),
-      `--data=${join(directory, String(id))}`,
+      `--data=${directoryOf(id)}`,
       ...quickParameters(protocol, nodes).map((parameter) => `--param=${parameter}`),
       ...flags,
     ])
@@ -82,6 +83,7 @@ export async function startService({
     url: urlOf(0),
     port: ports[0] as number,
     urlOf,
+    directoryOf,
     node,
     start,
     stop,

@@ -22,7 +22,8 @@ const lease = message({
   serial: int64(3),
   deadlineMs: int64(4),
 })
-const beginning = message({
+/** The metadata with which a snapshot begins. */
+export const beginning = message({
   revision: int64(1),
   compacted: int64(2),
   leases: list(nested(3, lease)),

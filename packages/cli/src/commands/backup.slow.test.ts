@@ -1,0 +1,75 @@
+import { execFileSync } from 'node:child_process'
+import { cpSync, readFileSync, truncateSync } from 'node:fs'
+import { join } from 'node:path'
+import { http, post } from '@quorate/cluster/etcd/testing/http-client'
+import { startService } from '@quorate/cluster/etcd/testing/service-cluster'
+import { expect, test } from 'vitest'
+import { quorate, temporaryFolder } from '../testing/command.ts'
+
+/** Ignores the warnings on stderr. */
+const jsonOf = async (...words: string[]) => JSON.parse((await quorate(...words, '--json')).stdout)
+
+test('a backup replaces a later one only with a quorum, and then warns', async () => {
+  const folder = temporaryFolder()
+  const [file, old] = [join(folder, 'backup'), join(folder, 'old')]
+  const { url, port, directoryOf, start, stop } = await startService()
+  await http('PUT', `${url}/kv/a`, '1')
+  await stop(0)
+  cpSync(directoryOf(0), old, { recursive: true })
+  await start(0)
+  for (const key of 'ab') await http('PUT', `${url}/kv/${key}`, '2')
+  const save = (from: number) => quorate('backup', file, '--port', `${from}`)
+  expect((await save(port)).stdout).toContain(': 2 keys, up to revision 4\n')
+
+  const good = readFileSync(file)
+  expect(await quorate('backup', file, '--from', old)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('was kept, because it goes up to revision 4'),
+  })
+  expect(readFileSync(file)).toEqual(good)
+
+  expect(await save((await startService()).port)).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringContaining('held a later revision, 4'),
+  })
+
+  await save(port)
+  truncateSync(file, good.length - 1)
+  expect(await jsonOf('backup', file, '--from', old)).toMatchObject({ keys: 1, revision: 2 })
+})
+
+test('restore and recover say what they hold, and that an alarm stays raised', async () => {
+  const folder = temporaryFolder()
+  const file = join(folder, 'backup')
+  const { url, port, directoryOf, stop } = await startService()
+  for (const key of 'aba') await http('PUT', `${url}/kv/${key}`, 'v')
+  await post(url, 'maintenance/alarm', { action: 'ACTIVATE', memberID: 1, alarm: 'NOSPACE' })
+  await jsonOf('backup', file, '--port', `${port}`)
+  await stop(0)
+  const alarm = expect.stringContaining('keeps the alarm NOSPACE')
+  expect(await quorate('restore', file, '--data', join(folder, 'a'))).toMatchObject({
+    stdout: expect.stringContaining('Restored 2 keys, up to revision 4.'),
+    stderr: alarm,
+  })
+  expect(
+    await jsonOf('restore', file, '--data', join(folder, 'b'), '--bump-revision', 'auto'),
+  ).toMatchObject({ keys: 2, lastRevision: 4 })
+  expect(await jsonOf('recover', directoryOf(0), '--data', join(folder, 'c'))).toMatchObject({
+    warnings: [alarm],
+  })
+})
+
+test.skipIf(process.platform !== 'linux')(
+  'the copy of a running directory is not taken for the original (needs Linux)',
+  async () => {
+    const folder = temporaryFolder()
+    const [file, copy] = [join(folder, 'backup'), join(folder, 'copy')]
+    const { url, directoryOf } = await startService()
+    await http('PUT', `${url}/kv/a`, 'v')
+    execFileSync('cp', ['-a', directoryOf(0), copy])
+    expect(await jsonOf('backup', file, '--from', copy)).toMatchObject({ keys: 1 })
+    expect((await quorate('backup', file, '--from', directoryOf(0))).stderr).toContain(
+      `is in use by process ${process.pid}: stop it`,
+    )
+  },
+)
