@@ -48,14 +48,16 @@ export class RetryingChannel implements Channel {
     const send = () => this.#send(call, deadlineMs)
     // Keep-alives bypass the in-flight limit, so that a burst of other requests cannot make a lease
     // expire.
-    return call.method === methods.leaseKeepAlive ? send() : this.#inFlight.run(call.request, send)
+    if (call.method === methods.leaseKeepAlive) return Promise.resolve().then(send)
+    return this.#inFlight.run(call.request, send)
   }
 
-  async #send(call: Call, deadlineMs: number): Promise<Uint8Array> {
+  /** It may throw at once. Each `async` layer on the path of a call costs measurable time. */
+  #send(call: Call, deadlineMs: number): Promise<Uint8Array> {
     checkSendable(call, deadlineMs)
     // Only a write has a session that can expire.
-    if (call.effect !== 'write') return (await this.#retry(call, deadlineMs)) as Uint8Array
-    return await this.#sessions.write(
+    if (call.effect !== 'write') return this.#retry(call, deadlineMs) as Promise<Uint8Array>
+    return this.#sessions.write(
       () => this.#openSession(call, deadlineMs),
       (requestId) => this.#retry(call, deadlineMs, () => requestId),
     )

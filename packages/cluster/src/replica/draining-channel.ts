@@ -16,22 +16,24 @@ export class DrainingChannel implements Channel {
   readonly #host: ProcessHost
   #pending = 0
   #isDraining = false
+  readonly #ended = () => {
+    this.#pending -= 1
+  }
 
   constructor(channel: Channel, host: ProcessHost) {
     this.#channel = channel
     this.#host = host
   }
 
-  async call(call: Call): Promise<Uint8Array> {
+  call(call: Call): Promise<Uint8Array> {
     // Locks are held until the pending calls have finished, and released afterwards.
-    if (call.method === methods.leaseKeepAlive) return await this.#channel.call(call)
+    if (call.method === methods.leaseKeepAlive) return this.#channel.call(call)
     // Once the node has stopped, the inner channel refuses the call, and names a fatal error.
     if (this.#isDraining && this.#host.isRunning && call.method !== methods.leaseRevoke) {
       // A caller that retries in a loop must not starve the event loop, which the drain needs.
-      await nextTurn()
-      throw finalError(call.what, closedError(), false)
+      return nextTurn().then(() => Promise.reject(finalError(call.what, closedError(), false)))
     }
-    return await this.track(this.#channel.call(call))
+    return this.track(this.#channel.call(call))
   }
 
   open(method: string, listener: StreamListener): Promise<OpenStream> {
@@ -43,13 +45,10 @@ export class DrainingChannel implements Channel {
   }
 
   /** Makes `drain` wait for this work too. */
-  async track<Result>(work: Promise<Result>): Promise<Result> {
+  track<Result>(work: Promise<Result>): Promise<Result> {
     this.#pending += 1
-    try {
-      return await work
-    } finally {
-      this.#pending -= 1
-    }
+    work.then(this.#ended, this.#ended)
+    return work
   }
 
   /** Refuses new calls, and waits for the pending ones. If the node has failed, they fail at once. */

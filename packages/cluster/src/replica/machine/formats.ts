@@ -5,6 +5,7 @@ import { CommandError } from '../machine.ts'
 import { decodeValue, decoding } from '../values/decode.ts'
 import { type Encoded, encodeValue } from '../values/encode.ts'
 import { parseFlat, stringifyFlat } from '../values/flat-json.ts'
+import { encodeSmallResult } from '../values/small-result.ts'
 import { copyingBytes, type Steps } from '../values/steps.ts'
 import type { Stamp } from './current-command.ts'
 
@@ -73,8 +74,19 @@ export function packLegacy(value: unknown): Uint8Array {
   return Buffer.from(stringify(value))
 }
 
-export function pack({ bytes }: Encoded): Uint8Array {
+function pack({ bytes }: Encoded): Uint8Array {
   return Buffer.concat([marker, bytes])
+}
+
+/** @throws BadRequestError */
+export function packOutcome(outcome: Outcome, name: string): Uint8Array {
+  const small = 'result' in outcome ? encodeSmallResult(marker, outcome.result) : undefined
+  return small ?? pack(encodeValue(outcome, name))
+}
+
+/** The encoded value in the bytes of `pack`. */
+export function contentOf(packed: Uint8Array): Uint8Array {
+  return packed.subarray(marker.length)
 }
 
 /** `pack` for a whole state, which is too large to copy in one step. */
@@ -103,7 +115,7 @@ export function unpack(bytes: Uint8Array, start = 0): unknown {
  */
 export function encodeEntry(entry: Entry, forOldPeer = false): Uint8Array {
   const isFirstVersion = entry.kind === undefined && (entry.first ?? 1) === 1
-  const flat = isFirstVersion && stringifyFlat(entry)
+  const flat = isFirstVersion && stringifyFlat(entry, entry.arguments)
   if (flat) return Buffer.from(entryPrefix + flat)
   const encoded = encodeValue(entry, entry.kind ?? entry.name)
   const body =

@@ -5,11 +5,12 @@ import { decodeValue, decoding } from '../values/decode.ts'
 import { encodeValue } from '../values/encode.ts'
 import { CommandContext, runAsCommand, type Stamp } from './current-command.ts'
 import {
+  contentOf,
   type Entry,
   mayChangeWholeState,
   type Outcome,
-  pack,
   packLegacy,
+  packOutcome,
   unpack,
 } from './formats.ts'
 import { History } from './history.ts'
@@ -280,10 +281,11 @@ export class RunningMachine {
   /** Only the fact of an error is hashed: its message and class differ between versions of Node.js, and with a minifier. */
   #packed(outcome: Outcome, name: string, isLegacy: boolean): { bytes: Uint8Array; hash: number } {
     try {
-      const encoded = encodeValue(outcome, name)
-      if (encoded.bytes.length > largeResultBytes) this.observer.returnedMuch?.(name)
-      const hash = 'result' in outcome ? crc32(encoded.bytes) : 0
-      return { bytes: isLegacy ? packLegacy(outcome) : pack(encoded), hash }
+      const packed = packOutcome(outcome, name)
+      const content = contentOf(packed)
+      if (content.length > largeResultBytes) this.observer.returnedMuch?.(name)
+      const hash = 'result' in outcome ? crc32(content) : 0
+      return { bytes: isLegacy ? packLegacy(outcome) : packed, hash }
     } catch (error) {
       this.observer.returnedNotPlain?.(error as Error)
       return this.#packed({ thrown: (error as Error).message }, name, isLegacy)

@@ -24,8 +24,9 @@ export function translate(
   name: string,
   operands: unknown[],
 ): TranslatedCall | undefined {
-  const { conversions, oldName } = resolveCommand(later, name)
   const original: TranslatedCall = { name, operands, resultOf: unchanged }
+  if (later.length === 0) return original
+  const { conversions, oldName } = resolveCommand(later, name)
   // Arguments that cannot be converted are refused at once, even if the call would have to wait.
   const call = conversions.reduce(converted, original)
   return oldName === undefined ? undefined : call

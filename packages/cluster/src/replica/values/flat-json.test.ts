@@ -25,6 +25,7 @@ test("the text is devalue's, and is written only for a value that survives it", 
       const text = stringifyFlat(value)
       fc.pre(text !== undefined)
       expect(text).toBe(stringify(value))
+      expect(stringifyFlat(value, value.list)).toBe(text)
       expect(encoded(value).fitsLegacy).toBe(true)
     }),
     { numRuns: 1_000 },

@@ -17,16 +17,33 @@ const escaped = /[<\u2028\u2029]/g
 /**
  * What devalue's `stringify` returns.
  * @param root an object literal. Only what it holds is checked, since a check costs more than the rest of the work.
+ * @param list an array in `root` of which only the elements matter, so that it need not be checked either
  * @returns undefined unless the value has only JSON's types and `undefined`, is plain data, and survives exactly
  */
-export function stringifyFlat(root: object): string | undefined {
+export function stringifyFlat(root: object, list?: readonly unknown[]): string | undefined {
   const flat: unknown[] = [root]
   const seen = new Numbering<unknown>()
   seen.add(root)
   // Some old libraries give every array a `toJSON`, which JSON would call.
   if ('toJSON' in flat) return undefined
-  flat[0] = indexesOf(Object.keys(root), Object.values(root), flat, seen, 0)
-  return flat[0] === undefined ? undefined : JSON.stringify(flat).replace(escaped, escapeOf)
+  // A copy of a literal has its shape, which makes it cheaper to fill than an empty object.
+  const indexes: Record<string, unknown> = { ...root }
+  for (const key of Object.keys(indexes)) {
+    const value = indexes[key]
+    const index =
+      list && value === list ? flattenList(list, flat, seen) : flatten(value, flat, seen, 1)
+    if (Number.isNaN(index)) return undefined
+    indexes[key] = index
+  }
+  flat[0] = indexes
+  return JSON.stringify(flat).replace(escaped, escapeOf)
+}
+
+function flattenList(list: readonly unknown[], flat: unknown[], seen: Numbering<unknown>): number {
+  const index = seen.add(list)
+  flat.push(list)
+  flat[index] = indexesOf(undefined, list, flat, seen, 1)
+  return flat[index] === undefined ? unsupported : index
 }
 
 const escapeOf = (character: string) =>
