@@ -50,7 +50,7 @@ async function answer(request: Request): Promise<Answers[Request['kind']]> {
   if (request.kind === 'paced') return await paced(request)
   if (request.kind === 'delay') return maxDelay()
   if (request.kind === 'probe') {
-    probe ??= new StoreProbe(replica, `probe ${self}`)
+    probe ??= new StoreProbe(replica, `probe ${self}`, () => replica.run.fill(0, 0))
     return probe.take()
   }
   await (request.kind === 'fill'

@@ -14,7 +14,7 @@ export type Request =
   | { readonly kind: 'ready' }
   /** Only for Quorate: the longest event-loop delay and the longest block since the last such request. */
   | { readonly kind: 'delay' }
-  /** Only for Quorate: how the store's calls and a lock have fared since the last such request. The first one starts them. */
+  /** Only for Quorate: the slowest calls and the lost locks since the last such request. The first one starts them. */
   | { readonly kind: 'probe' }
   /** Only for Quorate: one caller reads a job, and another runs commands. A late call delays the caller's next one. */
   | {
@@ -30,6 +30,12 @@ export interface PacedCalls {
   readonly latenciesMs: readonly number[]
   readonly errors: number
   readonly elapsedMs: number
+}
+
+/** How long a call took, and how much processor time the caller's thread used meanwhile. */
+export interface Wait {
+  readonly wallMs: number
+  readonly processorMs: number
 }
 
 export interface Answers {
@@ -50,10 +56,6 @@ export interface Answers {
   }
   readonly ready: object
   readonly delay: { readonly maxMs: number; readonly blockMs: number }
-  readonly probe: {
-    readonly maxMs: number
-    readonly maxProcessorMs: number
-    readonly lostLocks: number
-  }
+  readonly probe: { readonly store: Wait; readonly command: Wait; readonly lostLocks: number }
   readonly paced: { readonly reads: PacedCalls; readonly commands: PacedCalls }
 }

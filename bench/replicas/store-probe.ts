@@ -7,30 +7,41 @@ import type { Answers } from './requests.ts'
 const pauseMs = 20
 const ttlSeconds = 3
 
-/** Holds a lock, and calls `get` and `put` in loops, until the process ends. */
-export class StoreProbe {
-  #found = { maxMs: 0, maxProcessorMs: 0, lostLocks: 0 }
+const nothingFound = () => ({
+  store: { wallMs: 0, processorMs: 0 },
+  command: { wallMs: 0, processorMs: 0 },
+  lostLocks: 0,
+})
 
-  constructor(replica: Pick<Replica, 'get' | 'put' | 'lock'>, key: string) {
-    void this.#repeat(() => replica.get(key))
-    void this.#repeat(() => replica.put(key, 'x'))
+/** Holds a lock, and calls `get`, `put` and a command in loops, until the process ends. */
+export class StoreProbe {
+  #found = nothingFound()
+
+  constructor(
+    replica: Pick<Replica, 'get' | 'put' | 'lock'>,
+    key: string,
+    command: () => Promise<unknown>,
+  ) {
+    void this.#repeat('command', command)
+    void this.#repeat('store', () => replica.get(key))
+    void this.#repeat('store', () => replica.put(key, 'x'))
     void this.#hold(() => replica.lock(`lock of ${key}`, { ttlSeconds }))
   }
 
   /** What has happened since the last call. */
   take(): Answers['probe'] {
     const found = this.#found
-    this.#found = { maxMs: 0, maxProcessorMs: 0, lostLocks: 0 }
+    this.#found = nothingFound()
     return found
   }
 
-  async #repeat(call: () => Promise<unknown>): Promise<void> {
+  async #repeat(kind: 'store' | 'command', call: () => Promise<unknown>): Promise<void> {
     for (; ; await sleep(pauseMs)) {
       const [calledMs, usedMs] = [performance.now(), threadTimeMs()]
       await call()
-      const found = this.#found
-      found.maxMs = Math.max(found.maxMs, performance.now() - calledMs)
-      found.maxProcessorMs = Math.max(found.maxProcessorMs, threadTimeMs() - usedMs)
+      const slowest = this.#found[kind]
+      slowest.wallMs = Math.max(slowest.wallMs, performance.now() - calledMs)
+      slowest.processorMs = Math.max(slowest.processorMs, threadTimeMs() - usedMs)
     }
   }
 

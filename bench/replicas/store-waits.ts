@@ -1,61 +1,79 @@
 import { maxOf } from '@quorate/core/model'
-import { median, print, row } from '../service/table.ts'
+import { print, row } from '../service/table.ts'
 import { sized } from '../size.ts'
 import { loadUntilSnapshots, payloadBytes } from './large-snapshot.ts'
 import type { ReplicaGroup } from './replica-group.ts'
-import type { Answers } from './requests.ts'
+import type { Answers, Wait } from './requests.ts'
 
 /** Together they make a snapshot of 50 MB. */
 const jobs = sized(1_180_000, 10)
 
-interface Turn {
-  readonly commandMs: number
-  readonly probes: readonly Answers['probe'][]
-}
+type Probe = Answers['probe']
 
 /**
  * Shows what waits while a large state is saved and hashed. The groups take turns of one snapshot each, and the first
  * is compared with the others.
  */
-export async function compareWaits(groups: readonly ReplicaGroup[], rounds: number): Promise<void> {
+export async function compareWaits(
+  groups: readonly ReplicaGroup[],
+  snapshots: number,
+): Promise<void> {
   for (const group of groups) await group.fill(await group.leader(), jobs, payloadBytes)
-  const results = groups.map((group) => ({ group, turns: [] as Turn[] }))
-  for (let round = 0; round < rounds; round += 1)
-    for (const { group, turns } of results) turns.push(await takeTurn(group))
+  for (const group of groups) await group.askAll({ kind: 'probe' })
   print(
-    `\n${jobs} jobs of ${payloadBytes} bytes in one Map, ${rounds} snapshots under load. Each replica holds a lock with a lease of 3 s,`,
+    `\n${jobs} jobs of ${payloadBytes} bytes in one Map, under load. Each replica holds a lock with a lease of 3 s.`,
   )
-  print("and calls get and put. CPU: what the caller's own process has used during the call.\n")
-  row(
-    'library',
-    'snapshot, MB',
-    'locks lost',
-    'slowest get or put, ms',
-    'in CPU ms',
-    'slowest command, ms',
-    `${groups[0]?.name} divided by it`,
-    'slowest command of the median snapshot, ms',
-  )
-  const slowestMs = (turns: readonly Turn[]) => maxOf(turns.map(({ commandMs }) => commandMs))
-  for (const { group, turns } of results) {
-    const { snapshotBytes = 0 } = await group.ask(await group.leader(), { kind: 'status' })
-    const probes = turns.flatMap((turn) => turn.probes)
-    row(
-      group.name,
-      (snapshotBytes / 1e6).toFixed(1),
-      probes.reduce((sum, { lostLocks }) => sum + lostLocks, 0),
-      Math.round(maxOf(probes.map(({ maxMs }) => maxMs))),
-      Math.round(maxOf(probes.map(({ maxProcessorMs }) => maxProcessorMs))),
-      Math.round(slowestMs(turns)),
-      (slowestMs(results[0]?.turns ?? []) / slowestMs(turns)).toFixed(2),
-      Math.round(median(turns.map(({ commandMs }) => commandMs))),
+  print("CPU: what the caller's own thread has used during the call.\n")
+  const waits = ['slowest get or put, ms', 'in CPU ms', 'slowest command, ms', 'in CPU ms']
+  row('snapshot', 'library', 'MB', 'locks lost', ...waits)
+  const results = groups.map((group) => ({ group, probes: [] as Probe[] }))
+  for (let snapshot = 1; snapshot <= snapshots; snapshot += 1) {
+    for (const { group, probes } of results) {
+      const turn = await takeTurn(group)
+      probes.push(...turn)
+      await printRow(snapshot, group, turn)
+    }
+  }
+  for (const { group, probes } of results) await printRow('all', group, probes)
+  const [own, ...others] = results.map(({ group, probes }) => ({
+    name: group.name,
+    ...slowest(probes, 'command'),
+  }))
+  for (const { name, wallMs, processorMs } of others) {
+    const [wall, processor] = [
+      (own as Wait).wallMs / wallMs,
+      (own as Wait).processorMs / processorMs,
+    ]
+    print(
+      `\nThe slowest command, divided by that of ${name}: ${wall.toFixed(2)}, and ${processor.toFixed(2)} in CPU time.`,
     )
   }
 }
 
-async function takeTurn(group: ReplicaGroup): Promise<Turn> {
-  const leader = await group.leader()
-  await group.askAll({ kind: 'probe' })
-  const commandMs = await loadUntilSnapshots(group, leader, sized(1, 0))
-  return { commandMs, probes: await group.askAll({ kind: 'probe' }) }
+async function takeTurn(group: ReplicaGroup): Promise<Probe[]> {
+  await loadUntilSnapshots(group, await group.leader(), sized(1, 0))
+  return await group.askAll({ kind: 'probe' })
+}
+
+async function printRow(
+  snapshot: number | string,
+  group: ReplicaGroup,
+  probes: readonly Probe[],
+): Promise<void> {
+  const { snapshotBytes = 0 } = await group.ask(await group.leader(), { kind: 'status' })
+  const waits = [slowest(probes, 'store'), slowest(probes, 'command')]
+  row(
+    snapshot,
+    group.name,
+    (snapshotBytes / 1e6).toFixed(1),
+    probes.reduce((sum, { lostLocks }) => sum + lostLocks, 0),
+    ...waits.flatMap(({ wallMs, processorMs }) => [wallMs, processorMs].map(Math.round)),
+  )
+}
+
+function slowest(probes: readonly Probe[], kind: 'store' | 'command'): Wait {
+  return {
+    wallMs: maxOf(probes.map((probe) => probe[kind].wallMs)),
+    processorMs: maxOf(probes.map((probe) => probe[kind].processorMs)),
+  }
 }
