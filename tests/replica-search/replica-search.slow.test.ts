@@ -37,6 +37,7 @@ test('replicas keep their promises through upgrades and restores', async () => {
       'no healthy replica stops',
       'all replicas answer after the remedies',
       'sometimes: the machine switches to version 2',
+      'sometimes: a command is deferred behind a walk',
     ]),
   )
 })

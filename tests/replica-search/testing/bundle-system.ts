@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'rolldown'
 import type { PlantedBug } from './planted-bugs.ts'
+import { slowWalks } from './slow-walks.ts'
 
 const clusterSources = join(import.meta.dirname, '../../../packages/cluster/src')
 
@@ -22,13 +23,17 @@ export async function bundleSystem(
   folder: string,
   { bug = [], snapshotEntriesChoices = defaultSnapshotEntriesChoices }: SystemVariant = {},
 ): Promise<string> {
-  const unplanted = new Set(bug)
+  const unplanted = new Set([...slowWalks, ...bug])
   const transform = (code: string, path: string) => {
-    const change = bug.find(({ file }) => path === join(clusterSources, file))
-    const parts = change && code.split(change.right)
-    if (!change || parts?.length !== 2) return undefined
-    unplanted.delete(change)
-    return parts.join(change.wrong)
+    let changed: string | undefined
+    for (const change of unplanted) {
+      if (path !== join(clusterSources, change.file)) continue
+      const parts: string[] = (changed ?? code).split(change.right)
+      if (parts.length !== 2) continue
+      unplanted.delete(change)
+      changed = parts.join(change.wrong)
+    }
+    return changed
   }
   await build({
     input: join(import.meta.dirname, 'replicas.system.ts'),
@@ -47,7 +52,7 @@ export async function bundleSystem(
   })
   for (const { file, right } of unplanted)
     throw new Error(
-      `${file} does not have "${right}" exactly once: adapt planted-bugs.ts to the code that is there now`,
+      `${file} does not have "${right}" exactly once: adapt planted-bugs.ts or slow-walks.ts to the code that is there now`,
     )
   const file = join(folder, 'replicas.system.mjs')
   writeFileSync(

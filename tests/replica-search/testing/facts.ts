@@ -18,6 +18,7 @@ const cases = [
   'a replica answers between its divergence and its next comparison',
   'two replicas that differ find no majority',
   'a replica installs a snapshot from its leader',
+  'a command is deferred behind a walk',
 ] as const
 
 export type Case = (typeof cases)[number]
@@ -26,8 +27,10 @@ export function declareCases(): void {
   for (const name of cases) console.error(`[quorate] sometimes false ${name}`)
 }
 
+export const reachedLine = (name: Case) => `[quorate] sometimes true ${name}`
+
 export function reached(name: Case): void {
-  console.error(`[quorate] sometimes true ${name}`)
+  console.error(reachedLine(name))
 }
 
 /** @param violation what is wrong, if the property does not hold. That ends the run. */

@@ -1,6 +1,6 @@
 // Bugs that earlier releases had. They are put back into a bundle, to show that the search's checks catch them.
 
-/** Replacements in the product's sources, at most one per file. Each `right` must occur exactly once in its file. */
+/** Replacements in the product's sources. Each `right` must occur exactly once in its file. */
 export type PlantedBug = readonly {
   /** Relative to `packages/cluster/src`. */
   readonly file: string
