@@ -91,21 +91,28 @@ export class LocalRoute implements Route, Target {
         resolve(answer)
       }
       const deadlineMs = performance.now() + timeoutMs
-      // The leader may have answered, but the caller's next read must find the command in this replica's state too.
-      const succeedOnceRun = (answer: Uint8Array) => {
+      const succeedOnceCaughtUp = (answer: Uint8Array) => {
         const { latest } = this.#deferred
         if (latest) latest.settled(deadlineMs).then(() => succeed(answer), fail)
         else succeed(answer)
       }
       this.#waiting.add(fail)
-      if (method === catchUpMethod)
-        this.#callStore(methods.range, dummyRead, options).then(succeedOnceRun, fail)
-      else if (method !== runMethod) this.#callStore(method, body, options).then(succeed, fail)
-      else if (this.#host.status.leader === undefined) fail(failures.noLeader())
-      else
-        this.#service.proposer
-          .write(body, options.name)
-          .then((answer) => succeedOnceRun(answer.body), fail)
+      if (method === catchUpMethod) {
+        this.#callStore(methods.range, dummyRead, options).then(succeedOnceCaughtUp, fail)
+        return
+      }
+      if (method !== runMethod) {
+        this.#callStore(method, body, options).then(succeed, fail)
+        return
+      }
+      const { leader, isLeader, term } = this.#host.status
+      if (leader === undefined) return fail(failures.noLeader())
+      this.#service.proposer.write(body, options.name).then((answer) => {
+        // If another replica has answered, the caller's next read must still find the command in this replica's state.
+        if (this.#deferred.isEmpty || (isLeader && this.#host.status.term === term))
+          succeed(answer.body)
+        else succeedOnceCaughtUp(answer.body)
+      }, fail)
     })
   }
 

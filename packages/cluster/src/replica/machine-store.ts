@@ -1,4 +1,4 @@
-import { PieceReader, withoutPauses } from '@quorate/core/machines'
+import { PieceReader } from '@quorate/core/machines'
 import { EtcdStore, encodeAnswer } from '@quorate/core/machines/etcd'
 import { readingSnapshot } from '@quorate/core/machines/etcd/snapshot'
 import { bytes, decode, encode } from '@quorate/core/model'
@@ -17,7 +17,8 @@ import { RunningMachine, type SavedMachine } from './machine/running-machine.ts'
 import type { StateReader } from './machine/state-readers.ts'
 import { versionsOf } from './machine/versions.ts'
 import type { Commands, Machine } from './machine.ts'
-import { encoding } from './values/encode.ts'
+import { capturing, type Encoder } from './values/encode.ts'
+import type { Steps } from './values/steps.ts'
 
 const noBytes = new Uint8Array()
 /** The format of release 0.4 is written in one step, which for more than this would delay heartbeats. */
@@ -123,15 +124,13 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   *#withState(
     store: PieceReader,
     commandsRun: number,
-    reader: StateReader<Uint8Array>,
+    reader: StateReader<Uint8Array | Steps<Uint8Array>>,
   ): Generator<Uint8Array, void> {
     let state: Uint8Array
     try {
-      do {
-        yield noBytes
-        reader.step()
-      } while (!reader.isDone)
-      state = withoutPauses(reader.finishing())
+      yield noBytes
+      const captured = yield* asEmptyChunks(reader.finishing())
+      state = captured instanceof Uint8Array ? captured : yield* asEmptyChunks(captured)
     } catch (error) {
       this.#retrySnapshotAtMs = performance.now() + Math.max(retrySnapshotMs, 20 * reader.costMs)
       throw error
@@ -159,10 +158,27 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   }
 }
 
-function* serializing(saved: SavedMachine, hasOldPeer = false): Generator<void, Uint8Array> {
-  const encoded = yield* encoding(saved, '')
-  const isSmallAndExact = encoded.fitsLegacy && encoded.bytes.length <= maxLegacyBytes
-  return saved.version === 1 && saved.timeMs === undefined && (isSmallAndExact || hasOldPeer)
-    ? packLegacy(saved.state)
-    : yield* packing(encoded)
+/** @returns the bytes, or for a large state the steps that are left. Commands need not wait for those. */
+function* serializing(
+  saved: SavedMachine,
+  hasOldPeer = false,
+): Steps<Uint8Array | Steps<Uint8Array>> {
+  const encoder = yield* capturing(saved, '')
+  const mayBeLegacy = saved.version === 1 && saved.timeMs === undefined
+  if (mayBeLegacy && hasOldPeer) return packLegacy(saved.state)
+  if (encoder.sizeBytes > maxLegacyBytes) return finishing(encoder)
+  const encoded = yield* encoder.finishing()
+  return mayBeLegacy && encoded.fitsLegacy ? packLegacy(saved.state) : yield* packing(encoded)
+}
+
+function* finishing(encoder: Encoder): Steps<Uint8Array> {
+  return yield* packing(yield* encoder.finishing())
+}
+
+function* asEmptyChunks<T>(steps: Steps<T>): Generator<Uint8Array, T> {
+  for (;;) {
+    const { done, value } = steps.next()
+    if (done) return value
+    yield noBytes
+  }
 }

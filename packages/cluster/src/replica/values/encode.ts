@@ -1,9 +1,11 @@
 import { withoutPauses } from '@quorate/core/machines'
+import { KeyNumbering } from './key-numbering.ts'
 import { Numbering } from './numbering.ts'
+import { ObjectNumbering } from './object-numbering.ts'
 import { kindIndexes, type Parts } from './parts.ts'
 import { bytesPerStep, forEachInSteps, itemsPerStep, piecesOfText, type Steps } from './steps.ts'
 import { ValueWriter } from './value-writer.ts'
-import { type Visitor, Walk } from './walk.ts'
+import { minLargeObjects, type Visitor, Walk } from './walk.ts'
 
 // An encoding is the values in the order of a walk, each behind a tag, and then the binary arrays that share memory.
 // It ends with the length of that list, in four bytes.
@@ -28,9 +30,18 @@ export function* encoding(
   name: string,
   resolve?: (object: object) => object,
 ): Generator<void, Encoded> {
+  return yield* (yield* capturing(value, name, resolve)).finishing()
+}
+
+/** The part of `encoding` during which the value must not change. @throws BadRequestError */
+export function* capturing(
+  value: unknown,
+  name: string,
+  resolve?: (object: object) => object,
+): Steps<Encoder> {
   const encoder = new Encoder()
   for (const walk = new Walk(value, name, encoder, resolve); walk.step(); ) yield
-  return yield* encoder.finishing()
+  return encoder
 }
 
 /** `encoding` without pauses, and without the cost of a generator. @throws BadRequestError */
@@ -50,12 +61,16 @@ interface View {
 export class Encoder implements Visitor {
   #fitsLegacy = true
   readonly #writer = new ValueWriter()
-  readonly #objects = new Numbering<object>()
-  readonly #keys = new Numbering<string>()
+  readonly #objects = new ObjectNumbering()
+  readonly #keys = new KeyNumbering()
   /** The binary arrays, by the number of their buffer. */
   #views: { readonly buffers: Numbering<ArrayBufferLike>; readonly lists: View[][] } | undefined
   #isBufferShared = false
   #depth = 0
+
+  get sizeBytes(): number {
+    return this.#writer.length
+  }
 
   /** Also the number that the next object gets. */
   protected get objectCount(): number {
@@ -111,7 +126,24 @@ export class Encoder implements Visitor {
   }
 
   repeats(object: object): boolean {
-    const id = this.#objects.numberOf(object)
+    return this.#repeat(this.#objects.numberOf(object))
+  }
+
+  get isLarge(): boolean {
+    return this.#objects.size >= minLargeObjects
+  }
+
+  smallObject(parts: Parts, isRecord: boolean): boolean {
+    if (this.#repeat(this.#objects.numberOfSmall(parts))) return true
+    if (!isRecord) return false
+    this.open(parts)
+    const { items } = parts
+    for (let i = 0; i < items.length; i += 1) this.#primitive(items[i])
+    this.close()
+    return true
+  }
+
+  #repeat(id: number): boolean {
     if (id < 0) return false
     this.#writer.byte(tags.repeat)
     this.#writer.natural(id)
@@ -141,7 +173,9 @@ export class Encoder implements Visitor {
     writer.natural(items.length)
     if (kind === 'sparse') writer.natural((object as unknown[]).length)
     if (keys && keys.length > itemsPerStep) return forEachInSteps(keys, (key) => this.#key(key))
-    if (keys) for (const key of keys) this.#key(key)
+    const numbers = keys && this.isLarge ? this.#keys.numbersOf(keys) : undefined
+    if (numbers) for (let i = 0; i < numbers.length; i += 1) writer.natural(numbers[i] as number)
+    else if (keys) for (const key of keys) this.#key(key)
     return undefined
   }
 

@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib'
 import { withoutPauses } from '@quorate/core/machines'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -302,5 +303,35 @@ describe('sizeBytes', () => {
     const records = listOf(25_000, (id) => ({ id, name: `the customer ${id}` }))
     const defaults = { note: 'a'.repeat(100) }
     expect(errorOf([records, new Set(records), records.map(() => defaults)])).toBeLessThan(0.1)
+  })
+})
+
+test('a large state with shared, equal and cyclic objects has the bytes and the hashes of earlier releases', () => {
+  const records = listOf(14_000, (i) => ({
+    id: i % 13_000,
+    [`key ${i % 40}`]: `é${i % 13_000}`,
+    odd: [-0, null, 1.5, 2n][i % 4],
+  }))
+  const owners = listOf(3_000, (i) => ({
+    name: `owner ${i % 2_000}`,
+    record: records[4 * i + 1],
+    peer: {},
+  }))
+  for (const [i, owner] of owners.entries())
+    owner.peer = i % 3 === 0 ? owner : (owners[i - 1] as object)
+  const late = [Object.freeze({ a: 1 }), {}, { a: Number.NaN }, { text: 'x'.repeat(300) }]
+  const state = {
+    records,
+    owners,
+    again: [...records.toReversed(), ...owners],
+    late: [...late, ...late],
+  }
+  const { bytes } = encodeValue(state, 'state')
+  expect(crc32(bytes)).toBe(612283116)
+  expect(summaryOf(state)).toMatchObject({
+    hash: 2614472978,
+    hashV1: 4126096413,
+    keyOrder: 2326540030,
+    notANumber: new Map([['late', 'state.late[2].a']]),
   })
 })

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { CyclicGraph } from './cyclic-graph.ts'
 import { hashOfText, mix, mixFully, mixText } from './murmur.ts'
-import { Numbering } from './numbering.ts'
+import { ObjectNumbering } from './object-numbering.ts'
 import {
   kindIndexes,
   type Listing,
@@ -13,7 +13,14 @@ import {
 import { SizeEstimate } from './size.ts'
 import { bytesPerStep, forEachInSteps, itemsPerStep, piecesOfText, type Steps } from './steps.ts'
 import { comparableHref } from './url.ts'
-import { pathOf, type Visitor, Walk } from './walk.ts'
+import {
+  maxShortTextLength,
+  maxSmallItems,
+  minLargeObjects,
+  pathOf,
+  type Visitor,
+  Walk,
+} from './walk.ts'
 
 /** What one walk through a replica's state finds. */
 export interface StateSummary {
@@ -64,20 +71,15 @@ const closedAndReachesCycle = -2
 
 const maxFieldsWithNotANumber = 100
 
-/** Up to this many objects, the leaves are remembered too, which makes the size of a small state exact. */
-const minRememberedObjects = 10_000
-const maxLeafItems = 16
-const maxLeafTextLength = 256
-
 /**
  * Such an object is in no cycle, and can be hashed again wherever it repeats. Most objects of a large state are like
  * that, and remembering them would cost more than hashing them.
  */
 function isSmallLeaf({ items, bytes }: Parts): boolean {
-  if ((bytes?.length ?? 0) > maxLeafTextLength || items.length > maxLeafItems) return false
+  if ((bytes?.length ?? 0) > maxShortTextLength || items.length > maxSmallItems) return false
   for (const item of items) {
     if (typeof item === 'object' && item !== null) return false
-    if (typeof item === 'string' && item.length > maxLeafTextLength) return false
+    if (typeof item === 'string' && item.length > maxShortTextLength) return false
   }
   return true
 }
@@ -90,7 +92,7 @@ class Hasher implements Visitor {
   #root = { hash: 0, hashV1: 0, keyOrder: 0 }
   readonly #size = new SizeEstimate()
   readonly #graph = new CyclicGraph()
-  readonly #ids = new Numbering<object>()
+  readonly #ids = new ObjectNumbering()
   // These are by id. An object for each would be more work for the garbage collector.
   readonly #depths: number[] = []
   readonly #hashes: number[] = []
@@ -125,10 +127,37 @@ class Hasher implements Visitor {
   }
 
   repeats(object: object): boolean {
-    const id = this.#ids.numberOf(object)
+    return this.#repeat(this.#ids.numberOf(object))
+  }
+
+  #repeat(id: number): boolean {
     if (id < 0) return false
     this.#size.repeat(id)
     this.#addObject(id)
+    return true
+  }
+
+  /** Until then, the leaves are remembered too, which makes the size of a small state exact. */
+  get isLarge(): boolean {
+    return this.#ids.size >= minLargeObjects
+  }
+
+  smallObject(parts: Parts, isRecord: boolean): boolean {
+    if (!isRecord) return !isSmallLeaf(parts) && this.#repeat(this.#ids.numberOfSmall(parts))
+    // This is what `open`, `primitive` and `close` do, without a frame.
+    const { keys = [], items } = parts
+    let hash = mix(seeds.firstKind + kindIndexes.Object, items.length)
+    let hashV1 = hash
+    let keyOrder = 0
+    for (let i = 0; i < items.length; i += 1) {
+      const itemHash = hashOfPrimitive(items[i])
+      const label = hashKey(keys[i] as string, itemHash)
+      hash = (hash + mixFully(label, itemHash)) | 0
+      hashV1 = (hashV1 + (termV1[0] as number)) | 0
+      keyOrder = mix(mix(keyOrder, label), 0)
+    }
+    this.#size.record(parts, mixFully(hash, 0))
+    this.#add(hash, hashV1, mix(keyOrder, hash))
     return true
   }
 
@@ -146,8 +175,7 @@ class Hasher implements Visitor {
     const seed = this.#isSubstituteNext
       ? seeds.notPlain
       : seeds.firstKind + kindIndexes[kind === 'Buffer' ? 'Uint8Array' : kind]
-    const isRemembered =
-      this.#ids.size < minRememberedObjects || this.#isSubstituteNext || !isSmallLeaf(parts)
+    const isRemembered = !this.isLarge || this.#isSubstituteNext || !isSmallLeaf(parts)
     this.#isSubstituteNext = false
     const hash = mix(seed, size)
     const frame = {
@@ -243,21 +271,29 @@ class Hasher implements Visitor {
       top.keyOrder = mix(top.keyOrder, keyOrder)
       return next - 1
     }
-    const key = keys[next - 1] as string
-    let label = mix(seeds.key, key.length)
-    let termV1 = mix(mix(seeds.key, hashV1), key.length)
-    // This is `hashOfText` for both, in one pass.
-    for (let i = 0; i < key.length; i += 1) {
-      const unit = key.charCodeAt(i)
-      label = mix(label, unit)
-      termV1 = mix(termV1, unit)
-    }
+    const label = hashKey(keys[next - 1] as string, hashV1)
     // A sum does not depend on the order of the properties.
     top.hash = (top.hash + mixFully(label, hash)) | 0
-    top.hashV1 = (top.hashV1 + termV1) | 0
+    top.hashV1 = (top.hashV1 + (termV1[0] as number)) | 0
     top.keyOrder = mix(mix(top.keyOrder, label), keyOrder)
     return label
   }
+}
+
+/** The second result of `hashKey`. */
+const termV1 = new Int32Array(1)
+
+/** Computes `hashOfText` of a key for both versions of the hash, in one pass. @returns the key's label */
+function hashKey(key: string, itemHashV1: number): number {
+  let label = mix(seeds.key, key.length)
+  let term = mix(mix(seeds.key, itemHashV1), key.length)
+  for (let i = 0; i < key.length; i += 1) {
+    const unit = key.charCodeAt(i)
+    label = mix(label, unit)
+    term = mix(term, unit)
+  }
+  termV1[0] = term
+  return label
 }
 
 const float = new Float64Array(1)

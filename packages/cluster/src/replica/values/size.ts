@@ -1,3 +1,4 @@
+import { KeyNumbering } from './key-numbering.ts'
 import { Numbering } from './numbering.ts'
 import type { Parts } from './parts.ts'
 import { minNativeTextLength } from './value-writer.ts'
@@ -11,9 +12,10 @@ const repeatBytes = 4
 /** Adds up about as many bytes as the encoder would write. */
 export class SizeEstimate {
   bytes = 0
-  readonly #keys = new Numbering<string>()
+  readonly #keys = new KeyNumbering()
   readonly #sampledLeaves = new Numbering<object>()
-  #recentLeaves: (object | undefined)[] | undefined
+  /** To compare a leaf that is no longer in the processor's cache is slow, so the hashes are compared first. */
+  #recent: { readonly hashes: Int32Array; readonly leaves: unknown[] } | undefined
 
   primitive(value: unknown): void {
     this.bytes += 1
@@ -40,13 +42,32 @@ export class SizeEstimate {
   leaf(leaf: object, hash: number, startBytes: number): void {
     const excess = this.bytes - startBytes - repeatBytes
     const slot = (hash >>> 16) & (recentSlots - 1)
-    this.#recentLeaves ??= Array.from({ length: recentSlots })
-    if (this.#recentLeaves[slot] === leaf) this.bytes -= excess
+    this.#recent ??= {
+      hashes: new Int32Array(recentSlots),
+      leaves: Array.from({ length: recentSlots }),
+    }
+    const { hashes, leaves } = this.#recent
+    if (hashes[slot] === hash && leaves[slot] === leaf) this.bytes -= excess
     else if ((hash & (samplingInterval - 1)) === 0) {
       if (this.#sampledLeaves.numberOf(leaf) < 0) this.#sampledLeaves.add(leaf)
       else this.bytes -= samplingInterval * excess
     }
-    this.#recentLeaves[slot] = leaf
+    hashes[slot] = hash
+    leaves[slot] = leaf
+  }
+
+  /** All of a record, which is a leaf. */
+  record(parts: Parts, hash: number): void {
+    const startBytes = this.bytes
+    this.object(parts)
+    const { keys = [], items } = parts
+    const numbers = this.#keys.numbersOf(keys)
+    for (let i = 0; i < items.length; i += 1) {
+      if (numbers) this.bytes += varintSize(numbers[i] as number)
+      else this.key(keys[i] as string)
+      this.primitive(items[i])
+    }
+    this.leaf(parts.object, hash, startBytes)
   }
 
   key(key: string): void {

@@ -14,6 +14,8 @@ const canonicalNaN = Uint8Array.of(0, 0, 0, 0, 0, 0, 0xf8, 0x7f)
  */
 export class ValueWriter {
   #buffer = Buffer.allocUnsafe(256)
+  /** The length of the buffer, which is slow to read from the buffer itself. */
+  #capacity = 256
   #position = 0
   /** The full buffers before the current one. */
   #chunks: Uint8Array[] | undefined
@@ -52,10 +54,12 @@ export class ValueWriter {
   natural(value: number): void {
     this.#reserve(8)
     const buffer = this.#buffer
+    let position = this.#position
     let rest = value
     // The low bits of a safe integer survive its conversion to 32 bits.
-    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) buffer[this.#position++] = rest | 0x80
-    buffer[this.#position++] = rest
+    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) buffer[position++] = rest | 0x80
+    buffer[position] = rest
+    this.#position = position + 1
   }
 
   float(value: number): void {
@@ -106,7 +110,7 @@ export class ValueWriter {
   }
 
   #reserve(count: number): void {
-    if (this.#position + count > this.#buffer.length) this.#grow(count)
+    if (this.#position + count > this.#capacity) this.#grow(count)
   }
 
   #grow(count: number): void {
@@ -115,11 +119,13 @@ export class ValueWriter {
       this.#chunks ??= []
       this.#chunks.push(this.#current)
       this.#buffer = Buffer.allocUnsafe(Math.max(chunkBytes, count))
+      this.#capacity = this.#buffer.length
       this.#position = 0
       return
     }
     const larger = Buffer.allocUnsafe(size)
     this.#buffer.copy(larger, 0, 0, this.#position)
     this.#buffer = larger
+    this.#capacity = size
   }
 }

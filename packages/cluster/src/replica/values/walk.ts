@@ -12,9 +12,22 @@ export interface Visitor {
   repeats(object: object): boolean
   open(parts: Parts): Steps | undefined
   close(parts: Parts): void
+  /** Whether `minLargeObjects` have been opened. From then on, `smallObject` is called. */
+  readonly isLarge?: boolean
+  /**
+   * Called for a plain object with few properties, unless `repeats` has returned true. Most objects of a large state are
+   * like that, so they are worth a faster way.
+   * @param isRecord whether it has only short primitives, and no NaN
+   * @returns true if the object has been visited completely, and false if it is to be opened
+   */
+  smallObject?(parts: Parts, isRecord: boolean): boolean
   /** Gives the parts to visit in place of a value that is not plain data. Without this method, the walk throws. */
   notPlain?(value: object, what: string, refusal: () => Error): Listing
 }
+
+export const minLargeObjects = 10_000
+export const maxSmallItems = 16
+export const maxShortTextLength = 256
 
 const bytesPerItem = bytesPerStep / itemsPerStep
 
@@ -71,7 +84,23 @@ export class Walk {
       return
     }
     const object = this.#resolve ? this.#resolve(value as object) : (value as object)
-    if (!this.#visitor.repeats(object)) this.#unfinished = this.#open(object, partsOf(object))
+    if (this.#visitor.repeats(object)) return
+    const listing = partsOf(object)
+    if (this.#visitor.isLarge && isSmallObject(listing) && this.#visitSmall(listing)) return
+    this.#unfinished = this.#open(object, listing)
+  }
+
+  #visitSmall(parts: Parts): boolean {
+    const { keys = [], items } = parts
+    let isRecord = true
+    for (let i = 0; isRecord && i < items.length; i += 1) {
+      const item = items[i]
+      const length = (keys[i] as string).length + (typeof item === 'string' ? item.length : 0)
+      isRecord = length <= maxShortTextLength && isPrimitive(item) && !Number.isNaN(item)
+      this.#workBytes += length
+    }
+    this.#workBytes += items.length * bytesPerItem
+    return this.#visitor.smallObject?.(parts, isRecord) === true
   }
 
   #open(object: object, listing: Listing): Steps | undefined {
@@ -93,6 +122,11 @@ export class Walk {
     if (!this.#visitor.notPlain) throw error()
     return this.#visitor.notPlain(object, what, error)
   }
+}
+
+function isSmallObject(listing: Listing): listing is Parts {
+  const { kind, items } = listing as Parts
+  return kind === 'Object' && items.length <= maxSmallItems
 }
 
 /** A symbol is not plain data, and so takes the way of an object. */
