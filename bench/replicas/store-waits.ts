@@ -30,7 +30,7 @@ export async function compareWaits(
   for (let snapshot = 1; snapshot <= snapshots; snapshot += 1) {
     for (const { group, probes } of results) {
       const turn = await takeTurn(group)
-      probes.push(...turn)
+      for (const probe of turn) probes.push(probe)
       await printRow(snapshot, group, turn)
     }
   }
