@@ -22,8 +22,8 @@ export class Violation extends Error {
   override readonly name = 'Violation'
 }
 
-const pollMs = 50
-const writeIntervalMs = 100
+const pollMs = 100
+const writeIntervalMs = 150
 
 /** The processes of one cluster, the writes to it, and the conditions for which its operator waits. */
 export class Deployment {
@@ -41,7 +41,7 @@ export class Deployment {
   readonly #hosts: Host[] = []
   readonly #beganMs = performance.now()
   readonly #writer = setInterval(() => this.#writeInBackground(), writeIntervalMs)
-  readonly #pendingWrites = new Set<Promise<unknown>>()
+  readonly #pendingWrites = new Map<MemberProcess, Promise<unknown>>()
   #isWriting = true
   #paths = 0
   #turn = 0
@@ -152,7 +152,7 @@ export class Deployment {
   /** Runs `action` while no write is under way in the background. */
   async withoutWrites(action: () => Promise<void>): Promise<void> {
     this.#isWriting = false
-    await this.until('all writes are answered', () => Promise.all(this.#pendingWrites))
+    await this.until('all writes are answered', () => Promise.all(this.#pendingWrites.values()))
     await action()
     this.#isWriting = true
   }
@@ -195,13 +195,14 @@ export class Deployment {
   #writeInBackground(): void {
     const running = this.processes.filter(({ isRunning }) => isRunning)
     const process = running[this.#turn++ % running.length]
-    if (!this.#isWriting || process === undefined) return
-    const write: Promise<unknown> = this.writes
+    // One write per process at a time, so that a busy machine does not get ever more of them.
+    if (!this.#isWriting || process === undefined || this.#pendingWrites.has(process)) return
+    const write = this.writes
       .send(process.calls.write)
       // Without a majority, a write fails, and the model then expects nothing of it.
       .catch(() => {})
-      .then(() => this.#pendingWrites.delete(write))
-    this.#pendingWrites.add(write)
+      .then(() => this.#pendingWrites.delete(process))
+    this.#pendingWrites.set(process, write)
   }
 }
 

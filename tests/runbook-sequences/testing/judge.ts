@@ -24,6 +24,8 @@ export interface Failure {
   /** One line that says what failed, and in which step. */
   readonly summary: string
   readonly report: string
+  /** Has the directories and the logs. */
+  readonly folder: string
 }
 
 const logLines = 8
@@ -72,7 +74,7 @@ export async function judge(name: string, options: JudgeOptions): Promise<Failur
       section('What the operator did', cluster.journal),
       ...logTails(cluster),
     ]
-    return { summary, report: report.join('\n') }
+    return { summary, folder, report: report.join('\n') }
   }
   await cluster.close()
   rmSync(folder, { recursive: true })

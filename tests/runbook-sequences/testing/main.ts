@@ -30,8 +30,8 @@ const flags = new Command('npm run runbook-sequences --')
   )
   .option('--commit <commit>', 'test this commit instead of the checkout')
   .option('--upgrade-from <commit>', 'start the initial members at this commit')
-  .option('--jobs <n>', 'how many sequences run at once', wholeNumber, 4)
-  .option('--timeout-seconds <n>', 'how long to wait for any one condition', wholeNumber, 30)
+  .option('--jobs <n>', 'how many sequences run at once', wholeNumber, 3)
+  .option('--timeout-seconds <n>', 'how long to wait for any one condition', wholeNumber, 60)
   .parse()
   .opts<{
     sequences: number

@@ -16,7 +16,7 @@ import type { Calls, Flags, Host } from './subject.ts'
 
 type StepOf<Kind extends Step['kind']> = Extract<Step, { kind: Kind }>
 
-/** How long the operator watches for something that the manual does not promise. */
+/** How long the operator watches for something that need not happen. */
 const watchMs = 3_000
 
 function flagsOf(style: Style, host: Host, list: readonly string[]): Flags {
@@ -106,8 +106,7 @@ export class Operator {
       const list = isStore ? old.flags.list : cluster.addresses.toSpliced(member, 0, host.address)
       cluster.members.splice(member, 0, cluster.startNew({ host, list, join: through }))
     } else if (isStore) {
-      const listed = await this.#ask('the members are listed', (calls) => calls.members())
-      const replaces = Number(listed.find(({ id }) => id === old.id)?.name.replace('node-', ''))
+      const replaces = (await this.#nodeNumbers()).get(old.id)
       cluster.members.push(cluster.startNew({ host, join: through, replaces }))
     } else {
       await this.#remove(old)
@@ -131,17 +130,18 @@ export class Operator {
   }
 
   async #moveAll({ to, style, order }: StepOf<'move all'>): Promise<void> {
+    // A member may take another member's address only if its `--id` is its node number.
+    const numbers = await this.#nodeNumbers()
     const { members } = this.#cluster
-    const hosts =
-      to === 'new'
-        ? await this.#newHosts(members.length)
-        : members.map((_, index) => this.#member((index + 1) % members.length).flags.host)
-    const nextList = this.#lists(
-      hosts.map(({ address }) => address),
-      order,
-    )
+    const rotates = to === 'rotated' && members.every(({ id }, index) => numbers.get(id) === index)
+    const hosts = rotates
+      ? members.map((_, index) => this.#member((index + 1) % members.length).flags.host)
+      : await this.#newHosts(members.length)
+    const addresses = hosts.map(({ address }) => address)
+    const nextList = this.#lists(addresses, rotates ? 'same' : order)
+    const usedStyle = rotates && style === 'listen and join' ? 'list and join' : style
     await this.#restart(members, 'at once', (member) =>
-      flagsOf(style, hosts[members.indexOf(member)] as Host, nextList()),
+      flagsOf(usedStyle, hosts[members.indexOf(member)] as Host, nextList()),
     )
   }
 
@@ -234,54 +234,32 @@ export class Operator {
     await this.#restart([first], 'in turn', () => flagsOf(style, host, addresses))
   }
 
-  /**
-   * A member hangs, a copy of its directory starts on another host, and then the member resumes. Clients use both. The
-   * manual does not say which of the two prevails, so the operator keeps the original unless only the copy serves.
-   */
+  /** A member hangs, and a copy of its directory starts on another host. The copy must exit once the member resumes. */
   async #copy({ member, style }: StepOf<'copy'>): Promise<void> {
     const cluster = this.#cluster
     const original = this.#member(member)
-    const others = this.#except(original)
     const host = await cluster.newHost()
     cluster.note(`SIGSTOP to ${original.process.name}`)
     original.process.pause()
-    await cluster.untilServing(others)
+    await cluster.untilServing(this.#except(original))
     const directory = cluster.newPath()
     copyDirectory(original.directory, directory)
-    const copy = cluster.startNew(
-      flagsOf(style, host, cluster.addresses.with(member, host.address)),
-      directory,
-    )
-    for (const { process } of [original, copy]) process.mayExit = true
+    const flags = flagsOf(style, host, cluster.addresses.with(member, host.address))
+    const copy = cluster.startNew(flags, directory)
+    copy.process.mayExit = true
     await cluster.until(
       'the copy has started',
       async () => copy.process.ownExit ?? copy.process.calls,
     )
-    const serves = async (twin: Member) => {
-      const result = await succeedsSoon(() => cluster.serve(twin))
-      cluster.note(`${twin.process.name} ${result ? 'serves' : 'does not serve'}`)
-      return result
-    }
-    await serves(copy)
+    if (await succeedsSoon(() => cluster.serve(copy))) throw new Violation('the copy serves')
     cluster.note(`SIGCONT to ${original.process.name}`)
     original.process.resume()
-    await cluster.untilServing(others)
-    const [originalServes, copyServes] = await Promise.all([serves(original), serves(copy)])
-    const [kept, dropped] = copyServes && !originalServes ? [copy, original] : [original, copy]
-    await cluster.stop(dropped, 'SIGKILL')
-    cluster.members[member] = kept
-    await this.#keepTwin(kept)
-    if (kept === copy) await this.#rollOut(others, { style, order: 'same', pace: 'in turn' })
-  }
-
-  /** The directory that is kept may lack what the other has acknowledged. The manual says to start it again if it exits. */
-  async #keepTwin(kept: Member): Promise<void> {
-    const cluster = this.#cluster
-    await cluster.until(`${kept.process.name} serves`, async () => {
-      if (kept.process.ownExit === 2) cluster.startAgain(kept)
-      await cluster.serve(kept)
+    await cluster.untilServing()
+    await cluster.until('the copy exits with code 2', async () => {
+      const { name, ownExit } = copy.process
+      if (ownExit !== 2)
+        throw new Error(`${name} ${ownExit === undefined ? 'runs' : `exited with ${ownExit}`}`)
     })
-    kept.process.mayExit = false
   }
 
   #startCluster(hosts: readonly Host[], directories: readonly string[], style: Style): void {
@@ -336,6 +314,12 @@ export class Operator {
       )
       if (!isDone) await calls.move(id, address)
     })
+  }
+
+  /** The number in each member's name, by member id. */
+  async #nodeNumbers(): Promise<Map<string | undefined, number>> {
+    const listed = await this.#ask('the members are listed', (calls) => calls.members())
+    return new Map(listed.map(({ id, name }) => [id, Number(name.replace('node-', ''))]))
   }
 
   /** Repeats a request to one of the running members until it succeeds. */

@@ -39,7 +39,7 @@ export type Step =
     }
   | {
       readonly kind: 'move all'
-      /** With `rotated`, each member gets the address of the next one. */
+      /** With `rotated`, each member gets the address of the next one, if the manual allows that. */
       readonly to: 'new' | 'rotated'
       readonly style: Style
       readonly order: Order

@@ -56,7 +56,7 @@ export interface Subject {
   installKeys?(directories: readonly string[]): void
 }
 
-export const requestTimeoutMs = 2_000
+export const requestTimeoutMs = 3_000
 
 /** Short timeouts, since the steps mostly wait for elections. */
 export function parametersOf({ protocol, hasFrequentSnapshots }: Setup): {
@@ -64,8 +64,8 @@ export function parametersOf({ protocol, hasFrequentSnapshots }: Setup): {
 } {
   if (protocol === 'raft') {
     const snapshots = hasFrequentSnapshots && { snapshotEntries: 25, trailingEntries: 5 }
-    return { electionTimeoutMs: 400, electionSpreadMs: 300, heartbeatMs: 80, ...snapshots }
+    return { electionTimeoutMs: 500, electionSpreadMs: 300, heartbeatMs: 100, ...snapshots }
   }
   const snapshots = hasFrequentSnapshots && { snapshotSlots: 25, trailingSlots: 5 }
-  return { leaderTimeoutMs: 400, leaderSpreadMs: 300, heartbeatMs: 80, ...snapshots }
+  return { leaderTimeoutMs: 500, leaderSpreadMs: 300, heartbeatMs: 100, ...snapshots }
 }

@@ -1,0 +1,47 @@
+// The short form of `npm run runbook-sequences`: see README.md.
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { hasCommit } from '@quorate/cluster/testing/earlier-release'
+import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { type Build, bundleCommit, checkoutBuild } from './testing/builds.ts'
+import { judge } from './testing/judge.ts'
+import { fixedSequences } from './testing/sequences.ts'
+
+vi.setConfig({ maxConcurrency: 3 })
+
+const options = { build: checkoutBuild, timeoutMs: 120_000 }
+
+/** These seeds add replicas that are restored, `--keys`, and Multi-Paxos with a copied directory. */
+const seeds = ['28', '36', '66']
+
+test.concurrent.for([...Object.keys(fixedSequences), ...seeds])(
+  'the cluster is healthy after the sequence %s',
+  async (name) => {
+    expect((await judge(name, options))?.report).toBeUndefined()
+  },
+)
+
+const commit = 'f4c2959b'
+
+describe.runIf(hasCommit(commit))('with Quorate 0.7.0 (needs the git history)', () => {
+  let release: Build
+
+  beforeAll(() => {
+    const folder = mkdtempSync(join(tmpdir(), 'quorate-release-'))
+    release = bundleCommit(commit, folder)
+    return () => rmSync(folder, { recursive: true })
+  })
+
+  test.concurrent('a member of that release exits when the current list is rolled out', async () => {
+    const failure = await judge('store-current-list', { ...options, build: release })
+    if (failure) rmSync(failure.folder, { recursive: true })
+    expect(failure?.summary).toMatch(/^step 2, roll out .* exited with 2$/)
+    expect(failure?.report).toContain('give each node a data directory of its own')
+  })
+
+  test.concurrent('the same roll-out succeeds if it also upgrades the members', async () => {
+    const mixed = { ...options, initialBuild: release, buildFlags: ['--upgrade-from', commit] }
+    expect((await judge('store-current-list', mixed))?.report).toBeUndefined()
+  })
+})
