@@ -23,7 +23,7 @@ import {
 import { canChangeMembers, haveMembersChanged, nameOf } from './member-table.ts'
 import { checkNotOldCopy } from './old-copy.ts'
 import { checkOwnAddress } from './own-address.ts'
-import { howToJoin, howToRejoin, howToRestoreAll } from './remedies.ts'
+import { howToGrowFromOne, howToJoin, howToRejoin, howToRestoreAll } from './remedies.ts'
 import { checkBeforeStart } from './sole-member.ts'
 
 /**
@@ -187,7 +187,7 @@ function restoredSizeError(
     : `--nodes lists ${addresses.length}`
   const remedy =
     nodes === 1
-      ? 'start it with only its own address in --nodes and without --join, and then the others with empty directories and --join'
+      ? howToGrowFromOne
       : `start it with --id ${self} and all ${nodes} addresses in --nodes`
   return new NotAMemberError(
     `${directory} was restored or recovered as a new cluster of ${nodes}, but ${given}: ${remedy}. If the old cluster still runs, start this node with an empty directory and --join instead`,
@@ -265,8 +265,12 @@ function checkFlags(identity: MemberIdentity, options: NodeOptions): void {
   if (isSeeded(identity) || (isFirstMeeting && !options.join?.knowsNoPeers))
     check('--id', 'node', self, options.self)
   if (table.version === 0 && hasWrongSize(initialCluster, options)) {
+    const remedy =
+      initialCluster.nodes === 1 && canChangeMembers(options)
+        ? howToGrowFromOne
+        : `list its ${initialCluster.nodes} members${canChangeMembers(options) ? ', and start further nodes with --join' : ''}. If the other nodes are lost for good, run 'quorate recover ${options.directory}'`
     throw new NotAMemberError(
-      `${options.directory} belongs to a cluster of ${initialCluster.nodes}, but --nodes lists ${options.addresses.length}: keep the list, and start further nodes with --join. If the other nodes are lost for good, run 'quorate recover ${options.directory}'`,
+      `${options.directory} belongs to a cluster of ${initialCluster.nodes}, but --nodes lists ${options.addresses.length}: ${remedy}`,
     )
   }
 }

@@ -181,19 +181,19 @@ type Row = readonly [string | RegExp, string | RegExp, string | RegExp]
 
 const member = '2 peers'
 const lostData = /has lost its data.* with an empty one and ('join: true'|--join|--initial)/
-const restoredAlone = /restored or recovered as a new cluster of 1, .* only its own address/
+const startAlone = /cluster of 1, but .* only its own address in .*, with (--id 0|'self: 0')/
 const twoClusters = /there would be two clusters.* start this node with an empty directory/
-const keepList = /belongs to a cluster of \d, but .* keep the list/
+const listAll = /belongs to a cluster of 3, but .* list its 3 members/
 const otherNumber = /belongs to node 2, but .* says 0: give each node a data directory/
 const otherAddress = /belongs to node 1, but .* is the address of node 2.* its own directory/
 
 /** What machine 2 does while machines 0 and 1 run the cluster. */
 function tableOf(program: Program) {
   const table = {
-    own: [keepList, member, member],
-    copied: [keepList, otherAddress, otherAddress],
-    restored: ['alone', restoredAlone, restoredAlone],
-    'ran alone': ['alone', keepList, twoClusters],
+    own: [listAll, member, member],
+    copied: [listAll, otherAddress, otherAddress],
+    restored: ['alone', startAlone, startAlone],
+    'ran alone': ['alone', startAlone, twoClusters],
     empty: [lostData, lostData, member],
     joined: [member, member, member],
     'never connected': [otherNumber, lostData, member],
@@ -201,7 +201,7 @@ function tableOf(program: Program) {
   const differences: Record<Program, Partial<Record<keyof typeof table, Row>>> = {
     createReplica: {},
     'quorate node --nodes': {},
-    'quorate node --listen': { restored: ['alone', restoredAlone, twoClusters] },
+    'quorate node --listen': { restored: ['alone', startAlone, twoClusters] },
     'quorate etcd': {
       own: [member, member, member],
       copied: [otherAddress, otherAddress, otherAddress],
@@ -271,6 +271,10 @@ describe('a cluster of one whose options name other machines', () => {
     for (const node of restarted) await node.expectOutcome(member)
 
     await restarted[1]?.stop()
+    // The restored replica is node 0, but second in the list.
+    const listed = await start(1, 'list')
+    await listed.expectOutcome(member)
+    await listed.stop()
     copy('old copy', 1)
     expect((await start(1, 'join')).outcome()).toMatch(twoClusters)
     await (await start(1, 'alone', { parameters })).expectOutcome(lostData)

@@ -18,6 +18,9 @@ export function howToRejoin({ etcd }: Flags): string {
     : '--join HOST:PORT of a running peer'
 }
 
+export const howToGrowFromOne =
+  'start it with only its own address in --nodes, with --id 0 and without --join, and then the others with empty directories and --join'
+
 /** How to replace a node if the members are fixed. The restore would lose any write that follows the backup. */
 export const howToRestoreAll =
   "stop the clients, run 'quorate backup' on the other nodes, and restore every node from that file"

@@ -141,6 +141,7 @@ export function inOptionNames(text: string): string {
   return text
     .replace(howToRejoin({}), '--join')
     .replace(/(, or )?--initial-cluster-state existing/, '')
+    .replace(/--id (\d+)/, "'self: $1'")
     .replaceAll(/(?<= )--(join|id|nodes)\b/g, (_, flag) => `'${names[flag]}'`)
     .replace(/--param (\w+)=(\d+)/, "'parameters: { $1: $2 }'")
     .replace(/(run )?'quorate recover[^']*'/, 'call recoverReplica')
