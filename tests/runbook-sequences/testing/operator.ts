@@ -52,8 +52,6 @@ export class Operator {
   async perform(step: Step): Promise<void> {
     await this.#dispatch(step)
     await this.#cluster.untilHealthy()
-    // A person takes a moment before the next step, in which the leader can commit new addresses.
-    if (canChangeMembers(this.#setup)) await succeedsSoon(() => this.#cluster.compareAddresses())
   }
 
   #dispatch(step: Step): Promise<void> {
@@ -130,18 +128,15 @@ export class Operator {
   }
 
   async #moveAll({ to, style, order }: StepOf<'move all'>): Promise<void> {
-    // A member may take another member's address only if its `--id` is its node number.
-    const numbers = await this.#nodeNumbers()
     const { members } = this.#cluster
-    const rotates = to === 'rotated' && members.every(({ id }, index) => numbers.get(id) === index)
-    const hosts = rotates
-      ? members.map((_, index) => this.#member((index + 1) % members.length).flags.host)
-      : await this.#newHosts(members.length)
+    const hosts =
+      to === 'rotated'
+        ? members.map((_, index) => this.#member((index + 1) % members.length).flags.host)
+        : await this.#newHosts(members.length)
     const addresses = hosts.map(({ address }) => address)
-    const nextList = this.#lists(addresses, rotates ? 'same' : order)
-    const usedStyle = rotates && style === 'listen and join' ? 'list and join' : style
+    const nextList = this.#lists(addresses, order)
     await this.#restart(members, 'at once', (member) =>
-      flagsOf(usedStyle, hosts[members.indexOf(member)] as Host, nextList()),
+      flagsOf(style, hosts[members.indexOf(member)] as Host, nextList()),
     )
   }
 

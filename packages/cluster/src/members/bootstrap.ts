@@ -20,7 +20,7 @@ import {
   readIdentity,
   withNewDirectory,
 } from './member-identity.ts'
-import { canChangeMembers, haveMembersChanged, nameOf } from './member-table.ts'
+import { activeEntries, canChangeMembers, nameOf } from './member-table.ts'
 import { checkNotOldCopy } from './old-copy.ts'
 import { checkOwnAddress } from './own-address.ts'
 import { howToGrowFromOne, howToJoin, howToRejoin, howToRestoreAll } from './remedies.ts'
@@ -83,19 +83,10 @@ function resumedIdentity(saved: MemberIdentity, options: NodeOptions): MemberIde
   if (table.version === 0 && initialCluster.nodes === 1) return withAddresses([own])
   const isFirstList = isSeeded(identity) || isUnsettled
   if (isFirstList && addresses.length === initialCluster.nodes) return withAddresses(addresses)
-  if (!isMoveOfAll(identity, options)) checkOwnAddress(identity, own, options)
+  // A member may listen at another member's old address, since the two may have swapped machines.
+  if (!activeEntries(table).some(({ node }) => node === identity.self))
+    checkOwnAddress(identity, own, options)
   return identity
-}
-
-/**
- * Whether a node may listen where the table has another member, as it does when all ports shift by one. Only its `--id`
- * can tell that from a start on the wrong directory.
- */
-function isMoveOfAll(identity: MemberIdentity, { addresses, self, join }: NodeOptions): boolean {
-  if (join?.knowsNoPeers || self !== identity.self) return false
-  const isRecorded = (given: Address) =>
-    identity.table.entries.some(({ address }) => address === addressText(given))
-  return !haveMembersChanged(identity) || !addresses.every(isRecorded)
 }
 
 /**

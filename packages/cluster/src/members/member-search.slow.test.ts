@@ -57,6 +57,13 @@ describe.for(['raft', 'multi-paxos'] as const)('on %s', (protocol) => {
     await recorded([1, 2, 3])
   })
 
+  test('the members swap their machines, and each machine keeps its flags', async () => {
+    const { nodes, listing, recorded } = await stopped(protocol)
+    for (const member of [0, 1, 2]) await nodes.start(member, listing((member + 1) % 3, [0, 1, 2]))
+    await nodes.agree()
+    await recorded([1, 2, 0])
+  })
+
   test('a copy is refused while its original runs, even if the peers list its address', async () => {
     const { nodes, listing, recorded, copy } = await stopped(protocol)
     copy(2, 3)
@@ -81,6 +88,23 @@ describe.for(['raft', 'multi-paxos'] as const)('on %s', (protocol) => {
     expect([nodes.valueAt(0, 'b0'), other.valueAt(0, 'a0')]).toEqual([undefined, undefined])
     expect([...nodes.failures, ...other.failures]).toEqual([])
   })
+})
+
+test('a copy at the address of another member gets nothing while its original is down', async () => {
+  const { nodes, copy } = await stopped()
+  copy(1, 2)
+  await nodes.start(0)
+  await nodes.start(2)
+  await until(() => nodes.peerWarnings.length > 0)
+  expect(nodes.peerWarnings.join()).toContain(
+    'belongs to node 1, and this was the address of node 2',
+  )
+  expect(nodes.at(0).transport.connected()).toEqual([])
+  await nodes.start(1)
+  expect(await nodes.failureOf(2)).toContain(
+    "a copy of another member's directory cannot replace it",
+  )
+  await nodes.agree()
 })
 
 test('a member that joins through one follower finds a leader that has moved', async () => {

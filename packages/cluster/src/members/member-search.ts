@@ -11,7 +11,7 @@ import { DecodeError, decode, type NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText, parseAddress } from '../network/address.ts'
 import type { Transport } from '../network/transport.ts'
-import { memberAddress } from './member-table.ts'
+import { memberAddress, otherMemberAt } from './member-table.ts'
 
 const checkMs = 100
 const retryMs = 1_000
@@ -178,14 +178,27 @@ export class MemberSearch {
   }
 
   async #found({ node, address: recorded }: MemberEntry, address: string): Promise<void> {
+    const atRecorded = address === recorded ? 'member' : await this.occupantOf(recorded, node)
     // If the member answers at both addresses, the other one is another name for it, or has a copy of its directory.
-    const hasMoved = address !== recorded && (await this.occupantOf(recorded, node)) !== 'member'
+    const hasMoved = atRecorded !== 'member'
+    if (atRecorded === 'nobody' && this.#mayBeMisplaced(node, address)) return
     const isOutdated =
       this.#recorded.get(node) !== recorded || this.#parts.transport.connected().includes(node)
     if (isOutdated || this.#timer === undefined) return
     if (hasMoved) this.#sightings.set(node, { address, isConfirmed: false })
     else this.#sightings.delete(node)
     this.#parts.changed()
+  }
+
+  /**
+   * A node at the address of another member that is down was probably started with a copy of the wrong directory. It has
+   * moved only if that member runs elsewhere, or if another node has taken its own old address.
+   */
+  #mayBeMisplaced(node: NodeId, address: string): boolean {
+    const { self, table } = this.#parts.identity()
+    const owner = otherMemberAt(table, address, node)?.node
+    if (owner === undefined || owner === self) return false
+    return !(this.#sightings.has(owner) || this.#parts.transport.isDialledBy(owner))
   }
 }
 

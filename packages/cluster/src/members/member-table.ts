@@ -38,6 +38,15 @@ export function activeEntries({ entries }: MemberTable): MemberEntry[] {
   return entries.filter(({ role }) => role !== 'leaving')
 }
 
+/** The member other than `node` that has this address, if any. */
+export function otherMemberAt(
+  table: MemberTable,
+  address: string,
+  node: NodeId,
+): MemberEntry | undefined {
+  return activeEntries(table).find((entry) => entry.address === address && entry.node !== node)
+}
+
 /** @throws MembershipError unless the text is a peer URL or `HOST:PORT` */
 export function memberAddress(url: string): Address {
   const address = parseAddress(url)
@@ -84,10 +93,8 @@ export function withMoves(
     address: moves.get(entry.node) ?? entry.address,
   }))
   const moved = { ...table, entries }
-  const active = activeEntries(moved)
-  const blocked = active.find(
-    ({ node, address }) =>
-      moves.has(node) && active.some((other) => other.node !== node && other.address === address),
+  const blocked = entries.find(
+    ({ node, address }) => moves.has(node) && otherMemberAt(moved, address, node),
   )
   if (blocked)
     return withMoves(table, new Map([...moves].filter(([node]) => node !== blocked.node)))

@@ -11,7 +11,7 @@ import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { listeningAddress, type MemberSearch } from './member-search.ts'
-import { activeEntries } from './member-table.ts'
+import { activeEntries, memberAddress, otherMemberAt } from './member-table.ts'
 import { howToRejoin } from './remedies.ts'
 import { isSoleMember } from './sole-member.ts'
 
@@ -28,8 +28,8 @@ export function checkOwnAddress(
   address: Address,
   options: Pick<NodeOptions, 'directory'> & { readonly etcd?: unknown },
 ): void {
-  const owner = activeEntries(table).find((entry) => entry.address === addressText(address))
-  if (owner === undefined || owner.node === self) return
+  const owner = otherMemberAt(table, addressText(address), self)
+  if (owner === undefined) return
   if (!activeEntries(table).some(({ node }) => node === self))
     throw new NotAMemberError(
       `${options.directory} belongs to node ${self}, which is no longer a member, and ${owner.address} is now the address of node ${owner.node}. Start this node with the current directory of node ${owner.node}, or with an empty one and ${howToRejoin(options)}`,
@@ -84,10 +84,11 @@ export class OwnAddressCheck {
       const occupant = await search.occupantOf(address, identity.self)
       if (occupant === 'this process') this.#aliases.add(address)
       // A copy of a sole member has no peer that it could mislead.
-      if (occupant === 'member' && !isSoleMember(identity))
-        throw new NotAMemberError(
-          `${options.directory} belongs to node ${identity.self}, which already runs at ${address}. To add a member, start this node with an empty directory and ${howToRejoin(options)}`,
-        )
+      if (occupant !== 'member' || isSoleMember(identity)) continue
+      checkOwnAddress(identity, memberAddress(this.#listening), options)
+      throw new NotAMemberError(
+        `${options.directory} belongs to node ${identity.self}, which already runs at ${address}. To add a member, start this node with an empty directory and ${howToRejoin(options)}`,
+      )
     }
   }
 
@@ -159,8 +160,13 @@ export class OwnAddressCheck {
     if (performance.now() - (this.#unheardSinceMs ?? Number.POSITIVE_INFINITY) < graceMs) return
     this.#reported.add(expected)
     const inFlags = options.etcd ? '' : 'restart its peers with the new address in --nodes, or '
+    const { self, table } = this.#parts.identity()
+    const owner = otherMemberAt(table, this.#listening, self)
+    const remedy = owner
+      ? `${options.directory} belongs to node ${self}, and this was the address of node ${owner.node}. If both have moved, start node ${owner.node} too. Otherwise start this node with the directory of node ${owner.node}, or with an empty one and ${howToRejoin(options)}`
+      : `If it has moved, ${inFlags}run 'etcdctl member update'`
     warn(
-      `this node listens at ${this.#listening}, but its peers dial it at ${expected}, so it receives nothing. If it has moved, ${inFlags}run 'etcdctl member update'`,
+      `this node listens at ${this.#listening}, but its peers dial it at ${expected}, so it receives nothing. ${remedy}`,
     )
   }
 }
