@@ -4,7 +4,7 @@ import { methodAt, type NodeApi } from '../optional-service.ts'
 import { gatewayRoutes } from './gateway-routes.ts'
 import { gatewayStatusOf, type HttpCall, HttpError } from './http-call.ts'
 import { fromJson, jsonPieces, maxConvertedBytes } from './json-mapping.ts'
-import { inLargeChunks, inOneChunk } from './response-body.ts'
+import { inLargeChunks } from './response-body.ts'
 
 /** etcd's JSON gateway: every method as `POST /v3/...`. */
 export async function serveGateway(call: HttpCall, service: NodeApi): Promise<void> {
@@ -31,7 +31,10 @@ function* lineOf(start: string, pieces: Iterable<string>, end: string): Generato
   yield `${end}\n`
 }
 
-/** The request body is a sequence of JSON objects. The response has one object per line, and one line per HTTP chunk. */
+/**
+ * The request body is a sequence of JSON objects. The response has one object per line, and one line per HTTP chunk,
+ * because some clients of etcd parse each chunk as a JSON document.
+ */
 async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> {
   const write = (content: object) =>
     call.write('application/json', [`${JSON.stringify(content)}\n`])
@@ -45,7 +48,7 @@ async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> 
     send: (response) =>
       call.write(
         'application/json',
-        inOneChunk(lineOf('{"result":', jsonPieces(method.response, response), '}')),
+        [() => lineOf('{"result":', jsonPieces(method.response, response), '}')],
         response.length,
       ),
     end,

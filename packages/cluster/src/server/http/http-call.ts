@@ -13,7 +13,7 @@ import {
   type StreamMethod,
 } from '../../wire/method.ts'
 import { PartialRequest, type ReceiveBudget } from '../receive-budget.ts'
-import { type Chunks, ResponseBody } from './response-body.ts'
+import { type Chunk, ResponseBody } from './response-body.ts'
 
 /** The HTTP status for each gRPC status code, as in etcd's gateway. */
 const statuses = [
@@ -161,7 +161,7 @@ export class HttpCall implements Caller {
    * Appends to a streaming response.
    * @param heldBytes the size of the message from which the chunks are made
    */
-  write(type: string, chunks: Chunks, heldBytes = 0): void {
+  write(type: string, chunks: Iterable<Chunk>, heldBytes = 0): void {
     if (!this.response.headersSent)
       this.response.writeHead(200, { ...safeHeaders, 'content-type': type })
     this.#streamingBody().write(chunks, heldBytes)

@@ -1,7 +1,9 @@
+import { ServerResponse } from 'node:http'
 import { connect } from 'node:net'
-import { expect, onTestFinished, test } from 'vitest'
+import { text as readText } from 'node:stream/consumers'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { eventually } from '../../etcd/testing/eventually.ts'
-import { base64, http, type Json } from '../../etcd/testing/http-client.ts'
+import { base64, follow, http, type Json } from '../../etcd/testing/http-client.ts'
 import { startService } from '../../etcd/testing/service-cluster.ts'
 
 /** Sends a request on a raw socket, since an HTTP client hides the chunks. @returns the whole chunks so far */
@@ -45,4 +47,39 @@ test('each HTTP chunk of a stream has one whole message, however small or large'
       [1, 2, 3, 4].map((id) => [`id: ${id}`]),
     )
   })
+})
+
+test('a large message is one HTTP chunk, but is never in memory as a whole text', async () => {
+  const { url, port, service } = await startService()
+  const { store } = service()
+  await eventually(() => expect(store.isUpgraded).toBe(true))
+  // These keys get the revision of the next put.
+  for (let key = 0; key < 30; key += 1) store.write(`k${key}`, 'x'.repeat(100_000))
+  await http('PUT', `${url}/kv/other`, 'value')
+  const write = vi.spyOn(ServerResponse.prototype, 'write')
+  onTestFinished(() => write.mockRestore())
+  const request = {
+    create_request: { key: base64('k'), range_end: base64('l'), start_revision: 2 },
+  }
+  const watch = chunksOf(port, 'POST /v3/watch', JSON.stringify(request))
+  await eventually(() => expect(results(watch())[1].events).toHaveLength(30))
+  expect(Math.max(...write.mock.calls.map(([text]) => text.length))).toBeLessThan(1_000_000)
+})
+
+test('the size of a chunk counts bytes, not characters', async () => {
+  const { url } = await startService()
+  await http('PUT', `${url}/kv/a`, 'é€')
+  await http('PUT', `${url}/kv/a`, '€'.repeat(400_000))
+  await http('PUT', `${url}/kv/a`, 'last')
+  const text = await follow(`${url}/kv/a?watch&from=2`)
+  await eventually(() => expect(text()).toMatch(/"é€".*"€{400000}".*"last"/s))
+})
+
+test('a client of HTTP/1.0 gets a stream without chunks', async () => {
+  const socket = connect((await startService()).port, '127.0.0.1')
+  socket.write(
+    'POST /v3/lease/keepalive HTTP/1.0\r\nhost: localhost\r\ncontent-length: 8\r\n\r\n{"ID":1}',
+  )
+  const [, body = ''] = (await readText(socket)).split('\r\n\r\n')
+  expect(JSON.parse(body).result.ID).toBe('1')
 })

@@ -2,9 +2,14 @@ import type { ServerResponse } from 'node:http'
 
 /** The text that is produced in one turn of the event loop. */
 const charactersPerTurn = 256 << 10
+/** The text of a longer chunk is not kept in memory. It is produced twice, first only to find its length. */
+const maxKeptBytes = 1 << 20
 
-/** The chunks of an HTTP body, made on demand. `undefined` ends the work of this turn of the event loop. */
-export type Chunks = Iterable<string | Buffer | undefined>
+/** One chunk of an HTTP body: its text, or a function that returns the same pieces of text at every call. */
+export type Chunk = string | (() => Iterable<string>)
+
+/** Text that is produced on demand. `undefined` ends the work of this turn of the event loop. */
+type Pieces = Generator<string | undefined, void>
 
 /** Divides a text that the client reads to its end before it parses it. */
 export function* inLargeChunks(pieces: Iterable<string>): Generator<string, void> {
@@ -19,28 +24,43 @@ export function* inLargeChunks(pieces: Iterable<string>): Generator<string, void
   yield text
 }
 
-/** One message of a stream. It is not divided, because some clients of etcd parse each chunk as a JSON document. */
-export function* inOneChunk(pieces: Iterable<string>): Chunks {
-  const earlier: Buffer[] = []
-  let last: string | undefined
-  for (const text of inLargeChunks(pieces)) {
-    if (last !== undefined) {
-      earlier.push(Buffer.from(last))
-      yield undefined
-    }
-    last = text
-  }
-  yield earlier.length === 0 ? last : Buffer.concat([...earlier.splice(0), Buffer.from(last ?? '')])
+function* unframed(chunks: Iterable<Chunk>): Pieces {
+  for (const chunk of chunks) yield* typeof chunk === 'string' ? [chunk] : chunk()
 }
 
-/** Writes the body of a response from lazy sequences of chunks, as fast as the client reads it. */
+/** The chunked transfer coding of RFC 9112, without the empty chunk that ends the body. */
+function* framed(chunks: Iterable<Chunk>): Pieces {
+  for (const chunk of chunks) yield* framedChunk(typeof chunk === 'string' ? () => [chunk] : chunk)
+}
+
+function* framedChunk(pieces: () => Iterable<string>): Pieces {
+  let bytes = 0
+  let kept = ''
+  for (const text of inLargeChunks(pieces())) {
+    if (bytes > 0) yield undefined
+    bytes += Buffer.byteLength(text)
+    kept = bytes > maxKeptBytes ? '' : kept + text
+  }
+  if (bytes === 0) return
+  const sizeLine = `${bytes.toString(16)}\r\n`
+  if (bytes <= maxKeptBytes) return yield `${sizeLine}${kept}\r\n`
+  yield sizeLine
+  yield* pieces()
+  yield '\r\n'
+}
+
+/**
+ * Writes the body of a response from lazy sequences of chunks, as fast as the client reads it.
+ *
+ * It frames the chunks itself. Node.js would make a chunk of each write, and merge those of one tick. So a large chunk
+ * would have to be in memory at once, and the scheduler would take its reader for one that has stopped.
+ */
 export class ResponseBody {
   readonly #response: ServerResponse
-  readonly #queue: {
-    readonly chunks: Iterator<string | Buffer | undefined>
-    readonly heldBytes: number
-  }[] = []
+  readonly #queue: { readonly pieces: Pieces; readonly heldBytes: number }[] = []
   readonly #drainListeners: (() => void)[] = []
+  /** False for a client of HTTP/1.0, which has no chunks. */
+  #isChunked = false
   #isEnding = false
 
   constructor(response: ServerResponse) {
@@ -61,15 +81,19 @@ export class ResponseBody {
     this.#drainListeners.push(listener)
   }
 
-  write(chunks: Chunks, heldBytes: number): void {
+  /** Call it after `writeHead`, in which Node.js chooses the transfer coding. */
+  write(chunks: Iterable<Chunk>, heldBytes: number): void {
     if (this.#isEnding) return
-    if (this.#queue.push({ chunks: chunks[Symbol.iterator](), heldBytes }) === 1) this.#pump()
+    this.#isChunked ||= this.#response.chunkedEncoding
+    this.#response.chunkedEncoding = false
+    const pieces = this.#isChunked ? framed(chunks) : unframed(chunks)
+    if (this.#queue.push({ pieces, heldBytes }) === 1) this.#pump()
   }
 
   /** Ends the response after everything that was written. */
   end(): void {
     this.#isEnding = true
-    if (this.#queue.length === 0) this.#response.end()
+    if (this.#queue.length === 0) this.#finish()
   }
 
   #resume(): void {
@@ -80,30 +104,21 @@ export class ResponseBody {
   #pump(): void {
     const response = this.#response
     if (response.destroyed || response.writableEnded) return
-    let hasRoom = true
-    for (let length = 0; this.#queue[0] && length < charactersPerTurn; ) {
-      const { done, value: chunk } = this.#queue[0].chunks.next()
+    let text = ''
+    while (this.#queue[0] && text.length < charactersPerTurn) {
+      const { done, value } = this.#queue[0].pieces.next()
       if (done) this.#queue.shift()
-      else if (chunk === undefined) break
-      else {
-        hasRoom = this.#writeChunk(chunk)
-        length += chunk.length
-      }
+      else if (value === undefined) break
+      else text += value
     }
+    const hasRoom = text === '' || response.write(text)
     if (this.#queue.length > 0 && hasRoom) setImmediate(() => this.#resume())
-    else if (this.#queue.length === 0 && this.#isEnding) response.end()
+    else if (this.#queue.length === 0 && this.#isEnding) this.#finish()
   }
 
-  /**
-   * Node.js corks the response for the rest of the tick, and recent versions then merge its chunks. It does not if the
-   * socket is corked already, which still makes one system call of all chunks.
-   */
-  #writeChunk(chunk: string | Buffer): boolean {
-    const { socket } = this.#response
-    if (socket?.writableCorked === 0) {
-      socket.cork()
-      process.nextTick(() => socket.uncork())
-    }
-    return this.#response.write(chunk)
+  #finish(): void {
+    // Node.js then writes the empty chunk that ends the body.
+    if (this.#isChunked) this.#response.chunkedEncoding = true
+    this.#response.end()
   }
 }
