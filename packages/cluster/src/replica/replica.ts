@@ -70,14 +70,15 @@ export class Replica<
   /**
    * Returns a copy of what `select` picks from the state. The state reflects every command that any replica has
    * acknowledged. `select` cannot change the state.
-   * @param options with `stale`, the call reads this replica's own state at once. A stale read works without a
-   * majority, provided that the replica has caught up since it started.
+   * @param options with `stale`, the call reads this replica's own state, and asks no other replica. That state is at
+   * least as recent as any key or lock that this replica has returned. A stale read works without a majority, provided
+   * that the replica has caught up since it started.
    */
   async read<Result>(
     select: (state: Readonly<State>) => Result,
     options: ReaderOptions<PreviousState, Result> & { readonly stale?: boolean } = {},
   ): Promise<Result> {
-    await (options.stale ? this.#coordinator.permission('read') : this.catchUp('read'))
+    await (options.stale ? this.#coordinator.catchUpLocally('read') : this.catchUp('read'))
     return await this.#reads.select(select, options.previous)
   }
 
@@ -108,14 +109,17 @@ export class Replica<
     read: () => Promise<{ readonly value: Result } | undefined>,
     isEnded: () => boolean,
   ): AsyncGenerator<Result, void> {
-    const { changes, detector, machine } = this.#coordinator
+    const { changes, deferred, detector, machine } = this.#coordinator
     const isOver = () => this.#closing !== undefined || isEnded()
     let last: { readonly value: Result } | undefined
     let seen = ''
+    // The caller may have seen a key or a lock that has overtaken this entry.
+    let needed = deferred.latest
     while (!isOver()) {
       // Before the first command, the version changes with what the members have.
       const position = `${machine.commandsRun} ${machine.version.number}`
-      if (detector.objection !== undefined || position === seen) {
+      const isBehind = needed !== undefined && needed.result === undefined
+      if (isBehind || detector.objection !== undefined || position === seen) {
         await once(changes, 'change')
         continue
       }
@@ -125,6 +129,7 @@ export class Replica<
         if (selected === undefined) continue
         if (!(isOver() || isDeepStrictEqual(selected, last))) yield copyOf(selected.value)
         last = selected
+        needed = deferred.latest
       } catch (error) {
         // A read that waits for a preview is refused when the replica closes.
         if (!this.#closing) throw error

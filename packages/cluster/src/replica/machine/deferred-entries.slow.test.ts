@@ -1,6 +1,6 @@
 import { cpSync, readdirSync } from 'node:fs'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { UnknownOutcomeError } from '../../client/client-errors.ts'
+import { RefusedError, UnknownOutcomeError } from '../../client/client-errors.ts'
 import type { Lease } from '../../client/lease.ts'
 import type { EtcdService } from '../../etcd/etcd-service.ts'
 import { ClusterNode } from '../../node/cluster-node.ts'
@@ -90,7 +90,6 @@ describe('while a walk of the state is open', () => {
       await lease.revoke()
       const lock = await one.lock('job', { ttlSeconds: 30 })
       await lock.release()
-      expect(await one.read(itemsOf, { stale: true })).toEqual([])
     }
     expect(answered).toBe(0)
     for (const release of releases) release()
@@ -110,6 +109,43 @@ describe('while a walk of the state is open', () => {
     release()
     expect(await read).toContain(1)
     expect(await ownWrite).toEqual([1, 2])
+  })
+
+  test("a lock's next holder finds the last holder's command with a stale read and with observe", async () => {
+    const [leader, follower] = await (await prepare(3)).startThree({ parameters: steadyRaft })
+    if (!(leader && follower)) throw new Error('a replica is missing')
+    const earlier = follower.observe(itemsOf)
+    await earlier.next()
+    await follower.run.push(1)
+    const release = follower.hold()
+    expect(await follower.read(itemsOf, { stale: true })).toEqual([1])
+    const lock = await leader.lock('job', { ttlSeconds: 30 })
+    await leader.run.push(2)
+    await lock.release()
+    await follower.lock('job', { ttlSeconds: 30 })
+    const read = follower.read(itemsOf, { stale: true })
+    const values = [follower.observe(itemsOf).next(), earlier.next()]
+    await follower.put('key', 'value')
+    release()
+    expect(await read).toEqual([1, 2])
+    for (const next of values) expect((await next).value).toEqual([1, 2])
+  })
+
+  test('a stale read times out, and an observer ends with its signal or with the replica', async () => {
+    const one = await (await prepare(1)).start(0, { timeoutMs: 500 })
+    const release = one.hold()
+    one.run.push(1).catch(() => {})
+    await poll(() => one.deferred.isEmpty).toBe(false)
+    const controller = new AbortController()
+    const aborted = one.observe(itemsOf, { signal: controller.signal }).next()
+    const open = one.observe(itemsOf).next()
+    controller.abort()
+    await expect(one.read(itemsOf, { stale: true })).rejects.toThrow(RefusedError)
+    expect((await aborted).done).toBe(true)
+    const closed = one.close()
+    expect((await open).done).toBe(true)
+    release()
+    await closed
   })
 
   test('a retry runs once, and finds its result after the walk and after a snapshot', async () => {
@@ -199,10 +235,14 @@ describe('while a walk of the state is open', () => {
     const release = one.hold()
     one.proposer.write(encodeEntry({ name: 'absent', arguments: [] })).catch(() => {})
     await poll(() => one.deferred.isEmpty).toBe(false)
-    const calls = Promise.allSettled([one.run.push(1), one.read(itemsOf)])
+    const calls = Promise.allSettled([
+      one.run.push(1),
+      one.read(itemsOf),
+      one.read(itemsOf, { stale: true }),
+    ])
     await one.put('key', 'value')
     release()
-    expect((await calls).map(({ status }) => status)).toEqual(['rejected', 'rejected'])
+    expect((await calls).map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected'])
     expect(errors.map(String)).toEqual([expect.stringContaining("the command 'absent'")])
     expect(one.status().machine?.commandsRun).toBe(0)
   })

@@ -194,6 +194,28 @@ export class MachineCoordinator implements StoreCoordinator {
     throw await this.refusal(what, hasLeader || isDisputed() ? detector.objection : 'no leader')
   }
 
+  /**
+   * Like `permission`, but it first waits for the entries that are deferred now, since the caller may have seen a key or
+   * a lock that has overtaken them. A replica that closes still runs them.
+   */
+  catchUpLocally(what: string): Promise<void> | undefined {
+    const { latest } = this.deferred
+    return latest ? this.#awaitDeferred(latest, what) : this.permission(what)
+  }
+
+  async #awaitDeferred(latest: PendingResult, what: string): Promise<void> {
+    // `until` could miss the deadline, because a tick may wait for the same walk.
+    const settled = latest.settled(performance.now() + this.timeoutMs).catch(() => {})
+    // An entry that fails is never settled.
+    await Promise.race([settled, this.deferred.finished()])
+    if (latest.result === undefined)
+      throw await this.refusal(
+        what,
+        'earlier commands still wait while the state is saved, hashed or migrated. Raise timeoutMs, or keep the state smaller',
+      )
+    await this.permission(what)
+  }
+
   /** @returns false if the deadline passes first, or the replica closes */
   async until(holds: () => boolean, deadlineMs: number, event = 'change'): Promise<boolean> {
     while (!holds()) {
