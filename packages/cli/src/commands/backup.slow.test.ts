@@ -3,13 +3,14 @@ import { cpSync, readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { http, post } from '@quorate/cluster/etcd/testing/http-client'
 import { startService } from '@quorate/cluster/etcd/testing/service-cluster'
+import { readBackupHeader } from '@quorate/cluster/storage/backup-file'
 import { expect, test } from 'vitest'
 import { quorate, temporaryFolder } from '../testing/command.ts'
 
 /** Ignores the warnings on stderr. */
 const jsonOf = async (...words: string[]) => JSON.parse((await quorate(...words, '--json')).stdout)
 
-test('a backup replaces a later one only with a quorum, and then warns', async () => {
+test('a backup replaces a later one only with a quorum, and then keeps it', async () => {
   const folder = temporaryFolder()
   const [file, old] = [join(folder, 'backup'), join(folder, 'old')]
   const { url, port, directoryOf, start, stop } = await startService()
@@ -28,14 +29,21 @@ test('a backup replaces a later one only with a quorum, and then warns', async (
   })
   expect(readFileSync(file)).toEqual(good)
 
-  expect(await save((await startService()).port)).toMatchObject({
-    exitCode: 0,
-    stderr: expect.stringContaining('held a later revision, 4'),
-  })
+  const emptied = await quorate(
+    'backup',
+    file,
+    '--port',
+    `${(await startService()).port}`,
+    '--json',
+  )
+  const { keptFile, keptRevision } = JSON.parse(emptied.stdout)
+  expect(emptied).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(keptFile) })
+  expect([keptRevision, readFileSync(keptFile)]).toEqual([4, good])
 
   await save(port)
   truncateSync(file, good.length - 1)
   expect(await jsonOf('backup', file, '--from', old)).toMatchObject({ keys: 1, revision: 2 })
+  expect(readBackupHeader(readFileSync(file)).info.lastTerm).toBeGreaterThan(0)
 })
 
 test('restore and recover say what they hold, and that an alarm stays raised', async () => {

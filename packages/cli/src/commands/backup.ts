@@ -1,8 +1,5 @@
-import {
-  BackupWriteError,
-  laterRevisionAt,
-  writeBackupFile,
-} from '@quorate/cluster/recovery/backup-files'
+import { BackupWriteError, writeBackupFile } from '@quorate/cluster/recovery/backup-files'
+import { StaleBackupError } from '@quorate/cluster/recovery/backup-replacement'
 import { type BackupHead, BackupSummary } from '@quorate/cluster/storage/backup-summary'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { plainReason } from '@quorate/engines/input/text-file'
@@ -58,32 +55,26 @@ async function save(
   flags: BackupFlags,
 ): Promise<boolean> {
   let bytes = 0
-  let replacedRevision: number | undefined
   const summary = new BackupSummary()
   const size = () => `${bytes.toLocaleString('en-US')} bytes`
   async function* withSize(job: Job) {
     for await (const chunk of chunks) {
-      const hadHead = summary.head !== undefined
       summary.add(chunk)
-      if (!hadHead && summary.head) replacedRevision = await checkReplacement(path, summary.head)
       bytes += chunk.length
       job.progress(size)
       yield chunk
     }
   }
-  try {
-    await withProgress((job) => writeBackupFile(path, withSize(job)))
-  } catch (error) {
-    if (!(error instanceof BackupWriteError)) throw error
-    throw new UsageError(`cannot write '${path}': ${plainReason(error.cause)}`)
-  }
+  const { kept } = await withProgress((job) => writeBackupFile(path, withSize(job))).catch(
+    (error: unknown) => {
+      if (error instanceof StaleBackupError) throw new UsageError(error.message)
+      if (!(error instanceof BackupWriteError)) throw error
+      throw new UsageError(`cannot write '${path}': ${plainReason(error.cause)}`)
+    },
+  )
   const { keys } = summary
   const { isLocal, revision } = summary.head as BackupHead
-  if (replacedRevision !== undefined) {
-    process.stderr.write(
-      `quorate: warning: ${path} held a later revision, ${formatInteger(replacedRevision)}: unless the cluster was restored or created anew, it has lost writes\n`,
-    )
-  }
+  if (kept) process.stderr.write(`quorate: warning: ${kept.warning}\n`)
   if (isLocal) {
     process.stderr.write(
       "quorate: this is one node's copy, which no quorum has confirmed: it may lack the latest writes\n",
@@ -91,21 +82,16 @@ async function save(
   }
   print(
     flags,
-    { file: path, bytes, isLocal, keys, revision, replacedRevision },
+    {
+      file: path,
+      bytes,
+      isLocal,
+      keys,
+      revision,
+      keptFile: kept?.file,
+      keptRevision: kept?.revision,
+    },
     `saved ${size()} in ${path}: ${pluralize(keys, 'key')}, up to revision ${formatInteger(revision)}`,
   )
   return true
-}
-
-/**
- * Only a backup that a quorum has confirmed may replace a later one, as it must after a restore.
- * @returns the revision of that later backup
- * @throws UsageError
- */
-async function checkReplacement(path: string, head: BackupHead): Promise<number | undefined> {
-  const later = await laterRevisionAt(path, head)
-  if (later === undefined || !head.isLocal) return later
-  throw new UsageError(
-    `${path} was kept, because it goes up to revision ${formatInteger(later)}, and this copy without a quorum only to ${formatInteger(head.revision)}: to save the copy too, name another file`,
-  )
 }

@@ -1,28 +1,36 @@
 import { createReadStream, statSync } from 'node:fs'
 import { BadRequestError } from '../client/client-errors.ts'
-import { BackupWriteError, readBackupFile, writeBackupFile } from '../recovery/backup-files.ts'
+import {
+  BackupWriteError,
+  readBackupFile,
+  type WrittenBackup,
+  writeBackupFile,
+} from '../recovery/backup-files.ts'
+import { fileVersion } from '../recovery/backup-replacement.ts'
 import { BackupFormatError, backupFile, type InitialFields } from '../storage/backup-file.ts'
 
 const readBytes = 4 << 20
 
 /**
  * Creates or replaces a backup atomically, without blocking the node.
- * @returns its length
- * @throws BadRequestError
+ * @param capture is called once the file at `path` has been noted, so that a concurrent backup can be recognised
+ * @throws BadRequestError, or the error of `capture`
  */
 export async function writeBackup(
   path: string,
-  snapshot: Iterable<Uint8Array>,
   initialFields: InitialFields,
-): Promise<number> {
+  capture: () => Promise<{ readonly revision: number; readonly snapshot: Iterable<Uint8Array> }>,
+): Promise<WrittenBackup & { readonly revision: number }> {
   try {
     if (statSync(path, { throwIfNoEntry: false })?.isFile() === false)
       throw new BadRequestError(`cannot write the backup ${path}: it is not a regular file`)
+    const versionAtStart = fileVersion(path)
+    const { revision, snapshot } = await capture()
     const chunks = backupFile(
       { cluster: '', isLocal: false, isReplica: true, initialFields },
       snapshot,
     )
-    return await writeBackupFile(path, chunks)
+    return { revision, ...(await writeBackupFile(path, chunks, versionAtStart)) }
   } catch (error) {
     const cause = error instanceof BackupWriteError ? error.cause : error
     throw fileError(`cannot write the backup ${path}`, cause)

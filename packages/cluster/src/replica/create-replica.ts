@@ -87,7 +87,8 @@ export async function createReplica<
   })
   for (const message of machine ? warningsAbout(machine) : [])
     report({ kind: 'machine', level: 'warning', message })
-  const replica = new Replica<State, UserCommands, PreviousState>({ node, channel }, coordinator)
+  const parts = { node, channel, report }
+  const replica = new Replica<State, UserCommands, PreviousState>(parts, coordinator)
   failure.replica = replica
   return replica
 }

@@ -114,6 +114,27 @@ test('a backup has every acknowledged write, and is verified before it is restor
   expect(await restored.run.add(1)).toBe(8)
   expect(await restored.get('c')).toBe(large)
   expect(restored.status().revision).toBeGreaterThan(revision + 1e9)
+
+  await restored.backup(from)
+  expect(readdirSync(backups)).toEqual(['backup', 'damaged'])
+})
+
+test('a backup with fewer commands keeps the earlier file, and warns once', async () => {
+  const { at, start } = await prepare(2)
+  const alone = (index: number) => start(index, { members: [at(index)], self: 0 })
+  const [used, emptied] = await Promise.all([alone(0), alone(1)])
+  const backups = temporaryDirectory()
+  const path = `${backups}/backup`
+  await used.run.add(1)
+  await used.backup(path)
+  const good = readFileSync(path)
+  await emptied.backup(path)
+  await emptied.backup(path)
+  const kept = readdirSync(backups).filter((name) => name !== 'backup')
+  expect(kept.map((name) => readFileSync(`${backups}/${name}`))).toEqual([good])
+  expect(emptied.warnings('storage')).toEqual([
+    expect.stringContaining(`${kept[0]}, because it has the state after 1 command,`),
+  ])
 })
 
 test('a store compacts before it refuses, and accepts writes again once keys are deleted', async () => {

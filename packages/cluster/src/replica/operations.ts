@@ -8,12 +8,14 @@ import type { ClusterNode } from '../node/cluster-node.ts'
 import type { InitialFields } from '../storage/backup-file.ts'
 import { writeBackup } from './backup.ts'
 import { DrainingChannel } from './draining-channel.ts'
+import { printWarning, type Report } from './events.ts'
 import { catchUpMethod, replicaClosed } from './local-route.ts'
 import { membersOf, type ReplicaStatus, statusOf } from './status.ts'
 
 export interface OperationParts {
   readonly node: ClusterNode
   readonly channel: Channel
+  readonly report?: Report
 }
 
 /** What a replica offers whatever its machine is. */
@@ -21,13 +23,15 @@ export class ReplicaOperations extends StoreWithMembers {
   protected override readonly closedMessage: string = replicaClosed
   readonly #node: ClusterNode
   readonly #calls: DrainingChannel
+  readonly #report: Report
   #closing: Promise<void> | undefined
 
-  constructor({ node, channel }: OperationParts) {
+  constructor({ node, channel, report = printWarning }: OperationParts) {
     const calls = new DrainingChannel(channel, node.host)
     super(calls)
     this.#node = node
     this.#calls = calls
+    this.#report = report
   }
 
   /** This replica's own view of itself and the cluster. The call works without a majority. */
@@ -58,25 +62,30 @@ export class ReplicaOperations extends StoreWithMembers {
 
   /**
    * Saves the state and the keys to a file that `restoreReplica` can read. The backup includes every write that was
-   * acknowledged before the call. The file is replaced atomically, and only its owner may read it.
+   * acknowledged before the call. The file is replaced atomically, and only its owner may read it. If the
+   * earlier file has a higher revision or more commands, it is kept beside the new one, and a warning gives its name.
    * @throws BadRequestError if the file cannot be written, or RefusedError if there is no majority
    */
   async backup(path: string): Promise<{ readonly revision: number; readonly bytes: number }> {
     if (typeof path !== 'string' || path === '')
       throw new BadRequestError('backup needs the path of the file to write')
     const { store, comparison, guard } = this.#node.clientSide.etcd as EtcdService
-    const save = async () => {
+    const capture = async () => {
       await this.catchUp('backup')
       await comparison.compare()
       if (guard.differs) throw new RefusedError("'backup' was not done: the replicas' keys differ")
-      const { revision, snapshot } = await this.capture(() => ({
+      const captured = await this.capture(() => ({
         revision: store.revision,
         snapshot: store.pieces(),
       }))
       await this.confirmBackup()
-      return { revision, bytes: await writeBackup(path, snapshot, this.initialFields()) }
+      return captured
     }
-    return await this.#calls.track(save())
+    const { revision, bytes, kept } = await this.#calls.track(
+      writeBackup(path, this.initialFields(), capture),
+    )
+    if (kept) this.#report({ kind: 'storage', level: 'warning', message: kept.warning })
+    return { revision, bytes }
   }
 
   /**

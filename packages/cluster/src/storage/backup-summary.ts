@@ -1,9 +1,30 @@
+import { revisionOfSnapshot } from '@quorate/core/machines/etcd/snapshot'
 import { SnapshotSummary } from '@quorate/core/machines/etcd/snapshot-summary'
+import { Reader } from '@quorate/core/model'
 import { type BackupInfo, readBackupHeader } from './backup-file.ts'
 
 /** What the first chunks of a backup say about how recent it is. */
 export interface BackupHead extends BackupInfo {
   readonly revision: number
+  /** Only a replica's backup has it. The commands of a program's machine do not raise the revision. */
+  readonly commandsRun?: number
+}
+
+/**
+ * Parses the beginning of a store's or a replica's backup.
+ * @throws DecodeError if more bytes are needed or they are damaged, BackupFormatError or ProtobufError
+ */
+export function parseBackupHead(firstBytes: Uint8Array): BackupHead {
+  const { info, start } = readBackupHeader(firstBytes)
+  const revision = revisionOfSnapshot([firstBytes.subarray(start)])
+  if (!info.isReplica) return { ...info, revision }
+  // A replica's `Settings` end with its whole state, so they are not decoded as one value.
+  const reader = new Reader(firstBytes, start)
+  reader.byte() // the format
+  reader.bytes() // the beginning
+  reader.natural() // the length of the settings
+  reader.bytes() // the store's settings
+  return { ...info, revision, commandsRun: reader.natural() }
 }
 
 /** Says what a backup holds, from its chunks as they pass. */

@@ -80,7 +80,9 @@ export async function backupOfStopped(
       `${node.damage}: run 'quorate recover ${shellWord(path)}' to keep what can still be read`,
     )
   }
-  const chunks = backupFile({ cluster, isLocal: true }, store.pieces())
+  const { lastTerm } = node.log
+  const info = { cluster, isLocal: true, ...(lastTerm > 0 && { lastTerm }) }
+  const chunks = backupFile(info, store.pieces())
   return { chunks, warnings: [...problems, ...warnings] }
 }
 

@@ -1,0 +1,93 @@
+import { readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { EtcdStore } from '@quorate/core/machines/etcd'
+import { expect, test } from 'vitest'
+import { type BackupInfo, backupFile } from '../storage/backup-file.ts'
+import { temporaryDirectory } from '../testing/temporary-directory.ts'
+import { writeBackupFile } from './backup-files.ts'
+import { fileVersion, StaleBackupError } from './backup-replacement.ts'
+import { raiseRevision } from './new-revision.ts'
+
+function backup(revision: number, info: Partial<BackupInfo> = {}): Buffer {
+  const { snapshot } = raiseRevision(new EtcdStore().pieces(), revision - 1)
+  return Buffer.concat([...backupFile({ cluster: '', isLocal: false, ...info }, snapshot)])
+}
+
+const local = (revision: number, lastTerm: number) => backup(revision, { isLocal: true, lastTerm })
+
+function pathWith(content: Buffer): string {
+  const path = join(temporaryDirectory(), 'backup')
+  writeFileSync(path, content)
+  return path
+}
+
+const namesBeside = (path: string) => readdirSync(dirname(path)).sort()
+
+test.each([
+  ['a lower revision', backup(701), backup(1)],
+  ['a lower revision under another name', backup(701), backup(1, { cluster: 'new' })],
+  ['an unconfirmed copy with a higher revision', backup(41), local(61, 1)],
+  ['an unconfirmed copy with the same revision', backup(41), local(41, 1)],
+  ['a copy from an earlier term', local(41, 2), local(61, 1)],
+])('a backup is kept, once, if %s replaces it', async (_, old, next) => {
+  const path = pathWith(old)
+  const { kept } = await writeBackupFile(path, [next])
+  expect(kept?.warning).toContain(`kept as ${kept?.file}`)
+  expect([readFileSync(path), readFileSync(kept?.file ?? '')]).toEqual([next, old])
+  await writeBackupFile(path, [next])
+  expect(namesBeside(path)).toEqual([
+    'backup',
+    expect.stringMatching(`^backup.revision-${kept?.revision}-`),
+  ])
+})
+
+test.each([
+  ['an earlier backup', backup(1), backup(2)],
+  ['an unconfirmed copy', local(2, 5), backup(2)],
+  ['a copy from an earlier term', local(2, 1), local(2, 2)],
+  ['another kind of file', Buffer.from('text'), local(2, 1)],
+])('%s is replaced and not kept', async (_, old, next) => {
+  const path = pathWith(old)
+  await writeBackupFile(path, [next])
+  expect([namesBeside(path), readFileSync(path)]).toEqual([['backup'], next])
+})
+
+test('an unconfirmed copy with a lower revision is refused', async () => {
+  const path = pathWith(backup(3))
+  await expect(writeBackupFile(path, [local(2, 9)])).rejects.toThrow(StaleBackupError)
+  expect([namesBeside(path), readFileSync(path)]).toEqual([['backup'], backup(3)])
+})
+
+test('concurrent writers keep a file once, and do not overwrite another with its revision', async () => {
+  const olds = [backup(9), local(9, 1)]
+  const path = pathWith(backup(1))
+  for (const old of olds) {
+    writeFileSync(path, old)
+    await Promise.all([1, 2, 3].map((revision) => writeBackupFile(path, [backup(revision)])))
+  }
+  const kept = namesBeside(path).slice(1)
+  expect(kept.map((name) => readFileSync(join(dirname(path), name))).sort(Buffer.compare)).toEqual(
+    olds.sort(Buffer.compare),
+  )
+})
+
+test('a backup that a later one has overtaken leaves that one in place', async () => {
+  const path = pathWith(backup(1))
+  const versionAtStart = fileVersion(path)
+  await writeBackupFile(path, [backup(3)])
+  await writeBackupFile(path, [backup(2)], versionAtStart)
+  expect([namesBeside(path), readFileSync(path)]).toEqual([['backup'], backup(3)])
+})
+
+test('a backup removes only the abandoned temporary files of its own path', async () => {
+  const path = pathWith(backup(1))
+  const part = (digit: number) => `${digit}0000000-0000-4000-8000-000000000000.part`
+  const [abandoned, active] = [`backup.${part(1)}`, `backup.${part(2)}`]
+  const others = [`backup.daily.${part(3)}`, 'backup.mine.part']
+  for (const name of [abandoned, active, ...others]) {
+    writeFileSync(join(dirname(path), name), '')
+    if (name !== active) utimesSync(join(dirname(path), name), 0, 0)
+  }
+  await writeBackupFile(path, [backup(2)])
+  expect(namesBeside(path)).toEqual(['backup', active, ...others])
+})

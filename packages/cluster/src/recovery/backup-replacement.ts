@@ -1,0 +1,223 @@
+import { createHash, randomUUID } from 'node:crypto'
+import { type BigIntStats, statSync } from 'node:fs'
+import { readdir, stat } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import { formatInteger, pluralize } from '@quorate/core/base/quantity'
+import { DecodeError } from '@quorate/core/model'
+import { BackupFormatError, readBackup } from '../storage/backup-file.ts'
+import { type BackupHead, parseBackupHead } from '../storage/backup-summary.ts'
+import { Disk, type DiskFile } from '../storage/disk.ts'
+
+/** A backup is synced after this many bytes, since an fsync of the WAL may have to wait for all dirty pages of the disk. */
+export const batchBytes = 2 << 20
+const headBytes = 64 << 10
+/** A temporary file that was not written to for this long is taken to belong to a process that was killed. */
+const abandonedMs = 3_600_000
+const temporarySuffix = /^\.[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\.part$/
+
+const disk = new Disk()
+
+/** An earlier backup that was kept under another name, because it may have writes that its replacement lacks. */
+export interface KeptBackup {
+  readonly file: string
+  readonly revision: number
+  /** Says why it was kept, and where. */
+  readonly warning: string
+}
+
+/** A copy without a quorum must not replace a later backup of the same cluster. */
+export class StaleBackupError extends Error {
+  override readonly name = 'StaleBackupError'
+}
+
+/** A value that changes whenever the file at this path is replaced. */
+export function fileVersion(path: string): string {
+  const stats = statSync(path, { bigint: true, throwIfNoEntry: false })
+  return stats ? versionOf(stats) : 'missing'
+}
+
+function versionOf({ ino, size, mtimeNs }: BigIntStats): string {
+  return `${ino} ${size} ${mtimeNs}`
+}
+
+/**
+ * Creates or replaces a backup atomically and durably. If the earlier file may be better, it is copied first.
+ * @param versionAtStart the `fileVersion` of the path from before the backup's state was captured
+ * @throws StaleBackupError, the system's error, or the error of `batches`
+ */
+export async function replaceBackup(
+  path: string,
+  batches: AsyncIterable<Uint8Array>,
+  versionAtStart: string,
+): Promise<KeptBackup | undefined> {
+  await removeAbandonedFiles(path)
+  return await withTemporaryFile(path, batches, async (temporary) => {
+    const head = await reading(temporary, readHead)
+    const outcome =
+      head && (await reading(path, (old) => protect(path, old, { head, versionAtStart })))
+    if (outcome === 'superseded') return undefined
+    await disk.rename(temporary, path)
+    return outcome
+  })
+}
+
+/** It judges and copies through one open file, because another process may replace the path meanwhile. */
+async function protect(
+  path: string,
+  file: DiskFile,
+  { head, versionAtStart }: { readonly head: BackupHead; readonly versionAtStart: string },
+): Promise<KeptBackup | 'superseded' | undefined> {
+  const old = await readHead(file)
+  const reason = old && reasonToKeep(old, head)
+  if (!(old && reason)) return undefined
+  const isSameCluster = old.cluster === head.cluster
+  if (isSameCluster && head.isLocal && old.revision > head.revision) {
+    if (!(await isIntact(file))) return undefined
+    throw new StaleBackupError(
+      `${path} was kept, because it goes up to revision ${formatInteger(old.revision)}, and this copy without a quorum only to ${formatInteger(head.revision)}: to save the copy too, name another file`,
+    )
+  }
+  // Concurrent backups of a busy cluster finish in any order. To leave the later one in place has the same result as
+  // if this one had finished first.
+  const isConcurrent = versionOf(await file.handle.stat({ bigint: true })) !== versionAtStart
+  if (isConcurrent && isSameCluster && !(old.isLocal || head.isLocal || reasonToKeep(head, old)))
+    return 'superseded'
+  const copy = await keepCopy(path, file, old.revision)
+  const warning = `the earlier backup was kept as ${copy}, because ${reason}`
+  return { file: copy, revision: old.revision, warning }
+}
+
+/** Why the old backup may have writes that the new one lacks. Revisions alone miss changes of users, and commands. */
+function reasonToKeep(old: BackupHead, next: BackupHead): string | undefined {
+  const loss = old.isLocal
+    ? 'no quorum had confirmed it, so its last writes may never have been acknowledged'
+    : 'unless the cluster was restored or created anew on purpose, it has lost writes'
+  if (old.revision > next.revision)
+    return `it goes up to revision ${formatInteger(old.revision)}, and the new one only to ${formatInteger(next.revision)}: ${loss}`
+  const [oldCommands, nextCommands] = [old.commandsRun ?? 0, next.commandsRun ?? 0]
+  if (oldCommands > nextCommands)
+    return `it has the state after ${pluralize(oldCommands, 'command')}, and the new one after ${formatInteger(nextCommands)}: ${loss}`
+  if (!next.isLocal) return undefined
+  const doubt = 'it may have acknowledged writes that the new copy lacks'
+  if (!old.isLocal) return `a quorum had confirmed it: ${doubt}`
+  return (old.lastTerm ?? 0) > (next.lastTerm ?? 0)
+    ? `it is from a later term: ${doubt}`
+    : undefined
+}
+
+/** The name includes a hash of the content, so the rename can overwrite only an identical file, and needs no lock. */
+async function keepCopy(path: string, file: DiskFile, revision: number): Promise<string> {
+  const hash = createHash('sha256')
+  async function* hashed() {
+    for await (const batch of batchesOf(file)) {
+      hash.update(batch)
+      yield batch
+    }
+  }
+  return await withTemporaryFile(path, hashed(), async (temporary) => {
+    const copy = `${path}.revision-${revision}-${hash.digest('hex').slice(0, 8)}`
+    await disk.rename(temporary, copy)
+    return copy
+  })
+}
+
+/** Writes and syncs a file beside `path`, lets `publish` rename it, and then syncs the directory. */
+async function withTemporaryFile<Result>(
+  path: string,
+  batches: AsyncIterable<Uint8Array>,
+  publish: (temporary: string) => Promise<Result>,
+): Promise<Result> {
+  // Replicas on one machine may write to the same path at the same time.
+  const temporary = `${path}.${randomUUID()}.part`
+  try {
+    await writeFile(temporary, batches)
+    const result = await publish(temporary)
+    await disk.syncDirectory(dirname(path))
+    return result
+  } finally {
+    // If the file could not be created, this fails too, and would hide the cause.
+    await disk.remove(temporary).catch(() => {})
+  }
+}
+
+async function writeFile(path: string, batches: AsyncIterable<Uint8Array>): Promise<void> {
+  const file = await disk.open(path, 'create')
+  try {
+    let position = 0
+    let synced = 0
+    for await (const batch of batches) {
+      await file.write(batch, position)
+      position += batch.length
+      if (position - synced < batchBytes) continue
+      await file.sync()
+      synced = position
+    }
+    await file.sync()
+  } finally {
+    await file.close()
+  }
+}
+
+/** If the writer of such a file was only paused, its rename fails, which harms no backup. */
+async function removeAbandonedFiles(path: string): Promise<void> {
+  const [directory, name] = [dirname(path), basename(path)]
+  const remove = async (file: string) => {
+    if (Date.now() - (await stat(file)).mtimeMs > abandonedMs) await disk.remove(file)
+  }
+  // A failure to clean up must not prevent a backup.
+  const names = await readdir(directory).catch(() => [])
+  await Promise.allSettled(
+    names
+      .filter((one) => one.startsWith(name) && temporarySuffix.test(one.slice(name.length)))
+      .map((one) => remove(join(directory, one))),
+  )
+}
+
+/** @returns undefined if the file is missing or belongs to another user, which must not prevent a new backup */
+async function reading<Result>(
+  path: string,
+  read: (file: DiskFile) => Promise<Result>,
+): Promise<Result | undefined> {
+  const file = await disk.open(path, 'read').catch((error: NodeJS.ErrnoException) => {
+    if (['ENOENT', 'EACCES', 'EPERM'].includes(error.code ?? '')) return undefined
+    throw error
+  })
+  try {
+    return file && (await read(file))
+  } finally {
+    await file?.close()
+  }
+}
+
+/** @returns undefined if the file is not a backup, or its beginning is damaged or unreadable */
+async function readHead(file: DiskFile): Promise<BackupHead | undefined> {
+  for (let length = headBytes; ; length *= 4) {
+    let bytes: Uint8Array = new Uint8Array()
+    try {
+      bytes = await file.read(0, length)
+      return parseBackupHead(bytes)
+    } catch (error) {
+      if (!(error instanceof DecodeError) || bytes.length < length) return undefined
+    }
+  }
+}
+
+async function* batchesOf(file: DiskFile): AsyncGenerator<Uint8Array, void> {
+  for (let position = 0; ; position += batchBytes) {
+    const batch = await file.read(position, batchBytes)
+    if (batch.length === 0) return
+    yield batch
+  }
+}
+
+async function isIntact(file: DiskFile): Promise<boolean> {
+  const batches: Uint8Array[] = []
+  for await (const batch of batchesOf(file)) batches.push(batch)
+  try {
+    readBackup(batches)
+    return true
+  } catch (error) {
+    if (error instanceof BackupFormatError) return false
+    throw error
+  }
+}
