@@ -307,5 +307,7 @@ test('members that are restored one by one get a number in place of --bump-revis
   expect([refused.exitCode, readdirSync(folder)]).toEqual([2, ['backup']])
   const revision = (Number(number) + 1).toLocaleString('en-US')
   for (const id of [0, 1])
-    expect((await restore(id, number)).stdout).toContain(`continues at revision ${revision}.\n`)
+    expect((await restore(id, number)).stdout).toMatch(
+      new RegExp(`continues at revision ${revision}, .* a later recovery by Quorate 0.7.0`),
+    )
 })

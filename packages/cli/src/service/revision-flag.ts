@@ -51,6 +51,7 @@ export function revisionText(
   if (revision === lastRevision)
     return `The revision was not raised, so fencing tokens may repeat. To prevent that, ${remedy}.`
   const continues = `The new cluster continues at revision ${formatInteger(revision)}`
+  const fromClock = `${continues}, which comes from the clock. So open watches fail and fencing tokens do not repeat, unless clients have seen a higher revision, as after a later recovery by Quorate 0.7.0.`
   if (cluster.bumpRevision !== 'auto') {
     const ageMs = revisionAgeMs(revision)
     const mayRepeat = `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat.`
@@ -58,9 +59,9 @@ export function revisionText(
     if (ageMs < 0) return mayRepeat
     // A number that reaches the clock comes from `sharedBump`. Advising a new one would make the members differ.
     const isFromClock = cluster.bumpRevision !== recoveryRevisionBump && ageMs < dayMs
-    return isFromClock ? `${continues}.` : `${mayRepeat} To prevent that, ${remedy}.`
+    return isFromClock ? fromClock : `${mayRepeat} To prevent that, ${remedy}.`
   }
   return clockBump(lastRevision) === undefined
     ? `${continues}. The old revision is ahead of this machine's clock, so fencing tokens may repeat if this data was restored before.`
-    : `${continues}, which comes from the clock. So open watches fail and fencing tokens do not repeat, unless clients have seen a higher revision, as after a later recovery by Quorate 0.7.0.`
+    : fromClock
 }
