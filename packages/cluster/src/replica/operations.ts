@@ -10,7 +10,7 @@ import { writeBackup } from './backup.ts'
 import { DrainingChannel } from './draining-channel.ts'
 import { printWarning, type Report } from './events.ts'
 import { catchUpMethod, replicaClosed } from './local-route.ts'
-import { membersOf, type ReplicaStatus, statusOf } from './status.ts'
+import { type MemberView, membersOf, type ReplicaStatus, statusOf } from './status.ts'
 
 export interface OperationParts {
   readonly node: ClusterNode
@@ -46,10 +46,10 @@ export class ReplicaOperations extends StoreWithMembers {
 
   /**
    * Removes a member for good, so that it no longer counts for the majority.
-   * @param member the member's id, or its address
+   * @param member the member's id, or its address if no other member is listed there
    */
   override async removeMember(member: string): Promise<void> {
-    await super.removeMember(this.#idOf(member))
+    await super.removeMember(memberIdOf(member, membersOf(this.#node)))
   }
 
   /**
@@ -57,7 +57,7 @@ export class ReplicaOperations extends StoreWithMembers {
    * @param member the member's id, or its old address
    */
   override async moveMember(member: string, address: string): Promise<void> {
-    await super.moveMember(this.#idOf(member), address)
+    await super.moveMember(memberIdOf(member, membersOf(this.#node)), address)
   }
 
   /**
@@ -125,14 +125,26 @@ export class ReplicaOperations extends StoreWithMembers {
       what,
     })
   }
+}
 
-  #idOf(member: string): string {
-    const address = parseAddress(String(member))
-    const wanted = address ? addressText(address) : member
-    const all = membersOf(this.#node)
-    const found = all.find((one) => one.address === wanted || idText(one.id) === wanted)
-    if (found) return idText(found.id)
-    const addresses = all.map((one) => one.address).join(', ')
-    throw new BadRequestError(`'${member}' is not a member: the members are ${addresses}`)
+/** The id of the member that an id or an address names. @throws BadRequestError */
+export function memberIdOf(
+  member: string,
+  all: readonly Pick<MemberView, 'id' | 'address' | 'isReachable'>[],
+): string {
+  const address = parseAddress(String(member))
+  const wanted = address ? addressText(address) : member
+  const found = all.filter((one) => one.address === wanted || idText(one.id) === wanted)
+  // A running member may have taken the address of a dead one.
+  if (found.length > 1) {
+    const ids = found.map(
+      ({ id, isReachable }) => `${idText(id)} (${isReachable ? 'reachable' : 'unreachable'})`,
+    )
+    throw new BadRequestError(
+      `several members are listed at ${wanted}: ${ids.join(', ')}. Pass the id of the one that you mean`,
+    )
   }
+  if (found[0]) return idText(found[0].id)
+  const addresses = all.map((one) => one.address).join(', ')
+  throw new BadRequestError(`'${member}' is not a member: the members are ${addresses}`)
 }
