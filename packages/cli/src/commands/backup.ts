@@ -1,3 +1,4 @@
+import type { BackupChoice } from '@quorate/cluster/client/backup'
 import { BackupWriteError, writeBackupFile } from '@quorate/cluster/recovery/backup-files'
 import { StaleBackupError } from '@quorate/cluster/recovery/backup-replacement'
 import { type BackupHead, BackupSummary } from '@quorate/cluster/storage/backup-summary'
@@ -5,7 +6,7 @@ import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { plainReason } from '@quorate/engines/input/text-file'
 import type { Job } from '@quorate/engines/job'
 import { backupOfStopped } from '@quorate/engines/service/stopped-nodes'
-import { UsageError } from '@quorate/engines/usage-error'
+import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { withProgress } from '../process/terminal-job.ts'
 import { loadProtocolOfData, protocolOfDataFlag } from '../service/cluster-flags.ts'
@@ -34,12 +35,21 @@ export function addBackup(program: Command): void {
       if (flags.from !== undefined) await loadProtocolOfData([flags.from], flags.protocol)
       else if (flags.protocol !== undefined) throw new UsageError('--protocol needs --from')
       if (flags.from !== undefined) await save(chunksOfStopped(flags.from), path, flags)
-      else await withClient(flags, (client) => save(client.backupFile(), path, flags))
+      else await withClient(flags, (client) => save(client.backupFile(reportChoice), path, flags))
     })
   addConnectionFlags(command, [
     'quorate backup store.backup',
     'quorate backup store.backup --from /var/lib/quorate',
   ])
+}
+
+function reportChoice({ endpoint, skipped }: BackupChoice): void {
+  for (const one of skipped) {
+    process.stderr.write(
+      `quorate: warning: skipped ${one.endpoint}, which may have later writes: ${oneLine(one.error)}\n`,
+    )
+  }
+  process.stderr.write(`quorate: taking the copy of ${endpoint}, the most recent one found\n`)
 }
 
 /** Reads the directory only once the file is open, so that a wrong path fails before that work. */

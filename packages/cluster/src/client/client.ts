@@ -6,7 +6,12 @@ import {
   memberAddResponse,
   methods,
 } from '../wire/etcd-api.ts'
-import { bestBackupFile, snapshotChunks } from './backup.ts'
+import {
+  type BackupChoice,
+  bestBackupFile,
+  type EndpointChannel,
+  snapshotChunks,
+} from './backup.ts'
 import type { Channel } from './channel.ts'
 import { BadRequestError } from './client-errors.ts'
 import type { Endpoint, NodeStatus } from './endpoint.ts'
@@ -23,13 +28,13 @@ export type EndpointStatus =
 /** The client that `connect` returns. It has the methods of the store, and methods to administer the cluster. */
 export class Client extends StoreWithMembers {
   readonly #endpoints: readonly Endpoint[]
-  readonly #channelsToEach: () => Channel[]
+  readonly #channelsToEach: () => EndpointChannel[]
 
   /** @param channelsToEach opens a channel to each single endpoint, which the caller closes */
   constructor(
     channel: Channel,
     endpoints: readonly Endpoint[],
-    channelsToEach = (): Channel[] => [],
+    channelsToEach = (): EndpointChannel[] => [],
   ) {
     super(channel)
     this.#channelsToEach = channelsToEach
@@ -138,9 +143,10 @@ export class Client extends StoreWithMembers {
   /**
    * A backup file for `quorate restore`, in chunks. If the cluster has no quorum, the file holds the most recent copy
    * that one of the endpoints has, which may lack the latest writes.
+   * @param onChoice is told which endpoint that is, and which gave no copy, if the client has several
    * @throws RefusedError if the stream is interrupted; discard the chunks received so far
    */
-  backupFile(): AsyncGenerator<Uint8Array, void> {
-    return bestBackupFile(this.channel, this.#channelsToEach)
+  backupFile(onChoice?: (choice: BackupChoice) => void): AsyncGenerator<Uint8Array, void> {
+    return bestBackupFile(this.channel, this.#channelsToEach, onChoice)
   }
 }

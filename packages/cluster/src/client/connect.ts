@@ -66,6 +66,9 @@ export function connect(options: ConnectOptions): Client {
   // An endpoint that is down must not delay the others for the whole timeout.
   const oneAttempt = { ...timeouts, timeoutMs: timeouts.attemptTimeoutMs }
   const channelsToEach = () =>
-    newEndpoints().map((node) => new RetryingChannel(routeTo([node]), oneAttempt))
+    newEndpoints().map((node) => ({
+      endpoint: node.name,
+      channel: new RetryingChannel(routeTo([node]), oneAttempt),
+    }))
   return new Client(new RetryingChannel(routeTo(nodes), timeouts), nodes, channelsToEach)
 }

@@ -27,6 +27,8 @@ export interface BackupInfo {
   readonly isLocal: boolean
   /** The term of the last entry in that one node's log, if the node knows it. Earlier releases leave it out. */
   readonly lastTerm?: number
+  /** The last revision that this one node knew to be committed. Earlier releases leave it out. */
+  readonly committedRevision?: number
   /** Set if a replica inside a program wrote it. Its snapshot then has the state of the program's machine too. */
   readonly isReplica?: true
   /** Those of that machine. Earlier releases leave them out. */
@@ -96,11 +98,13 @@ export function readBackupHeader(firstBytes: Uint8Array): {
   const start = bytes.indexOf('\n', secondLine) + 1
   try {
     const line = bytes.toString('utf8', secondLine, start)
-    const { cluster, isLocal, lastTerm, isReplica, initialFields } = JSON.parse(line)
+    const { cluster, isLocal, lastTerm, committedRevision, isReplica, initialFields } =
+      JSON.parse(line)
     const info = {
       cluster,
       isLocal: isLocal === true,
       ...(Number.isSafeInteger(lastTerm) && { lastTerm }),
+      ...(Number.isSafeInteger(committedRevision) && { committedRevision }),
       ...(isReplica === true && { isReplica }),
       ...(initialFields && { initialFields }),
     }

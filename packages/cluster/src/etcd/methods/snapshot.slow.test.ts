@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs'
 import { bytesOf, EtcdStore } from '@quorate/core/machines/etcd'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { readBackup } from '../../storage/backup-file.ts'
 import { clientOf } from '../../testing/library-clients.ts'
 import { snapshotResponse } from '../../wire/etcd-api.ts'
@@ -40,6 +40,7 @@ test.each(protocols)(
       cluster: 'prod',
       isLocal: true,
       lastTerm: expect.any(Number),
+      committedRevision: expect.any(Number),
       value: 'v',
     })
   },
@@ -76,9 +77,16 @@ test('without a quorum, the backup comes from the endpoint that has the acknowle
   await cluster.stop(other)
   await eventually(() => expect(cluster.node(fresh).host.status.leader).toBeUndefined())
   const client = clientOf([deposed, other, fresh].map(portOf))
-  expect(restored(await all(client.backupFile()))).toMatchObject({
+  const onChoice = vi.fn()
+  expect(restored(await all(client.backupFile(onChoice)))).toMatchObject({
     isLocal: true,
+    committedRevision: 3,
     value: 'acknowledged',
+  })
+  const [used, skipped] = [fresh, other].map((id) => `127.0.0.1:${portOf(id)}`)
+  expect(onChoice).toHaveBeenCalledExactlyOnceWith({
+    endpoint: used,
+    skipped: [{ endpoint: skipped, error: expect.any(String) }],
   })
   await Promise.all(lost)
 })

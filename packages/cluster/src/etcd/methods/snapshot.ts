@@ -54,9 +54,11 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
     }
     backend.guard.demandNoDifference()
     const lastTerm = lastTermOfCopy(backend)
+    const committedRevision = backend.store.revision
     const copy = await replayLocally()
     await authenticator.demandRootIn(copy, caller)
-    return backupFile({ cluster, isLocal: true, ...(lastTerm > 0 && { lastTerm }) }, copy.pieces())
+    const info = { cluster, isLocal: true, ...(lastTerm > 0 && { lastTerm }), committedRevision }
+    return backupFile(info, copy.pieces())
   }
 
   return {
