@@ -1,5 +1,13 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { get } from 'node:https'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -86,6 +94,16 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
       members.start('c', members.initialCluster('a', 'b', 'c')),
     ])
     await members.etcdctl('a', 'put', 'greeting', 'hello')
+    await members.stop('c')
+    const filter = (file: string) => !/\/lock[^/]*$/.test(file)
+    cpSync(join(members.folder, 'c.etcd'), join(members.folder, 'copy'), {
+      recursive: true,
+      filter,
+    })
+    await members.start('c')
+    const copy = members.launch('d', ['--name=c', '--data-dir=copy', ...members.listening('d')])
+    await expect(untilReady(copy)).rejects.toThrow(/code 2.*which already runs at/s)
+
     await members.stop('c')
     rmSync(join(members.folder, 'c.etcd/log'))
     await members.start('c')

@@ -251,9 +251,8 @@ function checkFlags(identity: MemberIdentity, options: NodeOptions): void {
     throw removedError(self, options)
   if (isSeeded(identity) && initialCluster.nodes !== options.addresses.length)
     throw restoredSizeError(identity, options)
-  // Until a node has met its peers, only the order of the list says which member is which.
-  const isFirstMeeting = hasNeverConnected(identity) && options.protocol.family === 'crash'
-  if (isSeeded(identity) || (isFirstMeeting && !options.join?.knowsNoPeers))
+  // Until a node has its peers' directory ids, only the order of the list says which member is which.
+  if (isSeeded(identity) || (hasNeverConnected(identity) && !options.join?.knowsNoPeers))
     check('--id', 'node', self, options.self)
   if (table.version === 0 && hasWrongSize(initialCluster, options)) {
     const remedy =

@@ -45,6 +45,7 @@ import { RefusedPeers } from './refused-peers.ts'
 import { howToRejoin } from './remedies.ts'
 import { dialledWarning, SoleMemberCheck } from './sole-member.ts'
 import { StalledMembers } from './stalled-members.ts'
+import { survivorAmongUnmetPeers } from './unmet-survivors.ts'
 import { warnOfUnmetVoters } from './unmet-voters-warning.ts'
 import { warnOfUnreachablePeers } from './unreachable-peers.ts'
 
@@ -119,7 +120,11 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
       changed: () => this.#connect(this.#known.identity),
       fail: (error) => host.fail(error),
     })
-    this.#ownAddress = new OwnAddressCheck({ ...current, search: this.#search })
+    this.#ownAddress = new OwnAddressCheck({
+      ...current,
+      search: this.#search,
+      changed: () => this.#isStopped || this.#save(this.#known.identity),
+    })
     if (host.node instanceof Raft && options.publicKeysPath === undefined) {
       this.#replicated = new RaftMembership(host.node, parts, this.#known, this.#search)
       this.#firstElection = new FirstElection(host.node, host, this.#known)
@@ -147,7 +152,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
 
   /** @throws NotAMemberError if this member already runs elsewhere */
   async checkBeforeListening(): Promise<void> {
-    await this.#ownAddress.checkNotRunningTwice()
+    await this.#ownAddress.checkBeforeListening()
   }
 
   start(): void {
@@ -176,11 +181,14 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
    * @throws NotAMemberError if it would serve beside another cluster
    */
   async listening(): Promise<void> {
-    const { options, host, warn } = this.#parts
+    const { options, host, warn, evicted } = this.#parts
     if (!host.isRunning) return
     this.#firstElection?.schedule()
     this.#search.start()
     this.#ownAddress.watch(() => !host.isRunning).catch((error: Error) => host.fail(error))
+    survivorAmongUnmetPeers({ ...this.#parts, known: this.#known, search: this.#search })
+      .then((peer) => peer !== undefined && host.isRunning && evicted('lost', peer))
+      .catch((error: Error) => host.fail(error))
     const check = new SoleMemberCheck(() => this.#known.identity, options, warn)
     await check.checkOnce()
     check.watch(() => this.#isStopped).catch((error: Error) => host.fail(error))
@@ -262,7 +270,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
 
   // oxlint-disable-next-line vocabulary/no-retired-words -- a public name
   card(): Uint8Array {
-    return encode(MemberIdentity, this.#known.identity)
+    return encode(MemberIdentity, this.#ownAddress.identityToKeep(this.#known.identity))
   }
 
   identityWithoutIds(): Uint8Array {
@@ -300,6 +308,9 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
     const theirs = decode(MemberIdentity, identity)
     const refusal = this.#known.checkPeer(peer, theirs, isOutgoing)
     if (refusal === undefined) {
+      const isAnonymous = isOutgoing && theirs.directories.length === 0
+      if (isAnonymous && !this.#search.mayIntroduceItselfTo(peer))
+        return `the node at this address has not shown that it is node ${peer}`
       this.#refusedPeers.accepted(peer)
       this.#logComparison?.forget(peer)
       this.#ownAddress.accepted(peer, theirs)
@@ -329,7 +340,8 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   // ── Internals. ──
 
   #save(identity: MemberIdentity): void {
-    writeIdentity(this.#parts.options.directory, identity, this.#isUpgraded)
+    const kept = this.#ownAddress.identityToKeep(identity)
+    writeIdentity(this.#parts.options.directory, kept, this.#isUpgraded)
   }
 
   #reportProgress(node: NodeId, isStalled: boolean): void {

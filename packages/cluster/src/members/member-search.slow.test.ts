@@ -1,9 +1,24 @@
-import { cpSync, rmSync } from 'node:fs'
-import { describe, expect, test } from 'vitest'
+import { cpSync, mkdirSync, rmSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { dirname, join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { parseNodeOptions } from '../config/node-options.ts'
+import { type Address, addressText } from '../network/address.ts'
+import { FrameDecoder } from '../network/frame-decoder.ts'
+import { writeFrame } from '../network/frame-writer.ts'
+import {
+  decodeHandshake,
+  encodeHandshake,
+  type Hello,
+  maxHandshakeBytes,
+} from '../network/handshake.ts'
+import { ensureNodeKey, writePublicKeys } from '../network/node-keys.ts'
+import { ClusterNode } from '../node/cluster-node.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
+import { ensureClientKey } from '../wire/client-keys.ts'
 import { readIdentity } from './member-identity.ts'
-import { haveMembersChanged } from './member-table.ts'
+import { haveMembersChanged, memberAddress } from './member-table.ts'
 
 type Protocol = 'raft' | 'multi-paxos'
 
@@ -123,17 +138,124 @@ test('a leader does not undo the update of a member that has yet to move', async
   const leader = await nodes.leader()
   const { members } = nodes.at(leader)
   const moving = (leader + 1) % 3
+  await nodes.stop(moving)
   await members.update(members.idOf(moving), nodes.address(3))
   const addresses = [0, 1, 2].with(moving, 3)
-  // The flags still lead to the member, so it keeps up.
-  await nodes.fill('b', 3)
-  await nodes.agree()
-  await members.update(members.idOf(leader), nodes.address(leader))
+  await nodes.start(moving)
+  await until(() => nodes.peerWarnings.length > 0)
+  expect(nodes.peerWarnings.join()).toContain('The member table has moved it')
+  await nodes.stop(moving)
   await recorded(addresses)
 
-  await nodes.stop(moving)
   await nodes.start(moving, listing(3, addresses))
   await nodes.agree()
+  await recorded(addresses)
+})
+
+test('the directory that a member has left behind never takes its place', async () => {
+  const { nodes, listing, recorded, copy } = await stopped()
+  await nodes.startAll()
+  await nodes.agree()
+  const leader = await nodes.leader()
+  const [moving, other] = [(leader + 1) % 3, (leader + 2) % 3]
+  const addresses = [0, 1, 2].with(moving, 3)
+  const { members } = nodes.at(leader)
+  await nodes.stop(moving)
+  await members.update(members.idOf(moving), nodes.address(3))
+  copy(moving, 3)
+  await nodes.start(3, listing(3, addresses))
+  await nodes.agree()
+  await recorded(addresses)
+  await nodes.stop(other)
+  await nodes.fill('b', 1)
+  await nodes.stopAll()
+
+  // These two lack the write. The first start tells the old directory of the move, which must not disguise it.
+  await nodes.start(other)
+  for (const _ of [1, 2]) {
+    if (nodes.running.has(moving)) await nodes.stop(moving)
+    await nodes.start(moving)
+    await until(() => nodes.at(moving).transport.connected().length === 1)
+  }
+  nodes.peerWarnings.length = 0
+  await until(() => nodes.peerWarnings.join().includes('is an old copy'))
+  expect(nodes.at(other).transport.connected()).toEqual([])
+
+  await nodes.start(3, listing(3, addresses))
+  expect(await nodes.failureOf(moving)).toContain('which has moved, and already runs at')
+  await nodes.agree()
+  expect(nodes.valueAt(other, 'b0')).toBe('0')
+})
+
+test('a member moves back to its first address, where the old flags of its peers find it', async () => {
+  const { nodes, listing, recorded } = await stopped()
+  for (const member of [0, 1, 2]) await nodes.start(member, listing(member || 3, [3, 1, 2]))
+  await recorded([3, 1, 2])
+  await nodes.stopAll()
+  await nodes.startAll()
+  await recorded([0, 1, 2])
+})
+
+test.for([
+  ['keeps the old address, and has the new one at its position', [0, 2, 1], ''],
+  ['lacks the old address', [2, 4, 0], '--replace 2'],
+] as const)(
+  'a member takes the address of a lost one, with a list that %s',
+  async ([, list, replace]) => {
+    const { nodes, listing, recorded } = await stopped()
+    await nodes.start(0, listing(0, list))
+    await nodes.start(1, listing(2, list))
+    await nodes.agree()
+    await nodes.start(3, `--listen ${nodes.address(1)} --join ${nodes.address(0)} ${replace}`)
+    await recorded([0, 2, 1])
+    await nodes.agree()
+    expect(nodes.at(0).members.list()).toMatchObject([{ node: 0 }, { node: 1 }, { node: 3 }])
+  },
+)
+
+test('a member that joined later does not stop a new cluster on the old addresses', async () => {
+  const { nodes, listing, recorded } = await stopped()
+  for (const member of [0, 1]) await nodes.start(member)
+  await nodes.fill('b', 1)
+  await nodes.start(3, `--listen ${nodes.address(2)} --join ${nodes.address(0)}`)
+  await nodes.agree()
+  await until(() => nodes.at(0).members.list().length === 3)
+  await nodes.stopAll()
+  const other = await LocalNodes.prepare()
+  for (const member of [0, 1, 2]) await other.start(member, listing(member, [0, 1, 2]))
+  await other.agree()
+  await nodes.start(3, listing(5, [3, 4, 5]))
+  await until(() => nodes.reasons.join().includes('has not shown that it is node'))
+  for (const member of [0, 1]) await nodes.start(member, listing(member + 3, [3, 4, 5]))
+  await Promise.all([nodes.agree(), other.agree()])
+  await recorded([3, 4, 5])
+  expect([...nodes.failures, ...other.failures]).toEqual([])
+})
+
+test('a member that was away is found by one that joined since, whose list lacks it', async () => {
+  const { nodes, listing } = await stopped()
+  for (const member of [0, 1]) await nodes.start(member)
+  await nodes.fill('b', 1)
+  await nodes.start(3, `--join ${nodes.address(0)}`)
+  await nodes.agree()
+  await nodes.stopAll()
+  await nodes.start(2)
+  await nodes.start(3, listing(3, [0, 3]))
+  await until(() => nodes.at(2).transport.connected().length > 0)
+  expect(nodes.at(2).transport.connected()).toEqual([3])
+})
+
+test('an emptied majority exits beside a survivor that has another position in the list', async () => {
+  const { nodes, listing } = await stopped()
+  const list = [2, 0, 1]
+  for (const member of [0, 1]) {
+    rmSync(nodes.directory(member), { recursive: true })
+    await nodes.start(member, listing(member, list))
+  }
+  await nodes.agree()
+  await nodes.start(2, listing(2, list))
+  for (const member of [0, 1]) expect(await nodes.failureOf(member)).toContain('has lost its data')
+  expect([...nodes.running.keys()]).toEqual([2])
 })
 
 test('a member that was down while the cluster grew starts with the current list', async () => {
@@ -146,6 +268,19 @@ test('a member that was down while the cluster grew starts with the current list
   await recorded([0, 1, 2, 3])
 })
 
+test('a member that peers reach under another address stores the table that has that address', async () => {
+  const { nodes, listing, recorded } = await stopped()
+  // As behind a gateway that forwards a port, but not for connections from inside.
+  const proxyFor = (address: Address) =>
+    addressText(address) === nodes.address(3) ? memberAddress(nodes.address(2)) : address
+  for (const member of [0, 1]) await nodes.start(member, '', { proxyFor })
+  await nodes.agree()
+  const { members } = nodes.at(0)
+  await members.update(members.idOf(2), nodes.address(3))
+  await nodes.start(2, listing(2, [0, 1, 2]))
+  await recorded([0, 1, 3])
+})
+
 test('a member says where it looks for a peer that it cannot reach', async () => {
   const { nodes, listing } = await stopped()
   await nodes.start(0, listing(0, [0, 1, 3]))
@@ -153,4 +288,44 @@ test('a member says where it looks for a peer that it cannot reach', async () =>
   await until(() => nodes.unreachable.length === 2)
   const problem = `cannot reach node 2 at ${nodes.address(2)}`
   expect(nodes.unreachable.sort()).toEqual([problem, `${problem} (also tried ${nodes.address(3)})`])
+})
+
+test('a node of a Byzantine protocol dials each peer only at its position in the list', async () => {
+  const nodes = await LocalNodes.prepare()
+  const all = [0, 1, 2, 3]
+  const keys = nodes.directory(5)
+  for (const node of all) mkdirSync(nodes.directory(node))
+  writePublicKeys(
+    keys,
+    all.map((node) => ensureNodeKey(nodes.directory(node))),
+  )
+  writePublicKeys(join(dirname(keys), 'client-keys'), [ensureClientKey(dirname(keys))])
+  const start = async (list: readonly number[]) => {
+    const flags = `--protocol pbft --id ${list.indexOf(0)} --nodes ${list.map((index) => nodes.address(index)).join()}`
+    const words = [...flags.split(' '), '--data', nodes.directory(0), '--keys', keys]
+    const node = await ClusterNode.start(parseNodeOptions(words), { failed: expect.unreachable })
+    onTestFinished(() => node.stop())
+    return node
+  }
+  await (await start(all)).stop()
+  await expect(start([1, 0, 2, 3])).rejects.toThrow('belongs to node 0, but --id says 1')
+
+  // Node 1 refuses its own handshake, which would otherwise start a search for the others at its address.
+  const dialled = new Set<number>()
+  const faulty = createServer((socket) => {
+    const decoder = new FrameDecoder(maxHandshakeBytes)
+    socket
+      .on('error', () => {})
+      .on('data', (chunk: Buffer) =>
+        decoder.feed(chunk, (frame) => {
+          dialled.add((decodeHandshake(frame) as Hello).to)
+          writeFrame(socket, encodeHandshake({ kind: 'refused', reason: 'no' }))
+          socket.end()
+        }),
+      )
+  }).listen(memberAddress(nodes.address(1)))
+  onTestFinished(() => void faulty.close())
+  const { transport } = await start(all)
+  await until(() => (transport.traffic().get(1)?.failures ?? 0) >= 5)
+  expect([...dialled]).toEqual([1])
 })

@@ -11,7 +11,7 @@ import { DecodeError, decode, type NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText, parseAddress } from '../network/address.ts'
 import type { Transport } from '../network/transport.ts'
-import { memberAddress, otherMemberAt } from './member-table.ts'
+import { addressIn, memberAddress, otherMemberAt } from './member-table.ts'
 
 const checkMs = 100
 const retryMs = 1_000
@@ -25,8 +25,11 @@ export interface MemberSearchParts {
   fail(error: Error): void
 }
 
-/** Who answers at an address: the member in question, this very process, another node, or nobody. */
-export type Occupant = 'member' | 'this process' | 'other' | 'nobody'
+/**
+ * Who answers at an address: the member in question, a directory that it has left behind there, this very process,
+ * another node, or nobody.
+ */
+export type Occupant = 'member' | 'left behind' | 'this process' | 'other' | 'nobody'
 
 /** A member has answered here, and not at its address in the table. */
 interface Sighting {
@@ -46,6 +49,8 @@ export class MemberSearch {
    * move the member afterwards. Until the member has answered at the new address, the old one must not be recorded again.
    */
   readonly #superseded = new Map<NodeId, string>()
+  /** The members that have just shown their directory ids at an address that the flags do not list. */
+  readonly #verified = new Set<NodeId>()
   /** When each address is next tried. */
   readonly #dueMs = new Map<string, number>()
   readonly #trying = new Set<string>()
@@ -103,7 +108,36 @@ export class MemberSearch {
     return [...new Set([this.addressOf(entry), ...this.#candidates()])]
   }
 
+  /**
+   * Whether this node may complete the handshake with a peer that does not know it, and so has shown no directory id.
+   * If the member has moved, a node of a new cluster may have its address, and would conclude from this node's identity
+   * that it has lost its data.
+   */
+  mayIntroduceItselfTo(node: NodeId): boolean {
+    const entry = peersOf(this.#parts.identity()).find((peer) => peer.node === node)
+    return !(entry && this.#mayBeVacated(this.addressOf(entry))) || this.#verified.delete(node)
+  }
+
   async occupantOf(address: string, node: NodeId): Promise<Occupant> {
+    const theirs = await this.identityAt(address, node)
+    if (typeof theirs === 'string') return theirs
+    const own = this.#parts.identity()
+    // If this node has never heard of the member's directory, the whole handshake must decide.
+    const id = directoryIdOf(own, node) ?? directoryIdOf(theirs, node)
+    if (theirs.self !== node || id !== directoryIdOf(theirs, node)) return 'other'
+    // A member that moves back to an old address has stored that it was elsewhere in between.
+    const isLeftBehind =
+      theirs.table.version < own.table.version &&
+      addressIn(theirs.table, node) === address &&
+      addressIn(own.table, node) !== address
+    return isLeftBehind ? 'left behind' : 'member'
+  }
+
+  /** The identity of the node at an address, if it welcomes a greeting for this number. */
+  async identityAt(
+    address: string,
+    node: NodeId,
+  ): Promise<MemberIdentity | 'this process' | 'other' | 'nobody'> {
     const { transport, options } = this.#parts
     const own = this.#parts.identity()
     // A node shows its directory id only to a number that it knows, and every member knows the initial numbers.
@@ -112,9 +146,12 @@ export class MemberSearch {
     const parsed = parseAddress(address)
     if (parsed === undefined) return 'nobody'
     const reply = await transport.greet(options.proxyFor?.(parsed) ?? parsed, from, node)
-    if (typeof reply === 'string') return reply
-    // Without a gate, nodes send no identities, and a node welcomes only a greeting with its own number.
-    return transport.gate === undefined || isIdentityOf(node, reply, own) ? 'member' : 'other'
+    try {
+      return typeof reply === 'string' ? reply : decode(MemberIdentity, reply)
+    } catch (error) {
+      if (error instanceof DecodeError) return 'other'
+      throw error
+    }
   }
 
   #check(): void {
@@ -150,30 +187,47 @@ export class MemberSearch {
   /** An address that is dialled anyway is left out, unless a node has answered there and refused the connection. */
   #candidates(): string[] {
     const { options, transport } = this.#parts
+    // A Byzantine node could relay the handshake of a member that is looked for at its address, and then forge messages.
+    if (transport.gate === undefined) return []
     const peers = peersOf(this.#parts.identity())
-    const clientPorts = [
-      options.clientPort,
-      ...peers.map(({ node }) => transport.clientPortOf(node)),
-    ]
-    // etcd's flags count only at the first start, and an address after `--join` may be a client port.
-    const through = options.etcd ? [] : (options.join?.through ?? [])
-    const given = [
-      ...options.addresses,
-      ...through.filter(({ port }) => !clientPorts.includes(port)),
-    ]
-    const candidates = new Set([...given.map(addressText), ...peers.map(({ address }) => address)])
+    const candidates = new Set([...this.#given(), ...peers.map(({ address }) => address)])
     candidates.delete(listeningAddress(options))
     for (const peer of peers)
       if (!transport.wasRefusedBy(peer.node)) candidates.delete(this.addressOf(peer))
     return [...candidates]
   }
 
+  /** The peer addresses in the flags. */
+  #given(): string[] {
+    const { options, transport } = this.#parts
+    const clientPorts = [
+      options.clientPort,
+      ...transport.peers.map((node) => transport.clientPortOf(node)),
+    ]
+    // etcd's flags count only at the first start, and an address after `--join` may be a client port.
+    const through = options.etcd ? [] : (options.join?.through ?? [])
+    const peerPorts = through.filter(({ port }) => !clientPorts.includes(port))
+    return [...options.addresses, ...peerPorts].map(addressText)
+  }
+
+  /** Whether the flags suggest that a member has left this address. */
+  #mayBeVacated(address: string): boolean {
+    const { options } = this.#parts
+    if (options.etcd || this.#given().includes(address)) return false
+    const { self, table } = this.#parts.identity()
+    return !options.join?.knowsNoPeers || addressIn(table, self) !== listeningAddress(options)
+  }
+
   async #lookAt(address: string): Promise<void> {
     for (const entry of this.#unreachable()) {
-      if (this.addressOf(entry) === address) continue
+      const isDialled = this.addressOf(entry) === address
+      if (isDialled && !this.#mayBeVacated(address)) continue
       const occupant = await this.occupantOf(address, entry.node)
-      if (occupant === 'member') return await this.#found(entry, address)
-      if (occupant !== 'other') return
+      if (occupant === 'other') continue
+      if (occupant !== 'member') return
+      if (isDialled) this.#verified.add(entry.node)
+      else await this.#found(entry, address)
+      return
     }
   }
 
@@ -181,7 +235,7 @@ export class MemberSearch {
     const atRecorded = address === recorded ? 'member' : await this.occupantOf(recorded, node)
     // If the member answers at both addresses, the other one is another name for it, or has a copy of its directory.
     const hasMoved = atRecorded !== 'member'
-    if (atRecorded === 'nobody' && this.#mayBeMisplaced(node, address)) return
+    if (atRecorded === 'nobody' && this.#mayBeMisplaced(node, address, recorded)) return
     const isOutdated =
       this.#recorded.get(node) !== recorded || this.#parts.transport.connected().includes(node)
     if (isOutdated || this.#timer === undefined) return
@@ -192,13 +246,18 @@ export class MemberSearch {
 
   /**
    * A node at the address of another member that is down was probably started with a copy of the wrong directory. It has
-   * moved only if that member runs elsewhere, or if another node has taken its own old address.
+   * moved only if that member runs elsewhere, if another node has taken its own old address, or if this node's list has
+   * been changed to say so.
    */
-  #mayBeMisplaced(node: NodeId, address: string): boolean {
+  #mayBeMisplaced(node: NodeId, address: string, recorded: string): boolean {
     const { self, table } = this.#parts.identity()
     const owner = otherMemberAt(table, address, node)?.node
     if (owner === undefined || owner === self) return false
-    return !(this.#sightings.has(owner) || this.#parts.transport.isDialledBy(owner))
+    if (this.#sightings.has(owner) || this.#parts.transport.isDialledBy(owner)) return false
+    const list = this.#parts.options.addresses.map(addressText)
+    // Release 0.7.0 moved a member to the address at its position.
+    if (list[node] === address) return false
+    return !list.includes(address) || list.includes(recorded)
   }
 }
 
@@ -218,16 +277,4 @@ function peersOf({ self, table }: MemberIdentity): MemberEntry[] {
 
 export function listeningAddress({ addresses, self }: NodeOptions): string {
   return addressText(addresses[self] as Address)
-}
-
-/** If this node has never heard of the member's directory, the whole handshake must decide. */
-function isIdentityOf(node: NodeId, identity: Uint8Array, own: MemberIdentity): boolean {
-  try {
-    const theirs = decode(MemberIdentity, identity)
-    const id = directoryIdOf(own, node)
-    return theirs.self === node && (id === undefined || id === directoryIdOf(theirs, node))
-  } catch (error) {
-    if (error instanceof DecodeError) return false
-    throw error
-  }
 }

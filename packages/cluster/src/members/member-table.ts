@@ -31,11 +31,18 @@ export interface Changed {
   readonly node: NodeId
 }
 
+/** The addresses at which members were found. */
+type Moves = ReadonlyMap<NodeId, string>
+
 const maxMembers = 64
 
 /** The members that are not leaving. */
 export function activeEntries({ entries }: MemberTable): MemberEntry[] {
   return entries.filter(({ role }) => role !== 'leaving')
+}
+
+export function addressIn({ entries }: MemberTable, node: NodeId): string | undefined {
+  return entries.find((entry) => entry.node === node)?.address
 }
 
 /** The member other than `node` that has this address, if any. */
@@ -60,9 +67,17 @@ export function nameOf({ entries }: MemberTable, peer: NodeId): string {
   return entry ? `node ${peer} at ${entry.address}` : `node ${peer}`
 }
 
-/** @throws MembershipError */
-export function applyChange(present: MemberTable, change: Change, health: Health): Changed {
-  const table = { ...present, version: present.version + 1 }
+/**
+ * @param moves where members were found. A node that joins at the new address of a member must replace that member.
+ * @throws MembershipError
+ */
+export function applyChange(
+  present: MemberTable,
+  change: Change,
+  health: Health,
+  moves: Moves,
+): Changed {
+  const table = { ...(withMoves(present, moves) ?? present), version: present.version + 1 }
   switch (change.kind) {
     case 'add':
       return add(table, change.address, change.role, false)
@@ -76,7 +91,7 @@ export function applyChange(present: MemberTable, change: Change, health: Health
       if (entryOf(table, change.node).address !== change.address) checkFree(table, change.address)
       return edit(table, change.node, { address: change.address })
     case 'join':
-      return join(table, change, health)
+      return join(table, change, health, moves)
   }
 }
 
@@ -84,10 +99,7 @@ export function applyChange(present: MemberTable, change: Change, health: Health
  * The table with the addresses at which members were found; undefined if that changes nothing. A member cannot take the
  * address of one that has not moved away.
  */
-export function withMoves(
-  table: MemberTable,
-  moves: ReadonlyMap<NodeId, string>,
-): MemberTable | undefined {
+export function withMoves(table: MemberTable, moves: Moves): MemberTable | undefined {
   const entries = table.entries.map((entry) => ({
     ...entry,
     address: moves.get(entry.node) ?? entry.address,
@@ -124,16 +136,28 @@ function join(
   table: MemberTable,
   { address, replaces }: Change & { kind: 'join' },
   health: Health,
+  moves: Moves,
 ): Changed {
   const entry =
-    replaces === undefined
-      ? activeEntries(table).find((entry) => entry.address === address)
-      : entryOf(table, replaces)
+    replaces === undefined ? replacedAt(table, address, moves) : entryOf(table, replaces)
   if (entry === undefined) return add(table, address, 'voter', true)
   if (!entry.hasJoined && entry.address === address)
     return edit(table, entry.node, { hasJoined: true })
   if (health.isRunning(entry.node)) throw new MembershipError('still running')
-  return add(remove(table, entry.node, health).table, address, entry.role, true)
+  const remaining = remove(table, entry.node, health).table
+  return add(withMoves(remaining, moves) ?? remaining, address, entry.role, true)
+}
+
+/**
+ * The member that a new node at this address replaces. If the address's member has moved to that of a member that is
+ * down, the table cannot record the move yet, and the new node replaces the one that is down.
+ */
+function replacedAt(table: MemberTable, address: string, moves: Moves): MemberEntry | undefined {
+  const entry = activeEntries(table).find((entry) => entry.address === address)
+  const moved = entry && moves.get(entry.node)
+  if (entry === undefined || moved === undefined) return entry
+  const others = new Map([...moves].filter(([node]) => node !== entry.node))
+  return replacedAt(table, moved, others) ?? entry
 }
 
 function add(

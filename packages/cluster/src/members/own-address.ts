@@ -2,7 +2,7 @@
 // another address, the node has either moved, or runs on a copy of the member's directory.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { MemberIdentity } from '@quorate/core/members/member-identity'
+import type { MemberIdentity, MemberTable } from '@quorate/core/members/member-identity'
 import { maxRedialMs, RedialBackoff } from '@quorate/core/members/redial-backoff'
 import { DecodeError, decode, encode, type NodeId, text } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
@@ -11,7 +11,7 @@ import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { listeningAddress, type MemberSearch } from './member-search.ts'
-import { activeEntries, memberAddress, otherMemberAt } from './member-table.ts'
+import { activeEntries, addressIn, memberAddress, otherMemberAt } from './member-table.ts'
 import { howToRejoin } from './remedies.ts'
 import { isSoleMember } from './sole-member.ts'
 
@@ -44,6 +44,8 @@ export interface OwnAddressParts {
   readonly transport: Transport
   readonly search: MemberSearch
   identity(): MemberIdentity
+  /** `identityToKeep` has changed, although the identity has not. */
+  changed(): void
   warn(message: string): void
 }
 
@@ -57,10 +59,12 @@ export class OwnAddressCheck {
   readonly #aliases = new Set<string>()
   readonly #reported = new Set<string>()
   #unheardSinceMs: number | undefined
+  #keptTable: MemberTable
 
   constructor(parts: OwnAddressParts) {
     this.#parts = parts
     this.#listening = listeningAddress(parts.options)
+    this.#keptTable = parts.identity().table
     parts.transport.calls.serve(dialledAtMethod, (_, from) => {
       const entry = parts.identity().table.entries.find(({ node }) => node === from)
       return encode(text, entry ? parts.search.addressOf(entry) : '')
@@ -74,17 +78,47 @@ export class OwnAddressCheck {
   }
 
   /**
+   * The identity to store, and to show in a handshake. If the table has moved this member away from where it listens,
+   * the directory keeps the older table. That is how peers tell a directory that was left on the old machine from a
+   * member that has moved back.
+   */
+  identityToKeep(identity: MemberIdentity): MemberIdentity {
+    if (!this.#isLeftBehind(identity)) this.#keptTable = identity.table
+    return { ...identity, table: this.#keptTable }
+  }
+
+  #isLeftBehind({ self, table }: MemberIdentity): boolean {
+    const kept = this.#keptTable
+    // Nobody looks for these two at an old address.
+    if (this.#parts.options.etcd || kept.entries.length === 1) return false
+    const address = addressIn(table, self) ?? this.#listening
+    const isElsewhere = address !== this.#listening && !this.#aliases.has(address)
+    return isElsewhere && addressIn(kept, self) === this.#listening
+  }
+
+  /**
    * Call this before the node listens or dials, so that a copy never reaches the peers of its original.
    * @throws NotAMemberError if the same member runs at another address
    */
-  async checkNotRunningTwice(): Promise<void> {
+  async checkBeforeListening(): Promise<void> {
+    // `quorate etcd` has its own address from the table, wherever it listens.
+    const own = this.#parts.options.etcd ? [this.#listening] : []
+    await this.#checkNotRunningAt([...own, ...this.#expected()])
+  }
+
+  /** @throws NotAMemberError */
+  async #checkNotRunningAt(addresses: readonly string[]): Promise<void> {
     const { options, search } = this.#parts
     const identity = this.#parts.identity()
-    for (const address of this.#expected()) {
+    for (const address of addresses) {
       const occupant = await search.occupantOf(address, identity.self)
-      if (occupant === 'this process') this.#aliases.add(address)
+      if (occupant === 'this process') this.#addAlias(address)
       // A copy of a sole member has no peer that it could mislead.
       if (occupant !== 'member' || isSoleMember(identity)) continue
+      if (this.#isLeftBehind(identity))
+        throw new NotAMemberError(
+          `${options.directory} belongs to node ${identity.self}, which has moved, and already runs at ${address}. Delete this old copy of its directory`,
+        )
       checkOwnAddress(identity, memberAddress(this.#listening), options)
       throw new NotAMemberError(
         `${options.directory} belongs to node ${identity.self}, which already runs at ${address}. To add a member, start this node with an empty directory and ${howToRejoin(options)}`,
@@ -99,7 +133,7 @@ export class OwnAddressCheck {
   async watch(isStopped: () => boolean): Promise<void> {
     const backoff = new RedialBackoff()
     while (!isStopped()) {
-      await this.checkNotRunningTwice()
+      await this.#checkNotRunningAt(this.#expected())
       const [expected] = this.#expected()
       if (isStopped()) return
       if (expected === undefined) backoff.reset()
@@ -107,6 +141,12 @@ export class OwnAddressCheck {
       this.#warnIfUnheard(expected)
       await sleep(expected ? backoff.nextPauseMs(0) : idleMs, undefined, { ref: false })
     }
+  }
+
+  #addAlias(address: string): void {
+    const wasLeftBehind = this.#isLeftBehind(this.#parts.identity())
+    this.#aliases.add(address)
+    if (wasLeftBehind) this.#parts.changed()
   }
 
   /** The other addresses at which the table, or a peer that does not reach this node, has this member. */
@@ -131,7 +171,10 @@ export class OwnAddressCheck {
     // Flags that have never changed do not undo an operator's update.
     if (isSoleMember(identity)) return own.firstAddress !== this.#listening
     const peers = this.#parts.transport.connected()
-    return (await Promise.all(peers.map((peer) => this.#dialledAt(peer)))).includes(this.#listening)
+    const dialled = await Promise.all(peers.map((peer) => this.#dialledAt(peer)))
+    // A reply comes over the peer's own connection, so that address leads here, even if this node cannot dial it.
+    if (dialled.includes(own.address)) this.#addAlias(own.address)
+    return dialled.includes(this.#listening)
   }
 
   async #dialledAt(peer: NodeId): Promise<string | undefined> {
@@ -152,21 +195,28 @@ export class OwnAddressCheck {
   }
 
   #warnIfUnheard(expected: string | undefined): void {
-    const { options, transport, warn } = this.#parts
+    const { transport, warn } = this.#parts
     const peers = transport.connected()
     const isUnheard = peers.length > 0 && !peers.some((peer) => transport.isDialledBy(peer))
     this.#unheardSinceMs = isUnheard ? (this.#unheardSinceMs ?? performance.now()) : undefined
     if (expected === undefined || this.#reported.has(expected)) return
     if (performance.now() - (this.#unheardSinceMs ?? Number.POSITIVE_INFINITY) < graceMs) return
     this.#reported.add(expected)
-    const inFlags = options.etcd ? '' : 'restart its peers with the new address in --nodes, or '
-    const { self, table } = this.#parts.identity()
-    const owner = otherMemberAt(table, this.#listening, self)
-    const remedy = owner
-      ? `${options.directory} belongs to node ${self}, and this was the address of node ${owner.node}. If both have moved, start node ${owner.node} too. Otherwise start this node with the directory of node ${owner.node}, or with an empty one and ${howToRejoin(options)}`
-      : `If it has moved, ${inFlags}run 'etcdctl member update'`
     warn(
-      `this node listens at ${this.#listening}, but its peers dial it at ${expected}, so it receives nothing. ${remedy}`,
+      `this node listens at ${this.#listening}, but its peers dial it at ${expected}, so it receives nothing. ${this.#remedy(expected)}`,
     )
+  }
+
+  #remedy(expected: string): string {
+    const { options } = this.#parts
+    const identity = this.#parts.identity()
+    const { self, table } = identity
+    if (this.#isLeftBehind(identity))
+      return `The member table has moved it. If the member has run at ${expected} since, ${options.directory} is an old copy, so stop this node and delete it. Otherwise start this node there, or run 'etcdctl member update' to take the move back`
+    const owner = otherMemberAt(table, this.#listening, self)?.node
+    if (owner !== undefined)
+      return `${options.directory} belongs to node ${self}, and this was the address of node ${owner}. If node ${self} has moved here, restart its peers without ${expected} in --nodes, or start node ${owner} too. If the directory is only a copy, start this node with the directory of node ${owner}, or with an empty one and ${howToRejoin(options)}`
+    const inFlags = options.etcd ? '' : 'restart its peers with the new address in --nodes, or '
+    return `If it has moved, ${inFlags}run 'etcdctl member update'`
   }
 }

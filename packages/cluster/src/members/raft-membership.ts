@@ -64,9 +64,7 @@ export class RaftMembership implements Health {
   /** @throws MembershipError; with `no leader`, the change may be tried again */
   async change(change: Change): Promise<Changed> {
     if (!this.#leads) throw new MembershipError('no leader')
-    const table = this.#table()
-    // A node that joins at the new address of a moved member must replace that member.
-    const changed = applyChange(withMoves(table, this.#search.moves()) ?? table, change, this)
+    const changed = applyChange(this.#table(), change, this, this.#search.moves())
     const outcome = await this.#commit(changed.table)
     if (outcome?.kind !== 'done') throw new MembershipError(outcome ? 'no leader' : 'timed out')
     return changed
@@ -80,7 +78,9 @@ export class RaftMembership implements Health {
     const { raft } = this
     const table = this.#table()
     if (!this.#leads) return
-    const moved = withMoves(table, this.#search.moves())
+    // A member that is down would not learn of its new address, and its directory would look left behind at the old one.
+    const moves = [...this.#search.moves()].filter(([node]) => this.isRunning(node))
+    const moved = withMoves(table, new Map(moves))
     if (moved) await this.#commit({ ...moved, version: table.version + 1 })
     if (moved || table.version === 0 || raft.isJoint || raft.commitIndex < raft.configurationIndex)
       return

@@ -104,7 +104,12 @@ export class Monitor {
     if (performance.now() - sinceMs < graceMs) return
     if (reported.has(cause) || reported.size >= maxCausesPerOutage) return
     reported.add(cause)
-    const advice = adviceFor(disconnection)
+    const successor = this.#members.find(
+      (other) => other.isReachable && other.address === member.address,
+    )
+    const advice = successor
+      ? `Node ${successor.node} has taken that address. If node ${node} is gone for good, call removeMember('${member.id}')`
+      : adviceFor(disconnection)
     const problem = cannotReach(node, own.addressesTriedFor(node))
     this.#emit('network', 'warning', `${problem}: ${cause.trim()}. ${advice}`)
   }
@@ -121,7 +126,11 @@ export class Monitor {
       last.isMissed = true
       const voters = this.#members.filter(({ isLearner }) => !isLearner)
       const reachable = voters.filter(({ isReachable }) => isReachable)
-      const message = `there is no leader, so calls fail: this replica reaches ${reachable.length} of ${voters.length} voters, and a leader needs a majority`
+      const count = `${reachable.length} of ${voters.length} voters`
+      const message =
+        2 * reachable.length > voters.length
+          ? `this replica hears from no leader, so its calls fail: it reaches ${count}, but they may be unable to reach it`
+          : `there is no leader, so calls fail: this replica reaches ${count}, and a leader needs a majority`
       this.#emit('leader', 'warning', message)
     }
   }

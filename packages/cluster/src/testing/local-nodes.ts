@@ -76,8 +76,8 @@ export class LocalNodes {
       ? `--id ${index} --nodes ${this.initialMembers.map((member) => this.address(member)).join()}`
       : `--listen ${this.address(index)}`
     const settings = parameters[this.protocol].replaceAll(/\S+/g, '--param $&')
-    const flags = `--protocol ${this.protocol} ${where} --checkpoint-bytes 500 ${settings} ${more}`
-    const options = parseNodeOptions(['--data', this.directory(index), ...flags.trim().split(' ')])
+    const flags = `--protocol ${this.protocol} ${more.startsWith('--id') && more.includes('--nodes') ? '' : where} --checkpoint-bytes 500 ${settings} ${more}`
+    const options = parseNodeOptions(['--data', this.directory(index), ...flags.trim().split(/ +/)])
     const node = await ClusterNode.start(
       { ...options, ...overrides },
       {
