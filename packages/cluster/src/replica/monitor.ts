@@ -1,4 +1,5 @@
 import type { NodeId } from '@quorate/core/model'
+import { idText } from '../client/entries.ts'
 import { allHaveMet } from '../members/unmet-voters-warning.ts'
 import { cannotReach, graceMs } from '../members/unreachable-peers.ts'
 import { sanitizePeerText } from '../network/peer-text.ts'
@@ -108,7 +109,7 @@ export class Monitor {
       (other) => other.isReachable && other.address === member.address,
     )
     const advice = successor
-      ? `Node ${successor.node} has taken that address. If node ${node} is gone for good, call removeMember('${member.id}')`
+      ? `Node ${successor.node} has taken that address. If node ${node} is gone for good, call removeMember('${idText(member.id)}')`
       : adviceFor(disconnection)
     const problem = cannotReach(node, own.addressesTriedFor(node))
     this.#emit('network', 'warning', `${problem}: ${cause.trim()}. ${advice}`)

@@ -54,6 +54,23 @@ test('replicas with join follow new addresses in members', async () => {
   expect(await after[2]?.run.add(1)).toBe(2)
 })
 
+test('a replica at the address of a lost one is not removed in its place', async () => {
+  const { at, start, startThree } = await prepare(3)
+  const before = await startThree()
+  await before[0].run.add(1)
+  const lost = before[2].status().id
+  await Promise.all(before.map((replica) => replica.close()))
+  const members = [2, 1, 3].map(at)
+  const [, b] = await Promise.all([start(0, { members, self: 0 }), start(1, { members, self: 1 })])
+  await poll(() => b.warnings('network')).toContainEqual(
+    expect.stringContaining(`If node 2 is gone for good, call removeMember('${lost}')`),
+  )
+  await expect(b.removeMember(at(2))).rejects.toThrow(`${lost} (unreachable)`)
+  await b.removeMember(lost)
+  await poll(() => b.status().voters.map(({ address }) => address)).toEqual([2, 1].map(at))
+  expect(await b.run.add(1)).toBe(2)
+})
+
 test('without a majority, a replica has a status, warns once of each cause, and closes', async () => {
   const { at, start } = await prepare(3)
   const alone = await start(0)
