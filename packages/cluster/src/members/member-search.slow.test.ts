@@ -303,7 +303,9 @@ test('a node of a Byzantine protocol dials each peer only at its position in the
   const start = async (list: readonly number[]) => {
     const flags = `--protocol pbft --id ${list.indexOf(0)} --nodes ${list.map((index) => nodes.address(index)).join()}`
     const words = [...flags.split(' '), '--data', nodes.directory(0), '--keys', keys]
-    const node = await ClusterNode.start(parseNodeOptions(words), { failed: expect.unreachable })
+    const node = await ClusterNode.start(parseNodeOptions(words), {
+      failed: (error) => expect.unreachable(error.message),
+    })
     onTestFinished(() => node.stop())
     return node
   }
