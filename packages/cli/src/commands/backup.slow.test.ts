@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, readFileSync, truncateSync } from 'node:fs'
+import { cpSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { http, post } from '@quorate/cluster/etcd/testing/http-client'
 import { startService } from '@quorate/cluster/etcd/testing/service-cluster'
@@ -10,7 +10,7 @@ import { quorate, temporaryFolder } from '../testing/command.ts'
 /** Ignores the warnings on stderr. */
 const jsonOf = async (...words: string[]) => JSON.parse((await quorate(...words, '--json')).stdout)
 
-test('a backup replaces a later one only with a quorum, and then keeps it', async () => {
+test('a later backup is kept, and a cluster without a quorum does not replace it', async () => {
   const folder = temporaryFolder()
   const [file, old] = [join(folder, 'backup'), join(folder, 'old')]
   const { url, port, directoryOf, start, stop } = await startService()
@@ -23,12 +23,20 @@ test('a backup replaces a later one only with a quorum, and then keeps it', asyn
   expect((await save(port)).stdout).toContain(': 2 keys, up to revision 4\n')
 
   const good = readFileSync(file)
-  expect(await quorate('backup', file, '--from', old)).toMatchObject({
+  const minority = await startService({ nodes: 2 })
+  const survivor = await minority.leader()
+  await http('GET', `${minority.urlOf(survivor)}/kv/a`)
+  await minority.stop(1 - survivor)
+  expect(await save(Number(new URL(minority.urlOf(survivor)).port))).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining('was kept, because it goes up to revision 4'),
   })
   expect(readFileSync(file)).toEqual(good)
 
+  const chosen = await jsonOf('backup', file, '--from', old)
+  expect([chosen.revision, readFileSync(chosen.keptFile)]).toEqual([2, good])
+
+  writeFileSync(file, good)
   const emptied = await quorate(
     'backup',
     file,

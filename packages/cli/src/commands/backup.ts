@@ -75,7 +75,8 @@ async function save(
       yield chunk
     }
   }
-  const { kept } = await withProgress((job) => writeBackupFile(path, withSize(job))).catch(
+  const options = { isChosenCopy: flags.from !== undefined }
+  const { kept } = await withProgress((job) => writeBackupFile(path, withSize(job), options)).catch(
     (error: unknown) => {
       if (error instanceof StaleBackupError) throw new UsageError(error.message)
       if (!(error instanceof BackupWriteError)) throw error

@@ -6,6 +6,7 @@ import {
   batchBytes,
   fileVersion,
   type KeptBackup,
+  type ReplacementOptions,
   replaceBackup,
   StaleBackupError,
 } from './backup-replacement.ts'
@@ -25,13 +26,13 @@ export class BackupWriteError extends Error {
 /**
  * Creates or replaces a backup atomically and durably, without blocking the event loop. Only its owner may read it,
  * since it has all values and the password hashes. A pipe or a device is written to directly.
- * @param versionAtStart the `fileVersion` of the path from before the state was captured, if `chunks` already have it
+ * @param options `versionAtStart` is needed only if the state of `chunks` has already been captured
  * @throws BackupWriteError, StaleBackupError, or the error of `chunks`
  */
 export async function writeBackupFile(
   path: string,
   chunks: Chunks,
-  versionAtStart?: string,
+  { versionAtStart, isChosenCopy = false }: Partial<ReplacementOptions> = {},
 ): Promise<WrittenBackup> {
   let bytes = 0
   let sourceError: unknown
@@ -53,7 +54,10 @@ export async function writeBackupFile(
       return { bytes, kept: undefined }
     }
     const target = existing ? realpathSync(path) : path
-    const kept = await replaceBackup(target, batches(), versionAtStart ?? fileVersion(path))
+    const kept = await replaceBackup(target, batches(), {
+      versionAtStart: versionAtStart ?? fileVersion(path),
+      isChosenCopy,
+    })
     return { bytes, kept }
   } catch (cause) {
     if (cause instanceof StaleBackupError) throw cause

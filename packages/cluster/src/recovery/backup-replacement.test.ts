@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { chmodSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { expect, test } from 'vitest'
@@ -58,6 +58,23 @@ test('an unconfirmed copy with a lower revision is refused', async () => {
   expect([namesBeside(path), readFileSync(path)]).toEqual([['backup'], backup(3)])
 })
 
+test.skipIf(process.platform === 'win32')(
+  'a file that this user may not read is kept (needs POSIX permissions)',
+  async () => {
+    const path = pathWith(backup(9))
+    chmodSync(path, 0o000)
+    chmodSync(dirname(path), 0o777)
+    // Root may read everything.
+    const user = process.geteuid?.() ?? 0
+    process.seteuid?.(user || 65534)
+    const { kept } = await writeBackupFile(path, [backup(1)]).finally(() => process.seteuid?.(user))
+    const file = kept?.file ?? ''
+    expect(kept?.warning).toContain(`kept as ${file}, because this user may not read it`)
+    chmodSync(file, 0o600)
+    expect([readFileSync(path), readFileSync(file)]).toEqual([backup(1), backup(9)])
+  },
+)
+
 test('concurrent writers keep a file once, and do not overwrite another with its revision', async () => {
   const olds = [backup(9), local(9, 1)]
   const path = pathWith(backup(1))
@@ -75,7 +92,7 @@ test('a backup that a later one has overtaken leaves that one in place', async (
   const path = pathWith(backup(1))
   const versionAtStart = fileVersion(path)
   await writeBackupFile(path, [backup(3)])
-  await writeBackupFile(path, [backup(2)], versionAtStart)
+  await writeBackupFile(path, [backup(2)], { versionAtStart })
   expect([namesBeside(path), readFileSync(path)]).toEqual([['backup'], backup(3)])
 })
 

@@ -20,9 +20,17 @@ const disk = new Disk()
 /** An earlier backup that was kept under another name, because it may have writes that its replacement lacks. */
 export interface KeptBackup {
   readonly file: string
-  readonly revision: number
+  /** Undefined if this user may not read the file. */
+  readonly revision: number | undefined
   /** Says why it was kept, and where. */
   readonly warning: string
+}
+
+export interface ReplacementOptions {
+  /** The `fileVersion` of the path from before the backup's state was captured. */
+  readonly versionAtStart: string
+  /** The user has named the directory that is backed up, so a later backup is kept in place of a `StaleBackupError`. */
+  readonly isChosenCopy: boolean
 }
 
 /** A copy without a quorum must not replace a later backup of the same cluster. */
@@ -42,22 +50,24 @@ function versionOf({ ino, size, mtimeNs }: BigIntStats): string {
 
 /**
  * Creates or replaces a backup atomically and durably. If the earlier file may be better, it is copied first.
- * @param versionAtStart the `fileVersion` of the path from before the backup's state was captured
  * @throws StaleBackupError, the system's error, or the error of `batches`
  */
 export async function replaceBackup(
   path: string,
   batches: AsyncIterable<Uint8Array>,
-  versionAtStart: string,
+  options: ReplacementOptions,
 ): Promise<KeptBackup | undefined> {
   await removeAbandonedFiles(path)
   return await withTemporaryFile(path, batches, async (temporary) => {
     const head = await reading(temporary, readHead)
     const outcome =
-      head && (await reading(path, (old) => protect(path, old, { head, versionAtStart })))
+      typeof head === 'object'
+        ? await reading(path, (old) => protect(path, old, head, options))
+        : undefined
     if (outcome === 'superseded') return undefined
+    const kept = outcome === 'unreadable' ? await moveAside(path) : outcome
     await disk.rename(temporary, path)
-    return outcome
+    return kept
   })
 }
 
@@ -65,13 +75,14 @@ export async function replaceBackup(
 async function protect(
   path: string,
   file: DiskFile,
-  { head, versionAtStart }: { readonly head: BackupHead; readonly versionAtStart: string },
+  head: BackupHead,
+  { versionAtStart, isChosenCopy }: ReplacementOptions,
 ): Promise<KeptBackup | 'superseded' | undefined> {
   const old = await readHead(file)
   const reason = old && reasonToKeep(old, head)
   if (!(old && reason)) return undefined
   const isSameCluster = old.cluster === head.cluster
-  if (isSameCluster && head.isLocal && old.revision > head.revision) {
+  if (isSameCluster && head.isLocal && !isChosenCopy && old.revision > head.revision) {
     if (!(await isIntact(file))) return undefined
     throw new StaleBackupError(
       `${path} was kept, because it goes up to revision ${formatInteger(old.revision)}, and this copy without a quorum only to ${formatInteger(head.revision)}: to save the copy too, name another file`,
@@ -119,6 +130,14 @@ async function keepCopy(path: string, file: DiskFile, revision: number): Promise
     await disk.rename(temporary, copy)
     return copy
   })
+}
+
+/** Another user's file can be neither compared nor copied, but a rename needs only the right to write the directory. */
+async function moveAside(path: string): Promise<KeptBackup> {
+  const file = `${path}.unreadable-${randomUUID().slice(0, 8)}`
+  await disk.rename(path, file)
+  const warning = `the earlier file was kept as ${file}, because this user may not read it, and so cannot tell whether it has writes that the new backup lacks`
+  return { file, revision: undefined, warning }
 }
 
 /** Writes and syncs a file beside `path`, lets `publish` rename it, and then syncs the directory. */
@@ -173,19 +192,21 @@ async function removeAbandonedFiles(path: string): Promise<void> {
   )
 }
 
-/** @returns undefined if the file is missing or belongs to another user, which must not prevent a new backup */
+/** @returns undefined if the file is missing */
 async function reading<Result>(
   path: string,
   read: (file: DiskFile) => Promise<Result>,
-): Promise<Result | undefined> {
+): Promise<Result | 'unreadable' | undefined> {
   const file = await disk.open(path, 'read').catch((error: NodeJS.ErrnoException) => {
-    if (['ENOENT', 'EACCES', 'EPERM'].includes(error.code ?? '')) return undefined
+    if (error.code === 'ENOENT') return undefined
+    if (error.code === 'EACCES' || error.code === 'EPERM') return 'unreadable' as const
     throw error
   })
+  if (typeof file !== 'object') return file
   try {
-    return file && (await read(file))
+    return await read(file)
   } finally {
-    await file?.close()
+    await file.close()
   }
 }
 

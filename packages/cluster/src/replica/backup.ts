@@ -30,7 +30,7 @@ export async function writeBackup(
       { cluster: '', isLocal: false, isReplica: true, initialFields },
       snapshot,
     )
-    return { revision, ...(await writeBackupFile(path, chunks, versionAtStart)) }
+    return { revision, ...(await writeBackupFile(path, chunks, { versionAtStart })) }
   } catch (error) {
     const cause = error instanceof BackupWriteError ? error.cause : error
     throw fileError(`cannot write the backup ${path}`, cause)
