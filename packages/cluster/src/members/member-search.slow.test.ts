@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { parseNodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
@@ -17,6 +18,7 @@ import { ClusterNode } from '../node/cluster-node.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { ensureClientKey } from '../wire/client-keys.ts'
+import { transferLeadership } from './leadership-transfer.ts'
 import { readIdentity } from './member-identity.ts'
 import { haveMembersChanged, memberAddress } from './member-table.ts'
 
@@ -230,6 +232,26 @@ test('a member that joined later does not stop a new cluster on the old addresse
   await Promise.all([nodes.agree(), other.agree()])
   await recorded([3, 4, 5])
   expect([...nodes.failures, ...other.failures]).toEqual([])
+})
+
+test.for([
+  ['a change of members leaves it at its old address', 4, [0, 1, 2, 4]],
+  ['a node that joins at its new address replaces it', 3, [0, 1, 3]],
+] as const)('if a member went down before its move was committed, %s', async ([, at, expected]) => {
+  const { nodes, listing, recorded } = await stopped()
+  // Only member 1 finds member 2 at its new address, and it leads only after member 2 has stopped.
+  await nodes.start(0)
+  await nodes.start(1, `${listing(1, [0, 1, 3])} --param electionSpreadMs=3600000`)
+  await nodes.agree()
+  await nodes.start(2, listing(3, [0, 1, 3]))
+  await until(() => nodes.at(1).transport.connected().includes(2))
+  // The search notes an open link at its next check.
+  await sleep(300)
+  await nodes.stop(2)
+  while ((await nodes.leader()) === 0)
+    await transferLeadership(nodes.at(0).host, nodes.at(0).transport)
+  await nodes.start(at, `--join ${nodes.address(1)}`)
+  await recorded(expected)
 })
 
 test('a member that was away is found by one that joined since, whose list lacks it', async () => {

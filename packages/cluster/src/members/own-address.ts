@@ -117,7 +117,7 @@ export class OwnAddressCheck {
       if (occupant !== 'member' || isSoleMember(identity)) continue
       if (this.#isLeftBehind(identity))
         throw new NotAMemberError(
-          `${options.directory} belongs to node ${identity.self}, which has moved, and already runs at ${address}. Delete this old copy of its directory`,
+          `${options.directory} belongs to node ${identity.self}, which has moved, and already runs at ${address}. One of the two directories is an old copy. Before you delete this one, check that the running node has the directory that was moved`,
         )
       checkOwnAddress(identity, memberAddress(this.#listening), options)
       throw new NotAMemberError(
@@ -212,7 +212,7 @@ export class OwnAddressCheck {
     const identity = this.#parts.identity()
     const { self, table } = identity
     if (this.#isLeftBehind(identity))
-      return `The member table has moved it. If the member has run at ${expected} since, ${options.directory} is an old copy, so stop this node and delete it. Otherwise start this node there, or run 'etcdctl member update' to take the move back`
+      return `The member table has moved it. If the member has since run with another directory, ${options.directory} is an old copy, so stop this node. Otherwise start this node at ${expected}, or run 'etcdctl member update' to take the move back. Without a majority, start it at a third address, and add that to the peers' lists`
     const owner = otherMemberAt(table, this.#listening, self)?.node
     if (owner !== undefined)
       return `${options.directory} belongs to node ${self}, and this was the address of node ${owner}. If node ${self} has moved here, restart its peers without ${expected} in --nodes, or start node ${owner} too. If the directory is only a copy, start this node with the directory of node ${owner}, or with an empty one and ${howToRejoin(options)}`
