@@ -12,8 +12,13 @@ export type PlantedBug = readonly {
 export const restoredDirectoryIgnoresPeers: PlantedBug = [
   {
     file: 'replica/member-options.ts',
-    right: 'if (isSeeded(saved)) return true',
-    wrong: '',
+    right: "'--protocol=raft',",
+    wrong: "'--protocol=raft', ...(join ? ['--listen=' + texts[position]] : []),",
+  },
+  {
+    file: 'replica/member-options.ts',
+    right: 'parseNodeOptions(flags',
+    wrong: 'parseNodeOptions(flags.filter((flag) => !(join && /^--(id|nodes)=/.test(flag)))',
   },
   {
     file: 'members/sole-member.ts',
