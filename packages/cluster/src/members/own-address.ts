@@ -212,7 +212,7 @@ export class OwnAddressCheck {
     const identity = this.#parts.identity()
     const { self, table } = identity
     if (this.#isLeftBehind(identity))
-      return `The member table has moved it. If the member has since run with another directory, ${options.directory} is an old copy, so stop this node. Otherwise start this node at ${expected}, or run 'etcdctl member update' to take the move back. Without a majority, start it at a third address, and add that to the peers' lists`
+      return `The member table has moved it. If the member has since run with another directory, ${options.directory} is an old copy, so stop this node. Only if this is the member's latest directory, start this node at ${expected}, run 'etcdctl member update' to take the move back, or start it at a third address that you add to the peers' lists`
     const owner = otherMemberAt(table, this.#listening, self)?.node
     if (owner !== undefined)
       return `${options.directory} belongs to node ${self}, and this was the address of node ${owner}. If node ${self} has moved here, restart its peers without ${expected} in --nodes, or start node ${owner} too. If the directory is only a copy, start this node with the directory of node ${owner}, or with an empty one and ${howToRejoin(options)}`

@@ -1,4 +1,4 @@
-import { chmodSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { chmodSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { expect, test } from 'vitest'
@@ -59,7 +59,7 @@ test('an unconfirmed copy with a lower revision is refused', async () => {
 })
 
 test.skipIf(process.platform === 'win32')(
-  'a file that this user may not read is kept (needs POSIX permissions)',
+  'a file that this user may not read is kept, also by concurrent backups (needs POSIX permissions)',
   async () => {
     const path = pathWith(backup(9))
     chmodSync(path, 0o000)
@@ -67,7 +67,12 @@ test.skipIf(process.platform === 'win32')(
     // Root may read everything.
     const user = process.geteuid?.() ?? 0
     process.seteuid?.(user || 65534)
-    const { kept } = await writeBackupFile(path, [backup(1)]).finally(() => process.seteuid?.(user))
+    const backups = Promise.all([1, 2, 3].map(() => writeBackupFile(path, [backup(1)])))
+    const written = await backups.finally(() => process.seteuid?.(user))
+    // A slow caller may move another caller's new backup aside too.
+    const kept = written
+      .map((one) => one.kept)
+      .find((one) => one && (statSync(one.file).mode & 0o777) === 0)
     const file = kept?.file ?? ''
     expect(kept?.warning).toContain(`kept as ${file}, because this user may not read it`)
     chmodSync(file, 0o600)

@@ -133,9 +133,15 @@ async function keepCopy(path: string, file: DiskFile, revision: number): Promise
 }
 
 /** Another user's file can be neither compared nor copied, but a rename needs only the right to write the directory. */
-async function moveAside(path: string): Promise<KeptBackup> {
+async function moveAside(path: string): Promise<KeptBackup | undefined> {
   const file = `${path}.unreadable-${randomUUID().slice(0, 8)}`
-  await disk.rename(path, file)
+  try {
+    await disk.rename(path, file)
+  } catch (error) {
+    // A concurrent backup has moved it, and warns.
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    throw error
+  }
   const warning = `the earlier file was kept as ${file}, because this user may not read it, and so cannot tell whether it has writes that the new backup lacks`
   return { file, revision: undefined, warning }
 }
