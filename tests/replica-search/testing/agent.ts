@@ -42,14 +42,25 @@ export class Agent {
     this.#changes = this.#open()
   }
 
-  /** Restarts the replica. With a backup, in base64, it first restores that into the deployment's directory. */
-  async deploy({ deployment, backup }: { deployment: Deployment; backup?: string }): Promise<void> {
+  /**
+   * Restarts the replica. With a backup, in base64, it first restores that into the deployment's directory.
+   * @returns the status of the replica before it was closed
+   */
+  async deploy({
+    deployment,
+    backup,
+  }: {
+    deployment: Deployment
+    backup?: string
+  }): Promise<AgentStatus> {
+    const before = this.status()
     const installed = this.#changes.then(() => this.#install(deployment, backup))
     this.#changes = installed.then(async (isNew) => {
       if (isNew) await this.#open()
     })
     // A replica that joins may take long to start, so the operator does not wait for that.
     await installed
+    return before
   }
 
   status(): AgentStatus {

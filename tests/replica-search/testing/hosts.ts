@@ -56,12 +56,13 @@ export class Hosts {
   /**
    * Restarts or stops the replicas on these hosts at the same time, with a change of their deployments. No failure is
    * expected unless the change names one.
+   * @returns the statuses of the replicas before they were closed
    */
   async deploy(
     hosts: readonly number[],
     change: Partial<Deployment>,
     backup?: string,
-  ): Promise<void> {
+  ): Promise<AgentStatus[]> {
     const deployTo = (host: number) => {
       const before = this.deploymentOf(host)
       const serial = before.serial + 1
@@ -78,7 +79,7 @@ export class Hosts {
         this.#agent(host).call('deploy', argument, callTimeoutMs),
       )
     }
-    await Promise.all(hosts.map(deployTo))
+    return await Promise.all(hosts.map(deployTo))
   }
 
   #agent(host: number): Caller<Agent> {

@@ -99,7 +99,12 @@ export async function deployCanary(hosts: Hosts, host: number, canary: Canary): 
 export async function changeCommand(hosts: Hosts, host: number): Promise<void> {
   const { release } = hosts.deploymentOf(host)
   const flaw = { kind: 'other result', from: 0, to: await countPayments(hosts, host) } as const
-  await hosts.deploy(allHosts, { isRunning: false })
+  // The manual promises nothing for the calls since the last comparison if the replicas have crashed. A replica that has
+  // crashed, and is closed before its next comparison, saves no hash of those calls either.
+  while (!(await hosts.deploy(allHosts, { isRunning: false })).some(isAgreed)) {
+    await hosts.deploy(allHosts, {})
+    await awaitHealth(hosts)
+  }
   await hosts.deploy(allHosts, { release: { ...release, flaw }, expectedFailure: 'divergence' })
   await holdsWithin(changedCommandMs, async () => {
     const status = await hosts.status(host)
