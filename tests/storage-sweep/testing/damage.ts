@@ -78,7 +78,23 @@ function copyFrom(directories: readonly SavedDirectory[], { name, bytes, random 
   return pick(namesakes.length > 0 && random() < 0.5 ? namesakes : others, random)?.[1] ?? bytes
 }
 
-/** The state with one more damaged file; undefined if the damage would change nothing. */
+/**
+ * Whether the log has not been written since this snapshot appeared. Then no record refers to the snapshot yet, and a
+ * directory without it is just an earlier crash state. It may lack writes, if the snapshot came from the leader.
+ */
+function isUnrecordedSnapshot(
+  name: string,
+  { files }: SavedDirectory,
+  { older }: Sources,
+): boolean {
+  const before = older.findLast((directory) => !directory.files.has(name))
+  if (kindOf(name) !== 'snapshot-N' || before === undefined) return false
+  return [...files].every(
+    ([other, bytes]) => kindOf(other) !== 'log-N' || before.files.get(other)?.equals(bytes),
+  )
+}
+
+/** The state with one more damaged file; undefined if the damage would change nothing, or give an earlier state. */
 export function withDamage(
   state: CrashState,
   { member, name, kind }: Damage,
@@ -89,6 +105,7 @@ export function withDamage(
   const bytes = directory.files.get(name)
   const harmed = bytes && harms[kind]({ name, bytes, sources, random })
   if (bytes === undefined || harmed?.equals(bytes)) return undefined
+  if (harmed === undefined && isUnrecordedSnapshot(name, directory, sources)) return undefined
   const files = new Map(directory.files)
   if (harmed === undefined) files.delete(name)
   else files.set(name, harmed)

@@ -111,7 +111,7 @@ export function store(name: keyof typeof parameters, layout: 'directory' | 'fold
       await writeNewCluster({ ...newCluster, data, snapshot })
     },
     async backUp(directory, file) {
-      await writeBackupFile(file, (await backupOfStopped(directory)).chunks)
+      await writeBackupFile(file, (await backupOfStopped(directory)).chunks, { isChosenCopy: true })
     },
     directoryIn: (target) => (layout === 'directory' ? target : join(target, 'node-0')),
   }
