@@ -24,8 +24,10 @@ const mistakeLines = [
   "import { spawnSync } from 'node:child_process'",
   "import { isMainThread } from 'node:worker_threads'",
   'let calls = 0',
+  // The loop spends about half of its time in the kernel, and the watchdog counts that too.
+  'const total = ({ user, system }) => user + system',
   'function compute(seconds) {',
-  '  for (const start = process.threadCpuUsage(); process.threadCpuUsage(start).user < 1e6 * seconds; );',
+  '  for (const start = process.threadCpuUsage(); total(process.threadCpuUsage(start)) < 1e6 * seconds; );',
   '}',
   'export function mistake(place, node) {',
   '  const { PLACE, MISTAKE, THREAD, AFTER = 0 } = process.env',
