@@ -4,11 +4,12 @@ import { readdir, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { formatInteger, pluralize } from '@quorate/core/base/quantity'
 import { DecodeError } from '@quorate/core/model'
+import { writeAndSync } from '../storage/atomic-file.ts'
 import { BackupFormatError, readBackup } from '../storage/backup-file.ts'
 import { type BackupHead, parseBackupHead } from '../storage/backup-summary.ts'
 import { Disk, type DiskFile } from '../storage/disk.ts'
 
-/** A backup is synced after this many bytes, since an fsync of the WAL may have to wait for all dirty pages of the disk. */
+/** A backup is read and written in batches of this size. */
 export const batchBytes = 2 << 20
 const headBytes = 64 << 10
 /** A temporary file that was not written to for this long is taken to belong to a process that was killed. */
@@ -29,7 +30,7 @@ export interface KeptBackup {
 export interface ReplacementOptions {
   /** The `fileVersion` of the path from before the backup's state was captured. */
   readonly versionAtStart: string
-  /** The user has named the directory that is backed up, so a later backup is kept in place of a `StaleBackupError`. */
+  /** The user has named the directory to back up. Such a copy may replace a later backup, which gets another name. */
   readonly isChosenCopy: boolean
 }
 
@@ -155,31 +156,18 @@ async function withTemporaryFile<Result>(
   // Replicas on one machine may write to the same path at the same time.
   const temporary = `${path}.${randomUUID()}.part`
   try {
-    await writeFile(temporary, batches)
+    const file = await disk.open(temporary, 'create')
+    try {
+      await writeAndSync(file, batches)
+    } finally {
+      await file.close()
+    }
     const result = await publish(temporary)
     await disk.syncDirectory(dirname(path))
     return result
   } finally {
     // If the file could not be created, this fails too, and would hide the cause.
     await disk.remove(temporary).catch(() => {})
-  }
-}
-
-async function writeFile(path: string, batches: AsyncIterable<Uint8Array>): Promise<void> {
-  const file = await disk.open(path, 'create')
-  try {
-    let position = 0
-    let synced = 0
-    for await (const batch of batches) {
-      await file.write(batch, position)
-      position += batch.length
-      if (position - synced < batchBytes) continue
-      await file.sync()
-      synced = position
-    }
-    await file.sync()
-  } finally {
-    await file.close()
   }
 }
 

@@ -13,7 +13,7 @@ const readBytes = 4 << 20
 
 /**
  * Creates or replaces a backup atomically, without blocking the node.
- * @param capture is called once the file at `path` has been noted, so that a concurrent backup can be recognised
+ * @param capture is called after the version of the file at `path` has been read, so that a concurrent backup is detected
  * @throws BadRequestError, or the error of `capture`
  */
 export async function writeBackup(

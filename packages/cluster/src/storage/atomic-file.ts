@@ -1,11 +1,11 @@
 import { dirname } from 'node:path'
-import type { Disk } from './disk.ts'
+import type { Disk, DiskFile } from './disk.ts'
 
 /** The suffix of a file that is still being written. Such files are deleted at startup. */
 export const tempSuffix = '.next'
 /** The size of one write. The node keeps running between writes. */
 const writeBytes = 256 << 10
-/** An fsync of the WAL may have to wait for all dirty pages of the disk, so this file never has more than this. */
+/** An fsync of the WAL may have to wait for all dirty pages of the disk, so a file never has more than this. */
 const syncBytes = 2 << 20
 
 /**
@@ -20,18 +20,9 @@ export async function writeFileAtomically(
 ): Promise<number> {
   const tempPath = path + tempSuffix
   const file = await disk.open(tempPath, 'create')
-  let written = 0
-  let synced = 0
+  let written: number
   try {
-    for (const bytes of gathered(pieces)) {
-      signal?.throwIfAborted()
-      await file.write(bytes, written)
-      written += bytes.length
-      if (written - synced < syncBytes) continue
-      await file.sync()
-      synced = written
-    }
-    await file.sync()
+    written = await writeAndSync(file, gathered(pieces), signal)
   } catch (error) {
     await disk.remove(tempPath)
     throw error
@@ -40,6 +31,29 @@ export async function writeFileAtomically(
   }
   await disk.rename(tempPath, path)
   await disk.syncDirectory(dirname(path))
+  return written
+}
+
+/**
+ * Fills an empty file, and syncs it every `syncBytes` and at the end.
+ * @returns its length
+ */
+export async function writeAndSync(
+  file: DiskFile,
+  batches: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  signal?: AbortSignal,
+): Promise<number> {
+  let written = 0
+  let synced = 0
+  for await (const bytes of batches) {
+    signal?.throwIfAborted()
+    await file.write(bytes, written)
+    written += bytes.length
+    if (written - synced < syncBytes) continue
+    await file.sync()
+    synced = written
+  }
+  await file.sync()
   return written
 }
 
