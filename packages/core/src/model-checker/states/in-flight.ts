@@ -70,13 +70,29 @@ export function mergeByLink(
   return write - target
 }
 
-/** Removes duplicates from `count` sorted envelopes at `start`. Returns how many are left. */
-export function keepDistinct(words: Int32Array, start: number, count: number): number {
-  let write = start
-  for (let at = start; at < start + count; at += 1) {
-    if (write > start && words[write - 1] === words[at]) continue
-    words[write] = words[at] as number
-    write += 1
+/**
+ * Like `mergeEnvelopes`, for a network that is a set: nothing is removed, and each envelope stands only once.
+ * @returns the number of envelopes written
+ */
+export function uniteEnvelopes(
+  into: Int32Array,
+  target: number,
+  words: Int32Array,
+  start: number,
+  stop: number,
+  sent: Int32Array,
+  firstSent: number,
+  sentCount: number,
+): number {
+  let write = target
+  let at = start
+  let previous = absent
+  for (let nextSent = firstSent; nextSent < firstSent + sentCount; nextSent += 1) {
+    const envelope = sent[nextSent] as number
+    while (at < stop && (words[at] as number) < envelope) into[write++] = words[at++] as number
+    if (envelope !== previous && (at === stop || words[at] !== envelope)) into[write++] = envelope
+    previous = envelope
   }
-  return write - start
+  while (at < stop) into[write++] = words[at++] as number
+  return write - target
 }

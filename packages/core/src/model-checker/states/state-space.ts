@@ -20,7 +20,7 @@ import { layoutOf } from '../world/state-layout.ts'
 import type { Step, StepEffects } from '../world/step.ts'
 import { BoundedEvents, unbounded } from './bounded-events.ts'
 import { IgnoredDeliveries } from './ignored-deliveries.ts'
-import { keepDistinct, mergeByLink, mergeEnvelopes } from './in-flight.ts'
+import { mergeByLink, mergeEnvelopes, uniteEnvelopes } from './in-flight.ts'
 import { initialStateOf } from './initial-state.ts'
 import { isTransition } from './is-transition.ts'
 import { Lockstep } from './lockstep.ts'
@@ -470,18 +470,7 @@ export class StateSpace<N extends AnyNode> {
 
   /** Appends the envelopes in flight to the successor, and enters it. */
   #report(sent: Int32Array, first: number, count: number, removed: number): void {
-    const { network } = this.#setting
-    const into = this.#into
-    const { end } = this.states
-    const target = end + this.#envelopeWords
-    const start = this.#start + this.#envelopeWords
-    const stays = network === 'set'
-    const taken = stays ? absent : removed
-    const words = this.#words
-    let inFlight = this.#links.areOrdered
-      ? this.#mergeByLink(target, sent.subarray(first, first + count), removed)
-      : mergeEnvelopes(into, target, words, start, this.#stop, sent, first, count, taken)
-    if (stays) inFlight = keepDistinct(into, target, inFlight)
+    const inFlight = this.#merge(sent, first, count, removed)
     const received = this.#outcomeIndex === absent ? 0 : removed
     if (count === 0) this.#enter(inFlight, received)
     else this.#enter(inFlight, received, sent[first], sent[first + count - 1])
@@ -497,10 +486,21 @@ export class StateSpace<N extends AnyNode> {
     this.#visitor?.reached(id, this.states.added)
   }
 
-  #mergeByLink(target: number, sent: Int32Array, removed: number): number {
-    const inFlight = this.#words.subarray(this.#start + this.#envelopeWords, this.#stop)
+  /** Writes the successor's envelopes, and returns their number. */
+  #merge(sent: Int32Array, first: number, count: number, removed: number): number {
+    const into = this.#into
+    const target = this.states.end + this.#envelopeWords
+    const words = this.#words
+    const start = this.#start + this.#envelopeWords
+    const stop = this.#stop
+    if (this.#setting.network === 'set')
+      return uniteEnvelopes(into, target, words, start, stop, sent, first, count)
+    if (!this.#links.areOrdered)
+      return mergeEnvelopes(into, target, words, start, stop, sent, first, count, removed)
+    const inFlight = words.subarray(start, stop)
+    const added = sent.subarray(first, first + count)
     const isCopy = this.#event === 'duplicate'
-    return mergeByLink(this.#links, this.#into, target, inFlight, sent, removed, isCopy)
+    return mergeByLink(this.#links, into, target, inFlight, added, removed, isCopy)
   }
 
   #reportThrown(): void {
