@@ -2,17 +2,20 @@
  * Compares Quorate with its peers: runs the same work alternately, checks the answers, and prints the ratio
  * of the times.
  */
+import { existsSync } from 'node:fs'
 import { availableParallelism, cpus, loadavg } from 'node:os'
+import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { type Comparison, comparisonOf, type Round, runRound } from './peers/comparison.ts'
 import { checkout, Missing } from './peers/programs.ts'
 import { type Row, rows } from './peers/rows.ts'
 import { sized } from './size.ts'
 
-const help = `Usage: npm run bench -- peers [--rows NAME,...] [--rounds N] [--json]
+const help = `Usage: npm run bench -- peers [--rows NAME,...] [--rounds N] [--tlc JAR] [--json]
 
   --rows    only the rows whose names begin with one of these
   --rounds  how often each side runs [2]; short rows run more often
+  --tlc     the path of tla2tools.jar, without which the rows of TLC are left out
   --json    one line of JSON for each row, with every measurement
 
 Rows:
@@ -20,8 +23,8 @@ ${rows.map(({ name, what }) => `  ${name.padEnd(29)}${what}`).join('\n')}
 
 Example: npm run bench -- peers --rows model-checker,history-bad --rounds 5`
 
-const columnWidths = [38, 26, 20, 19, 0]
-const { chosen, roundCount, json } = readFlags()
+const columnWidths = [38, 26, 22, 19, 0]
+const { chosen, roundCount, tlcJar, json } = readFlags()
 
 const machine = `${availableParallelism()} cores of ${cpus()[0]?.model}, load ${loadavg()[0]?.toFixed(1)}`
 const setup = `${(await checkout()).name}, Node.js ${process.versions.node}, ${machine}`
@@ -49,7 +52,7 @@ async function compare({
   clock = 'processorSeconds',
 }: Row): Promise<void> {
   showProgress(`${name}: building`)
-  const [ours, peer] = await sides()
+  const [ours, peer] = await sides(tlcJar)
   const count = sized(roundFactor, 1) * roundCount
   const rounds: Round[] = []
   while (rounds.length < count) {
@@ -64,18 +67,19 @@ async function compare({
 
 function figuresOf({ ratio: { median, least, most }, ours, peer }: Comparison): string[] {
   return [
-    `${median.toFixed(1)} (${least.toFixed(1)} to ${most.toFixed(1)})`,
+    `${median.toFixed(2)} (${least.toFixed(2)} to ${most.toFixed(2)})`,
     [ours, peer].map(({ seconds }) => seconds.toPrecision(3)).join(', '),
     [ours, peer].map(({ peakBytes }) => Math.round(peakBytes / 1e6)).join(', '),
   ]
 }
 
-function readFlags(): { chosen: readonly Row[]; roundCount: number; json: boolean } {
+function readFlags() {
   try {
     const { values } = parseArgs({
       options: {
         rows: { type: 'string', default: '' },
         rounds: { type: 'string', default: sized('2', '1') },
+        tlc: { type: 'string' },
         json: { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h' },
       },
@@ -87,7 +91,12 @@ function readFlags(): { chosen: readonly Row[]; roundCount: number; json: boolea
     if (!/^[1-9]\d*$/.test(values.rounds))
       throw new Error('--rounds takes a whole number from 1 up')
     const named = values.rows.split(',').flatMap(rowsNamed)
-    return { chosen: [...new Set(named)], roundCount: Number(values.rounds), json: values.json }
+    // npm runs a script in the root of the checkout, and says where the user typed the command.
+    const tlcJar = values.tlc && resolve(process.env.INIT_CWD ?? '', values.tlc)
+    if (tlcJar !== undefined && !existsSync(tlcJar))
+      throw new Error(`--tlc is '${values.tlc}', but there is no such file`)
+    const roundCount = Number(values.rounds)
+    return { chosen: [...new Set(named)], roundCount, tlcJar, json: values.json }
   } catch (error) {
     process.stderr.write(`peers: ${(error as Error).message}; see --help\n`)
     process.exit(2)

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest'
-import { comparisonOf, runRound, type Side } from './comparison.ts'
+import { comparisonOf, runRound } from './comparison.ts'
 import type { Measurement } from './measurement.ts'
 import { Missing, outputOf } from './programs.ts'
+import { driver, type Side } from './sides.ts'
 
 function side(name: string, given: Partial<Measurement>): Side {
   const printed = { answer: 'held', processorSeconds: 1, wallSeconds: 1, peakBytes: 10, ...given }
-  return { name, command: ['echo', JSON.stringify(printed)] }
+  return driver(name, ['echo', JSON.stringify(printed)])
 }
 
 test("a ratio is the peer's time divided by ours, whichever side ran first", () => {

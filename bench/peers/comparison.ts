@@ -1,13 +1,5 @@
 import type { Measurement } from './measurement.ts'
-import { outputOf } from './programs.ts'
-
-/** A driver with its arguments. */
-export interface Side {
-  readonly name: string
-  readonly command: readonly string[]
-  /** For a driver whose last line has no answer: extracts it from the earlier lines. */
-  readonly answerIn?: (output: string) => string
-}
+import type { Side } from './sides.ts'
 
 export type Clock = 'processorSeconds' | 'wallSeconds'
 
@@ -36,8 +28,8 @@ interface Medians {
 export function runRound(ourSide: Side, peerSide: Side, round: number): Round {
   const { ours, peer } =
     round % 2 === 0
-      ? { ours: measure(ourSide), peer: measure(peerSide) }
-      : { peer: measure(peerSide), ours: measure(ourSide) }
+      ? { ours: ourSide.measure(), peer: peerSide.measure() }
+      : { peer: peerSide.measure(), ours: ourSide.measure() }
   if (ours.answer !== peer.answer) {
     throw new Error(
       `${ourSide.name} says "${ours.answer}", but ${peerSide.name} says "${peer.answer}"`,
@@ -63,15 +55,6 @@ export function comparisonOf(rounds: readonly Round[], clock: Clock): Comparison
     ours: medians('ours'),
     peer: medians('peer'),
   }
-}
-
-function measure({ command, answerIn }: Side): Measurement {
-  // On Linux a process inherits the peak memory of its parent, so a small shell starts it.
-  const lines = outputOf(['sh', '-c', '"$@"; exit $?', 'sh', ...command])
-    .trimEnd()
-    .split('\n')
-  const measurement: Measurement = JSON.parse(lines.pop() as string)
-  return answerIn ? { ...measurement, answer: answerIn(lines.join('\n')) } : measurement
 }
 
 function quantile(values: readonly number[], share: number): number {

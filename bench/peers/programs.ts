@@ -6,7 +6,7 @@ import { build } from 'rolldown'
 
 const here = import.meta.dirname
 const root = join(here, '../..')
-const target = join(here, '../dist/peers')
+export const target = join(here, '../dist/peers')
 
 /** Thrown for a toolchain that this machine lacks. The rows that need it are skipped. */
 export class Missing extends Error {}
@@ -96,7 +96,7 @@ export function outputOf([program, ...words]: readonly string[], cwd = root): st
   return run.stdout
 }
 
-function once<T>(make: () => T): () => T {
+export function once<T>(make: () => T): () => T {
   let made: T | undefined
   return () => (made ??= make())
 }

@@ -3,8 +3,10 @@ import { globSync, statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { sized } from '../size.ts'
-import type { Clock, Side } from './comparison.ts'
+import type { Clock } from './comparison.ts'
+import { type Model, quorate, spin, tlc } from './model-checkers.ts'
 import { checkout, etcdRaft, type Program, porcupine, stateright } from './programs.ts'
+import { driver, type Side } from './sides.ts'
 
 export interface Row {
   readonly name: string
@@ -14,7 +16,7 @@ export interface Row {
   /** A row that takes milliseconds varies more, so its rounds are multiplied by this. */
   readonly roundFactor?: number
   /** Builds what the row needs. */
-  readonly sides: () => Promise<readonly [ours: Side, peer: Side]>
+  readonly sides: (tlcJar: string | undefined) => Promise<readonly [ours: Side, peer: Side]>
 }
 
 const cores = availableParallelism()
@@ -52,6 +54,8 @@ export const rows: readonly Row[] = [
       'four replicas, a backup with two faces: one for the primary, one for the others',
     ),
   },
+  ...usersModel('commit', '2PC'),
+  ...usersModel('synod', 'Paxos with a bug'),
   { name: 'raft-single', what: 'Raft in memory, one at a time', sides: steppedRaft(640_000, 1) },
   {
     name: 'raft-batches',
@@ -87,6 +91,32 @@ export const rows: readonly Row[] = [
   },
 ]
 
+/** A user's model, from the command to the verdict. */
+function usersModel(model: Model, title: string): Row[] {
+  const against =
+    (peer: (tlcJar: string | undefined) => Side): Row['sides'] =>
+    async (tlcJar) => {
+      // First, since it may be missing.
+      const peerSide = peer(tlcJar)
+      return [quorate(model), peerSide]
+    }
+  return [
+    {
+      name: `spin-${model}`,
+      what: `${title}, Spin compiles`,
+      roundFactor: 3,
+      sides: against(() => spin(model, 'all')),
+    },
+    {
+      name: `spin-compiled-${model}`,
+      what: `${title}, Spin has compiled`,
+      roundFactor: 3,
+      sides: against(() => spin(model, 'search')),
+    },
+    { name: `tlc-${model}`, what: title, sides: against((jar) => tlc(model, jar)) },
+  ]
+}
+
 function exploration(search: string, threads: number): Row['sides'] {
   return async () => [
     await check(paxosModel, search, threads),
@@ -119,7 +149,7 @@ async function check(world: readonly string[], search: string, threads: number):
     const [{ verdict, uniqueStates, generatedStates }] = JSON.parse(output).worlds
     return `${verdict}, ${uniqueStates} states, ${generatedStates} generated`
   }
-  return { name, command: [...program, ...words], answerIn }
+  return driver(name, [...program, ...words], answerIn)
 }
 
 function steppedRaft(proposals: number, batch: number): Row['sides'] {
@@ -145,10 +175,10 @@ function histories(
 
 type Words = readonly (string | number)[]
 
-function script({ name, path }: Program, driver: string, words: Words): Side {
-  return executable({ name, path: process.execPath }, [join(path, `${driver}.js`), ...words])
+function script({ name, path }: Program, file: string, words: Words): Side {
+  return executable({ name, path: process.execPath }, [join(path, `${file}.js`), ...words])
 }
 
 function executable({ name, path }: Program, words: Words): Side {
-  return { name, command: [path, ...words.map(String)] }
+  return driver(name, [path, ...words.map(String)])
 }

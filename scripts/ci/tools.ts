@@ -22,6 +22,7 @@ const patterns = {
   python3: /^(needs|without|if) python/,
   'redis-server': /redis-server/,
   rustc: /rustc/,
+  spin: /needs Spin/,
   tsx: /needs tsx/,
   'windows-node': /node\.exe/,
   wine: /Wine/,
