@@ -78,7 +78,7 @@ export function explainCounterexample(
       ),
       ...(world ? clockFaults(world, roles) : []),
       ...openingFaults(options.opening, roles),
-      ...faultySteps(found, diagram),
+      ...faultySteps(found, diagram, options.network === 'set'),
     ],
     diagram: states ? withReadFields(marked, states.fields) : marked,
     remarks: lossRemarksOnSteps(protocol, found.steps),
@@ -201,9 +201,17 @@ function openingFaults(opening: Opening | undefined, roles: NodeRoles): Explaine
   return faults.length === 0 ? [] : [{ step: 0, text: [...new Set(faults)].join('; ') }]
 }
 
-function faultySteps({ steps }: Counterexample, diagram: MessageDiagram): ExplainedEvent[] {
+/** @param isSetNetwork such a network delivers a message again without a step that duplicates it */
+function faultySteps(
+  { steps }: Counterexample,
+  diagram: MessageDiagram,
+  isSetNetwork: boolean,
+): ExplainedEvent[] {
+  const copies = isSetNetwork ? diagram.arrows.filter(({ copy }) => copy) : []
+  const repeats = new Set(copies.map(({ ended }) => ended))
   return steps.flatMap(({ kind }, index) => {
-    if (!['crash', 'lose', 'duplicate', 'lie'].includes(kind)) return []
+    const isFault = ['crash', 'lose', 'duplicate', 'lie'].includes(kind) || repeats.has(index + 1)
+    if (!isFault) return []
     const [text = ''] = momentWords(diagram, index + 1)
     return [{ step: index + 1, text }]
   })
