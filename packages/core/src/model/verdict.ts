@@ -16,6 +16,8 @@ export interface Examined {
   readonly count: number
   /** The same in words: `412 reads`, `no reads`. */
   readonly text: string
+  /** Set if the cases could hardly have violated it, as decisions cannot differ if all proposals are equal. */
+  readonly isWeak?: true
 }
 
 /** What an engine found out about one property, or about one part of a job, such as a run of a sweep. */
@@ -37,6 +39,11 @@ export interface Judgement {
 export function examined(count: number, one: string, many = `${one}s`): Examined {
   const text = count === 0 ? `no ${many}` : `${formatInteger(count)} ${count === 1 ? one : many}`
   return { count, text }
+}
+
+/** Positive if `left` is the stronger evidence, and negative if `right` is. */
+export function compareExamined(left: Examined, right: Examined): number {
+  return left.count - right.count || Number(right.isWeak ?? false) - Number(left.isWeak ?? false)
 }
 
 /**

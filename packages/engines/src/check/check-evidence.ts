@@ -11,7 +11,7 @@ import {
 import type { Evidence } from '@quorate/core/model'
 import { chainStateOf } from '@quorate/core/model/chain-state'
 import { witnesses } from '@quorate/core/model/evidence'
-import { examined } from '@quorate/core/model/verdict'
+import { compareExamined, examined } from '@quorate/core/model/verdict'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import { livenessPropertiesOf } from '@quorate/core/model-checker/liveness/progress'
 import { maxExamined } from '@quorate/core/model-checker/world/history'
@@ -85,7 +85,7 @@ export function mergedProperties(
   const byName = new Map<string, CheckedProperty>()
   for (const one of all) {
     const known = byName.get(one.name)
-    const lead = known ? rankOf(one) - rankOf(known) || countOf(one) - countOf(known) : 1
+    const lead = known ? rankOf(one) - rankOf(known) || compareEvidence(one, known) : 1
     if (lead > 0) byName.set(one.name, one)
   }
   const progress = byName.get('progress')
@@ -109,7 +109,7 @@ function withOtherEngines(lead: CheckedProperty, all: readonly CheckedProperty[]
   const texts = others.flatMap(([engine, rank]) => {
     const [most] = all
       .filter((one) => one.name === lead.name && rankOf(one) === rank && rank < rankOf(lead))
-      .sort((left, right) => countOf(right) - countOf(left))
+      .sort((left, right) => compareEvidence(right, left))
     return most ? `${most.examined?.text} in ${engine}` : []
   })
   if (texts.length === 0) return lead
@@ -120,6 +120,11 @@ function withOtherEngines(lead: CheckedProperty, all: readonly CheckedProperty[]
 const ranks = { simulated: 1, searched: 2, explored: 3 }
 
 const countOf = ({ examined }: CheckedProperty) => examined?.count ?? 0
+
+function compareEvidence(left: CheckedProperty, right: CheckedProperty): number {
+  const nothing = examined(0, 'case')
+  return compareExamined(left.examined ?? nothing, right.examined ?? nothing)
+}
 
 /** A property holds if it holds in every world, and is possible if any world shows it. A proof beats a sample. */
 function rankOf(property: CheckedProperty): number {

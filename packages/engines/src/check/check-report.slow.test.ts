@@ -1,3 +1,5 @@
+import { defineProtocol } from '@quorate/core'
+import { FirstCome } from '@quorate/core/user-protocols/testing/first-come'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 
@@ -18,4 +20,22 @@ test('an interrupted check gives that as its reason, and not the limit of an ear
     verdict: 'inconclusive',
     because: 'interrupted during the deep search; no violation so far',
   })
+})
+
+test('the evidence for agreement says that all proposals were equal only if no run had two', async () => {
+  const protocol = defineProtocol({
+    name: 'evidence-of-agreement',
+    family: 'crash',
+    shape: 'decision',
+    node: FirstCome,
+  })
+  const evidenceFor = async (values: readonly string[]) => {
+    const commands = values.map((propose, index) => ({ propose, node: 1 - index }))
+    const world = { name: 'proposers', nodes: 2, commands }
+    const { properties } = await check(protocol.name, { steps: 0, world })
+    // The report's text calls this property `agreement`.
+    return properties.find(({ name }) => name === 'decisions last')?.examined?.text
+  }
+  expect(await evidenceFor(['a'])).toBe('1 decision, compared on 2 nodes; all proposals were equal')
+  expect(await evidenceFor(['a', 'b'])).toBe('1 decision, compared on 2 nodes')
 })

@@ -126,7 +126,8 @@ function agreement(
         'decision',
       )
       const isUnanimous = proposals.size === 1 && !isOpen
-      return { count, text: isUnanimous ? `${text}; all proposals were equal` : text }
+      if (!isUnanimous) return { count, text }
+      return { count, text: `${text}; all proposals were equal`, isWeak: true }
     },
     rename: (state, renaming) => ({ ...state, decided: renamedKeys(state.decided, renaming) }),
   }

@@ -3,7 +3,7 @@ import type { AnyNode } from '../../model/machine.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import { mix } from '../../model/schema/hash.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
-import type { Examined } from '../../model/verdict.ts'
+import { compareExamined, type Examined } from '../../model/verdict.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
@@ -85,7 +85,7 @@ export interface ExaminedProperties {
 /** The result does not depend on the order of the entries. */
 export function maxExamined(entries: readonly (readonly [string, Examined])[]): ExaminedProperties {
   const ascending = entries.toSorted(
-    ([, left], [, right]) => left.count - right.count || (left.text < right.text ? -1 : 1),
+    ([, left], [, right]) => compareExamined(left, right) || (left.text < right.text ? -1 : 1),
   )
   return Object.fromEntries(ascending)
 }

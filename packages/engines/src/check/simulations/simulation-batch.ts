@@ -11,7 +11,7 @@ import { faultsEndOf, progressBoundOf } from '@quorate/core/experiments/plan/der
 import { explicitScenario } from '@quorate/core/experiments/shrinking/explicit-scenario'
 import { mainViolation } from '@quorate/core/experiments/verdict/verdict'
 import type { Evidence } from '@quorate/core/model'
-import type { Examined } from '@quorate/core/model/verdict'
+import { compareExamined, type Examined } from '@quorate/core/model/verdict'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import type { BacklogSummary } from '@quorate/core/simulator/network/backlog'
 import { delayPatternOf } from '@quorate/core/simulator/network/synchrony'
@@ -244,9 +244,11 @@ export class SimulationBatch {
     this.#applied += report.chain?.state?.appliedTransactions ?? 0
     for (const outcome of experiment.clients.transactions?.drawn.outcomes ?? [])
       this.#transactions.add(outcome)
-    for (const { name, kind, held, examined } of report.properties)
-      if (held && examined && examined.count > (this.#examined.get(name)?.count ?? -1))
+    for (const { name, kind, held, examined } of report.properties) {
+      const known = this.#examined.get(name)
+      if (held && examined && (!known || compareExamined(examined, known) > 0))
         this.#examined.set(name, { name, kind, ...examined })
+    }
     if (report.properties.some(({ name, undecided }) => name === 'linearizability' && undecided))
       this.#undecided += 1
     this.#judge(experiment, report)
