@@ -54,6 +54,7 @@ test('each mistaken property gets a remark, and the verdict stays', async () => 
     { property: 'result', replied: (_, { result }) => result.plate < 0 && 'it is negative' },
     { property: 'output', output: (_, { output }) => output.value.plate < 0 ? 'it is negative' : undefined },
     { property: 'event', replied: (_, { time }) => time < 0 && 'it is early' },
+    { property: 'choice', replied: (_, { result }) => (result.plates < 0 ? false : undefined) },
   ],
   goals: [
     { property: 'true', eventually: ({ nodes }) => [...nodes.values()].every(({ plates }) => plates >= 0) },
@@ -70,12 +71,13 @@ test('each mistaken property gets a remark, and the verdict stays', async () => 
     branch: saying("the monitor 'branch' never ran (stack.mjs: 24)"),
     false: saying("replied() of the monitor 'false' returns false"),
     helper: saying('returns false'),
+    choice: saying('returns false'),
     result: saying('reads result.plate,'),
     output: saying('reads output.value.plate,'),
     event: saying('reads time,'),
     true: saying("The goal 'true' was never false"),
     implied: saying("every simulated state that satisfied 'whenever'"),
-    linearizability: saying('the model never ran (stack.mjs: 37)'),
+    linearizability: saying('the model never ran (stack.mjs: 38)'),
   })
 })
 

@@ -19,7 +19,7 @@ export interface FunctionFacts {
   readonly span: Span
   /** What need not run, if the function is part of a specification. */
   readonly optional: Readonly<Record<Purpose, readonly Span[]>>
-  /** Whether it has the statement `return false`, outside its inner functions. */
+  /** Whether it returns `false` as a verdict, as in `return false` or `return isRight ? undefined : false`. */
   readonly returnsFalse: boolean
   /** Whether it has a form such as `isWrong && report` or `isWrong ? report : false`. */
   readonly hasFalseAsAlternative: boolean
@@ -64,9 +64,7 @@ function functionFactsOf(
       tests: optionalCode(tree, declared, 'tests'),
       answers: optionalCode(tree, declared, 'answers'),
     },
-    returnsFalse: tree
-      .nodesIn(declared, ts.isFunctionLike)
-      .some((node) => ts.isReturnStatement(node) && isFalse(node.expression)),
+    returnsFalse: returnedBy(tree, declared).some((node) => isFalseVerdict(tree, node)),
     hasFalseAsAlternative: nodes.some(
       (node) =>
         tree.isConjunction(node) ||
@@ -75,6 +73,25 @@ function functionFactsOf(
     properties: distinct(nodes.map((node) => tree.propertyOf(node))),
     paths: distinct(nodes.map((node) => tree.propertyOf(node) && tree.pathOf(node))),
   }
+}
+
+/** The expressions that a function returns, without those of its inner functions. */
+function returnedBy(tree: SyntaxTree, declared: TypeScript.FunctionLikeDeclaration): Node[] {
+  const { ts } = tree
+  if (declared.body && !ts.isBlock(declared.body)) return [declared.body]
+  return tree
+    .nodesIn(declared, ts.isFunctionLike)
+    .flatMap((node) => (ts.isReturnStatement(node) && node.expression) || [])
+}
+
+/** Whether this is `false`, or a choice between `false` and a value that reports nothing either. */
+function isFalseVerdict(tree: SyntaxTree, node: Node): boolean {
+  const { ts } = tree
+  if (ts.isParenthesizedExpression(node)) return isFalseVerdict(tree, node.expression)
+  if (!ts.isConditionalExpression(node)) return node.kind === ts.SyntaxKind.FalseKeyword
+  const branches = [node.whenTrue, node.whenFalse].map((branch) => branch.getText())
+  const isSilent = (text: string) => ['false', 'true', 'undefined', 'null'].includes(text)
+  return branches.includes('false') && branches.every(isSilent)
 }
 
 /** TypeScript declares a helper as `var __name = (this && this.__name) || ...`. */
