@@ -35,3 +35,9 @@ test.each([
 test('a name may be typed without its accents', () => {
   expect(regionNamed(['Oslo', 'South America (São Paulo)'], 'Sao Paulo')).toBe(1)
 })
+
+test('the hint is never the name that was refused', () => {
+  expect(() => regionNamed(['rack=1,zone=b', 'other'], 'rack')).toThrow(
+    /the regions are rack=1,zone=b, other$/,
+  )
+})

@@ -44,7 +44,10 @@ export function regionList(regions: readonly string[]): string {
 
 /** The hint after an unknown name: a similar region, or else a similar word of one. */
 export function similarRegion(regions: readonly string[], name: string): string {
-  const words = regions.flatMap((region) => region.split(separators))
+  // A word can be refused although a region has it, since a number stays with its name.
+  const words = regions
+    .flatMap((region) => region.split(separators))
+    .filter((word) => folded(word) !== folded(name))
   return didYouMean(name, regions) || didYouMean(name, words)
 }
 
