@@ -43,8 +43,8 @@ export function quorate(model: Model): Side {
 export function spin(model: Model, timed: 'all' | 'search'): Side {
   const [version] = /\d[\d.]+/.exec(outputOf(['spin', '-V'])) ?? []
   outputOf(['gcc', '--version'])
-  // On these models, -O2 costs more in the compiler than it saves in the search.
-  const level = timed === 'all' ? '-O1' : '-O2'
+  // On these models, a higher level than -Og costs more in the compiler than it saves in the search.
+  const level = timed === 'all' ? '-Og' : '-O2'
   const compile = `spin -a ${model}.pml && gcc -w ${level} -DSAFETY -DNOREDUCE -DBFS -o ${model} pan.c`
   if (timed === 'search') outputOf(['sh', '-c', compile], folder())
   const command = timed === 'all' ? ['sh', '-c', `${compile} && ./${model}`] : [`./${model}`]
