@@ -54,7 +54,7 @@ test('each mistaken property gets a remark, and the verdict stays', async () => 
     { property: 'result', replied: (_, { result }) => result.plate < 0 && 'it is negative' },
     { property: 'output', output: (_, { output }) => output.value.plate < 0 ? 'it is negative' : undefined },
     { property: 'event', replied: (_, { time }) => time < 0 && 'it is early' },
-    { property: 'choice', replied: (_, { result }) => (result.plates < 0 ? false : undefined) },
+    { property: 'choice', replied: (_, { result }) => result.plates > 0 ? void 0 : (result.plates < 0 ? false : undefined) },
   ],
   goals: [
     { property: 'true', eventually: ({ nodes }) => [...nodes.values()].every(({ plates }) => plates >= 0) },

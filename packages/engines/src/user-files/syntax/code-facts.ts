@@ -84,14 +84,18 @@ function returnedBy(tree: SyntaxTree, declared: TypeScript.FunctionLikeDeclarati
     .flatMap((node) => (ts.isReturnStatement(node) && node.expression) || [])
 }
 
-/** Whether this is `false`, or a choice between `false` and a value that reports nothing either. */
+/** Whether this is `false`, or a choice between `false` and values that report nothing either. */
 function isFalseVerdict(tree: SyntaxTree, node: Node): boolean {
+  const values = alternativesOf(tree, node).map((one) => one.getText())
+  const isSilent = (text: string) => ['false', 'true', 'undefined', 'void 0', 'null'].includes(text)
+  return values.includes('false') && values.every(isSilent)
+}
+
+function alternativesOf(tree: SyntaxTree, node: Node): Node[] {
   const { ts } = tree
-  if (ts.isParenthesizedExpression(node)) return isFalseVerdict(tree, node.expression)
-  if (!ts.isConditionalExpression(node)) return node.kind === ts.SyntaxKind.FalseKeyword
-  const branches = [node.whenTrue, node.whenFalse].map((branch) => branch.getText())
-  const isSilent = (text: string) => ['false', 'true', 'undefined', 'null'].includes(text)
-  return branches.includes('false') && branches.every(isSilent)
+  if (ts.isParenthesizedExpression(node)) return alternativesOf(tree, node.expression)
+  if (!ts.isConditionalExpression(node)) return [node]
+  return [node.whenTrue, node.whenFalse].flatMap((branch) => alternativesOf(tree, branch))
 }
 
 /** TypeScript declares a helper as `var __name = (this && this.__name) || ...`. */
