@@ -10,6 +10,7 @@ import type { Type } from '../model/schema/type.ts'
 import { reachesDownNode } from '../model-checker/counterexample/replay.ts'
 import type { EnvelopeView, Opening, ReplayedStep } from '../model-checker/index.ts'
 import { sameRequest } from '../model-checker/world/linearizability.ts'
+import { envelopeKey } from '../model-checker/world/step.ts'
 import type { Wording } from './chain-words.ts'
 import { withCommandLists } from './command-lists.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
@@ -140,13 +141,13 @@ class CopyLanes {
   }
 
   addSent(lane: number, envelope: EnvelopeView): void {
-    const key = keyOf(envelope)
+    const key = envelopeKey(envelope)
     this.#senders.set(key, [...(this.#senders.get(key) ?? []), lane])
   }
 
   /** The last sender stays known, for duplicates. */
   senderOf(envelope: EnvelopeView, isTaken: boolean): number {
-    const lanes = this.#senders.get(keyOf(envelope)) ?? []
+    const lanes = this.#senders.get(envelopeKey(envelope)) ?? []
     return (isTaken && lanes.length > 1 ? lanes.shift() : lanes[0]) ?? envelope.from
   }
 }
@@ -159,10 +160,6 @@ export const pathWording: Wording = {
   message: (view) => messageWords(withCommandLists(view)),
   result: listWords,
   shown: withCommandLists,
-}
-
-function keyOf({ from, to, copy, message }: EnvelopeView): string {
-  return JSON.stringify([from, to, copy, message])
 }
 
 function addStep(

@@ -7,6 +7,7 @@ import { displayName } from '../model/display-name.ts'
 import type { CheckWorld, NodeId, Protocol } from '../model/index.ts'
 import type { NodeRoles } from '../model/roles.ts'
 import { type ObservedStep, observedSteps } from '../model-checker/counterexample/observed-steps.ts'
+import { redeliveriesIn } from '../model-checker/counterexample/redeliveries.ts'
 import type { Counterexample, CounterexampleReplay, Opening } from '../model-checker/index.ts'
 import { monitoredWorld } from '../model-checker/setup/world-history.ts'
 import type { FaultAction } from '../simulator/faults/fault.ts'
@@ -78,7 +79,7 @@ export function explainCounterexample(
       ),
       ...(world ? clockFaults(world, roles) : []),
       ...openingFaults(options.opening, roles),
-      ...faultySteps(found, diagram, options.network === 'set'),
+      ...faultySteps(found, diagram, redeliveriesIn(options, steps)),
     ],
     diagram: states ? withReadFields(marked, states.fields) : marked,
     remarks: lossRemarksOnSteps(protocol, found.steps),
@@ -201,16 +202,14 @@ function openingFaults(opening: Opening | undefined, roles: NodeRoles): Explaine
   return faults.length === 0 ? [] : [{ step: 0, text: [...new Set(faults)].join('; ') }]
 }
 
-/** @param isSetNetwork such a network delivers a message again without a step that duplicates it */
 function faultySteps(
   { steps }: Counterexample,
   diagram: MessageDiagram,
-  isSetNetwork: boolean,
+  redeliveries: readonly number[],
 ): ExplainedEvent[] {
-  const copies = isSetNetwork ? diagram.arrows.filter(({ copy }) => copy) : []
-  const repeats = new Set(copies.map(({ ended }) => ended))
   return steps.flatMap(({ kind }, index) => {
-    const isFault = ['crash', 'lose', 'duplicate', 'lie'].includes(kind) || repeats.has(index + 1)
+    const isFault =
+      ['crash', 'lose', 'duplicate', 'lie'].includes(kind) || redeliveries.includes(index + 1)
     if (!isFault) return []
     const [text = ''] = momentWords(diagram, index + 1)
     return [{ step: index + 1, text }]

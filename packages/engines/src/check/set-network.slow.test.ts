@@ -1,18 +1,20 @@
 import { defineProtocol, machine, natural, union } from '@quorate/core'
+import type { CheckWorld } from '@quorate/core/model-checker'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 
-/** Node 0 pings node 1 once, and node 1 counts up to two pings. */
+/** Node 0 pings node 1 as it starts, and node 1 counts up to two pings. */
 class Counter extends machine({
   state: { pings: natural },
   message: union({ ping: {} }),
   record: union({}),
   command: union({}),
   timers: [],
-  parameters: {},
+  parameters: { sent: { what: 'number of pings', unit: '', initial: 1, minimum: 1, maximum: 2 } },
 }) {
   start(): void {
-    if (this.host.self === 0) this.host.send(1, { kind: 'ping' })
+    if (this.host.self !== 0) return
+    for (let i = 0; i < this.parameters.sent; i += 1) this.host.send(1, { kind: 'ping' })
   }
 
   receive(): void {
@@ -24,9 +26,11 @@ class Counter extends machine({
   timeout(): void {}
 }
 
-function checkWithAtMost(maxPings: number) {
+let protocols = 0
+
+function checkWithAtMost(maxPings: number, more: Partial<CheckWorld> = {}) {
   const { name } = defineProtocol({
-    name: `at-most-${maxPings}-pings`,
+    name: `pings-${protocols++}`,
     family: 'crash',
     shape: 'none',
     node: Counter,
@@ -38,7 +42,7 @@ function checkWithAtMost(maxPings: number) {
       },
     ],
   })
-  return check(name, { steps: 0, world: { name: 'a set', nodes: 2, network: 'set' } })
+  return check(name, { steps: 0, world: { name: 'a set', nodes: 2, network: 'set', ...more } })
 }
 
 test('a set network counts as having tried duplicated messages', async () => {
@@ -52,4 +56,14 @@ test('a second delivery on a set network is listed as a fault, and the first is 
     { step: 2, text: expect.stringContaining('receives ping from node 0 again') },
   ])
   expect((await checkWithAtMost(0)).explanation?.faults).toEqual([])
+})
+
+test('a message that only the opening has delivered was never duplicated', async () => {
+  const { leftOut } = await checkWithAtMost(1, { opening: [{ deliver: [0, 1] }] })
+  expect(leftOut).toContain('duplicated messages')
+})
+
+test('a message that was sent twice before the first step arrives twice without a fault', async () => {
+  const { verdict, explanation } = await checkWithAtMost(1, { parameters: { sent: 2 } })
+  expect([verdict, explanation?.faults]).toEqual(['violated', []])
 })

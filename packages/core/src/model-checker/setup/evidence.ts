@@ -17,7 +17,7 @@ export function evidenceIn<N extends AnyNode>(setting: Setting<N>) {
 
 /** Some faults are steps, which the world has noted. The others need no step, since the search orders the events. */
 function faultsTriedIn<N extends AnyNode>(setting: Setting<N>): DeclaredFault[] {
-  const { world, network, timing, byzantine, globalClock, lossWithSender, budgets } = setting
+  const { world, timing, byzantine, globalClock, lossWithSender, budgets } = setting
   const { faults, envelopes, links, hasReadClock, clockJumps } = world
   const hasMessages = envelopes.count > 0
   // A timer that may fire at any moment stands for every clock, unless the nodes read the time.
@@ -26,7 +26,6 @@ function faultsTriedIn<N extends AnyNode>(setting: Setting<N>): DeclaredFault[] 
   const hasNothingToLose = lossWithSender?.isExplored && !mayCrashAfterSending(setting)
   const implied: { readonly [Fault in DeclaredFault]?: unknown } = {
     lostWithSender: faults.has('crash') && (losesAny || hasNothingToLose),
-    duplication: hasMessages && network === 'set',
     reordering: hasMessages && !links.areOrdered,
     delay: hasMessages && timing === 'free',
     byzantine: byzantine.nodes.length > 0,

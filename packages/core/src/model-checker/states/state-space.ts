@@ -431,9 +431,11 @@ export class StateSpace<N extends AnyNode> {
 
   /** Runs a step that is not cached yet. Returns the offset of its outcomes. */
   #learn(slot: number, local: number, event: LocalEvent): number {
-    const { nodes, histories } = this.#setting
+    const { nodes, histories, network, world } = this.#setting
     const node = nodes[slot] as ExploredNode<N>
     const envelope = kindOf(event) === 'deliver' ? argumentOf(event) : absent
+    // On a set network the message stays in flight, so the search delivers it again.
+    if (network === 'set' && envelope !== absent) world.faults.add('duplication')
     const counts = (one: StepOutcome) => isTransition(this.#setting, node.self, local, event, one)
     const visible = (one: StepOutcome) => histories?.leavesTrace(node.self, envelope, one) ?? false
     const outcomes = node.step(local, event).filter(counts)

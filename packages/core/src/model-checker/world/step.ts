@@ -116,3 +116,8 @@ function describeView(view: View): string {
   const rest = Object.keys(fields).length === 0 ? '' : ` ${JSON.stringify(fields)}`
   return typeof kind === 'string' ? kind + rest : JSON.stringify(view)
 }
+
+/** Equal for envelopes that read the same. */
+export function envelopeKey({ from, to, copy, message }: EnvelopeView): string {
+  return JSON.stringify([from, to, copy, message])
+}
