@@ -48,7 +48,8 @@ function checkWithAtMost(maxPings: number, more: Partial<CheckWorld> = {}) {
 test('a set network counts as having tried duplicated messages', async () => {
   const { verdict, leftOut, untriedFaults } = await checkWithAtMost(2)
   expect(verdict).toBe('held')
-  expect([...leftOut, ...(untriedFaults ?? [])]).not.toContain('duplicated messages')
+  expect(leftOut).not.toContain('duplicated messages')
+  expect(untriedFaults).not.toContain('duplicated messages')
 })
 
 test('a second delivery on a set network is listed as a fault, and the first is not', async () => {
