@@ -94,3 +94,10 @@ test.each(['by-majority', 'unconfirmed'])(
     expect(Array.from({ length: 100 }, (_, index) => 3 + index).some(losesWrites)).toBe(true)
   },
 )
+
+// The shrinker tries such lengths.
+test('a staggered start ends in time if the faults end between two microseconds', () => {
+  const workload = 'store+unanimous-first-election'
+  const { count } = run({ ...staggered, workload, for: '200.001ms' })
+  expect(count('all nodes are on the network')).toBe(1)
+})

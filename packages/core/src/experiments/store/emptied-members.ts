@@ -135,7 +135,7 @@ export class EmptiedMembers {
 
   /** When the last fault ends. */
   private get lastMicros(): Micros {
-    return this.plan.endMicros * faultyShare - this.stepMicros
+    return Math.ceil(this.plan.endMicros * faultyShare) - this.stepMicros
   }
 
   private step(): void {
