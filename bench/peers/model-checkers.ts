@@ -21,9 +21,9 @@ const launcher = once(() => {
   return bundleCommand(path)
 })
 
-/** A search stops at its first violation, so the numbers of states must agree only if there is none. */
-function answerOf(isViolated: boolean, states: string | number): string {
-  return isViolated ? 'violated' : `held, ${states} states`
+/** A search stops at its first violation, so the numbers of states are compared only if the model holds. */
+function held(states: string | number): string {
+  return `held, ${states} states`
 }
 
 export function quorate(model: Model): Side {
@@ -32,7 +32,8 @@ export function quorate(model: Model): Side {
   const side = wholeCommand('Quorate', command, folder(), (output) => {
     if (output === '') return undefined
     const [{ verdict, uniqueStates }] = JSON.parse(output).worlds
-    return verdict === 'inconclusive' ? undefined : answerOf(verdict === 'violated', uniqueStates)
+    if (verdict === 'violated') return 'violated'
+    return verdict === 'held' ? held(uniqueStates) : undefined
   })
   // Fills Node.js's compile cache, as a user's first command does.
   side.measure()
@@ -49,9 +50,9 @@ export function spin(model: Model, timed: 'all' | 'search'): Side {
   if (timed === 'search') outputOf(['sh', '-c', compile], folder())
   const command = timed === 'all' ? ['sh', '-c', `${compile} && ./${model}`] : [`./${model}`]
   return wholeCommand(`Spin ${version}`, command, folder(), (output) => {
-    if (/^pan:\d+: assertion violated/m.test(output)) return answerOf(true, 0)
+    if (/^pan:\d+: assertion violated/m.test(output)) return 'violated'
     const [, states] = /errors: 0\n +(\d+) states, stored/.exec(output) ?? []
-    return states && answerOf(false, states)
+    return states && held(states)
   })
 }
 
@@ -63,10 +64,8 @@ export function tlc(model: Model, jar: string | undefined): Side {
   const words = ['tlc2.TLC', '-workers', '1', '-cleanup', '-config', 'safety.cfg', module]
   const command = ['java', '-XX:+UseParallelGC', '-cp', jar, ...words]
   return wholeCommand('TLC', command, folder(), (output) => {
-    if (output.includes('Invariant Safe is violated')) return answerOf(true, 0)
+    if (output.includes('Invariant Safe is violated')) return 'violated'
     const [, states] = /(\d+) distinct states found, 0 states left/.exec(output) ?? []
-    return states && output.includes('No error has been found')
-      ? answerOf(false, states)
-      : undefined
+    return states && output.includes('No error has been found') ? held(states) : undefined
   })
 }

@@ -96,7 +96,7 @@ function usersModel(model: Model, title: string): Row[] {
   const against =
     (peer: (tlcJar: string | undefined) => Side): Row['sides'] =>
     async (tlcJar) => {
-      // First, since it may be missing.
+      // If the peer is missing, this throws before Quorate is bundled.
       const peerSide = peer(tlcJar)
       return [quorate(model), peerSide]
     }

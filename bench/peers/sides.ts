@@ -34,7 +34,7 @@ export function driver(
 /**
  * A command as a user types it, which GNU time measures from outside. The time includes all processes that the command
  * starts, and the memory is that of the largest one.
- * @param answerIn returns undefined if the output has no answer. A checker's exit code does not tell that.
+ * @param answerIn returns undefined if the output has no answer. The exit code is ignored, since a violation sets it.
  * @throws Missing if GNU time is not installed
  */
 export function wholeCommand(
