@@ -6,7 +6,18 @@ import { join } from 'node:path'
 import { appFolder } from '@quorate/lab'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { appFiles } from '../lab/app-files.ts'
-import { bundled, launcher, quorate, quorateIn, temporaryFolder } from '../testing/command.ts'
+import {
+  interruptedOnceListening,
+  interruptedWhilePrinting,
+} from '../process/testing/early-interruptions.ts'
+import {
+  bundled,
+  launcher,
+  quorate,
+  quorateIn,
+  start,
+  temporaryFolder,
+} from '../testing/command.ts'
 
 const example = new URL('first-come.ts', import.meta.url)
 
@@ -194,6 +205,14 @@ describe("the lab's URL encodes its input", () => {
     expect(stderr).toMatch(/^[^\n]+\n$/)
     expect(exitCode).toBe(2)
   })
+})
+
+test.for([
+  ['as soon as it listens for the signal', interruptedOnceListening],
+  ['while it prints its address', interruptedWhilePrinting('stdout', 'http:')],
+] as const)('Ctrl-C stops the lab %s', async ([, environment]) => {
+  const { result } = start(['lab', '--no-open'], environment, temporaryFolder())
+  expect(await result).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^http:/) })
 })
 
 describe('quorate lab', () => {

@@ -11,6 +11,7 @@ import {
 } from '@quorate/engines/testing/redis-server'
 import { Redis } from 'ioredis'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { interruptedWhilePrinting } from '../process/testing/early-interruptions.ts'
 import {
   launcher,
   quorate,
@@ -72,6 +73,21 @@ function clientOf({ url }: RedisServer): Redis {
   onTestFinished(() => client.disconnect())
   return client
 }
+
+test.skipIf(!redisFound)(
+  `Ctrl-C stops a worker while it announces itself${unlessRedis}`,
+  async () => {
+    const { url } = await RedisServer.started()
+    const { result } = start(
+      ['worker', '--redis', url],
+      interruptedWhilePrinting('stderr', 'Serving'),
+    )
+    expect(await result).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining('Stopped after 0 runs'),
+    })
+  },
+)
 
 describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, () => {
   test('matches a local sweep, even if one worker is killed and another joins late', async () => {

@@ -68,12 +68,12 @@ async function serve({ redis, threads = availableParallelism(), sweep }: WorkerF
   const server = await QueueConsumer.connected(redis, build, threads, printNotice, sweep)
   const work = sweep === undefined ? 'any sweep or check' : `sweep ${sweep}`
   const protocols = build.files.length === 0 ? 'a built-in protocol' : build.files.join(' and ')
-  process.stderr.write(
-    `Serving ${work} of ${protocols} at ${server.hostAndPort} with ${pluralize(threads, 'thread')}\n`,
-  )
   const done = () =>
     `${formatInteger(server.runs)} runs${server.trials > 0 ? ` and ${pluralize(server.trials, 'trial')}` : ''}`
   await untilInterrupted(async (job) => {
+    process.stderr.write(
+      `Serving ${work} of ${protocols} at ${server.hostAndPort} with ${pluralize(threads, 'thread')}\n`,
+    )
     const refresh = setInterval(() => {
       job.progress(() => `${done()} done, ${pluralize(server.queues, 'queue')} to serve`)
     }, 250)

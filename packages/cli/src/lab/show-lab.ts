@@ -25,10 +25,12 @@ export async function showLab(
   for (const [path, file] of appFiles()) extraFiles.set(path, file)
   const server = await serveLab(extraFiles, flags.port ?? 0)
   const url = server.url + address
-  flags.output.write(`${url}\n`)
-  process.stderr.write('The lab is open at this address. Press Ctrl-C to stop.\n')
-  if (flags.open) openInBrowser(url)
-  await untilInterrupted(({ signal }) => once(signal, 'abort'))
+  await untilInterrupted(async ({ signal }) => {
+    flags.output.write(`${url}\n`)
+    process.stderr.write('The lab is open at this address. Press Ctrl-C to stop.\n')
+    if (flags.open) openInBrowser(url)
+    await once(signal, 'abort')
+  })
   await server.close()
 }
 

@@ -47,7 +47,10 @@ export async function withProgress<T>(
   }
 }
 
-/** The same for a job that Ctrl-C, SIGTERM or a closed terminal aborts. */
+/**
+ * The same for a job that Ctrl-C, SIGTERM or a closed terminal aborts. The job's signal is not yet aborted when `act`
+ * starts. A server announces itself inside `act`, because before that a signal kills the process.
+ */
 export async function untilInterrupted<T>(act: (job: Job) => Promise<T>): Promise<T> {
   const controller = new AbortController()
   const interrupt = () => {
@@ -57,9 +60,12 @@ export async function untilInterrupted<T>(act: (job: Job) => Promise<T>): Promis
     process.off('SIGINT', interrupt).off('SIGTERM', interrupt)
     controller.abort()
   }
-  for (const signal of interruptions) process.on(signal, interrupt)
   try {
-    return await withProgress(act, controller.signal)
+    return await withProgress((job) => {
+      // The job may start in a later turn of the event loop, and would miss an abort before that.
+      for (const signal of interruptions) process.on(signal, interrupt)
+      return act(job)
+    }, controller.signal)
   } finally {
     for (const signal of interruptions) process.off(signal, interrupt)
   }
