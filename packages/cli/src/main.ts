@@ -11,6 +11,7 @@ import { withTypedFlag } from './input/typed-flag.ts'
 import { mistakenCommand, quotingHint, typingHint } from './input/typing-hints.ts'
 import { guardStandardStreams } from './output/standard-streams.ts'
 import { stripControlSequences } from './output/terminal-output.ts'
+import { Interrupted } from './process/interrupted.ts'
 import {
   ignoresSignals,
   isSupervised,
@@ -130,7 +131,10 @@ async function explain(error: unknown): Promise<number> {
     const said = hint === '' ? what : what.replace(/ \(Did you mean .*/, '') + hint
     return wrongUse(`${said}; see quorate ${command.name()} --help`)
   }
-  if (isCodeStopped(error) && error.stop.kind === 'interruption') {
+  if (
+    error instanceof Interrupted ||
+    (isCodeStopped(error) && error.stop.kind === 'interruption')
+  ) {
     process.stderr.write(`quorate: ${oneLine(error.message)}\n`)
     return exitCodes.interrupted
   }

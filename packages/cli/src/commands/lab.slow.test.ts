@@ -215,6 +215,35 @@ test.for([
   expect(await result).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^http:/) })
 })
 
+test('Ctrl-C during the check of a history ends the command without the lab', async () => {
+  const folder = temporaryFolder()
+  // Concurrent writes before reads that no order explains: the search takes long.
+  const writes = Array.from({ length: 40 }, (_, i) => ({
+    process: i,
+    f: 'write',
+    value: i % 20,
+    call: 1,
+    return: 2,
+  }))
+  const reads = [0, 1, 0].map((value, i) => ({
+    process: 40,
+    f: 'read',
+    value,
+    call: 3 + 2 * i,
+    return: 4 + 2 * i,
+  }))
+  writeFileSync(
+    join(folder, 'hard.jsonl'),
+    [...writes, ...reads].map((line) => `${JSON.stringify(line)}\n`).join(''),
+  )
+  const words = ['lab', 'hard.jsonl', '--no-open']
+  expect(await start(words, interruptedOnceListening, folder).result).toEqual({
+    exitCode: 130,
+    stdout: '',
+    stderr: 'quorate: interrupted while checking hard.jsonl\n',
+  })
+})
+
 describe('quorate lab', () => {
   let lab: ChildProcess
   let url: string

@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { freePorts } from '@quorate/cluster'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { expect, onTestFinished, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { interruptedWhileNodeStarts } from '../process/testing/early-interruptions.ts'
+import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
 
 test.each([
   ['up paxos --detach', 'keeps no log'],
@@ -24,6 +25,18 @@ test.each([
   expect(exitCode).toBe(2)
   expect(readdirSync(folder)).toEqual(['notes'])
 })
+
+test.each(['up', 'chaos'])(
+  'Ctrl-C while the nodes of %s start is no usage error',
+  async (command) => {
+    const [port] = await freePorts(1)
+    const words = command === 'up' ? ['up', '--nodes', '1', '--port', `${port}`] : ['chaos']
+    const { exitCode, stderr } = await start(words, interruptedWhileNodeStarts, temporaryFolder())
+      .result
+    expect(stderr).toContain('quorate: interrupted while the nodes were starting\n')
+    expect(exitCode).toBe(130)
+  },
+)
 
 test('--peer-port moves an existing cluster, and the folder stores it', async () => {
   const folder = temporaryFolder()

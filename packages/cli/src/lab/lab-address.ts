@@ -8,6 +8,7 @@ import { checkHistoryFile, defaultCheck } from '@quorate/engines/linearizable/ch
 import type { HistoryReport } from '@quorate/engines/linearizable/history-report'
 import { UsageError } from '@quorate/engines/usage-error'
 import { firstSettings, fragmentOf, openedPath, recordingSetting, settingsIn } from '@quorate/lab'
+import { Interrupted } from '../process/interrupted.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import {
   drawnAround,
@@ -44,8 +45,11 @@ export async function subjectAddress(
   const [flag] = givenWords(flags)
   if (flag !== undefined)
     throw new UsageError(`${flag}: ${subject} is a ${recorded.kind}, so it takes no scenario flags`)
-  if (recorded.kind === 'history')
-    return historyAddress(files, await checkHistoryFile(subject, defaultCheck, untilInterrupted))
+  if (recorded.kind === 'history') {
+    const report = await checkHistoryFile(subject, defaultCheck, untilInterrupted)
+    if (report.interrupted) throw new Interrupted(`interrupted while checking ${subject}`)
+    return historyAddress(files, report)
+  }
   // A file that cannot be loaded is reported here, before the browser opens.
   await loadNamedProtocols([recorded.protocol])
   return fileAddress(files, basename(subject), () => readFileSync(subject), [recorded.protocol])

@@ -1,5 +1,6 @@
 import { Job } from '@quorate/engines/job'
 import { stoppable } from '@quorate/engines/process/watchdog/watchdog'
+import { Interrupted } from './interrupted.ts'
 import { acknowledgeInterruption, interruptions } from './supervised.ts'
 
 /** A command that takes longer than this shows its progress. */
@@ -66,6 +67,11 @@ export async function untilInterrupted<T>(act: (job: Job) => Promise<T>): Promis
       for (const signal of interruptions) process.on(signal, interrupt)
       return act(job)
     }, controller.signal)
+  } catch (error) {
+    // A terminal sends its Ctrl-C to the nodes too, and it kills those that have not started yet.
+    if (controller.signal.aborted && error instanceof Error && error.name === 'NodeStartError')
+      throw new Interrupted('interrupted while the nodes were starting')
+    throw error
   } finally {
     for (const signal of interruptions) process.off(signal, interrupt)
   }

@@ -6,8 +6,11 @@ function preloading(code: string): NodeJS.ProcessEnv {
 
 /** The signal arrives as soon as the command listens for it. */
 export const interruptedOnceListening = preloading(`
-  process.on('newListener', (event) => {
-    if (event === 'SIGINT') queueMicrotask(() => process.emit('SIGINT'))
+  const isSupervisor = () => process.getActiveResourcesInfo().includes('ProcessWrap')
+  process.on('newListener', function interrupt(event) {
+    if (event !== 'SIGINT' || isSupervisor()) return
+    process.off('newListener', interrupt)
+    queueMicrotask(() => process.emit('SIGINT'))
   })`)
 
 /** The signal arrives while the command prints a line that starts with this text. */
@@ -19,3 +22,14 @@ export function interruptedWhilePrinting(stream: 'stdout' | 'stderr', start: str
       return write.call(this, text, ...rest)
     }`)
 }
+
+/** The signal reaches the command and its first node, which has only just been spawned, as it does at a terminal. */
+export const interruptedWhileNodeStarts = preloading(`
+  import { subscribe } from 'node:diagnostics_channel'
+  subscribe('child_process', ({ process: child }) => {
+    child.once('spawn', () => {
+      if (!child.spawnargs.some((word) => /node-(process|worker)/.test(word))) return
+      process.kill(process.pid, 'SIGINT')
+      child.kill('SIGINT')
+    })
+  })`)
