@@ -6,8 +6,6 @@
 
 import {
   checkLinearizability,
-  guessedFormat,
-  guessedObject,
   type KeyValueAction,
   type KeyValueOutcome,
   keyValueModel,
@@ -16,6 +14,7 @@ import {
   objectHistory,
   readHistory,
 } from '@quorate/core/checkers'
+import { guessedFormat, guessedObject } from '@quorate/core/checkers/linearizability'
 import { formatInteger } from '@quorate/core/experiments'
 import { minOf } from '@quorate/core/model'
 import { Random } from '../packages/core/src/base/random.ts'

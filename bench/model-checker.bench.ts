@@ -6,12 +6,8 @@
  */
 import { spawnSync } from 'node:child_process'
 import type { AnyNode, Protocol } from '@quorate/core/model'
-import {
-  Exploration,
-  type ExploreOptions,
-  referenceModels,
-  worldOptions,
-} from '@quorate/core/model-checker'
+import { Exploration, type ExploreOptions, worldOptions } from '@quorate/core/model-checker'
+import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
 import { protocolNamed } from '@quorate/core/protocols'
 import { isTiny, sized } from './size.ts'
 

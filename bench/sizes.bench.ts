@@ -5,13 +5,8 @@
  * these words.
  */
 import { causalOrderOf } from '@quorate/core/causality'
-import {
-  checkLinearizability,
-  guessedFormat,
-  guessedObject,
-  objectHistory,
-  readHistory,
-} from '@quorate/core/checkers'
+import { checkLinearizability, objectHistory, readHistory } from '@quorate/core/checkers'
+import { guessedFormat, guessedObject } from '@quorate/core/checkers/linearizability'
 import {
   decodeTraceFile,
   Experiment,
@@ -25,7 +20,8 @@ import {
   sweepRun,
 } from '@quorate/core/experiments'
 import { maxOf, minOf } from '@quorate/core/model'
-import { Exploration, referenceModels } from '@quorate/core/model-checker'
+import { Exploration } from '@quorate/core/model-checker'
+import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
 import { Random } from '../packages/core/src/base/random.ts'
 import { sized } from './size.ts'
 

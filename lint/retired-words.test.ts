@@ -20,7 +20,6 @@ test.each([
 test.each([
   'It is usually replaced in place, as usual, by the most recent one.',
   'const discarded = resilience.maximumFaulty(nodes)',
-  '/** @deprecated Use `defaultNodes`. */\nreadonly usualNodes: number',
 ])('%s has no retired word', (text) => {
   expect(retiredWordsIn(text)).toEqual([])
 })

@@ -51,11 +51,9 @@ export interface RetiredWord {
   readonly message: string
 }
 
-/** The retired words in a text, whether in prose or inside an identifier. A deprecated name is exempt. */
+/** The retired words in a text, whether in prose or inside an identifier. */
 export function retiredWordsIn(text: string): RetiredWord[] {
-  const lines = text.split('\n')
-  return lines.flatMap((line, index) => {
-    if (`${lines[index - 1]}${line}`.includes('@deprecated')) return []
+  return text.split('\n').flatMap((line, index) => {
     const words = splitIdentifiers(line)
     return retired.flatMap(([pattern, instead]) => {
       const found = pattern.exec(words)?.[0].replaceAll('·', ' ').trim()

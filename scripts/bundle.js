@@ -10,21 +10,13 @@
  * The `prepare` script belongs to the workspace `packages/cli`. In the root manifest, which is packed, package managers
  * would warn of an install script.
  */
-import { spawnSync } from 'node:child_process'
-import {
-  copyFileSync,
-  cpSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { copyFileSync, cpSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { basename, dirname, join, relative } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { writeCommonJsEntryPoints } from './commonjs-entry-points.js'
-import { entryPointsOf } from './entry-points.js'
+import { writeDeclarations } from './declarations.js'
+import { entryPoints } from './entry-points.js'
 import { thirdPartyNotices } from './third-party-notices.js'
 
 const root = realpathSync(dirname(dirname(fileURLToPath(import.meta.url))))
@@ -59,7 +51,6 @@ async function bundle() {
       ...engineModules(),
       ...libraryModules(),
       ...clusterModules(),
-      bitcoin: join(root, 'packages/bitcoin/src/index.ts'),
       ...(forTests && { 'command-loop': join(cli, 'src/testing/command-loop.ts') }),
     },
     platform: 'node',
@@ -82,8 +73,7 @@ async function bundle() {
   const { sourcesHash } = await import(pathToFileURL(join(target, 'program.js')).href)
   writeFileSync(join(target, 'code-hash'), sourcesHash(pathToFileURL(`${core}/`)))
   if (forTests) return
-  copyJobQueue()
-  declareTypes()
+  writeDeclarations(join(target, 'types'))
   writeCommonJsEntryPoints(root, target)
   const chunks = [...output, ...compiler, ...(await buildLab())]
   const modules = chunks.flatMap((chunk) => chunk.moduleIds ?? assetSources(chunk))
@@ -127,15 +117,7 @@ function copyDataFiles() {
   })
 }
 
-/** The package has all examples in `examples`, but the manuals of earlier releases say to copy this one from the bundle. */
-function copyJobQueue() {
-  cpSync(join(root, 'examples/job-queue'), join(target, 'job-queue'), {
-    recursive: true,
-    filter: (path) => !path.endsWith('tsconfig.json'),
-  })
-}
-
-/** `quorate/engines`, and the programs of its threads and processes, each under its own name. */
+/** The programs of the engines' threads and processes, each under its own name. */
 function engineModules() {
   const files = readdirSync(join(engines, 'src'), { recursive: true, encoding: 'utf8' })
   const threads = files.filter(
@@ -146,27 +128,22 @@ function engineModules() {
     'user-files/program-preload.ts',
     'user-systems/virtual/javascript/javascript-preload.ts',
   ]
-  return Object.fromEntries([
-    ['engines', join(engines, 'src/index.ts')],
-    ...[...others, ...threads].map((file) => [basename(file, '.ts'), join(engines, 'src', file)]),
-  ])
+  return Object.fromEntries(
+    [...others, ...threads].map((file) => [basename(file, '.ts'), join(engines, 'src', file)]),
+  )
 }
 
 /** `quorate` and its parts, such as `quorate/model-checker`. */
 function libraryModules() {
   return Object.fromEntries(
-    entryPointsOf(core).map(({ path, source }) => [
-      path === '.' ? 'index' : path.slice('./'.length),
-      join(core, source),
-    ]),
+    entryPoints.map(({ name, source }) => [name, join(root, 'packages', source)]),
   )
 }
 
-/** `quorate/cluster`, and the programs of its processes and threads. */
+/** The programs of the cluster's processes and threads. */
 function clusterModules() {
   const source = join(root, 'packages/cluster/src')
   return {
-    cluster: join(source, 'index.ts'),
     'node-process': join(source, 'supervisor/node-process.ts'),
     'bcrypt-worker': join(source, 'etcd/bcrypt-worker.ts'),
     'miner-worker': join(source, 'mining/miner-worker.ts'),
@@ -187,34 +164,4 @@ async function buildLab() {
 /** The files that an asset of the lab, such as a font, was copied from. */
 function assetSources({ originalFileNames }) {
   return originalFileNames.map((name) => join(root, 'packages/lab', name))
-}
-
-function declareTypes() {
-  const tsc = [
-    join(root, 'node_modules/typescript/bin/tsc'),
-    '-p',
-    join(cli, 'tsconfig.library.json'),
-    // `npm run typecheck` checks these files, and the check takes two thirds of the time.
-    '--noCheck',
-  ]
-  const { status } = spawnSync(process.execPath, tsc, { stdio: 'inherit' })
-  if (status !== 0) throw new Error('tsc failed')
-  const entryPoints = libraryModules()
-  // These packages import others by names that only a checkout has.
-  for (const folder of ['cluster', 'bitcoin', 'engines']) {
-    const types = join(target, 'types', folder)
-    for (const file of readdirSync(types, { recursive: true, encoding: 'utf8' })) {
-      if (!file.endsWith('.d.ts')) continue
-      const text = readFileSync(join(types, file), 'utf8')
-      // The package exports only the core's entry points, so any other file of it is named by its path.
-      const toCore = relative(dirname(join(types, file)), join(target, 'types/core/src'))
-      const renamed = text
-        .replace(/(?<=['"])@quorate\/core\/([^'"]+)/g, (name, path) =>
-          Object.hasOwn(entryPoints, path) ? name : `${toCore.replaceAll('\\', '/')}/${path}.js`,
-        )
-        .replace(/(?<=['"])@quorate\/core/g, 'quorate')
-        .replace(/(?<=['"])@quorate\/cluster/g, 'quorate/cluster')
-      writeFileSync(join(types, file), renamed)
-    }
-  }
 }

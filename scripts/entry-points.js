@@ -1,18 +1,14 @@
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 
-/** The paths that the installed package does not export. The second is the workspace's older name for `./system`. */
-const workspacePaths = ['./*', './maelstrom/system']
+const manifest = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'))
 
 /**
- * The `exports` of a package, without those that only a checkout has. This is plain JavaScript because
- * bundle.js imports it.
- * @param {string} folder the folder of the package
- * @returns {{ path: string, source: string }[]} each subpath, such as `./model`, and its source file
+ * The entry points of the installed package, from its `exports`. This is plain JavaScript because bundle.js imports it.
+ * Each has the specifier that users import, its file's name in the bundle, and its source file below `packages`.
+ * @type {{ specifier: string, name: string, source: string }[]}
  */
-export function entryPointsOf(folder) {
-  const { exports = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-  return Object.entries(exports)
-    .filter(([path]) => !path.endsWith('/testing') && !workspacePaths.includes(path))
-    .map(([path, target]) => ({ path, source: target['quorate-source'] }))
-}
+export const entryPoints = Object.entries(manifest.exports).map(([path, { types }]) => ({
+  specifier: `quorate${path.slice(1)}`,
+  name: path === '.' ? 'index' : path.slice('./'.length),
+  source: types.replace('./packages/cli/bundle/types/', '').replace(/\.d\.ts$/, '.ts'),
+}))

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { entryPointsOf } from './entry-points.js'
 import { packBeforeAll } from './testing/pack.ts'
 import { installBeforeAll, root } from './testing/project.ts'
 import { runStarters } from './testing/starters.ts'
@@ -56,8 +55,6 @@ describe('the examples', () => {
     const path = /(?:(?<=node_modules\/quorate\/)|\bexamples\/)[\w./-]*\w/g
     const named = new Set(pages.flatMap((text) => text.match(path) ?? []))
     expect(named).toContain('examples/systems/bullmq/bullmq.system.ts')
-    // The manuals of earlier releases say to copy this folder.
-    named.add('packages/cli/bundle/job-queue/server.ts')
     const files = await packedFiles()
     const isPacked = (name: string) => files.some((file) => `${file}/`.startsWith(`${name}/`))
     expect([...named].filter((name) => !isPacked(name))).toEqual([])
@@ -96,11 +93,4 @@ test.runIf(hasWindowsNode)('it runs on Node.js for Windows (needs Wine and node.
 test('Jest can require every entry point except that of the cluster', () => {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   expect(Object.keys(exports).filter((path) => !exports[path].node?.require)).toEqual(['./cluster'])
-})
-
-test('the package exports every entry point of the core', () => {
-  const pathsOf = (folder: string) => entryPointsOf(join(root, folder)).map(({ path }) => path)
-  expect(pathsOf('.').sort()).toEqual(
-    [...pathsOf('packages/core'), './bitcoin', './cluster', './engines'].sort(),
-  )
 })

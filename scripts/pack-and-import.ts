@@ -7,7 +7,6 @@ import { spawnSync } from 'node:child_process'
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
-import { entryPointsOf } from './entry-points.js'
 
 const packages = ['core', 'cluster', 'lab'].map((folder) => resolve('packages', folder))
 const bin = resolve('node_modules/.bin')
@@ -26,8 +25,10 @@ function run(command: string, args: string[], cwd: string): string {
 
 /** Every path that can be imported from a package. */
 function importPaths(folder: string): string[] {
-  const { name } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-  return entryPointsOf(folder).map(({ path }) => join(name, path))
+  const { name, exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+  return Object.keys(exports)
+    .filter((path) => path !== './*' && !path.endsWith('/testing'))
+    .map((path) => join(name, path))
 }
 
 const project = mkdtempSync(join(tmpdir(), 'quorate-installed-'))

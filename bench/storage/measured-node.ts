@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { getHeapStatistics } from 'node:v8'
-import { ClusterNode, parseNodeOptions } from '@quorate/cluster'
+import { parseNodeOptions } from '@quorate/cluster/config/node-options'
+import { ClusterNode } from '@quorate/cluster/node/cluster-node'
 import { calls, EtcdStore, encodeCall, putRequest } from '@quorate/core/machines/etcd'
 import type { Outcome } from '@quorate/core/model'
 

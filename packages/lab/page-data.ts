@@ -1,6 +1,7 @@
 import { planOf } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
-import { catalogue, protocolNamed, realSystems } from '@quorate/core/protocols'
+import { catalogue, protocolNamed } from '@quorate/core/protocols'
+import { realSystems } from '@quorate/core/protocols/real-systems'
 import { Recorder } from '@quorate/core/recording'
 import { networkProfiles } from '@quorate/core/simulator'
 import { bundleViewer } from './bundle-viewer.ts'

@@ -1,8 +1,8 @@
-import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { entryPointsOf } from '../entry-points.js'
+import { writeDeclarations } from '../declarations.js'
+import { entryPoints } from '../entry-points.js'
 import {
   byCodeUnits,
   type Declaration,
@@ -10,30 +10,18 @@ import {
   type Reference,
 } from './declaration-file.ts'
 
-/** The packages of which the installed library is made. */
-const packages = ['core', 'cluster', 'bitcoin', 'engines']
-
-/** The public API of the checkout at `root`, as `apiText` writes it. */
-export function publicApiOf(root: string): string {
+/** The public API of this checkout, as `apiText` writes it. */
+export function publicApi(): string {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-api-'))
   try {
-    const tsc = join(root, 'node_modules/typescript/bin/tsc')
-    const project = join(root, 'packages/cli/tsconfig.library.json')
-    const flags = ['-p', project, '--outDir', folder, '--removeComments', '--noCheck']
-    const { status, stdout } = spawnSync(process.execPath, [tsc, ...flags], { encoding: 'utf8' })
-    if (status !== 0) throw new Error(`tsc could not emit the declarations:\n${stdout}`)
-    return apiText(new Map(packages.flatMap((name) => entriesOf(root, name, folder))))
+    writeDeclarations(folder, ['--removeComments'])
+    const entries = entryPoints.map(
+      ({ specifier, source }) => [specifier, declarationPath(join(folder, source))] as const,
+    )
+    return apiText(new Map(entries))
   } finally {
     rmSync(folder, { recursive: true })
   }
-}
-
-/** The entry points of a package: each specifier, and its declaration file in `folder`. */
-function entriesOf(root: string, name: string, folder: string): [string, string][] {
-  return entryPointsOf(join(root, 'packages', name)).map(({ path, source }) => [
-    `@quorate/${name}${path.slice(1)}`,
-    declarationPath(join(folder, name, source)),
-  ])
 }
 
 function declarationPath(source: string): string {
@@ -46,7 +34,7 @@ function declarationPath(source: string): string {
  * @param entries the declaration file of each specifier that users import
  */
 export function apiText(entries: ReadonlyMap<string, string>): string {
-  const graph = new DeclarationGraph(entries)
+  const graph = new DeclarationGraph()
   const modules = [...entries].map(([specifier, path]) => {
     const names = graph.reachExports(path).map((name) => `    ${name}\n`)
     return `module '${specifier}' {\n${names.join('')}}`
@@ -60,12 +48,7 @@ export function apiText(entries: ReadonlyMap<string, string>): string {
 /** Follows references from one declaration file to the next. */
 class DeclarationGraph {
   readonly reached = new Set<Declaration>()
-  readonly #entries: ReadonlyMap<string, string>
   readonly #files = new Map<string, DeclarationFile>()
-
-  constructor(entries: ReadonlyMap<string, string>) {
-    this.#entries = entries
-  }
 
   /** Reaches all that a file exports, and returns the exported names. */
   reachExports(path: string): string[] {
@@ -109,11 +92,7 @@ class DeclarationGraph {
 
   /** Undefined for a module of Node.js or of another project. */
   #resolve(path: string, specifier: string): string | undefined {
-    if (specifier.startsWith('.')) return declarationPath(join(dirname(path), specifier))
-    // Our packages also import each other's files that are not entry points.
-    const [, name = '', file] = /^(@quorate\/\w+)\/(.+)/.exec(specifier) ?? []
-    const index = this.#entries.get(name)
-    return this.#entries.get(specifier) ?? (index && join(dirname(index), `${file}.d.ts`))
+    return specifier.startsWith('.') ? declarationPath(join(dirname(path), specifier)) : undefined
   }
 
   #fileAt(path: string): DeclarationFile {

@@ -1,41 +1,45 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { entryPoints } from '../entry-points.js'
 import { cachedApiPages } from '../reference/cached-api-pages.ts'
 
-const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8')
+/** `snapshot.slow.test.ts` keeps this file up to date. */
+const snapshot = readFileSync(new URL('public-api.txt', import.meta.url), 'utf8')
+const pages = await cachedApiPages()
 
-/** The names that each entry point exports, from the snapshot that `snapshot.test.ts` keeps up to date. */
-const modules = Array.from(
-  read('public-api.txt').matchAll(/^module '(.+)' \{\n([^}]*)\}/gm),
-  ([, specifier = '', names = '']) => ({ specifier, names: names.match(/\w+$/gm) ?? [] }),
-)
+/** These imports also tell knip that the public names are used, although our own code may not need them. */
+const modules = {
+  quorate: await import('@quorate/core'),
+  'quorate/bitcoin': await import('@quorate/bitcoin'),
+  'quorate/causality': await import('@quorate/core/causality'),
+  'quorate/checkers': await import('@quorate/core/checkers'),
+  'quorate/cluster': await import('@quorate/cluster'),
+  'quorate/diagram': await import('@quorate/core/diagram'),
+  'quorate/engines': await import('@quorate/engines'),
+  'quorate/machines': await import('@quorate/core/machines'),
+  'quorate/model-checker': await import('@quorate/core/model-checker'),
+  'quorate/protocols': await import('@quorate/core/protocols'),
+  'quorate/system': await import('@quorate/core/system'),
+  'quorate/transactions': await import('@quorate/core/transactions'),
+}
 
-/** The names that have a heading in the reference. */
-const documented = new Set(
-  Object.values(await cachedApiPages()).flatMap((page) => page.match(/(?<=^### ~*)\w+/gm) ?? []),
-)
+/** The page `quorate.cluster.md` belongs to `quorate/cluster`. The pages without an entry point are parts of `quorate`. */
+function specifierOf(page: string): string {
+  const specifier = page.replace(/\.md$/, '').replace('.', '/')
+  return entryPoints.some((entry) => entry.specifier === specifier) ? specifier : 'quorate'
+}
 
-/** Each line has an entry point, and the names that it exported without documentation in version 0.3.0. */
-const released = new Map(
-  read('undocumented-exports.txt')
-    .split('\n')
-    .map((line) => line.split(' '))
-    .map(([specifier, ...names]) => [specifier, names]),
-)
-
-test('every export is in the reference, unless it was released without', () => {
-  const undocumented = modules.flatMap(({ specifier, names }) =>
-    names
-      .filter((name) => !documented.has(name) && !released.get(specifier)?.includes(name))
-      .map((name) => `${specifier} ${name}`),
-  )
-  expect(modules.length).toBeGreaterThan(30)
-  expect(undocumented, 'document these, or import them by the path of their file').toEqual([])
+test.for(entryPoints)('$specifier exports exactly what its API pages show', ({ specifier }) => {
+  const [, list = ''] =
+    new RegExp(`^module '${specifier}' \\{\\n([^}]*)\\}`, 'm').exec(snapshot) ?? []
+  const documented = Object.entries(pages)
+    .filter(([page]) => specifierOf(page) === specifier)
+    .flatMap(([, text]) => text.match(/(?<=^### (?:`abstract` )?)\w+/gm) ?? [])
+  expect(documented).not.toEqual([])
+  expect(new Set(list.match(/\w+$/gm))).toEqual(new Set(documented))
+  expect(documented).toEqual(expect.arrayContaining(Object.keys(Reflect.get(modules, specifier))))
 })
 
-test('every undocumented export of a release is still there', () => {
-  for (const [specifier, names] of released) {
-    const current = modules.find((one) => one.specifier === specifier)?.names ?? []
-    expect(current, specifier).toEqual(expect.arrayContaining(names))
-  }
+test('no API page shows anything deprecated', () => {
+  expect(Object.keys(pages).filter((page) => /\bDeprecated\b/.test(pages[page] ?? ''))).toEqual([])
 })

@@ -3,8 +3,7 @@
  *
  * A path here is a folder if it ends in a slash, and otherwise the beginning of a file's path.
  */
-import { join, posix } from 'node:path'
-import { entryPointsOf } from '../entry-points.js'
+import { entryPoints } from '../entry-points.js'
 
 interface Stage {
   readonly description: string
@@ -98,9 +97,6 @@ const testCommand = [
   ...cli('counterexample', 'user-systems'),
   ...commands('test'),
 ]
-const coreEntryPoints = entryPointsOf(join(import.meta.dirname, '../../packages/core')).map(
-  ({ source }) => posix.join('packages/core', source),
-)
 const doubleSpending = [
   ...core('user-chains/double-spend'),
   'packages/core/src/user-chains/incentives/retarget-probe.',
@@ -414,7 +410,7 @@ export const stages: { readonly [name: string]: Stage } = {
     usesAllCode: true,
   },
   releases: {
-    description: 'the files, names and API of earlier releases',
+    description: 'the files of earlier releases, and the public API',
     owns: ['tests/releases/', 'scripts/api/'],
     uses: ['scripts/reference/'],
     usesAllCode: true,
@@ -424,7 +420,7 @@ export const stages: { readonly [name: string]: Stage } = {
     owns: ['scripts/install.', 'scripts/pack-and-import.', 'scripts/testing/'],
     uses: [
       ...packages.map((name) => `packages/${name}/src/index.`),
-      ...coreEntryPoints,
+      ...entryPoints.map(({ source }) => `packages/${source}`),
       'packages/cli/bin/',
       'packages/cli/src/library/',
       'packages/core/src/base/realms.',

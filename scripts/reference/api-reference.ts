@@ -13,26 +13,9 @@ import {
   type TypeDocOptions,
 } from 'typedoc'
 import type { PluginOptions } from 'typedoc-plugin-markdown'
+import { entryPoints } from '../entry-points.js'
 
 const root = join(import.meta.dirname, '../..')
-
-/** The documented entry points. All others are internal. */
-const entryPoints = [
-  ...[
-    '',
-    'model-checker',
-    'checkers',
-    'checkers/transactions',
-    'protocols',
-    'machines',
-    'diagram',
-    'causality',
-    'user-systems/system',
-  ].map((folder) => join(root, 'packages/core/src', folder, 'index.ts')),
-  join(root, 'packages/engines/src/index.ts'),
-  join(root, 'packages/cluster/src/index.ts'),
-  join(root, 'packages/bitcoin/src/index.ts'),
-]
 
 /** `quorate` has too many names for one page. These get their own, by the files that declare them. */
 const partsOfMain = [
@@ -61,7 +44,7 @@ const partsOfMain = [
 ]
 
 const options: TypeDocOptions & PluginOptions = {
-  entryPoints,
+  entryPoints: entryPoints.map(({ source }) => join(root, 'packages', source)),
   tsconfig: join(root, 'packages/cli/tsconfig.library.json'),
   plugin: [import.meta.resolve('typedoc-plugin-markdown')],
   // tsc checks the types.
@@ -104,17 +87,7 @@ export async function apiPages(): Promise<Map<string, string>> {
     const app = await Application.bootstrapWithPlugins({ ...options, out: folder }, [
       new TSConfigReader(),
     ])
-    app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
-      const { project } = context
-      for (const module of project.children ?? []) {
-        // Names that an index exports one by one are public. Those from `export *` are internal or deprecated.
-        const listed = context.getSymbolFromReflection(module)?.exports
-        const isListed = ({ name }: DeclarationReflection) => listed?.has(name as never)
-        for (const child of module.children?.filter((one) => !isListed(one)) ?? [])
-          project.removeReflection(child)
-      }
-      splitMain(context)
-    })
+    app.converter.on(Converter.EVENT_RESOLVE_BEGIN, splitMain)
     const project = await app.convert()
     if (!project) throw new Error('TypeDoc could not read the sources')
     checkDocumented(project)

@@ -10,6 +10,7 @@ const inputs = [
   'packages/{core,engines,cluster,bitcoin}/src/**/*.ts',
   'packages/*/{package.json,tsconfig*.json}',
   'scripts/reference/api-reference.ts',
+  'package.json',
   'package-lock.json',
   'tsconfig.base.json',
 ]

@@ -1,5 +1,6 @@
 import { type DesignAxes, designAxes } from '@quorate/core/model'
-import { catalogue, realSystems } from '@quorate/core/protocols'
+import { catalogue } from '@quorate/core/protocols'
+import { realSystems } from '@quorate/core/protocols/real-systems'
 import { table } from './markdown-table.ts'
 
 const axes = Object.keys(designAxes) as (keyof DesignAxes)[]

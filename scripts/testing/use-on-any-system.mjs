@@ -7,12 +7,13 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { get } from 'node:http'
+import { createServer } from 'node:net'
 import { sep } from 'node:path'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startRegtest } from 'quorate/bitcoin'
-import { createReplica, freePorts, Supervisor } from 'quorate/cluster'
+import { createReplica, Supervisor } from 'quorate/cluster'
 
 const launcher = 'node_modules/quorate/packages/cli/bin/quorate.js'
 const [traceHash, ...scenario] = process.argv.slice(2)
@@ -27,11 +28,25 @@ function quorate(...words) {
   return stdout
 }
 
-async function firstOfFreePorts(count) {
-  for (;;) {
-    const ports = await freePorts(count)
-    if (ports.every((port, index) => port === ports[0] + index)) return ports[0]
+/** Our other tests take lower ports, and outgoing connections take higher ones. */
+let nextPort = 32_000
+
+/** Consecutive ports on which nothing listens. */
+async function freePorts(count) {
+  const ports = []
+  while (ports.length < count) {
+    const server = createServer()
+    try {
+      await once(server.listen(nextPort, '127.0.0.1'), 'listening')
+      await once(server.close(), 'close')
+      ports.push(nextPort)
+    } catch (error) {
+      if (error.code !== 'EADDRINUSE') throw error
+      ports.length = 0
+    }
+    nextPort += 1
   }
+  return ports
 }
 
 const uses = {
@@ -93,7 +108,7 @@ const uses = {
   },
 
   async up() {
-    const port = await firstOfFreePorts(3)
+    const [port] = await freePorts(3)
     const patiently = (...words) => quorate(...words, '--timeout', '60s').trim()
     quorate('up', 'raft', '--nodes', '3', '--port', `${port}`, '--detach')
     try {

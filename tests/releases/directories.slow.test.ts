@@ -10,12 +10,12 @@ import {
   connect,
   currentCommand,
   type Entry,
-  freePorts,
   Supervisor,
   type SupervisorOptions,
 } from '@quorate/cluster'
 import { type NodeOptions, parseNodeOptions } from '@quorate/cluster/config/node-options'
 import { ClusterNode } from '@quorate/cluster/node/cluster-node'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { bundled, quorate, start } from '../../packages/cli/src/testing/command.ts'

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { bundleRelease, hasCommit } from '@quorate/cluster/testing/earlier-release'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { bundled, temporaryFolder } from '../../packages/cli/src/testing/command.ts'

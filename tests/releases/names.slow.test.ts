@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { nodeUsage } from '@quorate/cluster'
+import { nodeUsage } from '@quorate/cluster/config/node-options'
 import { catalogue } from '@quorate/core/protocols'
 import { Command } from 'commander'
 import { expect, test } from 'vitest'

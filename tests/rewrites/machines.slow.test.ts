@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { createReplica, freePorts, restoreReplica, testMachine } from 'quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { createReplica, restoreReplica, testMachine } from 'quorate/cluster'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryFolder } from '../../packages/engines/src/testing/temporary-folder.ts'
 import { type RewriteName, rewriteNames } from './testing/rewrites.ts'

@@ -1,14 +1,12 @@
 /** Checks recorded histories. Reading the files is not timed. Usage: check-histories decide|explain FILE... */
 import { readFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
+import { checkLinearizability, objectHistory, readHistory } from '@quorate/core/checkers'
 import {
-  checkLinearizability,
   decideLinearizability,
   guessedFormat,
   guessedObject,
-  objectHistory,
-  readHistory,
-} from '@quorate/core/checkers'
+} from '@quorate/core/checkers/linearizability'
 import { printMeasurement } from '../measurement.ts'
 
 const [task, ...files] = process.argv.slice(2)

@@ -1,4 +1,5 @@
-import { type AnyNode, type Host, type NodeId, parameterValues } from '@quorate/core'
+import type { AnyNode, Host, NodeId } from '@quorate/core'
+import { parameterValues } from '@quorate/core/model'
 import { variantNamed } from '@quorate/core/protocols'
 
 const nodes: readonly NodeId[] = [0, 1, 2]

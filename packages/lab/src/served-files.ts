@@ -20,7 +20,7 @@ export function userProtocolPath(file: string): string {
 }
 
 /** The entry points of `quorate` that a user's protocol can import in the browser. */
-export const libraryParts = ['', '/checkers', '/machines', '/model', '/protocols'] as const
+export const libraryParts = ['', '/checkers', '/machines', '/protocols'] as const
 
 export type LibraryPart = (typeof libraryParts)[number]
 

@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePorts } from '@quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import type { Build } from './builds.ts'
 import { MemberProcess } from './member-process.ts'
 import type { Flags, Host, ListedMember, Subject } from './subject.ts'

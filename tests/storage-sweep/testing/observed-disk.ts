@@ -1,4 +1,4 @@
-import { Disk, DiskFile } from '@quorate/cluster'
+import { Disk, DiskFile } from '@quorate/cluster/storage/disk'
 
 /** A call of the storage code to the file system. */
 export interface DiskCall {

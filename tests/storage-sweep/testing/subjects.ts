@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import {
-  ClusterNode,
   connect,
   createReplica,
   type DirectoryReport,
-  parseNodeOptions,
   recoverReplica,
   restoreReplica,
 } from '@quorate/cluster'
+import { parseNodeOptions } from '@quorate/cluster/config/node-options'
+import { ClusterNode } from '@quorate/cluster/node/cluster-node'
 import { writeBackupFile } from '@quorate/cluster/recovery/backup-files'
 import type { Protocol } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'

@@ -219,11 +219,6 @@ export class RegtestNode {
     return [...spenders].filter((spender) => spender !== id)
   }
 
-  /** @deprecated Use `conflictsOf`. */
-  rivalsOf(transaction: Transaction): Identifier[] {
-    return this.conflictsOf(transaction)
-  }
-
   /** Finds a transaction that is in the active chain or the mempool, or that was there earlier. */
   everSeen(id: Identifier): Transaction | undefined {
     return this.transaction(id) ?? this.sightings.get(id)?.transaction

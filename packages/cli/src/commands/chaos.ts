@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { NodeOptions } from '@quorate/cluster'
+import type { NodeOptions } from '@quorate/cluster/config/node-options'
 import { secondsText } from '@quorate/core/base/quantity'
 import { shellWord } from '@quorate/core/experiments'
 import type { Protocol } from '@quorate/core/model'

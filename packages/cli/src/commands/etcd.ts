@@ -1,5 +1,5 @@
-import { etcdVersion } from '@quorate/cluster'
 import { runEtcdNode } from '@quorate/cluster/run-node'
+import { etcdVersion } from '@quorate/cluster/wire/etcd-api'
 import { version } from '@quorate/engines/version'
 import type { Command } from 'commander'
 import { configurationOf } from '../etcd/configuration.ts'

@@ -1,10 +1,5 @@
-import {
-  type Datum,
-  HistoryError,
-  type HistoryFormat,
-  historyFormats,
-  oneDatum,
-} from '@quorate/core/checkers'
+import { HistoryError, type HistoryFormat } from '@quorate/core/checkers'
+import { type Datum, historyFormats, oneDatum } from '@quorate/core/checkers/linearizability'
 import { shellWord } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
 import {

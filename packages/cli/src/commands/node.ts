@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import { nodeUsage, parseNodeOptions } from '@quorate/cluster'
+import { nodeUsage, parseNodeOptions } from '@quorate/cluster/config/node-options'
 import { runNode } from '@quorate/cluster/run-node'
 import { protocolNamed } from '@quorate/core/protocols'
 import { protocolFile } from '@quorate/core/user-protocols'

@@ -1,7 +1,9 @@
 // Each test provokes an error, does what its message says, and ends with a cluster that has the data.
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { backupFile, connect, freePorts, Supervisor } from '@quorate/cluster'
+import { connect, Supervisor } from '@quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { backupFile } from '@quorate/cluster/storage/backup-file'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import {

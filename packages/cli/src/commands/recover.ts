@@ -1,5 +1,6 @@
-import { type DirectoryReport, recoveryRevisionBump } from '@quorate/cluster'
+import type { DirectoryReport } from '@quorate/cluster'
 import type { RevisionBump } from '@quorate/cluster/recovery/new-revision'
+import { recoveryRevisionBump } from '@quorate/cluster/recovery/new-revision'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { checkNodeId, type NewCluster, writeNewCluster } from '@quorate/engines/service/new-cluster'

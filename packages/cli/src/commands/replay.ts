@@ -8,7 +8,7 @@ import {
 } from '@quorate/core/experiments'
 import { scenarioAsRecorded } from '@quorate/core/experiments/trace-file/earlier-traces'
 import { maxOf } from '@quorate/core/model'
-import { looksLikeCounterexample } from '@quorate/core/model-checker'
+import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexample/counterexample'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import { unreadableFile } from '@quorate/engines/input/text-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { connect, freePorts } from '@quorate/cluster'
+import { connect } from '@quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { expect, onTestFinished, test } from 'vitest'
 import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
 import { firstOfFreePorts } from '../testing/consecutive-ports.ts'

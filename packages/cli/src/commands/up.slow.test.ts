@@ -1,6 +1,6 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { expect, onTestFinished, test } from 'vitest'
 import { interruptedWhileNodeStarts } from '../process/testing/early-interruptions.ts'

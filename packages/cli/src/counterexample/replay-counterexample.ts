@@ -3,10 +3,10 @@ import { pluralize, shellWord } from '@quorate/core/experiments'
 import { explainCounterexample } from '@quorate/core/explanation/explain-counterexample'
 import {
   type Counterexample,
-  type CounterexampleReplay,
   decodeCounterexample,
   replayCounterexample,
 } from '@quorate/core/model-checker'
+import type { CounterexampleReplay } from '@quorate/core/model-checker/counterexample/counterexample-replay'
 import {
   describeReplayedStep,
   ImpossibleStep,

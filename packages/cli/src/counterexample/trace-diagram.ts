@@ -1,12 +1,7 @@
-import {
-  brokenIn,
-  diagramOfWatched,
-  eventsToDraw,
-  type MessageDiagram,
-  type ShownEvents,
-  selectRange,
-  WatchedRun,
-} from '@quorate/core/diagram'
+import type { MessageDiagram } from '@quorate/core/diagram'
+import { brokenIn, diagramOfWatched, eventsToDraw } from '@quorate/core/diagram/run-diagram'
+import { type ShownEvents, selectRange } from '@quorate/core/diagram/shown-events'
+import { WatchedRun } from '@quorate/core/diagram/watched-run'
 import {
   type Experiment,
   formatInteger,

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { type ConnectOptions, createReplica, freePorts, Supervisor } from '@quorate/cluster'
+import { type ConnectOptions, createReplica, Supervisor } from '@quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { expect, onTestFinished, test } from 'vitest'
 import { quorateJson, temporaryFolder } from '../testing/command.ts'
 

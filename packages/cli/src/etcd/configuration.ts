@@ -1,15 +1,10 @@
-import {
-  addressText,
-  type InitialMembers,
-  isLoopback,
-  type Listener,
-  maxSafeQuotaBytes,
-  type NodeOptions,
-  urlOf,
-} from '@quorate/cluster'
 import { hostNames, maxRequestLimitBytes } from '@quorate/cluster/config/client-flags'
+import type { NodeOptions } from '@quorate/cluster/config/node-options'
 import { nodeParameters } from '@quorate/cluster/config/node-options'
+import { addressText, isLoopback, type Listener, urlOf } from '@quorate/cluster/network/address'
+import type { InitialMembers } from '@quorate/cluster/node/etcd-bootstrap'
 import type { EtcdConfiguration } from '@quorate/cluster/run-node'
+import { maxSafeQuotaBytes } from '@quorate/cluster/server/client-services'
 import { keptRevisions } from '@quorate/core/machines/etcd'
 import { variantNamed } from '@quorate/core/protocols'
 import { UsageError } from '@quorate/engines/usage-error'

@@ -1,4 +1,4 @@
-import { numberMembers } from '@quorate/cluster'
+import { numberMembers } from '@quorate/cluster/node/etcd-bootstrap'
 import type { RestoredMember } from '@quorate/engines/service/new-cluster'
 import { UsageError } from '@quorate/engines/usage-error'
 import { type Command, Option } from 'commander'

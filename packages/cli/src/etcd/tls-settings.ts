@@ -1,5 +1,7 @@
 import { getCiphers } from 'node:tls'
-import { type Listener, type NodeTls, readTlsFiles } from '@quorate/cluster'
+import { readTlsFiles } from '@quorate/cluster/config/tls-flags'
+import type { Listener } from '@quorate/cluster/network/address'
+import type { NodeTls } from '@quorate/cluster/network/tls'
 import type { Settings } from './settings.ts'
 
 const flags = {

@@ -3,9 +3,9 @@ import {
   type Address,
   addressText,
   type Listener,
-  type NamedMember,
   parseAddress,
-} from '@quorate/cluster'
+} from '@quorate/cluster/network/address'
+import type { NamedMember } from '@quorate/cluster/node/etcd-bootstrap'
 import { UsageError } from '@quorate/engines/usage-error'
 
 /** @param source the flag that has the URL, for messages @throws UsageError */

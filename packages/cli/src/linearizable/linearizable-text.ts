@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
 import { secondsText } from '@quorate/core/base/quantity'
-import { partName } from '@quorate/core/checkers'
+import { partName } from '@quorate/core/checkers/history-text'
 import { pluralize } from '@quorate/core/experiments'
 import {
   doubtsOf,

@@ -1,5 +1,6 @@
 import { percentText } from '@quorate/core/base/quantity'
-import type { CausalOrder, EventOrder, PairCount, SentMessage } from '@quorate/core/causality'
+import type { CausalOrder, EventOrder, PairCount } from '@quorate/core/causality'
+import type { SentMessage } from '@quorate/core/causality/causal-order'
 import { type Experiment, formatInteger, type Plan, pluralize } from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
 import type { TraceEvent } from '@quorate/core/simulator'

@@ -1,4 +1,4 @@
-import type { NodeOptions } from '@quorate/cluster'
+import type { NodeOptions } from '@quorate/cluster/config/node-options'
 import { timeSpan } from '@quorate/core/base/quantity'
 import { formatInteger } from '@quorate/core/experiments'
 import { blockIntervalOf } from '@quorate/core/system-model/block-interval'

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { type NodeOptions, parseNodeOptions } from '@quorate/cluster'
+import { type NodeOptions, parseNodeOptions } from '@quorate/cluster/config/node-options'
 import type { Protocol } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 import {

@@ -4,9 +4,9 @@ import {
   type ConnectOptions,
   connect,
   RefusedError,
-  readPasswordFile,
   UnknownOutcomeError,
 } from '@quorate/cluster'
+import { readPasswordFile } from '@quorate/cluster/config/password-file'
 import { hasClientKey } from '@quorate/cluster/wire/client-keys'
 import { protocolNamed } from '@quorate/core/protocols'
 import { firstLine, readText } from '@quorate/engines/input/text-file'

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseNodeOptions } from '@quorate/cluster'
+import { parseNodeOptions } from '@quorate/cluster/config/node-options'
 import { expect, test } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import { quorate, temporaryFolder } from '../testing/command.ts'

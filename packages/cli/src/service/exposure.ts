@@ -1,4 +1,5 @@
-import { isLoopback, type NodeOptions } from '@quorate/cluster'
+import type { NodeOptions } from '@quorate/cluster/config/node-options'
+import { isLoopback } from '@quorate/cluster/network/address'
 import { UsageError } from '@quorate/engines/usage-error'
 
 /** The flag that skips `checkListenSecurity`, for commander. */

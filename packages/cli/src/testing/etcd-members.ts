@@ -1,6 +1,6 @@
 import { execFile, spawnSync } from 'node:child_process'
 import { promisify } from 'node:util'
-import { freePorts } from '@quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { onTestFinished } from 'vitest'
 import { type Running, start, temporaryFolder } from './command.ts'
 

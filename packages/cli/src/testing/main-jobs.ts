@@ -1,7 +1,7 @@
 /** One small end-to-end test of each job in the README. The tests of the pages run its commands as they are printed. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { expect, test } from 'vitest'
 import { breakPace } from './broken-pace.ts'
 import { type quorateIn, type Result, temporaryFolder } from './command.ts'

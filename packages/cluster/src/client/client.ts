@@ -30,7 +30,7 @@ export class Client extends StoreWithMembers {
   readonly #endpoints: readonly Endpoint[]
   readonly #channelsToEach: () => EndpointChannel[]
 
-  /** @param channelsToEach opens a channel to each single endpoint, which the caller closes */
+  /** @internal @param channelsToEach opens a channel to each single endpoint, which the caller closes */
   constructor(
     channel: Channel,
     endpoints: readonly Endpoint[],

@@ -64,8 +64,10 @@ export interface Listing {
  * `UnknownOutcomeError` if its write may have happened.
  */
 export class KeyValues {
+  /** @internal */
   protected readonly channel: Channel
 
+  /** @internal */
   constructor(channel: Channel) {
     this.channel = channel
   }

@@ -12,11 +12,12 @@ const maxRevokeWaitMs = 2_000
 
 /** The replicated store, with watches, leases, locks and elections. Both a client and a replica have these methods. */
 export class Store extends KeyValues {
-  /** Why locks and elections fail after `close`. */
+  /** @internal Why locks and elections fail after `close`. */
   protected readonly closedMessage: string = 'the client is closed'
   readonly #closed = new AbortController()
   readonly #leases = new Set<Lease>()
 
+  /** @internal */
   constructor(channel: Channel) {
     super(channel)
     setMaxListeners(0, this.#closed.signal)

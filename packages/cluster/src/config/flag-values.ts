@@ -1,4 +1,4 @@
-/** Invalid flags. The one-line message says how to correct them. */
+/** A node's flags or a replica's options are invalid. The one-line message says how to correct them. */
 export class NodeOptionsError extends Error {
   override readonly name = 'NodeOptionsError'
 }

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { meetsTarget } from '@quorate/core/bitcoin-rules/difficulty'
 import {
   type AnyNode,
   type Digest,
@@ -19,7 +20,6 @@ import {
   type Type,
 } from '@quorate/core/model'
 import { nodeName } from '@quorate/core/model/roles'
-import { meetsTarget } from '@quorate/core/protocols'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import { ProofOfWork } from '../mining/proof-of-work.ts'
 import type { NodeKeys } from '../network/node-keys.ts'
@@ -30,7 +30,6 @@ import { secureRandom } from '../runtime/secure-random.ts'
 import { Disk } from '../storage/disk.ts'
 import type { FileOwner } from '../storage/file-label.ts'
 import { NodeStorage } from '../storage/node-storage.ts'
-import { statusFromFieldNames } from './deprecated-status.ts'
 import { Outbox, type OutboxItem } from './outbox.ts'
 import { OutputSummary } from './output-summary.ts'
 import { PendingReplies } from './pending-replies.ts'
@@ -150,12 +149,9 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   get status(): NodeStatus {
     const { protocol, node } = this
     if (protocol.statusOf) return protocol.statusOf(node)
-    const status = statusFromFieldNames(protocol, node)
-    return {
-      ...status,
-      leader: status.leader ?? this.presumedLeader,
-      appliedIndex: status.appliedIndex || this.outputs.appliedIndex,
-    }
+    const isLeader = protocol.roleOf(node) === protocol.leader
+    const leader = isLeader ? this.self : this.presumedLeader
+    return { isLeader, leader, term: 0, appliedIndex: this.outputs.appliedIndex }
   }
 
   get syncDurations(): Histogram {

@@ -15,7 +15,7 @@ import {
 } from '@quorate/core/members/member-identity'
 import { UnanimousFirstElection } from '@quorate/core/members/unanimous-first-election'
 import { decode, encode, type NodeId, nodeId, oneOf, union } from '@quorate/core/model'
-import { Raft } from '@quorate/core/protocols'
+import { Raft } from '@quorate/core/protocols/raft/raft'
 import type { RaftMessage } from '@quorate/core/protocols/raft/raft.messages'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'

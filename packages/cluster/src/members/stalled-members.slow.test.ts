@@ -1,5 +1,5 @@
 import { cpSync, rmSync } from 'node:fs'
-import type { Raft } from '@quorate/core/protocols'
+import type { Raft } from '@quorate/core/protocols/raft/raft'
 import type { RaftMessage } from '@quorate/core/protocols/raft/raft.messages'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { LocalNodes } from '../testing/local-nodes.ts'

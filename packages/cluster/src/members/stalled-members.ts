@@ -7,7 +7,7 @@ import {
   natural,
   nodeId,
 } from '@quorate/core/model'
-import type { Raft } from '@quorate/core/protocols'
+import type { Raft } from '@quorate/core/protocols/raft/raft'
 import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 

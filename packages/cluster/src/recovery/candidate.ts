@@ -1,6 +1,6 @@
-import { withoutPauses } from '@quorate/core/machines'
 import type { EtcdStore } from '@quorate/core/machines/etcd'
 import { comparedState } from '@quorate/core/machines/etcd/compared-state'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import { hashing } from '../etcd/comparison/store-hash.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { CombinedLog } from './combined-log.ts'

@@ -1,4 +1,5 @@
-import { Sessions, withoutPauses } from '@quorate/core/machines'
+import { Sessions } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import { encode, type StateMachine, type StoredLog } from '@quorate/core/model'
 import { haveMembersChanged } from '../members/member-table.ts'
 import { readChecksummed } from '../storage/checksummed-file.ts'

@@ -32,7 +32,7 @@ export interface RunContents {
 }
 
 /** What is known about the nodes whose entries are combined. */
-export interface Sources {
+interface Sources {
   /** Whether a majority of the voters is among them, with intact logs. */
   readonly hasQuorum: boolean
   /** Whether the cluster has only ever had one member, which never replaces an entry. */

@@ -1,5 +1,5 @@
-import { joinPieces } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
+import { joinPieces } from '@quorate/core/machines/pieces'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { raiseRevision, recoveryRevisionBump } from './new-revision.ts'
 

@@ -1,4 +1,4 @@
-import type { Raft } from '@quorate/core/protocols'
+import type { Raft } from '@quorate/core/protocols/raft/raft'
 import type { Entry, RaftRecord, Snapshot } from '@quorate/core/protocols/raft/raft.messages'
 import { entriesAfter, type FoundEntry, type LogRules, type NamedSnapshot } from './log-rules.ts'
 

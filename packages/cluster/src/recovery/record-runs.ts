@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { joinPieces } from '@quorate/core/machines'
+import { joinPieces } from '@quorate/core/machines/pieces'
 import type { LogPosition } from '@quorate/core/model'
 import { isMediaError, readChecksummed } from '../storage/checksummed-file.ts'
 import { Disk } from '../storage/disk.ts'

@@ -32,7 +32,8 @@ export interface ReplicaOptions<
 /**
  * Starts one replica inside this process. The call resolves once the replica is listening. It does not wait for the
  * other replicas.
- * @throws BadRequestError or NodeOptionsError if an option is wrong. It also throws the errors of `ClusterNode.start`.
+ * @throws BadRequestError or NodeOptionsError if an option is wrong, LogDamageError if the log is damaged,
+ * NodeKeysError if the keys cannot be read, and an Error with a one-line message if the directory or the port cannot be used
  */
 export async function createReplica<
   State extends object = object,

@@ -1,6 +1,6 @@
-import { PieceReader } from '@quorate/core/machines'
 import { EtcdStore, encodeAnswer } from '@quorate/core/machines/etcd'
 import { readingSnapshot } from '@quorate/core/machines/etcd/snapshot'
+import { PieceReader } from '@quorate/core/machines/pieces'
 import { bytes, decode, encode } from '@quorate/core/model'
 import type { SnapshotTiming } from '../storage/snapshot-files.ts'
 import { DeferredEntries } from './machine/deferred-entries.ts'

@@ -20,12 +20,14 @@ export interface OperationParts {
 
 /** What a replica offers whatever its machine is. */
 export class ReplicaOperations extends StoreWithMembers {
+  /** @internal */
   protected override readonly closedMessage: string = replicaClosed
   readonly #node: ClusterNode
   readonly #calls: DrainingChannel
   readonly #report: Report
   #closing: Promise<void> | undefined
 
+  /** @internal */
   constructor({ node, channel, report = printWarning }: OperationParts) {
     const calls = new DrainingChannel(channel, node.host)
     super(calls)
@@ -100,23 +102,25 @@ export class ReplicaOperations extends StoreWithMembers {
     return this.#closing
   }
 
+  /** @internal */
   protected machineStatus(): Pick<ReplicaStatus, 'machine'> {
     return {}
   }
 
+  /** @internal */
   protected initialFields(): InitialFields {
     return {}
   }
 
-  /** Calls `take` at a moment when the store can be saved. @throws RefusedError */
+  /** @internal Calls `take` at a moment when the store can be saved. @throws RefusedError */
   protected async capture<Captured>(take: () => Captured): Promise<Captured> {
     return take()
   }
 
-  /** Called as a backup captures the state. @throws RefusedError if that state must not be saved */
+  /** @internal Called as a backup captures the state. @throws RefusedError if that state must not be saved */
   protected async confirmBackup(): Promise<void> {}
 
-  /** Resolves once this replica has applied every write that was acknowledged before the call. */
+  /** @internal Resolves once this replica has applied every write that was acknowledged before the call. */
   protected async catchUp(what: string): Promise<void> {
     await this.channel.call({
       method: catchUpMethod,

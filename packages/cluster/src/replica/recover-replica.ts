@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import type { Protocol } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import { BadRequestError } from '../client/client-errors.ts'

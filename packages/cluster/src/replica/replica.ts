@@ -39,6 +39,7 @@ export class Replica<
   readonly #reads: ReadCalls
   #closing: Promise<void> | undefined
 
+  /** @internal */
   constructor(parts: OperationParts, coordinator: MachineCoordinator) {
     super(parts)
     this.#coordinator = coordinator
@@ -183,15 +184,18 @@ export class Replica<
     return this.#closing
   }
 
+  /** @internal */
   protected override async catchUp(what: string): Promise<void> {
     await super.catchUp(what)
     await this.#coordinator.permission(what)
   }
 
+  /** @internal */
   protected override initialFields(): InitialFields {
     return initialFieldsOf(this.#coordinator.machine.versions)
   }
 
+  /** @internal */
   protected override async capture<Captured>(take: () => Captured): Promise<Captured> {
     const coordinator = this.#coordinator
     while (!coordinator.deferred.isEmpty)
@@ -200,6 +204,7 @@ export class Replica<
     return take()
   }
 
+  /** @internal */
   protected override async confirmBackup(): Promise<void> {
     const coordinator = this.#coordinator
     const { detector } = coordinator
@@ -208,6 +213,7 @@ export class Replica<
     throw await coordinator.refusal('backup', detector.objection ?? 'the replicas differ')
   }
 
+  /** @internal */
   protected override machineStatus(): Pick<ReplicaStatus, 'machine'> {
     const { machine, detector, rounds } = this.#coordinator
     const { version, newest, needsPrevious, commandsRun } = machine

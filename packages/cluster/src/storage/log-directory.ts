@@ -1,4 +1,4 @@
-import { joinPieces } from '@quorate/core/machines'
+import { joinPieces } from '@quorate/core/machines/pieces'
 import type { LogPosition } from '@quorate/core/model'
 import { writeFileAtomically } from './atomic-file.ts'
 import { readChecksummed, withChecksum } from './checksummed-file.ts'

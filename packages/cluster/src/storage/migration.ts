@@ -1,5 +1,5 @@
-import { splitInlineSnapshot } from '@quorate/core/machines'
 import { EtcdStore, inheritedCommand } from '@quorate/core/machines/etcd'
+import { splitInlineSnapshot } from '@quorate/core/machines/inline-snapshots'
 import { type AnyNode, type FieldObject, type Protocol, Writer } from '@quorate/core/model'
 import { writeFileAtomically } from './atomic-file.ts'
 import { createLog, type LogLocation } from './log-directory.ts'

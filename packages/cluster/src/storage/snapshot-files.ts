@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import type { SnapshotHandle, SnapshotHead, SnapshotStore, StateMachine } from '@quorate/core/model'
 import { inSlices } from '../runtime/time-slices.ts'
 import { writeFileAtomically } from './atomic-file.ts'

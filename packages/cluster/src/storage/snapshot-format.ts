@@ -1,4 +1,4 @@
-import { joinPieces, PieceReader } from '@quorate/core/machines'
+import { joinPieces, PieceReader } from '@quorate/core/machines/pieces'
 import {
   bytes,
   encode,

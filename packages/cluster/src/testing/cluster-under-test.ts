@@ -8,7 +8,7 @@ import {
 } from '@quorate/core/conformance/testing'
 import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '@quorate/core/model'
 import { microsPerMillisecond } from '@quorate/core/model'
-import { CommandList } from '@quorate/core/model-checker'
+import { CommandList } from '@quorate/core/model-checker/world/command-list'
 import { ProcessHost } from '../host/process-host.ts'
 import {
   ensureNodeKey,

@@ -1,7 +1,7 @@
 const digitCodes = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0))
 const bytesPerPiece = 1024
 
-/** The bytes as lower-case hexadecimal digits, two a byte. */
+/** The bytes as lower-case hexadecimal digits, two per byte. */
 export function toHex(bytes: Uint8Array): string {
   let text = ''
   // In large pieces: V8 keeps a text that grew by `+=` as a chain of its parts, which is slow to read.

@@ -3,6 +3,11 @@
  * @module quorate/causality
  */
 
-export { CausalOrder, type CausalPast, type EventOrder, type PairCount } from './causal-order.ts'
-export * from './internal.ts'
+export {
+  CausalOrder,
+  type CausalPast,
+  type EventOrder,
+  noProcess,
+  type PairCount,
+} from './causal-order.ts'
 export { causalOrderOf } from './run-order.ts'

@@ -11,7 +11,8 @@ import { CausalOrder, noProcess } from './causal-order.ts'
  * step that sent the message.
  * @throws RangeError if the world does not record a trace with causes
  */
-export function causalOrderOf({ trace, causes, options }: World): CausalOrder {
+export function causalOrderOf(world: World): CausalOrder {
+  const { trace, causes, options } = world
   if (!causes || !trace.recorded)
     throw new RangeError('the run was not recorded: enable its trace and its causes')
   const processOf = new Int32Array(trace.length)

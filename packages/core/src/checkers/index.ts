@@ -4,7 +4,6 @@
  */
 
 export { type History, HistoryError, HistoryRecorder, type Operation } from './history.ts'
-export * from './internal.ts'
 export {
   checkLinearizability,
   type HistoryFormat,
@@ -15,6 +14,7 @@ export {
   type LinearizabilityLimits,
   type LinearizabilityVerdict,
   type ModelDefinition,
+  ModelError,
   type ModelledHistory,
   objectHistory,
   type RecordedHistory,

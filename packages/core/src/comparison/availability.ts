@@ -36,7 +36,7 @@ export interface EvenSplitResult {
 }
 
 /** What the nodes on one side of a partition do while it lasts. */
-export interface SideResult {
+interface SideResult {
   /** The number of nodes that vote. */
   readonly nodes: number
   /** Whether they still reply that requests are in the log or in a block. */

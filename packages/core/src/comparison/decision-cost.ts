@@ -33,6 +33,7 @@ export interface DecisionCost {
 /**
  * Measures one client that sends one request at a time, on a network where every message has the same latency
  * and nothing else takes time. This is how papers count messages and delays.
+ * @internal
  */
 export function decisionCostOf(
   protocol: string,

@@ -30,7 +30,7 @@ export const signatureBytes = 64
  * The share of a latency that varies, unless the network's file gives it. The simulator's default is higher,
  * to reorder messages. With it, a quorum's fastest members would answer sooner than the table says.
  */
-export const defaultJitter = 0.01
+const defaultJitter = 0.01
 
 /** Only a `voter` keeps the leadership. A `witness` votes too, and a `non-voter` only gets the log. */
 export type Role = 'voter' | 'witness' | 'non-voter'

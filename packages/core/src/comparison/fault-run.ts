@@ -12,7 +12,7 @@ import type { Trial } from './fault-trial.ts'
 import { hasStableLeader, startRun } from './placed-leader.ts'
 
 /** A reply that a client accepted. */
-export interface ClientReply {
+interface ClientReply {
   readonly atMicros: Micros
   readonly waitedMicros: Micros
   /** The node that sent it, or the last of the matching replies. */

@@ -78,7 +78,7 @@ export function logTrial(given: Deployment, stretch: number): Trial {
   }
 }
 
-/** The parameters of a plan that are times. */
+/** @internal The parameters of a plan that are times. */
 export function timeoutsOf({ parameters, node }: Plan): { [name: string]: number } {
   return Object.fromEntries(
     Object.entries(parameters).filter(([name]) => node.schema.parameters[name]?.unit === 'ms'),

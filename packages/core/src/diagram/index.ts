@@ -4,7 +4,6 @@
  */
 
 export { diagramOfCounterexample } from './counterexample-diagram.ts'
-export * from './internal.ts'
 export type { MessageDiagram } from './message-diagram.ts'
 export { diagramOfRun, type RunDiagramOptions } from './run-diagram.ts'
 export { type SvgDiagramOptions, svgDiagram } from './svg-diagram.ts'

@@ -1,3 +1,4 @@
+import { refuseRemovedMembers } from '../base/removed-members.ts'
 import { commandWords } from '../checkers/value-text.ts'
 import { Experiment, type Plan, type PropertyReport } from '../experiments/index.ts'
 import { mainViolation } from '../experiments/verdict/verdict.ts'
@@ -46,8 +47,6 @@ export interface RunDiagramOptions {
    * most relevant to the violation, instead of the latest causes.
    */
   readonly maxEvents?: number
-  /** @deprecated Use `maxEvents`. */
-  readonly most?: number
 }
 
 /**
@@ -59,9 +58,10 @@ export function diagramOfRun(
   experiment: Experiment,
   options: RunDiagramOptions = {},
 ): MessageDiagram {
+  refuseRemovedMembers('diagramOptions', options)
   const broken = brokenIn(experiment)
   const world = recordedWorld(experiment)
-  const { shown, most, maxEvents = most } = options
+  const { shown, maxEvents } = options
   if (shown || maxEvents !== undefined || !broken?.witness) {
     const limit = maxEvents ?? defaultMaxEvents
     const events = shown ?? defaultEvents(world.trace.length, broken, limit)
@@ -111,7 +111,7 @@ function withRequests(diagram: MessageDiagram, { arrivals, steps }: RequestEvent
 /** Returns the events of a run that its diagram shows. */
 export function eventsToDraw(
   experiment: Experiment,
-  { shown, most, maxEvents = most ?? defaultMaxEvents }: RunDiagramOptions = {},
+  { shown, maxEvents = defaultMaxEvents }: RunDiagramOptions = {},
 ): Selection {
   if (shown?.kind === 'range') return selectRange(shown, experiment.world.trace.length, maxEvents)
   const world = recordedWorld(experiment)

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { type MessageDiagram, momentWords, textDiagram } from './index.ts'
+import { type MessageDiagram, textDiagram } from './index.ts'
+import { momentWords } from './message-diagram.ts'
 import { electionPath, sampleDiagrams } from './testing/sample-diagrams.ts'
 
 const samples = Object.entries(sampleDiagrams())

@@ -1,4 +1,5 @@
 import { maxOf } from '../base/long-lists.ts'
+import { refuseRemovedMembers } from '../base/removed-members.ts'
 import type { Chains } from '../checkers/chain/finalised-blocks.ts'
 import { ExactlyOnce } from '../checkers/exactly-once.ts'
 import { unexercisedIn } from '../checkers/specification/declared-checks.ts'
@@ -32,7 +33,6 @@ import {
   progressBoundOf,
 } from './plan/derived-settings.ts'
 import type { Plan } from './plan/plan.ts'
-import { completePlan, type GivenPlan } from './plan/plan-of.ts'
 import { triggerWatcherOf } from './plan/run-triggers.ts'
 import { type ExperimentOptions, worldOptionsOf } from './plan/world-options.ts'
 import type { PropertyReport, RunReport } from './report.ts'
@@ -123,8 +123,8 @@ export class Experiment {
   private readonly outages = new Outages(() => this.clients.waits(this.world))
   private clientCheck: ClientHistoryCheck | undefined
 
-  constructor(given: GivenPlan, options: ExperimentOptions = {}) {
-    const plan = completePlan(given)
+  constructor(plan: Plan, options: ExperimentOptions = {}) {
+    refuseRemovedMembers('experimentOptions', options)
     this.plan = plan
     this.limitMicros = plan.endMicros
     this.chains = chainsOf(plan)
@@ -133,9 +133,7 @@ export class Experiment {
     this.asked = options.recordSendings ? new RememberedForms(plan.protocol.requests) : undefined
     // `bind`, here and below: V8 allocates an arrow that is assigned to a property in the old generation.
     const onLatency = this.operationEnded.bind(this)
-    // `mostOperations` is @deprecated, but still accepted.
-    const maxOperations = options.maxOperations ?? options.mostOperations
-    this.clients = new Clients(plan, onLatency, this.asked?.forms, maxOperations)
+    this.clients = new Clients(plan, onLatency, this.asked?.forms, options.maxOperations)
     if (this.clients.proposals) this.clients.proposals.onAnswer = this.stopOnceAllDecided.bind(this)
     if (this.clients.keyValue) this.clients.keyValue.mustRetry = this.hasServedSince.bind(this)
     if (this.clients.commands && plan.protocol.shape === 'none')

@@ -10,11 +10,9 @@ export {
   campaignRun,
   campaignScenario,
   campaignVariants,
-  type Hunt,
   hunt,
   storeVariants,
 } from './campaign.ts'
-export * from './deprecated.ts'
 export { Experiment, type ExperimentOptions } from './experiment.ts'
 export type { Plan } from './plan/plan.ts'
 export { planOf } from './plan/plan-of.ts'
@@ -25,7 +23,7 @@ export { shellWord } from './scenario/flag-words.ts'
 export { rememberSource } from './scenario/network-source.ts'
 export { replayCommand } from './scenario/replay-command.ts'
 export { type Scenario, ScenarioError, scenarioFrom, scenarioSchema } from './scenario/scenario.ts'
-export { type RunSize, sizeText } from './shrinking/run-size.ts'
+export { sizeText } from './shrinking/run-size.ts'
 export { Shrinking, type ShrinkOptions, type Shrunk, shrink } from './shrinking/shrinking.ts'
 export { type EventNames, eventNamesOf } from './trace-file/event-names.ts'
 export {

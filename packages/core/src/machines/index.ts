@@ -3,7 +3,6 @@
  * @module quorate/machines
  */
 
-export * from './internal.ts'
 export {
   decodeCommand,
   decodeResult,
@@ -12,5 +11,6 @@ export {
   type KeyValueCommand,
   type KeyValueResult,
 } from './key-value-command.ts'
+export { KeyValueFormatError } from './key-value-encoding.ts'
 export { KeyValueStore } from './key-value-store.ts'
 export { type Execution, runOnce, Session, Sessions, sequenceAfter } from './session.ts'

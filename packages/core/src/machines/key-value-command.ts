@@ -44,7 +44,7 @@ export type KeyValueResult<Value = string> =
   | { readonly kind: 'compareAndSwap'; readonly swapped: boolean }
   /**
    * The result of a range. The keys are in ascending order of their UTF-16 code units, which is how `<` orders strings.
-   * `more` is true if entries were left out because of the command's limit or `maxRangeBytes`.
+   * `more` is true if entries were left out because of the command's limit, or because the result has reached 4 MiB.
    */
   | {
       readonly kind: 'range'

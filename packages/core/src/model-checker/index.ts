@@ -9,10 +9,12 @@ export {
   decodeCounterexample,
   encodeCounterexample,
 } from './counterexample/counterexample.ts'
-export { replayCounterexample } from './counterexample/counterexample-replay.ts'
+export {
+  type CounterexampleReplay,
+  replayCounterexample,
+} from './counterexample/counterexample-replay.ts'
 export { type Replay, type ReplayedStep, replay } from './counterexample/replay.ts'
 export { DeepSearch, type DeepSearchOptions, type DeepSearchResult } from './deep/deep-search.ts'
-export * from './internal.ts'
 export { checkLiveness, type LivenessResult, type LivenessViolation } from './liveness/liveness.ts'
 export { UnsoundProtocol } from './node/unsound-protocol.ts'
 export {

@@ -1,10 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import type { AnyNode, Invariant, NodeId } from '../model/index.ts'
 import {
-  bitstate,
   checkLiveness,
   DeepSearch,
-  DepthFirst,
   Exploration,
   type ExplorationResult,
   type ExploreOptions,
@@ -12,6 +10,8 @@ import {
   replay,
 } from './index.ts'
 import { argumentOf, kindOf } from './node/local-event.ts'
+import { bitstate } from './search/bitstate.ts'
+import { DepthFirst } from './search/depth-first.ts'
 import { endsAndHistories } from './testing/ends-and-histories.ts'
 import { countOrbits } from './testing/orbits.ts'
 import { isCalm, randomWorld } from './testing/random-world.ts'

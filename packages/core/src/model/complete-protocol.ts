@@ -1,9 +1,4 @@
 import { markAsBuiltIn } from './built-in-parts.ts'
-import {
-  addDeprecatedMembers,
-  type DeprecatedMember,
-  withDeprecatedFields,
-} from './deprecated-members.ts'
 import { honestClasses } from './honest-classes.ts'
 import type { NodeId } from './identity.ts'
 import type { AnyNode } from './machine.ts'
@@ -16,7 +11,7 @@ type Defaulted = 'defaultNodes' | 'brokenAssumptions' | 'swarmSettings'
 export type DefinedProtocol<N extends AnyNode = AnyNode> = Protocol<N> &
   Required<Pick<Protocol<N>, Defaulted>>
 
-type Members<N extends AnyNode> = Omit<DefinedProtocol<N>, DeprecatedMember | 'narrate'> &
+type Members<N extends AnyNode> = Omit<DefinedProtocol<N>, 'narrate'> &
   Partial<Pick<Protocol<N>, 'narrate'>>
 
 /** Completes a built-in protocol. Users call `defineProtocol`, which also validates it and fills in defaults. */
@@ -28,16 +23,9 @@ export function completeProtocol<N extends AnyNode>(members: Members<N>): Define
 
 export function withDerivedMembers<N extends AnyNode>(members: Members<N>): DefinedProtocol<N> {
   const narrate = members.narrate ?? narrationOf(members.presentation)
-  const presentation = members.presentation && withDeprecatedFields(members.presentation)
   for (const variant of [...members.attacks, ...members.mutants])
     if (!honestClasses.has(variant)) honestClasses.set(variant, members.node)
-  const protocol = {
-    ...members,
-    narrate,
-    ...(presentation && { presentation }),
-  } as DefinedProtocol<N>
-  addDeprecatedMembers(protocol)
-  return protocol
+  return { ...members, narrate }
 }
 
 function narrationOf<N extends AnyNode>(presentation?: Presentation<N>): Protocol<N>['narrate'] {

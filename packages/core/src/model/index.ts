@@ -2,7 +2,7 @@ export { dropFirst } from '../base/drop-first.ts'
 export { fromHex, toHex } from '../base/hex.ts'
 export { addAll, maxOf, minOf } from '../base/long-lists.ts'
 export { Random } from '../base/random.ts'
-export { doubleSha256, doubleSha256Into, sha256 } from '../base/sha256.ts'
+export { doubleSha256, sha256 } from '../base/sha256.ts'
 export type { ChannelFaults, Channels } from './channels.ts'
 export type {
   CheckWorld,
@@ -16,7 +16,6 @@ export type { Checker, CheckerContext, Invariant, Moment, Violation } from './ch
 export { clientSigner, signedRequest } from './client-signature.ts'
 export { type Coalition, coalitionOf } from './coalition.ts'
 export type { DefinedProtocol } from './complete-protocol.ts'
-export * from './deprecated.ts'
 export { type DesignAxes, designAxes } from './design-axes.ts'
 export { displayName } from './display-name.ts'
 export type { Evidence, SometimesCondition } from './evidence.ts'
@@ -35,11 +34,9 @@ export {
 export {
   type AnyNode,
   type AnyNodeClass,
-  type Machine,
   type MachineClass,
   type MachineSchema,
   machine,
-  type StateOperations,
   withFields,
 } from './machine.ts'
 export type { Outcome, Output, Reply } from './output.ts'
@@ -65,7 +62,6 @@ export type {
   Period,
   Presentation,
   RelayedOrderSummary,
-  Tally,
   ValueMeaning,
   VotesSummary,
   VotingPhase,
@@ -75,19 +71,17 @@ export type {
   Awaited,
   BrokenAssumption,
   ClientRule,
-  ClockAssumption,
   ExecutedBatches,
   Membership,
   Mutant,
   NodeStatus,
-  Paper,
   Protocol,
   RateBound,
   RequestForms,
   Resilience,
   StoredLog,
 } from './protocol.ts'
-export { ProtocolError, protocolErrorText, thrownText } from './protocol-error.ts'
+export { protocolErrorText, thrownText } from './protocol-error.ts'
 export type { ProtocolNode } from './protocol-node.ts'
 export { requestId } from './request-id.ts'
 export { membersOf, type Role, type Roles, roleOf } from './roles.ts'
@@ -107,4 +101,4 @@ export { stakeShare, stakesOf } from './stake.ts'
 export type { StateMachine } from './state-machine.ts'
 export { successionDelay } from './succession.ts'
 export type { Trigger } from './trigger.ts'
-export { lotteryOf, type Ticket, type VerifiableLottery } from './verifiable-lottery.ts'
+export { lotteryOf, type VerifiableLottery } from './verifiable-lottery.ts'

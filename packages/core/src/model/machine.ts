@@ -37,7 +37,7 @@ export interface MachineSchema<
 }
 
 /** The derived operations on the state of a node: what hosts copy, compare, hash and show. */
-export class StateOperations extends FieldOperations {
+class StateOperations extends FieldOperations {
   readonly fields: Fields
   /** The same operations, restricted to the durable fields. */
   readonly durable: FieldOperations
@@ -52,7 +52,7 @@ export class StateOperations extends FieldOperations {
 }
 
 /** The members that a protocol's class inherits besides the fields of its schema. */
-export interface Machine<M, R, T extends string, P> {
+interface Machine<M, R, T extends string, P> {
   readonly host: Host<M, R, T>
   readonly parameters: P
   /** Applies a record, then persists it: the only way to change a durable field. */

@@ -71,11 +71,6 @@ export interface MessageSummary {
    */
   readonly kind?: 'request' | 'vote' | 'data' | 'response' | 'heartbeat'
   /**
-   * @deprecated Use `kind`. The values `asks`, `gives`, `carries`, `answers` and `beat` are now `request`, `vote`,
-   * `data`, `response` and `heartbeat`.
-   */
-  readonly sense?: 'asks' | 'gives' | 'carries' | 'answers' | 'beat'
-  /**
    * Selects the message's colour. Give the number of the period (term, view or round) that the message belongs to. If
    * you set `period.hue` in your `NodeSummary`, use that value here instead of the period's number. The message and the
    * period then have the same colour.
@@ -89,10 +84,6 @@ export interface MessageSummary {
 export interface NodeSummary {
   /** How the node is drawn: a leader is filled, a follower (the default) is outlined, and a candidate is dashed. */
   readonly status?: 'leader' | 'follower' | 'candidate' | 'decided'
-  /**
-   * @deprecated Use `status`. The values `leads`, `follows` and `stands` are now `leader`, `follower` and `candidate`.
-   */
-  readonly standing?: 'leads' | 'follows' | 'stands' | 'decided'
   /** The label beside the node: `leads`, `asks for votes`. */
   readonly role: string
   /** The period (term, view or round) that the node is in. Periods with the same number get the same colour. */
@@ -124,7 +115,7 @@ export interface Period {
 }
 
 /** A node's progress towards a quorum. */
-export interface Tally {
+interface Tally {
   /** The thing that is counted: `votes`, `prepares for 7`. */
   readonly what: string
   readonly from: readonly NodeId[]

@@ -2,7 +2,6 @@ import type { Random } from '../base/random.ts'
 import type { Channels } from './channels.ts'
 import type { CheckWorld } from './check-world.ts'
 import type { Checker, CheckerContext, Invariant } from './checker.ts'
-import type { Looks } from './deprecated-members.ts'
 import type { DesignAxes } from './design-axes.ts'
 import type { SometimesCondition } from './evidence.ts'
 import type { FastPath, FastPathHost } from './fast-path.ts'
@@ -303,25 +302,6 @@ export interface Protocol<N extends AnyNode = AnyNode> extends ClientSpecificati
   narrate(nodes: ReadonlyMap<NodeId, N>, faults?: Partial<FaultState>): string
   /** How viewers such as the lab draw the protocol. Without a presentation, they show only each node's role. */
   readonly presentation?: Presentation<N>
-
-  /** @deprecated Use `defaultNodes`. */
-  readonly usualNodes: number
-  /** @deprecated Use `defaultParameters`. */
-  usualParameters?(
-    nodes: number,
-    boundMicros: Micros,
-    given: { readonly [name: string]: number },
-  ): { readonly [name: string]: number }
-  /** @deprecated Use `bootstrapRecords`. */
-  foundingRecords?(snapshot: SnapshotHandle, nodes: readonly NodeId[]): unknown[]
-  /** @deprecated Use `fastPath`. */
-  standIn?(nodeClass: AnyNodeClass, host: FastPathHost): FastPath<N> | undefined
-  /** @deprecated Use `brokenAssumptions`. */
-  readonly beyond: readonly BrokenAssumption[]
-  /** @deprecated Use `swarmSettings`. */
-  variety(random: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
-  /** @deprecated Use `presentation`. */
-  readonly looks?: Looks<N>
 }
 
 /** The status of one node of a log protocol, in Raft's terms. */
@@ -409,7 +389,7 @@ export interface ClientRule {
 }
 
 /** The clock error that the protocol tolerates. */
-export interface ClockAssumption {
+interface ClockAssumption {
   /** The largest sudden jump; 0 where no jump is allowed. */
   readonly largestJumpMicros: number
   /** The fastest drift against true time, either way, in parts per million. */
@@ -435,7 +415,7 @@ export interface Resilience {
   readonly faultyStakeBelow?: number
 }
 
-export interface Paper {
+interface Paper {
   readonly authors: string
   readonly title: string
   readonly year: number

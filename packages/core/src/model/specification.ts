@@ -34,7 +34,7 @@ export interface ClientContext {
 }
 
 /** A client's previous request, and what became of it. */
-export interface PreviousRequest<Command, Result> extends ClientContext {
+interface PreviousRequest<Command, Result> extends ClientContext {
   readonly command: Command
   /** Undefined if the client has given up without a result. The command may have taken effect all the same. */
   readonly result: Result | undefined
@@ -82,7 +82,7 @@ export interface RequestEvent<Command = Unchecked> extends MonitorEvent {
 }
 
 /** Why a property is violated: one sentence, alone or with the nodes involved. Nothing if it still holds. */
-export type MonitorVerdict =
+type MonitorVerdict =
   | string
   | { readonly message: string; readonly nodes: readonly NodeId[] }
   | undefined

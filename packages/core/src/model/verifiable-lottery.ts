@@ -1,7 +1,7 @@
 import type { NodeId } from './identity.ts'
 
 /** A node's result in one round of the lottery. */
-export interface Ticket {
+interface Ticket {
   /** Uniform in [0, 1). A protocol compares it with a threshold: the lower values win. */
   readonly value: number
   /** Convinces other nodes of the value. */

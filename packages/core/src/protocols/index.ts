@@ -4,5 +4,4 @@
  */
 
 export { catalogue, protocolNamed, type Variant, variantNamed } from './catalogue.ts'
-export * from './internal.ts'
 export { loadProtocol, protocolNames } from './load-protocol.ts'

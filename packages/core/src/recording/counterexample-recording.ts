@@ -13,14 +13,11 @@ import {
 } from '../model/index.ts'
 import type { NodeRoles } from '../model/roles.ts'
 import { beforeViolation } from '../model/verdict.ts'
+import type { CounterexampleReplay } from '../model-checker/counterexample/counterexample-replay.ts'
 import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
 import { reachesDownNode } from '../model-checker/counterexample/replay.ts'
-import type {
-  Counterexample,
-  CounterexampleReplay,
-  EnvelopeView,
-  ReplayedStep,
-} from '../model-checker/index.ts'
+import type { Counterexample, ReplayedStep } from '../model-checker/index.ts'
+import type { EnvelopeView } from '../model-checker/world/step.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { defaultPresentation, messageText } from './default-presentation.ts'
 import { FamilyRecorder } from './family-recorder.ts'

@@ -1,5 +1,4 @@
 import { messageWords } from '../diagram/value-words.ts'
-import { withDeprecatedFields } from '../model/deprecated-members.ts'
 import type { NodeSummary, Presentation, Protocol } from '../model/index.ts'
 import type { Type, View } from '../model/schema/type.ts'
 import { nameInWords } from './name-in-words.ts'
@@ -8,14 +7,14 @@ import { nameInWords } from './name-in-words.ts'
 export function defaultPresentation(protocol: Protocol): Presentation {
   const { leader, node } = protocol
   const messages = node.schema.message as unknown as Type<unknown>
-  return withDeprecatedFields({
+  return {
     summary: (node): NodeSummary => {
       const role = protocol.roleOf(node)
       return { status: role === leader ? 'leader' : 'follower', role: nameInWords(role) }
     },
     message: (message) => ({ kind: 'data', text: messageText(messages.view(message)) }),
     caption: (nodes) => ({ title: protocol.narrate(nodes), reason: '' }),
-  })
+  }
 }
 
 /** A message or a command that no presentation describes: `vote, term 1, granted`. */

@@ -36,13 +36,13 @@ export interface PictureChange {
 }
 
 /** The operations of a client history. It has processes instead of nodes. */
-export interface HistoryRecording {
+interface HistoryRecording {
   readonly processes: readonly string[]
   readonly operations: readonly HistoryOperation[]
 }
 
 /** One operation of a client history. */
-export interface HistoryOperation {
+interface HistoryOperation {
   readonly process: number
   /** `read → 3`. */
   readonly text: string

@@ -1,12 +1,7 @@
-import {
-  type HistoryPart,
-  type LinearizabilityVerdict,
-  operationText,
-  partName,
-  type RecordedOperation,
-  unplacedText,
-} from '../checkers/index.ts'
+import { operationText, partName, unplacedText } from '../checkers/history-text.ts'
+import type { LinearizabilityVerdict } from '../checkers/index.ts'
 import { judgeHistory } from '../checkers/linearizability/history-verdict.ts'
+import type { HistoryPart, RecordedOperation } from '../checkers/linearizability/index.ts'
 import { pluralize } from '../experiments/index.ts'
 import { type Caption, type Micros, microsPerSecond } from '../model/index.ts'
 import { beforeViolation } from '../model/verdict.ts'

@@ -11,7 +11,7 @@ export interface Outline {
 type Outlined = Pick<Recording, 'nodeStates' | 'marks' | 'faults' | 'toMicros'>
 
 /** A period during which a node was the leader. */
-export interface LeaderInterval {
+interface LeaderInterval {
   readonly node: NodeId
   readonly fromMicros: Micros
   readonly toMicros: Micros

@@ -1,6 +1,5 @@
 export { didYouMean } from '../base/nearest-name.ts'
 export { visibleLines, visibleText } from '../base/visible-text.ts'
-export * from './deprecated.ts'
 export { normalizeSettings } from './normalize-settings.ts'
 export {
   isDecimal,

@@ -103,26 +103,6 @@ export class LatencyHistogram {
     counts.set(this.#counts)
     this.#counts = counts
   }
-
-  /** @deprecated Use `maxMicros`. */
-  get maximumMicros(): Micros {
-    return this.maxMicros
-  }
-
-  /** @deprecated Use `maxMicros`. */
-  set maximumMicros(value: Micros) {
-    this.maxMicros = value
-  }
-
-  /** @deprecated Use `minMicros`. */
-  get minimumMicros(): Micros {
-    return this.minMicros
-  }
-
-  /** @deprecated Use `minMicros`. */
-  set minimumMicros(value: Micros) {
-    this.minMicros = value
-  }
 }
 
 /** Values from 2^(8+s) to 2^(9+s) share buckets of 2^s; s is 0 for all below. */

@@ -64,10 +64,6 @@ export class Observers {
     this.#replied = checkers.filter((checker) => checker.replied)
   }
 
-  get nowMicros(): Micros {
-    return this.#clock.nowMicros
-  }
-
   /**
    * @internal What a checker has examined, if it does not say: the events that it observes. Starts and restarts do
    * not count, since a node that does nothing has them too.
@@ -205,10 +201,5 @@ export class Observers {
     for (const checker of this.#checkers) {
       if (checker.violation) this.violation ??= checker.violation
     }
-  }
-
-  /** @deprecated Use `poll`. */
-  glance(): void {
-    this.poll()
   }
 }

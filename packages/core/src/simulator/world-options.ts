@@ -65,8 +65,6 @@ export interface WorldOptions {
   readonly verifyFold?: boolean
   /** If false, the class handles every message even if the protocol has a `FastPath`. The run is the same. */
   readonly fastPath?: boolean
-  /** @deprecated Use `fastPath`. */
-  readonly standIn?: boolean
   /**
    * If false, messages and states are not checked for parts that their schema omits. That check is costly in
    * short runs.

@@ -56,24 +56,32 @@ export interface Workload {
  * clocks, all driven by one seed. It implements the `Host` contract from parts that each model one thing.
  */
 export class World {
+  /** @internal */
   readonly options: WorldOptions
+  /** @internal */
   readonly wheel = new TimingWheel()
+  /** @internal */
   readonly network: Network
+  /** @internal */
   readonly transmission: Transmission
+  /** @internal */
   readonly flights: InFlight
   /** @internal */
   readonly backlog: Backlog
+  /** @internal */
   readonly mining: Mining
+  /** @internal */
   readonly signatures: IdealSignatures
+  /** @internal */
   readonly observers: Observers
   readonly trace: Trace
-  /** Undefined unless causes are recorded. */
+  /** @internal Undefined unless causes are recorded. */
   readonly causes: Causes | undefined
-  /** Undefined unless `recordSendings` is on. */
+  /** @internal Undefined unless `recordSendings` is on. */
   readonly journal: Journal | undefined
-  /** Undefined if the protocol's class handles every message. */
+  /** @internal Undefined if the protocol's class handles every message. */
   readonly fastPathDriver: FastPathDriver | undefined
-  /** The nodes, by id. */
+  /** @internal The nodes, by id. */
   readonly hosts: readonly SimulatedNode[]
   /** By host index: the nodes, followed by the second copies of twins. */
   readonly #allHosts: readonly SimulatedNode[]
@@ -82,17 +90,19 @@ export class World {
   /** Observers without checkers, for Byzantine nodes. No property constrains what they do. */
   readonly #unobserved: Observers
   readonly #streams: Streams
-  /** The random stream of faults. It is separate, so that adding a fault does not change other draws. */
+  /** @internal The random stream of faults. It is separate, so that adding a fault does not change other draws. */
   readonly faultRandom: Random
+  /** @internal */
   readonly workloadRandom: Random
+  /** @internal */
   nowMicros: Micros = 0
-  /** Set to end `advance` after the current event. */
+  /** @internal Set to end `advance` after the current event. */
   stopped = false
   /** @internal If set, a violation stops the world only if a node has failed. */
   outlastsViolations = false
-  /** Called with every output of a node. */
+  /** @internal Called with every output of a node. */
   onOutput: ((node: NodeId, output: Output) => void) | undefined = undefined
-  /** Called whenever a node is about to handle a message. */
+  /** @internal Called whenever a node is about to handle a message. */
   readonly deliveryListeners: ((to: NodeId, from: NodeId, packet: Packet) => void)[] = []
   /** @internal The memory that the Byzantine nodes share. */
   readonly coalitionMemory = new Map<string, unknown>()
@@ -100,6 +110,7 @@ export class World {
   /** Each client's timer in the timing wheel. */
   readonly #alarms: readonly Timer[]
 
+  /** @internal */
   constructor(options: WorldOptions, workload?: Workload) {
     this.options = options
     this.#workload = workload
@@ -164,11 +175,12 @@ export class World {
     )
   }
 
+  /** @internal */
   get violation(): Violation | undefined {
     return this.observers.violation
   }
 
-  /** Starts every node and the workload. Call it once, before anything else. */
+  /** @internal Starts every node and the workload. Call it once, before anything else. */
   start(): void {
     for (const host of this.#allHosts)
       if (this.copiesOf(host.self).includes(host)) host.boot(eventCode.start)
@@ -190,6 +202,7 @@ export class World {
   /**
    * Runs until the time `limitMicros`, for at most `maxEvents` events, or until a finished workload, a
    * violation or a message storm stops the world.
+   * @internal
    */
   advance(
     limitMicros: Micros,
@@ -223,7 +236,7 @@ export class World {
     }
   }
 
-  /** Runs after every event. */
+  /** @internal Runs after every event. */
   endEvent(): void {
     this.mining.settle(this.nowMicros)
     this.observers.poll()
@@ -264,7 +277,7 @@ export class World {
     }
   }
 
-  /** Records in the trace that a node handles a message now. */
+  /** @internal Records in the trace that a node handles a message now. */
   noteDelivery(to: NodeId, from: NodeId, packet: Packet): void {
     const { message, kind, hash, sentIn } = packet
     this.trace.add(eventCode.deliver, this.nowMicros, to, from, kind, hash)
@@ -286,7 +299,7 @@ export class World {
     this.#workload?.replied(this, client, reply, from)
   }
 
-  /** Notifies the checkers that the run is over, and polls them once more. */
+  /** @internal Notifies the checkers that the run is over, and polls them once more. */
   finish(): void {
     // A step that threw may have left its node half changed.
     if (this.violation?.property !== hostProperties.assertion)
@@ -301,7 +314,7 @@ export class World {
     return alive
   }
 
-  /** The nodes that are up, not paused and not Byzantine, by id. */
+  /** @internal The nodes that are up, not paused and not Byzantine, by id. */
   correct(): Map<NodeId, AnyNode> {
     const correct = this.alive()
     for (const host of this.hosts) if (host.paused) correct.delete(host.self)
@@ -309,19 +322,19 @@ export class World {
     return correct
   }
 
-  /** A node's host, and that of its second copy if it is a twin. */
+  /** @internal A node's host, and that of its second copy if it is a twin. */
   copiesOf(id: NodeId): readonly SimulatedNode[] {
     const second = this.#adversary?.secondCopyOf(id)
     const host = this.hostOf(id)
     return second === undefined ? [host] : [host, this.hostAt(second)]
   }
 
-  /** The messages in flight, in order of arrival. Messages must have names. */
+  /** @internal The messages in flight, in order of arrival. Messages must have names. */
   inFlight(): MessageInFlight[] {
     return this.flights.list()
   }
 
-  /** Drops a message. Returns false if it is not in flight. */
+  /** @internal Drops a message. Returns false if it is not in flight. */
   drop(name: MessageName): boolean {
     const dropped = this.flights.drop(name)
     if (!dropped) return false
@@ -331,29 +344,29 @@ export class World {
     return true
   }
 
-  /** Reseeds all random streams. */
+  /** @internal Reseeds all random streams. */
   reseed(seed: number): void {
     for (const { self } of this.hosts) this.fastPathDriver?.handBack(self)
     this.#streams.reseed(seed)
   }
 
-  /** The current event and time. */
+  /** @internal The current event and time. */
   moment(): Moment {
     return this.observers.moment()
   }
 
-  /** Schedules an action, such as the start or end of a fault. The action must depend only on the world. */
+  /** @internal Schedules an action, such as the start or end of a fault. The action must depend only on the world. */
   at(timeMicros: Micros, action: () => void): void {
     this.wheel.schedule(timeMicros, queuedKind.action, 0, 0, 0, action)
   }
 
-  /** Records a fault in the trace, so that runs with different faults have different hashes. */
+  /** @internal Records a fault in the trace, so that runs with different faults have different hashes. */
   noteFault(description: string): void {
     this.trace.add(eventCode.fault, this.nowMicros, 0, -1, -1, mixText(0, description))
     this.causes?.note(this.trace.current, noEvent, description)
   }
 
-  /** Sends a client's request to a node. */
+  /** @internal Sends a client's request to a node. */
   request(client: number, to: NodeId, command: unknown, request: RequestId): void {
     const sentIn = this.causes?.latestOf(client) ?? noEvent
     this.journal?.askings.push({ sentMicros: this.nowMicros, client, to, command, request })
@@ -366,7 +379,7 @@ export class World {
     return protocol.nodeRoles && serversOf(protocol, nodes, (command as { kind: string }).kind)
   }
 
-  /** Like `request`, for a run whose schedule gives the arrival time. */
+  /** @internal Like `request`, for a run whose schedule gives the arrival time. */
   requestListed(
     client: number,
     to: NodeId,
@@ -380,26 +393,22 @@ export class World {
     this.transmission.arrive(to, { command, request, sentIn }, sentMicros + takesMicros)
   }
 
-  /** Sets a client's timer, replacing the previous deadline. */
+  /** @internal Sets a client's timer, replacing the previous deadline. */
   wakeAt(timeMicros: Micros, client: number): void {
     this.wheel.setTimer(this.#alarms[client] as Timer, timeMicros)
   }
 
-  /** The host of a node, or of a twin's second copy. */
+  /** @internal The host of a node, or of a twin's second copy. */
   hostAt(hostIndex: number): SimulatedNode {
     const host = this.#allHosts[hostIndex]
     if (!host) throw new RangeError(`no host has the index ${hostIndex}`)
     return host
   }
 
+  /** @internal */
   hostOf(id: NodeId): SimulatedNode {
     const host = this.hosts[id]
     if (!host) throw new RangeError(`no node ${id}: the nodes are 0 to ${this.hosts.length - 1}`)
     return host
-  }
-
-  /** @deprecated Use `fastPathDriver`. */
-  get standingIn(): FastPathDriver | undefined {
-    return this.fastPathDriver
   }
 }

@@ -1,5 +1,4 @@
 export type { Estimate } from '../base/intervals.ts'
-export * from './deprecated.ts'
 export { type RunRow, rowFrom, sweepRun } from './run-row.ts'
 export { type ShrunkRow, shrunkRowFrom, shrunkRun } from './shrunk-row.ts'
 export {
@@ -17,7 +16,6 @@ export {
   type FailureReport,
   hasFailed,
   listedFailures,
-  type Measure,
   type MeasureName,
   type PointReport,
   type SweepReport,

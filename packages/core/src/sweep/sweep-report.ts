@@ -12,7 +12,7 @@ import { commonPlacement, placementAt } from './sweep-placement.ts'
 import { evidenceOf, sweepVerdictOf, unexercisedOf } from './sweep-verdict.ts'
 
 /** One metric, over the runs of a point that report it. */
-export interface Measure {
+interface Measure {
   readonly runs: number
   readonly mean: Estimate
   readonly median: Estimate

@@ -65,7 +65,7 @@ export function serversOf(
 }
 
 /** Such as `controller: 1, store: 3`. */
-export function countsText(roles: readonly string[]): string {
+function countsText(roles: readonly string[]): string {
   return [...new Set(roles)]
     .map((name) => `${name}: ${roles.filter((role) => role === name).length}`)
     .join(', ')

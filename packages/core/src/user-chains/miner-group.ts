@@ -14,7 +14,7 @@ export const attackerNode = 0
 export const firstHonestNode = 1
 
 /** A miner's hash power, which may depend on the difficulty that it faces. All miners together normally have 1. */
-export type HashPower = (difficulty: number) => number
+type HashPower = (difficulty: number) => number
 
 export interface GroupMember {
   readonly maker: NodeId

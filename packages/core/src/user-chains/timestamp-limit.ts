@@ -22,7 +22,7 @@ const anchors: readonly Anchor[] = [
  * Guesses the earliest or the latest valid timestamp of a block from the limit of an earlier block. Two calls of the
  * rule `valid` confirm a guess, whereas a bisection takes about thirty.
  */
-export class TimestampLimit {
+class TimestampLimit {
   /** The anchor of the last right guess is the first. */
   #guesses: { readonly anchor: Anchor; readonly offsetMs: number }[] = []
 

@@ -1,12 +1,11 @@
 import type { JsonShape } from '../base/json-shape.ts'
-import type { DeprecatedMember } from '../model/deprecated-members.ts'
 import { designAxes, type Protocol } from '../model/index.ts'
 import { worldShape } from '../worlds/world-shape.ts'
 
 export const families = ['crash', 'byzantine', 'proof-of-work', 'proof-of-stake', 'model'] as const
 export const shapes = ['decision', 'log', 'chain', 'none'] as const
 
-type Member = Exclude<keyof Protocol, DeprecatedMember | 'nodeRoles'>
+type Member = Exclude<keyof Protocol, 'nodeRoles'>
 type KeyOf<T> = T extends readonly (infer Entry)[] ? keyof Entry : keyof T
 type Row = readonly [shape: JsonShape, meaning: string, byDefault?: string]
 

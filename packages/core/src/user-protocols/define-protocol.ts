@@ -1,11 +1,11 @@
 import { checkDeclared, type UnknownField } from '../base/json-shape.ts'
 import { didYouMean } from '../base/nearest-name.ts'
+import { refuseRemovedMembers } from '../base/removed-members.ts'
 import { longestOutageSpacings } from '../checkers/chain/longest-outage.ts'
 import { declaresCommands } from '../checkers/specification/own-commands.ts'
 import { finality } from '../checkers/standard-properties.ts'
 import { namedChannels } from '../model/channels.ts'
 import { withDerivedMembers } from '../model/complete-protocol.ts'
-import { type DeprecatedMember, withCurrentMembers } from '../model/deprecated-members.ts'
 import { witnesses } from '../model/evidence.ts'
 import {
   type AnyNode,
@@ -77,7 +77,7 @@ const followFromRoles = ['roles', 'roleOf', 'resilience', 'defaultNodes'] as con
 export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelState = unknown>(
   declared: ProtocolDeclaration<N, Result, ModelState>,
 ): DefinedProtocol<N> {
-  const declaration = withCurrentMembers(declared as ProtocolDeclaration<N>)
+  const declaration = declared as ProtocolDeclaration<N>
   checkRequired(declaration)
   // JavaScript programs also write null for a member that they leave out.
   const given = Object.entries(declaration).filter(([, one]) => one !== undefined && one !== null)
@@ -128,7 +128,7 @@ function defaultsOf<N extends AnyNode>(
   nodeRoles: Roles | undefined,
 ): Omit<
   DefinedProtocol<N>,
-  'name' | 'family' | 'shape' | 'node' | 'requests' | 'narrate' | 'swarmSettings' | DeprecatedMember
+  'name' | 'family' | 'shape' | 'node' | 'requests' | 'narrate' | 'swarmSettings'
 > {
   const { name, family, shape, channels = 'lossy', crashes = 'recover' } = members
   return {
@@ -219,6 +219,8 @@ function checkMembers(members: Partial<ProtocolDeclaration>): UnknownField[] {
   const { name, worlds = [], mutants = [], attacks = [] } = members
   let where = name
   try {
+    refuseRemovedMembers('protocol', members)
+    refuseRemovedMembers('presentation', members.presentation)
     const unknown = checkDeclared(members, declarationShape, 'the declaration')
     if (typeof members.channels === 'string' && !Object.hasOwn(namedChannels, members.channels))
       throw new RangeError(

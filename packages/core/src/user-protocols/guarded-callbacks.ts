@@ -1,3 +1,4 @@
+import { refuseRemovedMembers } from '../base/removed-members.ts'
 import { isBuiltIn } from '../model/built-in-parts.ts'
 import { checkerObservations } from '../model/checker.ts'
 import { hasNarration } from '../model/complete-protocol.ts'
@@ -6,6 +7,7 @@ import type {
   Checker,
   Invariant,
   Membership,
+  Presentation,
   Protocol,
   RequestForms,
   SometimesCondition,
@@ -81,7 +83,22 @@ export function guardedCallbacks<N extends AnyNode>(
     guarded.resilience = { ...resilience, bound: resilience.bound, maximumFaulty }
   }
   if (requests) guarded.requests = guardedRequests(requests, node.schema.command, guard)
+  if (declaration.presentation)
+    guarded.presentation = guardedPresentation(declaration.presentation, guard)
   return guarded
+}
+
+/** The copy inherits from the original, which may be an instance of a class. */
+function guardedPresentation<N extends AnyNode>(given: Presentation<N>, guard: Guard): object {
+  const guarded = (method: 'summary' | 'message', result: 'nodeSummary' | 'messageSummary') =>
+    given[method] &&
+    guard.method(given, method, `presentation.${method}`, (summary) =>
+      refuseRemovedMembers(result, summary as object),
+    )
+  return Object.assign(Object.create(given), given, {
+    summary: guarded('summary', 'nodeSummary'),
+    message: guarded('message', 'messageSummary'),
+  })
 }
 
 function checkCheckers(result: unknown): void {
@@ -179,7 +196,7 @@ class GuardedChecker implements Checker {
   }
 
   get examined(): Checker['examined'] {
-    // A checker of an earlier release may have a field of this name that means something else.
+    // A user's checker may have a field of this name that means something else.
     const { count, text } = this.#checker.examined ?? {}
     return typeof count === 'number' && typeof text === 'string' ? { count, text } : undefined
   }

@@ -1,4 +1,4 @@
-/** The harness that tests a user's system. It was released as `quorate/maelstrom`, and keeps that export path. */
+/** The harness that tests a user's system. */
 export type { NodeProcess, NodeUnderTest } from './harness/node-under-test.ts'
 export { drawPlan, type PlannedRequest, type TestPlan } from './harness/plan.ts'
 export {
@@ -14,7 +14,7 @@ export { workloads } from './maelstrom/workloads/workloads.ts'
 export { isObject, type Json, type JsonObject, jsonText, parseJson } from './protocol/json.ts'
 export type { LockstepNode, LockstepProgram, StepInput, StepOutput } from './protocol/lockstep.ts'
 export type { HistoryEvent } from './protocol/workload.ts'
-export { faultWords, historyWords } from './results/event-words.ts'
+
 export {
   firstViolation,
   type TestReport,

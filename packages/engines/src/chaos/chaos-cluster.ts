@@ -1,6 +1,7 @@
 import { extname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Client, freePorts, Supervisor } from '@quorate/cluster'
+import { type Client, Supervisor } from '@quorate/cluster'
+import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import type { NodeId, Protocol } from '@quorate/core/model'
 import type { ProtocolReference } from '../service/cluster-protocol.ts'
 import { maxSessionsOf } from '../service/max-sessions.ts'

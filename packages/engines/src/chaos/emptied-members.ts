@@ -1,8 +1,9 @@
 // Members that lose their disks, and that a service manager restarts with their old flags.
 import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { NodeStartError, StoppedNode } from '@quorate/cluster'
+import { NodeStartError } from '@quorate/cluster'
 import type { NotAMemberError } from '@quorate/cluster/members/member-identity'
+import { StoppedNode } from '@quorate/cluster/recovery/stopped-node'
 import type { NodeId } from '@quorate/core/model'
 import type { ChaosCluster } from './chaos-cluster.ts'
 import type { Round } from './round.ts'

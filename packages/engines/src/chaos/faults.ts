@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { recoveryRevisionBump } from '@quorate/cluster'
+import { recoveryRevisionBump } from '@quorate/cluster/recovery/new-revision'
 import type { Protocol } from '@quorate/core/model'
 import { catalogue, isBuiltOn } from '@quorate/core/protocols/catalogue'
 import { writeNewCluster } from '../service/new-cluster.ts'

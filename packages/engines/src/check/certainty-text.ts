@@ -1,6 +1,6 @@
 import { percentText } from '@quorate/core/base/quantity'
 import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
-import type { Certainty } from '@quorate/core/model-checker'
+import type { Certainty } from '@quorate/core/model-checker/fingerprints/certainty'
 
 /** Describes the certainty of a search; undefined if it is exact. */
 export function certaintyText(certainty: Certainty): string | undefined {

@@ -1,13 +1,6 @@
 import type { CheckWorld } from '@quorate/core/model-checker'
 import type { TableOf } from '../input/option-table.ts'
-import {
-  onOrOff,
-  parsedByJob,
-  repeatedText,
-  stricterAsFlag,
-  text,
-  wholeNumber,
-} from '../input/option-types.ts'
+import { onOrOff, parsedByJob, repeatedText, text, wholeNumber } from '../input/option-types.ts'
 import { timeBudget } from '../input/time-budget.ts'
 import type { JobOptions } from '../job.ts'
 import { redisOption } from '../queue/redis-option.ts'
@@ -59,7 +52,7 @@ export const checkOptions = {
   },
   depth: { type: wholeNumber(), flag: '--depth <n>', help: 'max search depth, in events' },
   states: {
-    type: stricterAsFlag(wholeNumber(), wholeNumber(1)),
+    type: wholeNumber(1),
     flag: '--states <n>',
     help: 'max unique states',
   },

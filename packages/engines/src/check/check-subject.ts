@@ -3,17 +3,12 @@ import { promisesResults } from '@quorate/core/checkers/standard-properties'
 import { pluralize } from '@quorate/core/experiments'
 import type { LivenessGoal } from '@quorate/core/model'
 import { displayName, type Goal, type Protocol } from '@quorate/core/model'
-import {
-  type CheckWorld,
-  type ExploreOptions,
-  referenceModels,
-  worldFrom,
-  worldOptions,
-} from '@quorate/core/model-checker'
+import { type CheckWorld, type ExploreOptions, worldOptions } from '@quorate/core/model-checker'
 import { hasDerivedWorlds } from '@quorate/core/model-checker/deep/deep-worlds'
 import type { TrialPlan } from '@quorate/core/model-checker/deep/trials'
 import { withClocksIfRead } from '@quorate/core/model-checker/deep/trials'
 import { livenessPropertiesOf } from '@quorate/core/model-checker/liveness/progress'
+import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
 import { settingOf } from '@quorate/core/model-checker/setup/setting'
 import { hasSafetyProperty } from '@quorate/core/model-checker/setup/world-options'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
@@ -23,6 +18,7 @@ import { hasDelayBound } from '@quorate/core/system-model/delay-bound'
 import { isDerived } from '@quorate/core/system-model/derived-members'
 import { defaultWorlds } from '@quorate/core/user-protocols/default-worlds'
 import { refusesSize, withWorldDefaults } from '@quorate/core/worlds/world-parameters'
+import { worldFrom } from '@quorate/core/worlds/world-shape'
 import { readDataFile } from '../run/scenario-file.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { limited, type SearchLimits } from './search-limits.ts'

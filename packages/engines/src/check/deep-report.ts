@@ -1,5 +1,5 @@
 import { maxOf, type Protocol } from '@quorate/core/model'
-import { optionsOfSubject } from '@quorate/core/model-checker'
+import { optionsOfSubject } from '@quorate/core/model-checker/counterexample/counterexample-replay'
 import { type DeepOutcome, stepsOf } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'
 import { worldText } from './world-text.ts'

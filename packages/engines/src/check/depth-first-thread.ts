@@ -1,5 +1,9 @@
 import { parentPort } from 'node:worker_threads'
-import { type ExploredSubject, optionsOfSubject, type Tally } from '@quorate/core/model-checker'
+import {
+  type ExploredSubject,
+  optionsOfSubject,
+} from '@quorate/core/model-checker/counterexample/counterexample-replay'
+import type { Tally } from '@quorate/core/model-checker/search/combined-result'
 import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
 import { limited, type SearchLimits } from './search-limits.ts'
 import type { SharedMemory } from './shared-work.ts'

@@ -1,4 +1,8 @@
-import { type ExploredSubject, explore, optionsOfSubject } from '@quorate/core/model-checker'
+import { explore } from '@quorate/core/model-checker'
+import {
+  type ExploredSubject,
+  optionsOfSubject,
+} from '@quorate/core/model-checker/counterexample/counterexample-replay'
 import { describe, expect, test } from 'vitest'
 import { exploreInThreads } from './depth-first-threads.ts'
 

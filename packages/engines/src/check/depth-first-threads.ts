@@ -1,14 +1,13 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import type { Worker } from 'node:worker_threads'
+import type { ExplorationResult } from '@quorate/core/model-checker'
 import {
-  type ExplorationResult,
   type ExploredSubject,
-  FingerprintTable,
   optionsOfSubject,
-  type SearchProgress,
-  type Tally,
-  tallied,
-} from '@quorate/core/model-checker'
+} from '@quorate/core/model-checker/counterexample/counterexample-replay'
+import { FingerprintTable } from '@quorate/core/model-checker/fingerprints/fingerprint-table'
+import { type Tally, tallied } from '@quorate/core/model-checker/search/combined-result'
+import type { SearchProgress } from '@quorate/core/model-checker/search/exploration'
 import { threadWithCode } from '../job-code.ts'
 import { threadArguments } from '../process/thread-arguments.ts'
 import { errorOfThread } from '../process/watchdog/code-stopped.ts'

@@ -2,8 +2,10 @@ import { listText } from '@quorate/core/captions/caption-text'
 import { Experiment, planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
 import type { CheckWorld } from '@quorate/core/model'
 import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
-import { optionsOfSubject } from '@quorate/core/model-checker'
-import { replayViolation } from '@quorate/core/model-checker/counterexample/counterexample-replay'
+import {
+  optionsOfSubject,
+  replayViolation,
+} from '@quorate/core/model-checker/counterexample/counterexample-replay'
 import { variantNamed } from '@quorate/core/protocols'
 import { worldDefaults } from '@quorate/core/worlds/world-parameters'
 import type { CheckSubject } from './check-subject.ts'

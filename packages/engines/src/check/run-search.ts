@@ -1,11 +1,8 @@
 import { byteCount, formatInteger, formatNumber, wallTime } from '@quorate/core/experiments'
 import type { AnyNode } from '@quorate/core/model'
-import type {
-  ExplorationResult,
-  LivenessCheck,
-  LivenessResult,
-  SearchProgress,
-} from '@quorate/core/model-checker'
+import type { ExplorationResult, LivenessResult } from '@quorate/core/model-checker'
+import type { LivenessCheck } from '@quorate/core/model-checker/liveness/liveness'
+import type { SearchProgress } from '@quorate/core/model-checker/search/exploration'
 import type { Ended, Job } from '../job.ts'
 
 /** A search through the states of a world, in slices. */

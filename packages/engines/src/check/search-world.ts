@@ -2,15 +2,15 @@ import { totalmem } from 'node:os'
 import type { AnyNode, Protocol } from '@quorate/core/model'
 import { displayName, type View } from '@quorate/core/model'
 import {
-  bitstate,
-  DepthFirst,
   Exploration,
   type ExplorationResult,
-  LivenessCheck,
   type LivenessResult,
 } from '@quorate/core/model-checker'
 import { DeepSearch, sampleSettings } from '@quorate/core/model-checker/deep/deep-search'
 import { GoalCheck } from '@quorate/core/model-checker/liveness/goal-check'
+import { LivenessCheck } from '@quorate/core/model-checker/liveness/liveness'
+import { bitstate } from '@quorate/core/model-checker/search/bitstate'
+import { DepthFirst } from '@quorate/core/model-checker/search/depth-first'
 import type { Ended, Job } from '../job.ts'
 import { withUsageErrors } from '../usage-error.ts'
 import type { CheckedWorld } from './check-subject.ts'

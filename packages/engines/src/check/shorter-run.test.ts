@@ -1,6 +1,8 @@
 import { type Shrunk, shrink } from '@quorate/core/experiments'
-import { optionsOfSubject } from '@quorate/core/model-checker'
-import { replayViolation } from '@quorate/core/model-checker/counterexample/counterexample-replay'
+import {
+  optionsOfSubject,
+  replayViolation,
+} from '@quorate/core/model-checker/counterexample/counterexample-replay'
 import {
   SoldOutOffice,
   ticketOffice,

@@ -1,10 +1,8 @@
 import type { AnyNode } from '@quorate/core/model'
-import {
-  DepthFirst,
-  type ExploreOptions,
-  FingerprintTable,
-  type Tally,
-} from '@quorate/core/model-checker'
+import type { ExploreOptions } from '@quorate/core/model-checker'
+import { FingerprintTable } from '@quorate/core/model-checker/fingerprints/fingerprint-table'
+import type { Tally } from '@quorate/core/model-checker/search/combined-result'
+import { DepthFirst } from '@quorate/core/model-checker/search/depth-first'
 import { type InSlices, type SharedMemory, SharedWork } from './shared-work.ts'
 
 /**

@@ -1,5 +1,6 @@
 import type { AnyNode } from '@quorate/core/model'
-import { DeepSearch, type DeepSearchResult, optionsOfSubject } from '@quorate/core/model-checker'
+import { DeepSearch, type DeepSearchResult } from '@quorate/core/model-checker'
+import { optionsOfSubject } from '@quorate/core/model-checker/counterexample/counterexample-replay'
 import type { Trial } from '@quorate/core/model-checker/deep/trials'
 import { withUsageErrors } from '../usage-error.ts'
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'

@@ -2,13 +2,13 @@ import { pluralize } from '@quorate/core/experiments'
 import { displayName } from '@quorate/core/model'
 import { doubt, type Examined, examined, type Finding, judge } from '@quorate/core/model/verdict'
 import type {
-  Certainty,
   ExplorationResult,
   ExploredViolation,
   ExploreOptions,
   LivenessResult,
   Step,
 } from '@quorate/core/model-checker'
+import type { Certainty } from '@quorate/core/model-checker/fingerprints/certainty'
 import { canProve, certaintyText } from './certainty-text.ts'
 import type { CheckedWorld } from './check-subject.ts'
 import type { Searched } from './search-world.ts'

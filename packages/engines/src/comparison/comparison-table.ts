@@ -12,7 +12,6 @@ import {
   oneOf,
   parsedByJob,
   repeatedText,
-  stricterAsFlag,
   text,
   wholeNumber,
 } from '../input/option-types.ts'
@@ -29,8 +28,7 @@ const network: OptionType<Network> = {
   format: (value) => settingTexts('network', value),
 }
 
-/** `checkComparison` checks the number that is used in the end, which may be that of the regions. */
-const nodeCount = stricterAsFlag({ shape: { type: 'integer' } }, wholeNumber(1, 1_000))
+const nodeCount = wholeNumber(1, 1_000)
 
 const regionList = parsedByJob({
   type: ['string', 'array', 'object'],

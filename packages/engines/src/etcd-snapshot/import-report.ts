@@ -1,4 +1,4 @@
-import { defaultQuotaBytes } from '@quorate/cluster'
+import { defaultQuotaBytes } from '@quorate/cluster/server/client-services'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { keptRevisions } from '@quorate/core/machines/etcd'
 import type { EtcdImport, ImportSummary } from './import-snapshot.ts'

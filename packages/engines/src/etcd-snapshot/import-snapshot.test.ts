@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
-import { BackupFormatError, defaultQuotaBytes } from '@quorate/cluster'
+import { defaultQuotaBytes } from '@quorate/cluster/server/client-services'
+import { BackupFormatError } from '@quorate/cluster/storage/backup-file'
 import {
   EtcdStore,
   type KeyValue,

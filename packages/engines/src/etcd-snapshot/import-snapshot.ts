@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { BackupFormatError } from '@quorate/cluster'
+import { BackupFormatError } from '@quorate/cluster/storage/backup-file'
 import { importedSnapshot, ProtobufError, Refusal } from '@quorate/core/machines/etcd'
 import { BoltFile, CorruptFileError, type FileBytes } from './bolt-file.ts'
 import { readStore } from './etcd-buckets.ts'

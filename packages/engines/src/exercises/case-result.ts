@@ -33,7 +33,7 @@ export interface ShownRun {
   readonly replay: Replay | { readonly kind: 'recording'; readonly record: () => Recording }
 }
 
-export interface BrokenRule extends UnmetExpectation {
+interface BrokenRule extends UnmetExpectation {
   /** The node, its state and the event, in words. */
   readonly step: string
 }

@@ -21,7 +21,7 @@ export interface Exercise {
   readonly describeNode: (node: AnyNode) => string
 }
 
-export interface Stage {
+interface Stage {
   readonly title: string
   readonly cases: readonly StageCase[]
 }

@@ -1,6 +1,7 @@
-import { diagramOfPath, type MessageDiagram } from '@quorate/core/diagram'
+import type { MessageDiagram } from '@quorate/core/diagram'
 import { withCommandLists } from '@quorate/core/diagram/command-lists'
 import { NodeEffects } from '@quorate/core/diagram/node-effects'
+import { diagramOfPath } from '@quorate/core/diagram/path-diagram'
 import type { AnyNode, NodeId } from '@quorate/core/model'
 import type { Counterexample, ReplayedStep } from '@quorate/core/model-checker'
 import { recordPath } from '@quorate/core/recording/counterexample-recording'

@@ -96,14 +96,3 @@ export function likeSetting<Value>(field: SettingField, shape: JsonShape): Optio
     format: (value) => settingTexts(field, value),
   }
 }
-
-/**
- * A flag refuses a value that is probably a typing mistake, such as `--availability 50`. Earlier releases took
- * such values from programs and files, so those keep the wider range.
- */
-export function stricterAsFlag<Value>(
-  type: OptionType<Value>,
-  asFlag: OptionType<Value>,
-): OptionType<Value> {
-  return { ...asFlag, shape: type.shape }
-}

@@ -1,21 +1,23 @@
 import {
   checkLinearizability,
-  type Datum,
-  guessedFormat,
-  guessedObject,
   HistoryError,
   type HistoryFormat,
   type LinearizabilityLimits,
-  linearizabilityCheck,
   type ModelledHistory,
-  type ObjectKind,
-  type OwnCommand,
   objectHistory,
-  ownHistory,
   type RecordedHistory,
   readHistory,
   sequentialModel,
 } from '@quorate/core/checkers'
+import {
+  type Datum,
+  guessedFormat,
+  guessedObject,
+  linearizabilityCheck,
+  type ObjectKind,
+  type OwnCommand,
+  ownHistory,
+} from '@quorate/core/checkers/linearizability'
 import { judgeHistory } from '@quorate/core/checkers/linearizability/history-verdict'
 import type { Job } from '../job.ts'
 import { UsageError } from '../usage-error.ts'

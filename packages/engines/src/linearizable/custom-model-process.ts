@@ -1,6 +1,7 @@
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import type { History, LinearizabilityProgress } from '@quorate/core/checkers'
+import type { History } from '@quorate/core/checkers'
+import type { LinearizabilityProgress } from '@quorate/core/checkers/linearizability'
 import type { Job } from '../job.ts'
 import { jobCode } from '../job-code.ts'
 import { deferred } from '../process/deferred.ts'

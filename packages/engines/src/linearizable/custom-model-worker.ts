@@ -1,14 +1,16 @@
 import {
   HistoryError,
   type HistoryFormat,
-  type LinearizabilityProgress,
-  linearizabilityCheck,
   ModelError,
-  ownHistory,
   type RecordedHistory,
   readHistory,
   sequentialModel,
 } from '@quorate/core/checkers'
+import {
+  type LinearizabilityProgress,
+  linearizabilityCheck,
+  ownHistory,
+} from '@quorate/core/checkers/linearizability'
 import { type CodeStopped, isCodeStopped } from '../process/watchdog/code-stopped.ts'
 import { watchProcess } from '../process/watchdog/watchdog.ts'
 import { UsageError } from '../usage-error.ts'

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
-import type { ModelDefinition, OwnCommand } from '@quorate/core/checkers'
+import type { ModelDefinition } from '@quorate/core/checkers'
+import type { OwnCommand } from '@quorate/core/checkers/linearizability'
 import { isCodeStopped } from '../process/watchdog/code-stopped.ts'
 import { UsageError } from '../usage-error.ts'
 import { importFile } from '../user-files/import-file.ts'

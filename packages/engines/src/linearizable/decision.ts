@@ -1,4 +1,4 @@
-import type { HistoryPart, LinearizabilityProgress } from '@quorate/core/checkers'
+import type { HistoryPart, LinearizabilityProgress } from '@quorate/core/checkers/linearizability'
 import { formatInteger } from '@quorate/core/experiments'
 import type { Outcome } from './history-report.ts'
 

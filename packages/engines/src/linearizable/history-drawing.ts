@@ -1,4 +1,5 @@
-import { datumText, operationText } from '@quorate/core/checkers'
+import { operationText } from '@quorate/core/checkers/history-text'
+import { datumText } from '@quorate/core/checkers/linearizability'
 import { element, escaped } from '@quorate/core/diagram/markup'
 import { maxOf } from '@quorate/core/model'
 import { shortened } from '../output/text-layout.ts'

@@ -1,4 +1,5 @@
-import type { RecordedFault, RecordedHistory, RecordedOperation } from '@quorate/core/checkers'
+import type { RecordedHistory } from '@quorate/core/checkers'
+import type { RecordedFault, RecordedOperation } from '@quorate/core/checkers/linearizability'
 import { maxOf } from '@quorate/core/model'
 
 /** An operation in the picture. */

@@ -1,12 +1,7 @@
-import type {
-  Datum,
-  HistoryFormat,
-  HistoryPart,
-  LinearizabilityVerdict,
-  RecordedHistory,
-  RecordedOperation,
-} from '@quorate/core/checkers'
-import { datumText, isRead, oddsOfCollision, pairOf, unplacedText } from '@quorate/core/checkers'
+import type { HistoryFormat, LinearizabilityVerdict, RecordedHistory } from '@quorate/core/checkers'
+import { isRead, unplacedText } from '@quorate/core/checkers/history-text'
+import type { Datum, HistoryPart, RecordedOperation } from '@quorate/core/checkers/linearizability'
+import { datumText, oddsOfCollision, pairOf } from '@quorate/core/checkers/linearizability'
 import type { Examined } from '@quorate/core/model/verdict'
 
 /** Other readings of a file, under which fewer histories are violated. They are not the default. */

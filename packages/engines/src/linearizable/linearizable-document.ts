@@ -1,5 +1,5 @@
-import type { RecordedOperation } from '@quorate/core/checkers'
-import { plainDatum } from '@quorate/core/checkers'
+import type { RecordedOperation } from '@quorate/core/checkers/linearizability'
+import { plainDatum } from '@quorate/core/checkers/linearizability'
 import {
   certaintyOf,
   doubtsOf,

@@ -1,6 +1,6 @@
 import { secondsText } from '@quorate/core/base/quantity'
-import type { RecordedOperation } from '@quorate/core/checkers'
-import { operationText } from '@quorate/core/checkers'
+import { operationText } from '@quorate/core/checkers/history-text'
+import type { RecordedOperation } from '@quorate/core/checkers/linearizability'
 import { element, escaped } from '@quorate/core/diagram/markup'
 import { pluralize } from '@quorate/core/experiments'
 import { page, type Section, table } from '../pictures/page.ts'

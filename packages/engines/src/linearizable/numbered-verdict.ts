@@ -1,4 +1,5 @@
-import type { History, HistoryPart, LinearizabilityVerdict } from '@quorate/core/checkers'
+import type { History, LinearizabilityVerdict } from '@quorate/core/checkers'
+import type { HistoryPart } from '@quorate/core/checkers/linearizability'
 
 type Verdict = LinearizabilityVerdict<unknown, unknown>
 type Found<Kind> = Extract<Verdict, { readonly verdict: Kind }>

@@ -1,4 +1,4 @@
-import { operationText } from '@quorate/core/checkers'
+import { operationText } from '@quorate/core/checkers/history-text'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { oneLine } from '../usage-error.ts'
 import { certaintyOf, type HistoryReport, recordedOf, type Verdict } from './history-report.ts'

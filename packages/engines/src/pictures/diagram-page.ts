@@ -1,4 +1,5 @@
-import { type MessageDiagram, momentWords, svgDiagram } from '@quorate/core/diagram'
+import { type MessageDiagram, svgDiagram } from '@quorate/core/diagram'
+import { momentWords } from '@quorate/core/diagram/message-diagram'
 import type { Explanation } from '@quorate/core/explanation/explanation'
 import { explanationPage } from './explanation-page.ts'
 import { page, type Section, table } from './page.ts'

@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
-import { BackupFormatError, isBackup } from '@quorate/cluster'
 import { readBackupFile } from '@quorate/cluster/recovery/backup-files'
+import { BackupFormatError, isBackup } from '@quorate/cluster/storage/backup-file'
 import { shellWord } from '@quorate/core/experiments'
 import { withBumpedRevision } from '@quorate/core/machines/etcd'
 import type { Alarm } from '@quorate/core/machines/etcd/alarms'

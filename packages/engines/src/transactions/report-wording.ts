@@ -1,10 +1,10 @@
 import { hasReachedStepLimit } from '@quorate/core/checkers/transactions/verdicts'
+import { scalarText } from '@quorate/core/checkers/transactions/wording'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import {
   type Anomaly,
   forbids,
   type ReportedTransaction,
-  scalarText,
   type TransactionReport,
 } from '@quorate/core/transactions'
 

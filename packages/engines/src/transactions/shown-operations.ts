@@ -1,4 +1,5 @@
-import { microOperationText, type ReportedTransaction } from '@quorate/core/transactions'
+import { microOperationText } from '@quorate/core/checkers/transactions/wording'
+import type { ReportedTransaction } from '@quorate/core/transactions'
 
 export interface ShownOperation {
   /** The index of the micro-operation, or -1 for an ellipsis. */

@@ -47,7 +47,7 @@ function studied<Result>(
   }
 }
 
-export const steps = {
+const steps = {
   pace: (subject: Subject) =>
     studyPace(rulesFor(subject), subject.settings.seed, subject.settings.budgetFactor),
 

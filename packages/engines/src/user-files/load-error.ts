@@ -10,6 +10,7 @@ const advice: readonly (readonly [RegExp, string])[] = [
     /Named export .* not found|does not provide an export/,
     "Check the name. Import a type with 'import type', and a CommonJS package by its default export",
   ],
+  [/Package subpath .* is not defined/, "Check the name against the package's entry points"],
   [
     /Cannot find (package|module) '[@~#]\//,
     "Check the alias against 'paths' in the nearest tsconfig.json",

@@ -18,6 +18,7 @@ const maxListed = 3
 /**
  * Unless a fault has struck them, it leaves out the points of roles that may not crash, and reads. A crash at a read has
  * the same effect as one at the next change.
+ * @internal
  */
 export function crashPointsOfRun({ crashPoints, workload, plan }: TestRun): StruckPoint[] {
   if (!crashPoints) return []

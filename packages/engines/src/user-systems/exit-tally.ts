@@ -25,6 +25,7 @@ interface UncaughtException {
   readonly seed: number
 }
 
+/** @internal */
 export function exitsOfRun({ supervisor, workload, plan }: TestRun): RoleExits[] {
   return totalExits(
     supervisor.exits.map((exit) => ({

@@ -20,6 +20,7 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
   /** The longest time for which two running hosts have both led one election, if they have. */
   readonly leaderOverlapMs?: number | undefined
   readonly exits: readonly RoleExits[]
+  /** @internal */
   readonly finalRounds: TestRun['finalRounds']
   readonly crashPoints: readonly StruckPoint[]
   readonly examined: ExaminedByProperty

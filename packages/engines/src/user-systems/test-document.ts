@@ -4,10 +4,10 @@ import {
   type Json,
   jsonText,
   type PlannedRequest,
-  type Shrunk,
   type TestReport,
   type TestSettings,
 } from '@quorate/core/user-systems/index'
+import type { NeededModels } from '@quorate/core/user-systems/results/shrink'
 import type { StruckPoint } from './crash-point-tally.ts'
 import type { ExaminedByProperty } from './examined-totals.ts'
 import type { RoleExits } from './exit-tally.ts'
@@ -54,7 +54,7 @@ export interface TestResult extends TestReport {
          * What the failure depends on. `reordering` is true if the failure went away with ordered links.
          * `posixFileSystem` is true if it went away with ext4. A field is absent if that change was not tried.
          */
-        readonly needs: Shrunk['needs']
+        readonly needs: NeededModels
         readonly traceHash: string
         readonly replay?: string | undefined
       }

@@ -22,7 +22,6 @@ import {
   parseDecimal,
   parsedByJob,
   repeatedText,
-  stricterAsFlag,
   text,
   wholeNumber,
 } from '../input/option-types.ts'
@@ -180,7 +179,7 @@ interface PlanRole {
 export type TestEntry = OptionEntry & PlanRole
 
 const duration = timeWithin('1ms', '1000000s')
-const seconds = stricterAsFlag(decimal(), numberOf('s', 0.001, 1e6))
+const seconds = numberOf('s', 0.001, 1e6)
 const secondsIn = (time: string, flag: string) => timeMicros(time, flag) / 1e6
 const inSeconds = { type: seconds, convert: secondsAsTime, help: 'a bare number is seconds' }
 
@@ -229,11 +228,12 @@ export const testOptions = {
     storedType: decimal(),
   },
   rate: {
-    type: stricterAsFlag(decimal(), decimal(0, 1e6)),
+    type: decimal(0, 1e6),
     flag: '--rate <n>',
     help: 'total requests per second from all clients',
     default: 5,
     setting: 'rate',
+    storedType: decimal(),
   },
   topology: {
     type: text,
@@ -258,7 +258,7 @@ export const testOptions = {
     storedType: wholeNumber(),
   },
   maxTxnLength: {
-    type: stricterAsFlag(wholeNumber(1), wholeNumber(1, 10_000)),
+    type: wholeNumber(1, 10_000),
     flag: '--max-txn-length <n>',
     help: 'max reads and writes in a transaction',
     default: 4,
@@ -274,11 +274,12 @@ export const testOptions = {
     storedType: wholeNumber(),
   },
   latency: {
-    type: stricterAsFlag(decimal(), numberOf('ms', 0, 1e6)),
+    type: numberOf('ms', 0, 1e6),
     flag: '--latency <ms>',
     help: 'mean latency between nodes',
     default: 0,
     setting: 'latencyMs',
+    storedType: decimal(),
   },
   latencyDist: {
     type: oneOf(latencyDistributions),
@@ -327,10 +328,11 @@ export const testOptions = {
     setting: 'faults',
   },
   availability: {
-    type: stricterAsFlag(decimal(), shareOrTotal),
+    type: shareOrTotal,
     flag: '--availability <share>',
     help: 'the share of operations that must succeed, or "total" for all of them',
     setting: 'availability',
+    storedType: decimal(),
   },
   maxMsgsPerOp: {
     type: decimal(),

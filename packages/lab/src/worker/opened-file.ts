@@ -1,20 +1,15 @@
 import {
   checkLinearizability,
-  guessedFormat,
-  guessedObject,
   HistoryError,
   objectHistory,
   readHistory,
-  repeatedKey,
 } from '@quorate/core/checkers'
+import { guessedFormat, guessedObject, repeatedKey } from '@quorate/core/checkers/linearizability'
 import { decodeTraceFile, Experiment, planOf, scenarioFrom } from '@quorate/core/experiments'
 import { scenarioAsRecorded } from '@quorate/core/experiments/trace-file/earlier-traces'
-import {
-  decodeCounterexample,
-  looksLikeCounterexample,
-  referenceModels,
-  replayCounterexample,
-} from '@quorate/core/model-checker'
+import { decodeCounterexample, replayCounterexample } from '@quorate/core/model-checker'
+import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexample/counterexample'
+import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
 import { type Recording, recordCounterexample, recordHistory } from '@quorate/core/recording'
 import { exactSettings } from '../scenario-settings.ts'
 import type { Setting } from '../setting-texts.ts'

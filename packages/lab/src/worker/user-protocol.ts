@@ -6,7 +6,6 @@ import { loadProtocol, protocolNames } from '@quorate/core/protocols'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
 import { provideDefineProtocol } from '@quorate/core/user-protocols/define-protocol.lab'
 import { type LibraryPart, userProtocolPath } from '../served-files.ts'
-import * as model from './model-entry.ts'
 import * as protocols from './protocols-entry.ts'
 
 /**
@@ -17,7 +16,6 @@ const library: { readonly [part in LibraryPart]: object } = {
   '': core,
   '/checkers': checkers,
   '/machines': machines,
-  '/model': model,
   '/protocols': protocols,
 }
 

@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Raft } from '@quorate/core/protocols'
+import type { Raft } from '@quorate/core/protocols/raft/raft'
 import { describe, expect, test } from 'vitest'
 import { StoppedNode } from '../../recovery/stopped-node.ts'
 import { released } from '../../storage/testing/released-directory.ts'

@@ -1,4 +1,4 @@
-import { encodeCommand, withoutPauses } from '@quorate/core/machines'
+import { encodeCommand } from '@quorate/core/machines'
 import {
   accountActions,
   accountChange,
@@ -14,6 +14,7 @@ import {
   putRequest,
 } from '@quorate/core/machines/etcd'
 import { comparedState, comparisonMarker } from '@quorate/core/machines/etcd/compared-state'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import { expect, test } from 'vitest'
 import { hashing } from './store-hash.ts'
 

@@ -1,5 +1,5 @@
-import { withoutPauses } from '@quorate/core/machines'
 import { decodeAnswer } from '@quorate/core/machines/etcd'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import { CommandContext, type Stamp } from '../machine/current-command.ts'
 import { type Entry, encodeEntry, type Outcome, unpack } from '../machine/formats.ts'
 import { findingWarning } from '../machine/migration-trial.ts'

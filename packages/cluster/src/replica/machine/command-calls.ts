@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import type { Channel } from '../../client/channel.ts'
 import { RefusedError } from '../../client/client-errors.ts'
 import { runMethod } from '../local-route.ts'

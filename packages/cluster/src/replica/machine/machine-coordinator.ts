@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeId } from '@quorate/core/model'
-import type { Raft } from '@quorate/core/protocols'
+import type { Raft } from '@quorate/core/protocols/raft/raft'
 import type { Channel } from '../../client/channel.ts'
 import { BadRequestError, RefusedError } from '../../client/client-errors.ts'
 import { isOutage } from '../../client/failures.ts'

@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import { expect, test } from 'vitest'
 import type { AnyMachine } from '../machine.ts'
 import { CommandContext } from './current-command.ts'

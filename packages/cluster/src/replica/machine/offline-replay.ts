@@ -1,5 +1,5 @@
 import { maxOf } from '@quorate/core/base/long-lists'
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import type { InitialFields } from '../../storage/backup-file.ts'
 import type { SavedHash } from './divergence-detector.ts'
 import { MachineFile } from './machine-file.ts'

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import { inSlices } from '../../runtime/time-slices.ts'
 import { replicaClosed } from '../local-route.ts'
 import { copying } from '../values/decode.ts'

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { crc32 } from 'node:zlib'
-import { joinPieces, withoutPauses } from '@quorate/core/machines'
+import { joinPieces, withoutPauses } from '@quorate/core/machines/pieces'
 import { decodeValue, decoding } from '../values/decode.ts'
 import { encodeValue } from '../values/encode.ts'
 import { CommandContext, runAsCommand, type Stamp } from './current-command.ts'

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import { sliceMs } from '../../runtime/time-slices.ts'
 
 /** A computation that reads the whole state, in steps. */

@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import type { Report } from '../events.ts'
 import { decodeValue } from '../values/decode.ts'
 import { type StateSummary, summarizing } from '../values/hash.ts'

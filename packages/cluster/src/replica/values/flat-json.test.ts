@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import { parse, stringify } from 'devalue'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'

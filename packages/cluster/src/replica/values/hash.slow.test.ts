@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { decodeValue } from './decode.ts'

@@ -72,12 +72,7 @@ function isData(prototype: object): boolean {
   return !isOfClass && kindOf(Object.getPrototypeOf(prototype)) !== undefined
 }
 
-export function unnamed(
-  object: object,
-  kind: Kind,
-  items: Parts['items'],
-  bytes?: Uint8Array,
-): Parts {
+function unnamed(object: object, kind: Kind, items: Parts['items'], bytes?: Uint8Array): Parts {
   return { object, kind, keys: undefined, items, bytes, next: 0 }
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { runInNewContext } from 'node:vm'
-import { withoutPauses } from '@quorate/core/machines'
+import { withoutPauses } from '@quorate/core/machines/pieces'
 import { DecodeError } from '@quorate/core/model'
 import { parse, stringify } from 'devalue'
 import fc from 'fast-check'

@@ -7,7 +7,7 @@ import {
   KeyValueFormatError,
 } from '@quorate/core/machines'
 import { decode, type Protocol, type RequestId } from '@quorate/core/model'
-import { Balance, Receipt } from '@quorate/core/protocols'
+import { Balance, Receipt } from '@quorate/core/protocols/nakamoto/nakamoto.messages'
 import {
   formatLine,
   formatSentence,

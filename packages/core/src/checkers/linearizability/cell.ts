@@ -1,13 +1,7 @@
 import type { History } from '../history.ts'
 import { AppendFlow } from './append-flow.ts'
 import { lostAppend, type TextUses } from './lost-appends.ts'
-import {
-  BuiltInSpecification,
-  type Contradiction,
-  impossible,
-  type SearchPurpose,
-  type Specification,
-} from './model.ts'
+import { type Contradiction, impossible, type SearchPurpose, type Specification } from './model.ts'
 import { ValueFlow } from './value-flow.ts'
 import { noValue } from './value-uses.ts'
 import { orderByZones } from './zones.ts'
@@ -41,7 +35,7 @@ const bytesPerValue = 120
  * to. A register is a cell, and so is each key of a key-value store. The state is the id of the interned
  * value.
  */
-export class Cell extends BuiltInSpecification implements Specification, TextUses {
+export class Cell implements Specification, TextUses {
   readonly initial: number
   private ownBytes = 0
   private readonly actions: Uint8Array
@@ -70,7 +64,6 @@ export class Cell extends BuiltInSpecification implements Specification, TextUse
 
   /** Creates `count` operations, which have no effect until `read`, `write` and so on define them. */
   constructor(count: number, initialValue: string | undefined, valueText = plainValueText) {
-    super()
     this.valueText = valueText
     this.actions = new Uint8Array(count)
     this.expected = new Int32Array(count)
@@ -276,7 +269,7 @@ export class Cell extends BuiltInSpecification implements Specification, TextUse
   }
 
   /** The value with this id; undefined for `absent`. */
-  override valueOf(number: number): string | undefined {
+  valueOf(number: number): string | undefined {
     return this.values[number]
   }
 

@@ -2,13 +2,12 @@
 export * from './key-value-model.ts'
 export * from './linearizability.ts'
 export {
-  type Contradiction,
   type HistoryPart,
   impossible,
   type SequentialModel,
   type Specification,
 } from './model.ts'
-export type { PossibleStates } from './possible-states.ts'
+
 export * from './recorded/datum.ts'
 export { oneDatum } from './recorded/edn-reader.ts'
 export * from './recorded/modelled-history.ts'

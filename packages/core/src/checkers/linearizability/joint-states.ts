@@ -1,7 +1,5 @@
 import type { History } from '../history.ts'
 import {
-  BuiltInSpecification,
-  beginSearch,
   type Contradiction,
   equivalenceClassOf,
   type HistoryPart,
@@ -30,7 +28,7 @@ interface JointPart {
 }
 
 /** The product of several partitions: a state is the id of the tuple of their states. */
-class JointStates extends BuiltInSpecification implements Specification {
+class JointStates implements Specification {
   readonly initial: number
   private readonly parts: readonly JointPart[]
   /** By operation: its partition, and its index there. */
@@ -39,7 +37,6 @@ class JointStates extends BuiltInSpecification implements Specification {
   private readonly states: TupleNumbers
 
   constructor(operations: History<unknown, unknown>, model: SequentialModel<unknown, unknown>) {
-    super()
     const parts: readonly HistoryPart<unknown, unknown>[] = model.partition(operations)
     this.parts = parts.map((part) => ({ ...part, specification: model.specify(part.operations) }))
     this.partOf = new Int32Array(operations.length)
@@ -98,7 +95,7 @@ class JointStates extends BuiltInSpecification implements Specification {
 
   beginSearch(_operations: History<unknown, unknown>, purpose: SearchPurpose): void {
     for (const { specification, operations } of this.parts) {
-      beginSearch(specification, operations, purpose)
+      specification.beginSearch?.(operations, purpose)
     }
   }
 

@@ -10,13 +10,12 @@ import type { HistoryPart, SequentialModel, Specification } from './model.ts'
 
 export type { KeyValueAction, KeyValueOutcome }
 
-export type KeyValueModel = SequentialModel<KeyValueAction, KeyValueOutcome>
-
 type KeyValueOperation = Operation<KeyValueAction, KeyValueOutcome>
 type KeyValueHistory = History<KeyValueAction, KeyValueOutcome>
 
 /** The model of a key-value store that is initially empty. */
-export const keyValueModel: KeyValueModel = keyValueModelFrom(undefined)
+export const keyValueModel: SequentialModel<KeyValueAction, KeyValueOutcome> =
+  keyValueModelFrom(undefined)
 
 /**
  * A key-value store in which every key starts with `initialValue`, or absent if that is undefined. Histories
@@ -25,7 +24,7 @@ export const keyValueModel: KeyValueModel = keyValueModelFrom(undefined)
 export function keyValueModelFrom(
   initialValue: string | undefined,
   valueText?: ValueText,
-): KeyValueModel {
+): SequentialModel<KeyValueAction, KeyValueOutcome> {
   return {
     partition: partitionByKey,
     specify: (operations) =>

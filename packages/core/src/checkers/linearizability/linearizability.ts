@@ -33,7 +33,7 @@ type VerdictWith<Command, Result, Evidence> =
   | { readonly verdict: 'inconclusive'; readonly states: number; readonly reason: string }
 
 /** A linearization of a partition: all completed operations and some pending ones. */
-export interface PartOrder<Command, Result> {
+interface PartOrder<Command, Result> {
   readonly name: string
   readonly order: readonly Operation<Command, Result>[]
 }

@@ -3,12 +3,7 @@ import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-c
 import { maxRangeBytes } from '../../machines/key-value-encoding.ts'
 import type { History, Operation } from '../history.ts'
 import { absent, type Cell } from './cell.ts'
-import {
-  BuiltInSpecification,
-  type Contradiction,
-  impossible,
-  type Specification,
-} from './model.ts'
+import { type Contradiction, impossible, type Specification } from './model.ts'
 import { TupleNumbers } from './tuple-numbers.ts'
 
 /** A command of the key-value store, or an append. Appends occur in the recorded histories of other stores. */
@@ -57,7 +52,7 @@ const none = -1
  * Operations on several keys, including ranges. Keys are numbered in ascending order, and the state is the id
  * of the tuple of their values.
  */
-export class ManyKeys extends BuiltInSpecification implements Specification {
+export class ManyKeys implements Specification {
   readonly initial: number
   private readonly keys: readonly string[]
   private readonly cells: readonly Cell[]
@@ -74,7 +69,6 @@ export class ManyKeys extends BuiltInSpecification implements Specification {
     operations: History<KeyValueAction, KeyValueOutcome>,
     perKey: readonly KeyOperations[],
   ) {
-    super()
     this.keys = perKey.map(({ key }) => key)
     this.cells = perKey.map(({ cell }) => cell)
     this.perKey = perKey

@@ -92,47 +92,14 @@ export interface Specification {
    * state. If the answer is hard to compute, the method is allowed to return false.
    */
   isUnseen(operation: number): boolean
-
-  /** @deprecated Use `beginSearch`. */
-  follow?(operations: History<unknown, unknown>, purpose: 'an order' | 'the states'): void
-  /** @deprecated Use `equivalenceClass`. */
-  likeness?(operation: number): number
 }
 
 /** A search looks for a linearization, or for the states that the object may be in. */
 export type SearchPurpose = 'linearization' | 'states'
 
-/** Calls `beginSearch`, or its deprecated name. */
-export function beginSearch(
-  specification: Specification,
-  operations: History<unknown, unknown>,
-  purpose: SearchPurpose,
-): void {
-  if (specification.beginSearch) specification.beginSearch(operations, purpose)
-  else specification.follow?.(operations, purpose === 'states' ? 'the states' : 'an order')
-}
-
-/** Calls `equivalenceClass`, or its deprecated name. */
+/** An operation is equivalent only to itself, unless the specification says otherwise. */
 export function equivalenceClassOf(specification: Specification, operation: number): number {
-  return (
-    specification.equivalenceClass?.(operation) ?? specification.likeness?.(operation) ?? operation
-  )
-}
-
-/** Gives the built-in specifications the deprecated names of their methods. */
-export abstract class BuiltInSpecification {
-  abstract beginSearch(operations: History<unknown, unknown>, purpose: SearchPurpose): void
-  abstract equivalenceClass(operation: number): number
-
-  /** @deprecated Use `beginSearch`. */
-  follow(operations: History<unknown, unknown>, purpose: 'an order' | 'the states'): void {
-    this.beginSearch(operations, purpose === 'an order' ? 'linearization' : 'states')
-  }
-
-  /** @deprecated Use `equivalenceClass`. */
-  likeness(operation: number): number {
-    return this.equivalenceClass(operation)
-  }
+  return specification.equivalenceClass?.(operation) ?? operation
 }
 
 /** Evidence that the operations are not linearizable. */

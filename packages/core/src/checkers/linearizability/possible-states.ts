@@ -1,6 +1,6 @@
 import type { History, Operation } from '../history.ts'
 import { type Predecessors, predecessorsOf, type SequentialClients } from './client-order.ts'
-import { beginSearch, impossible, type Specification } from './model.ts'
+import { impossible, type Specification } from './model.ts'
 import { RemainingOperations } from './remaining-operations.ts'
 import { never, type Timeline, timelineOf } from './timeline.ts'
 import { TupleNumbers } from './tuple-numbers.ts'
@@ -94,7 +94,7 @@ class Walk {
     this.state = specification.initial
     // `beginSearch` takes all operations into account. Without the queried one, that is right only if it
     // is read-only.
-    if (specification.isPure(question)) beginSearch(specification, operations, 'states')
+    if (specification.isPure(question)) specification.beginSearch?.(operations, 'states')
     // The needs of the queried operation must not rule out any state here.
     specification.take(question)
   }

@@ -22,16 +22,15 @@ export type RegisterResult =
   | { readonly kind: 'write' }
   | { readonly kind: 'compareAndSwap'; readonly swapped: boolean }
 
-export type RegisterModel = SequentialModel<RegisterCommand, RegisterResult>
-
 /** The model of registers that are initially unwritten. */
-export const registerModel: RegisterModel = registerModelFrom(undefined)
+export const registerModel: SequentialModel<RegisterCommand, RegisterResult> =
+  registerModelFrom(undefined)
 
 /** The model of registers that start with `initialValue`, or unwritten if that is undefined. */
 export function registerModelFrom(
   initialValue: string | undefined,
   valueText?: ValueText,
-): RegisterModel {
+): SequentialModel<RegisterCommand, RegisterResult> {
   return {
     partition,
     specify: (operations) =>

@@ -1,3 +1,4 @@
+import { refuseRemovedMembers } from '../../base/removed-members.ts'
 import type { History } from '../history.ts'
 import { Backtracking, type SearchLimits, type SearchOutcome } from './backtracking.ts'
 import {
@@ -6,7 +7,7 @@ import {
   predecessorsOf,
   type SequentialClients,
 } from './client-order.ts'
-import { beginSearch, type Specification } from './model.ts'
+import type { Specification } from './model.ts'
 import { type Timeline, timelineOf } from './timeline.ts'
 import type { Memory } from './visited-configurations.ts'
 import { checkWitness } from './witness.ts'
@@ -63,6 +64,7 @@ export function* searchOrder(
   expected: 'linearization' | 'none',
   sequential?: SequentialClients,
 ): Generator<number, SearchOutcome, void> {
+  refuseRemovedMembers('specification', specification)
   const predecessors = predecessorsOf(operations, sequential)
   // Created only if a search is needed.
   let timeline: Timeline | undefined
@@ -81,7 +83,7 @@ export function* searchOrder(
       : undefined
   if (outcome?.kind !== 'found') outcome = decidedOutcome(operations, specification, predecessors)
   if (outcome === undefined) {
-    beginSearch(specification, operations, 'linearization')
+    specification.beginSearch?.(operations, 'linearization')
     const search = begin('back and forth')
     for (;;) {
       outcome = search.advance(stepsPerSlice)

@@ -1,16 +1,11 @@
 import { isPromise } from '../../base/realms.ts'
 import type { History, Operation } from '../history.ts'
-import {
-  BuiltInSpecification,
-  impossible,
-  type SequentialModel,
-  type Specification,
-} from './model.ts'
+import { impossible, type SequentialModel, type Specification } from './model.ts'
 import { frozen, PlainDataError, plainCopy, plainText } from './plain-data.ts'
 import { namesItsCause } from './wrapped-errors.ts'
 
 /** `step` returns this for a result that is not legal in a state. */
-export const impossibleResult: unique symbol = Symbol.for('quorate impossible result')
+const impossibleResult: unique symbol = Symbol.for('quorate impossible result')
 
 /**
  * A user-defined sequential specification: how an object behaves when it is used by one client at a time.
@@ -91,7 +86,7 @@ function partOf<Command>(
 }
 
 /** Interns states by their canonical text, and runs each step once per state and operation. */
-class DataStates<State, Command, Result> extends BuiltInSpecification implements Specification {
+class DataStates<State, Command, Result> implements Specification {
   readonly initial: number
   bytes = 0
   private readonly definition: ModelDefinition<State, Command, Result>
@@ -110,7 +105,6 @@ class DataStates<State, Command, Result> extends BuiltInSpecification implements
     operations: History<Command, Result>,
     processOf: (client: number) => unknown,
   ) {
-    super()
     this.definition = definition
     if (definition.step.length > stepWithoutProcess) {
       this.processes = operations.map(({ client }) => processOf(client))

@@ -32,7 +32,7 @@ export interface ShortestViolation<Command, Result> {
 }
 
 /** The certainty of the finding that no linearization exists. */
-export type Certainty =
+type Certainty =
   | { readonly kind: 'exact' }
   /**
    * Configurations were compared by 64-bit hashes. `oddsOfCollision` is the probability of a collision.

@@ -1,6 +1,5 @@
 import type { History, Operation } from '../history.ts'
 import {
-  BuiltInSpecification,
   impossible,
   type SearchPurpose,
   type SequentialModel,
@@ -52,7 +51,7 @@ interface State {
 const bytesPerState = 100
 
 /** The sequential specification of one key. A state is identified by its index in `states`. */
-class VersionedKey extends BuiltInSpecification implements Specification {
+class VersionedKey implements Specification {
   readonly initial = 0
   readonly bytes: number
   private readonly operations: History<VersionedCommand, VersionedResult>
@@ -65,7 +64,6 @@ class VersionedKey extends BuiltInSpecification implements Specification {
     operations: History<VersionedCommand, VersionedResult>,
     initialValue: string | undefined,
   ) {
-    super()
     this.operations = operations
     this.states = [{ value: initialValue, version: 0 }]
     const stateIds = new Map<string, number>()

@@ -7,7 +7,6 @@ export { HistoryError } from '../history.ts'
 export type { AnomalyType } from './anomalies.ts'
 export type { TransactionEvent } from './event-recorder.ts'
 export type { VersionOrderOptions } from './inference/version-order.ts'
-export * from './internal.ts'
 export {
   type ConsistencyModel,
   consistencyModelOf,

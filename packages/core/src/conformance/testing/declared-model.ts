@@ -20,7 +20,7 @@ export function declaredModelTests(
       name: `holds with as many nodes ${strategy} as it tolerates`,
       run: () => holdsAtItsBound(protocol, strategy, seeds),
     })),
-    ...protocol.beyond.map((beyond) => ({
+    ...protocol.brokenAssumptions.map((beyond) => ({
       name: `does not hold beyond: ${beyond.name}`,
       run: () => breaksBeyond(protocol, beyond),
     })),

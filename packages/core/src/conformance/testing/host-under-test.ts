@@ -9,7 +9,7 @@ import type {
 } from '../../model/index.ts'
 
 /** A capability that a test of the suite needs. A host declares which ones it lacks, and why. */
-export type Ability =
+type Ability =
   /** Nodes crash and restart. */
   | 'crash'
   /** Time passes, and timers fire when they are due. */

@@ -2,7 +2,8 @@ import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
 import { type ExploreOptions, explore, replay } from '../../model-checker/index.ts'
 import { atMostOneElected, type Vote, VotesTwice } from '../../model-checker/testing/vote.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
-import { diagramOfPath, diagramOfRun, type MessageDiagram } from '../index.ts'
+import { diagramOfRun, type MessageDiagram } from '../index.ts'
+import { diagramOfPath } from '../path-diagram.ts'
 
 const election = { nodes: 3, invariants: [atMostOneElected] } as const
 

@@ -209,6 +209,7 @@ function checkCommand(
 /**
  * Why a protocol's runs cannot be given as steps: withholding a message or a timeout would break its
  * assumptions. Undefined if they can.
+ * @internal
  */
 export function whyNotToWithhold({
   protocol,
@@ -448,19 +449,6 @@ function membershipChangesOf({ membershipChanges = false }: Scenario, protocol: 
   if (membershipChanges && !protocol.requests.configure && !protocol.requests.transfer)
     throw new RangeError(`${protocol.title} has fixed members: leave it out`)
   return membershipChanges
-}
-
-/** The fields that were added to `Plan` after its first release, with neutral values. */
-const laterFields = { timedInterventions: [] } as const satisfies Partial<Plan>
-
-type LaterField = keyof typeof laterFields
-
-/** A plan as a program may have built it by hand, for this version or an earlier one. */
-export type GivenPlan = Omit<Plan, LaterField> & Partial<Pick<Plan, LaterField>>
-
-export function completePlan(given: GivenPlan): Plan {
-  const isComplete = Object.keys(laterFields).every((field) => field in given)
-  return isComplete ? (given as Plan) : { ...laterFields, ...given }
 }
 
 function checkParameters(

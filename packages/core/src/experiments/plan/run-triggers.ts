@@ -20,7 +20,7 @@ export function triggerNamesOf(protocol: Protocol, workload: string): string[] {
   return [...triggersOf(protocol, workload).map(({ name }) => name), ...schemaTriggersOf(protocol)]
 }
 
-/** Undefined for a run that waits for no trigger, which then pays nothing for them. */
+/** @internal Undefined for a run that waits for no trigger, which then pays nothing for them. */
 export function triggerWatcherOf({
   protocol,
   faults,

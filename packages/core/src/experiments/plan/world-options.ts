@@ -41,14 +41,10 @@ export interface ExperimentOptions {
   readonly observers?: readonly Checker[]
   /** Ends the run after this many client operations (default: 6,000,000). */
   readonly maxOperations?: number
-  /** @deprecated Use `maxOperations`. */
-  readonly mostOperations?: number
   /** Verifies after every step that replaying a node's records through `apply` gives the node's durable fields. */
   readonly verifyFold?: boolean
   /** If false, the protocol's class handles every message. The run is the same, but slower. */
   readonly fastPath?: boolean
-  /** @deprecated Use `fastPath`. */
-  readonly standIn?: boolean
   /**
    * If false, the simulator does not check whether messages and states contain data that their schema does not declare.
    */
@@ -95,8 +91,7 @@ export function worldOptionsOf(
     verifyFold: options.verifyFold ?? false,
     // The fast path queues messages where these faults cannot reach them.
     fastPath:
-      // `standIn` is @deprecated, but still accepted.
-      (options.fastPath ?? options.standIn ?? true) &&
+      (options.fastPath ?? true) &&
       !actionsOf(plan).some((action) => definitionOf(action).changesDeliveries),
     checksSchema: options.checksSchema ?? true,
     checksCalls: userProtocolNamed(plan.protocol.name) !== undefined,

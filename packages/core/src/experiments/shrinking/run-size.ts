@@ -14,7 +14,7 @@ export interface RunSize {
   readonly events: number
 }
 
-/** The size of a run whose trace was recorded. */
+/** @internal The size of a run whose trace was recorded. */
 export function sizeOf({ plan, faults, world }: Experiment): RunSize {
   const { trace } = world
   let commands = 0

@@ -1,3 +1,4 @@
+import { refuseRemovedMembers } from '../../base/removed-members.ts'
 import { displayName } from '../../model/display-name.ts'
 import { ProtocolError, protocolErrorText, thrownLocationOf } from '../../model/protocol-error.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
@@ -50,8 +51,6 @@ export interface ShrinkOptions {
    * shrunk. By default, all parameters are kept that chaos did not draw.
    */
   readonly keep?: KeptSettings | undefined
-  /** @deprecated Use `maxEvents`. */
-  readonly maximumEvents?: number
 }
 
 /** The result of shrinking a failing run. */
@@ -117,8 +116,8 @@ export class Shrinking {
   constructor(scenario: Scenario, options: ShrinkOptions = {}) {
     this.given = scenario
     this.keep = options.keep
-    // `maximumEvents` is @deprecated, but still accepted.
-    this.givenBudget = options.maxEvents ?? options.maximumEvents
+    refuseRemovedMembers('shrinkOptions', options)
+    this.givenBudget = options.maxEvents
     this.running = experimentOf(planOf(scenario))
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { catalogue } from '../../protocols/catalogue.ts'
-import { faultForms } from '../../simulator/faults/fault-kinds.ts'
+import { faultKinds } from '../../simulator/faults/fault-kinds.ts'
 import { sweepRun } from '../../sweep/run-row.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
@@ -59,10 +59,10 @@ function run(scenario: Scenario): RunReport {
 describe('a broken assumption', () => {
   test('is defined for every kind of fault', () => {
     const kinds = faults.map(([fault]) => fault.split(/[:@]/)[0])
-    const ofMessages = Object.keys(faultForms).filter((kind) =>
-      faultForms[kind]?.includes('MESSAGE'),
+    const ofMessages = Object.keys(faultKinds).filter((kind) =>
+      faultKinds[kind]?.form.includes('MESSAGE'),
     )
-    expect(new Set([...kinds, ...ofMessages])).toEqual(new Set(Object.keys(faultForms)))
+    expect(new Set([...kinds, ...ofMessages])).toEqual(new Set(Object.keys(faultKinds)))
   })
 
   test('includes a lost or late message, for protocols that assume timely delivery', () => {

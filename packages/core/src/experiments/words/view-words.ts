@@ -18,7 +18,7 @@ export interface ViewWords {
 }
 
 /** `requestVote` and `term 1, lastLogIndex 0`. What is left out is marked by an ellipsis. */
-export function wordsOf(view: View, read: ReadBytes = hexText): ViewWords {
+function wordsOf(view: View, read: ReadBytes = hexText): ViewWords {
   if (typeof view !== 'object' || view === null || Array.isArray(view)) {
     return { label: valueText(view, 0, read), detail: '' }
   }

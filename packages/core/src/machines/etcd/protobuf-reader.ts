@@ -51,11 +51,6 @@ export class ProtobufReader {
     return nearestSafe(this.integer())
   }
 
-  /** @deprecated Use `int64`. */
-  whole(): number {
-    return this.int64()
-  }
-
   integer(): bigint {
     let value = 0n
     for (let shift = 0n; shift < 70n; shift += 7n) {

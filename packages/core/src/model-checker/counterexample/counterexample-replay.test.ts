@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { variantNamed } from '../../protocols/catalogue.ts'
-import { type CheckWorld, explore, referenceModels, worldFrom, worldOptions } from '../index.ts'
+import { worldFrom } from '../../worlds/world-shape.ts'
+import { type CheckWorld, explore, worldOptions } from '../index.ts'
+import { referenceModels } from '../models/reference-models.ts'
 import type { Counterexample } from './counterexample.ts'
 import { replayCounterexample } from './counterexample-replay.ts'
 

@@ -7,7 +7,6 @@ import {
   type DeepSearchOptions,
   type ExploreOptions,
   explore,
-  Guided,
   replay,
   type Step,
   worldOptions,
@@ -107,12 +106,6 @@ describe('the deep search', () => {
     const { violation } = searched(broadcast({ decidesAgain: 1 }, { bounds: { duplications: 1 } }))
     expect(violation?.message).toMatch(/^node \d decided '[ab]' twice$/)
     expect(violation?.path.filter(({ kind }) => kind === 'duplicate')).toHaveLength(1)
-  })
-
-  test('still has the name and the options of the guided walks', () => {
-    const walks = new Guided(voting, { seed: 1, steps: 2_000, length: 3 })
-    while (walks.advance(100));
-    expect(walks.result()).toMatchObject({ verdict: 'inconclusive', depth: 3 })
   })
 })
 

@@ -3,7 +3,8 @@ import type { Channels } from '../../model/channels.ts'
 import type { AnyNode, CheckWorld, NodeId } from '../../model/index.ts'
 import { machine, natural, text, union } from '../../model/index.ts'
 import { defineProtocol } from '../../user-protocols/define-protocol.ts'
-import { DepthFirst, type ExploreOptions, explore, worldOptions } from '../index.ts'
+import { type ExploreOptions, explore, worldOptions } from '../index.ts'
+import { DepthFirst } from '../search/depth-first.ts'
 import { DeepSearch } from './deep-search.ts'
 
 /**

@@ -49,7 +49,7 @@ export function isClientProgress<N extends AnyNode>(
 type Results = Pick<StepOutcome, 'outputs' | 'replies'>
 
 /** A step of a correct node, in the run so far. */
-export type PastStep = Results & { readonly node: NodeId }
+type PastStep = Results & { readonly node: NodeId }
 
 const chainRunSteps = 400
 const minNewBlocks = 4

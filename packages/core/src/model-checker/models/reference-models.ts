@@ -9,11 +9,9 @@ import { SingleCopyRegister } from './single-copy-register.ts'
 import { TwoPhaseCommit } from './two-phase-commit.ts'
 
 /** A numeric parameter of a reference model. */
-export interface ModelParameter {
+interface ModelParameter {
   readonly what: string
   readonly defaultValue: number
-  /** @deprecated Use `defaultValue`. */
-  readonly usual: number
   readonly minimum: number
   readonly maximum: number
 }
@@ -78,8 +76,6 @@ function parametersOf(
 const count = (what: string, defaultValue: number, maximum: number): ModelParameter => ({
   what,
   defaultValue,
-  /** @deprecated */
-  usual: defaultValue,
   minimum: 1,
   maximum,
 })

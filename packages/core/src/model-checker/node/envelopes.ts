@@ -91,9 +91,4 @@ export class Envelopes {
   kindOf(id: number): string {
     return (this.message(id) as { readonly kind: string }).kind
   }
-
-  /** @deprecated Use `intern`. */
-  place(from: NodeId, to: NodeId, message: unknown): number {
-    return this.intern(from, to, message)
-  }
 }

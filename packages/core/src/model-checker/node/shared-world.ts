@@ -283,21 +283,6 @@ export class SharedWorld {
   record(id: number): unknown {
     return this.#records.at(id)
   }
-
-  /** @deprecated Use `byzantine`. */
-  get liars(): readonly NodeId[] {
-    return this.byzantine
-  }
-
-  /** @deprecated Use `internRecord`. */
-  recordPlace(record: unknown): number {
-    return this.internRecord(record)
-  }
-
-  /** @deprecated Use `timerIndex`. */
-  timerPlace(timer: string): number {
-    return this.timerIndex(timer)
-  }
 }
 
 /**

@@ -8,7 +8,8 @@ import {
   type RequestId,
   union,
 } from '../../model/index.ts'
-import { DepthFirst, explore, UnsoundProtocol } from '../index.ts'
+import { explore, UnsoundProtocol } from '../index.ts'
+import { DepthFirst } from '../search/depth-first.ts'
 
 /** A counter type whose equality wrongly treats 0 and 1 as equal. */
 const blurred = Object.assign(Object.create(natural), {

@@ -69,9 +69,4 @@ export class ValueTable<T> {
     if (!seal || seal(value) === this.#seals[id] || !this.isUnchanged(id)) return
     throw UnsoundProtocol.ofEquality()
   }
-
-  /** @deprecated Use `intern`. */
-  place(value: T, keep?: (value: T) => T): number {
-    return this.intern(value, keep)
-  }
 }

@@ -1,13 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { variantNamed } from '../../protocols/catalogue.ts'
-import {
-  bitstate,
-  type ExplorationResult,
-  type ExploreOptions,
-  explore,
-  worldOptions,
-} from '../index.ts'
+import { type ExplorationResult, type ExploreOptions, explore, worldOptions } from '../index.ts'
 import { atMostOneElected, Vote, VotesTwice } from '../testing/vote.ts'
+import { bitstate } from './bitstate.ts'
 
 function inBits(options: ExploreOptions, bytes: number, hashes?: number): ExplorationResult {
   const search = bitstate(options, hashes === undefined ? { bytes } : { bytes, hashes })

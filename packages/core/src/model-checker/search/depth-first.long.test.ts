@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { catalogue } from '../../protocols/catalogue.ts'
-import { DepthFirst, explore, worldOptions } from '../index.ts'
+import { explore, worldOptions } from '../index.ts'
+import { DepthFirst } from './depth-first.ts'
 
 test('a depth-first search visits all states of every small world in the catalogue', () => {
   for (const protocol of catalogue) {

@@ -3,19 +3,18 @@ import { finish, mix } from '../../model/schema/hash.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import type { Certainty } from '../fingerprints/certainty.ts'
 import { FingerprintTable } from '../fingerprints/fingerprint-table.ts'
-import type { Claim, Expansion } from '../fingerprints/visited-set.ts'
+import type { Claim, Expansion, Visited } from '../fingerprints/visited-set.ts'
 import {
-  DepthFirst,
   type ExplorationResult,
   type ExploreOptions,
   explore,
-  referenceModels,
   replay,
-  type Visited,
   worldOptions,
 } from '../index.ts'
+import { referenceModels } from '../models/reference-models.ts'
 import { GossipChain } from '../testing/gossip-chain.ts'
 import { atMostOneElected, ForgetsItsVote, Throws, Vote, VotesTwice } from '../testing/vote.ts'
+import { DepthFirst } from './depth-first.ts'
 
 const anyTime = Number.POSITIVE_INFINITY
 const voting = { nodeClass: Vote, invariants: [atMostOneElected], nodes: 3 }

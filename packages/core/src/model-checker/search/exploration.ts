@@ -10,7 +10,6 @@ import { type Setting, settingOf } from '../setup/setting.ts'
 import { CommutingDeliveries } from '../states/commuting-deliveries.ts'
 import type { StateGraph } from '../states/state-graph.ts'
 import { StateSpace } from '../states/state-space.ts'
-import type { Visitor } from '../states/visitor.ts'
 import { BitSet } from '../tables/bit-set.ts'
 import { IntList } from '../tables/int-list.ts'
 import { VectorTable } from '../tables/vector-table.ts'
@@ -135,7 +134,7 @@ const maxHeapBytes = 1.5 * 2 ** 30
 /**
  * A breadth-first search that runs in increments, so that the caller can show its progress and stop it. See `explore`.
  */
-export class Exploration<N extends AnyNode> implements Visitor {
+export class Exploration<N extends AnyNode> {
   /** @internal */
   readonly commuting: CommutingDeliveries | undefined
   readonly #setting: Setting<N>

@@ -51,8 +51,6 @@ export interface Setting<N extends AnyNode> {
   readonly nodes: readonly ExploredNode<N>[]
   readonly twins: Twins
   readonly byzantine: ByzantineNodes<N>
-  /** @deprecated Use `byzantine`. */
-  readonly liars: ByzantineNodes<N>
   /** @internal Undefined unless the protocol declares roles with counts. */
   readonly roleFaults?: RoleFaults | undefined
   /** @internal Undefined without a protocol. */
@@ -134,8 +132,6 @@ export function settingOf<N extends AnyNode>(
     nodes,
     twins,
     byzantine,
-    /** @deprecated */
-    liars: byzantine,
     roleFaults:
       protocol?.nodeRoles && new RoleFaults(protocol, world, nodes, bounds.restarts !== 0),
     toleratedCrashes: protocol && new ToleratedCrashes(protocol as never, world, nodes, parameters),

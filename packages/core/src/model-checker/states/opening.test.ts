@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest'
 import type { CheckWorld } from '../../model/index.ts'
 import { byzantineGenerals } from '../../protocols/byzantine-generals/byzantine-generals.protocol.ts'
 import { raft } from '../../protocols/raft/raft.protocol.ts'
-import { explore, replay, worldFrom, worldOptions } from '../index.ts'
+import { worldFrom } from '../../worlds/world-shape.ts'
+import { explore, replay, worldOptions } from '../index.ts'
 
 const three = { name: 'three servers', nodes: 3, commands: [{ write: 'a', node: 0 }] } as const
 

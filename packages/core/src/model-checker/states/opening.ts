@@ -66,7 +66,7 @@ export function resolveEvent<N extends AnyNode>(
   return resolved(slot, localEvent(propose, opened.put), opened.put)
 }
 
-/** @throws ImpossibleOpening if the event is a crash or a restart that the protocol's roles rule out */
+/** @internal @throws ImpossibleOpening if the event is a crash or a restart that the protocol's roles rule out */
 export function checkAllowedByRoles<N extends AnyNode>(
   { roleFaults, world }: Setting<N>,
   locals: readonly number[],

@@ -5,7 +5,9 @@ import type { StateSpace } from './state-space.ts'
 
 /** The state graph of a finished search, for traversing it again. */
 export interface StateGraph<N extends AnyNode> {
+  /** @internal */
   readonly setting: Setting<N>
+  /** @internal */
   readonly space: StateSpace<N>
   /** Whether the state was expanded. It was not if the state constraint or a bound cut it off. */
   isExplored(state: number): boolean

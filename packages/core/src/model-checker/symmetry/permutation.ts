@@ -142,11 +142,6 @@ export class Permutation<N extends AnyNode> {
     }
     return image
   }
-
-  /** @deprecated Use `slots`. */
-  get places(): readonly number[] {
-    return this.slots
-  }
 }
 
 /** Inserts an envelope at the end of its link, in the range from `first` up to but excluding `end`. */

@@ -4,11 +4,12 @@ import { benOr } from '../../protocols/ben-or/ben-or.protocol.ts'
 import type { BenOr } from '../../protocols/ben-or/ben-or.ts'
 import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
 import { raft } from '../../protocols/raft/raft.protocol.ts'
-import { type ExploreOptions, explore, type HistoryVariable, replay } from '../index.ts'
+import { type ExploreOptions, explore, replay } from '../index.ts'
 import { referenceModels } from '../models/reference-models.ts'
 import { GossipChain } from '../testing/gossip-chain.ts'
 import { countOrbits } from '../testing/orbits.ts'
 import { atMostOneElected, Throws, Vote, VotesTwice } from '../testing/vote.ts'
+import type { HistoryVariable } from '../world/history.ts'
 
 const vote = { nodeClass: Vote, invariants: [atMostOneElected] }
 const managers = (count: number) => Array.from({ length: count }, (_, i) => i + 1)

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../model/index.ts'
-import type { HistoryVariable } from '../index.ts'
+import type { HistoryVariable } from '../world/history.ts'
 
 /** Every output with its node, in order: the finest possible history. */
 export const allOutputs: HistoryVariable<readonly (readonly [NodeId, string])[]> = {

@@ -54,9 +54,4 @@ export class ByzantineNodes<N extends AnyNode = AnyNode> {
   keptBy(renaming: readonly NodeId[]): boolean {
     return this.#attackers.every(({ node }) => renaming[node] === node)
   }
-
-  /** @deprecated Use `includes`. */
-  isLiar(node: NodeId): boolean {
-    return this.includes(node)
-  }
 }

@@ -8,8 +8,9 @@ import {
 } from '../../user-protocols/testing/ticket-office.ts'
 import { decodeCounterexample, encodeCounterexample } from '../counterexample/counterexample.ts'
 import { replayCounterexample } from '../counterexample/counterexample-replay.ts'
-import { DepthFirst, Exploration, explore, worldOptions } from '../index.ts'
+import { Exploration, explore, worldOptions } from '../index.ts'
 import { GoalCheck } from '../liveness/goal-check.ts'
+import { DepthFirst } from '../search/depth-first.ts'
 
 const twoClients = { name: 'two clients', nodes: 2, clients: [{ requests: 3 }, { requests: 2 }] }
 

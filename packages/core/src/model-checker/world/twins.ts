@@ -89,14 +89,4 @@ export class Twins {
     const index = this.#twins.findIndex((twin) => twin.node === node)
     return index < 0 ? node : this.#nodes + index
   }
-
-  /** @deprecated Use `slotFor`. */
-  placeFor(node: NodeId, other: NodeId): number {
-    return this.slotFor(node, other)
-  }
-
-  /** @deprecated Use `renamedSlots`. */
-  renamedPlaces(renaming: Renaming): number[] | undefined {
-    return this.renamedSlots(renaming)
-  }
 }

@@ -9,11 +9,11 @@ export {
   union,
 } from './composites.ts'
 export { DecodeError } from './decode-error.ts'
-export { FieldOperations, type Fields, type FieldValues } from './fields.ts'
+export { FieldOperations, type Fields, type FieldValues, type KindFields } from './fields.ts'
 export { checkNoFieldForgotten, checkNothingForgotten, ForgottenPart } from './forgotten.ts'
 export { finish, mix, mixBytes, mixNumber, mixText } from './hash.ts'
 export { Reader } from './reader.ts'
-export type { Renaming } from './rename.ts'
+
 export {
   bigNatural,
   bool,

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { type Output, toHex } from '../../model/index.ts'
-import { type ExploredCommand, explore, replay, type Step } from '../../model-checker/index.ts'
+import { explore, replay, type Step } from '../../model-checker/index.ts'
+import type { ExploredCommand } from '../../model-checker/node/shared-world.ts'
 import { benOr } from './ben-or.protocol.ts'
 import { type BenOr, type Bit, bitIn, bytesOf } from './ben-or.ts'
 import { byzantineBenOr } from './ben-or-byzantine.protocol.ts'

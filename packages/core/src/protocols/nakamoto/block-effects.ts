@@ -20,8 +20,6 @@ export interface BlockEffects extends CoinChange {
   readonly createdOwners: readonly NodeId[]
   /** The node that the first coinbase output pays, or -1 if it pays no node. */
   readonly miner: NodeId
-  /** @deprecated Use `miner`. */
-  readonly finder: NodeId
   /** The coins that the transactions spend, in input order, for checking signatures. */
   readonly inputCoins: readonly Coin[]
   /** Satoshis. */
@@ -83,8 +81,6 @@ export function connectForEffects(
     createdCoins,
     createdOwners: createdCoins.map((coin) => ownerNode(coin.lockingScript)),
     miner,
-    // oxlint-disable-next-line vocabulary/no-retired-words -- a deprecated alias
-    finder: miner,
     inputCoins: undo.spent,
     fees,
   }

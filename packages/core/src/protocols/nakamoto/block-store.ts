@@ -164,11 +164,6 @@ export abstract class BlockStore extends machine({
     return index
   }
 
-  /** @deprecated Use `arrivalIndexOf`. */
-  placeOf(entry: BlockEntry): number | undefined {
-    return this.arrivalIndexOf(entry)
-  }
-
   /** The block at this index in order of arrival. */
   blockAt(index: number): Block {
     return index === 0 ? this.chain.genesis : (this.blocks[index - 1] as Block)

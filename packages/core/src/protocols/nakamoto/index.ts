@@ -5,15 +5,13 @@
 export { ledgerContext } from './block-effects.ts'
 export { BlockEntry, forkPoint } from './block-index.ts'
 export { acceptBlock, prefer } from './chain-selection.ts'
-export * from './deprecated.ts'
 export { type MempoolRejection, spendable, transactionsBetween } from './mempool.ts'
 export type { BlockOrder } from './mining.ts'
 export {
-  type NakamotoCommand,
   NakamotoMessage,
   NakamotoRecord,
 } from './nakamoto.messages.ts'
-export { type NakamotoParameters, nakamotoParameters } from './nakamoto.parameters.ts'
+export { nakamotoParameters } from './nakamoto.parameters.ts'
 export type { MempoolEntry } from './nakamoto.state.ts'
 export { Nakamoto } from './nakamoto.ts'
 export { bestOf } from './peer-state.ts'

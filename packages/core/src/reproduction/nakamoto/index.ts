@@ -7,8 +7,6 @@ import { selfishMining } from './selfish-mining.ts'
 import { simBlock } from './sim-block.ts'
 import { staleRates } from './stale-rates.ts'
 
-export { eyalSirerRevenue } from './selfish-mining.ts'
-
 /** Reproductions of published results on Nakamoto consensus. */
 export const nakamotoReproductions: readonly Reproduction[] = [
   doubleSpend,

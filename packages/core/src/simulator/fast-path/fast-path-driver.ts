@@ -37,11 +37,6 @@ export class FastPathDriver {
     this.#taken = new Array<undefined>(world.options.nodes).fill(undefined)
   }
 
-  /** @deprecated Use `fastPath`. */
-  get standIn(): FastPath<AnyNode> {
-    return this.fastPath
-  }
-
   /** Delivers a message now. */
   deliver(hostIndex: number, from: NodeId, packet: Packet): void {
     const world = this.#world
@@ -108,26 +103,6 @@ export class FastPathDriver {
     this.#taken[id] = parts
     return true
   }
-
-  /** @deprecated Use `queue`. */
-  get wave(): FastPathQueue {
-    return this.queue
-  }
-
-  /** @deprecated Use `handles`. */
-  standsInFor(hostIndex: number): boolean {
-    return this.handles(hostIndex)
-  }
-
-  /** @deprecated Use `observe`. */
-  show(id: NodeId): void {
-    this.observe(id)
-  }
-
-  /** @deprecated Use `flushObservedNodes`. */
-  showAgain(): void {
-    this.flushObservedNodes()
-  }
 }
 
 /**
@@ -137,9 +112,7 @@ export class FastPathDriver {
 export function fastPathDriverOf(world: DriverWorld): FastPathDriver | undefined {
   const { options } = world
   const { protocol, checkers, costs } = options
-  // `standIn` is @deprecated, but still accepted.
-  if ((options.fastPath ?? options.standIn) === false || options.schedule || options.recordSendings)
-    return undefined
+  if (options.fastPath === false || options.schedule || options.recordSendings) return undefined
   if (options.verifyFold || checkers.some(({ stepped, written }) => stepped ?? written))
     return undefined
   if (options.passing !== 'reference' || Object.values(costs).some((cost) => cost > 0))

@@ -267,16 +267,6 @@ export class FaultDriver {
     network.setReordering(worst(all, 'reordering', 0))
     network.setExtraDelay(worst(all, 'extraMicros', 0))
   }
-
-  /** @deprecated Use `injected`. */
-  get strikes(): InjectedFault[] {
-    return this.injected
-  }
-
-  /** @deprecated Use `inject`. */
-  strike(given: Fault, it?: NodeId): void {
-    this.inject(given, it)
-  }
 }
 
 /** The largest value that any of the conditions has for `name`, and at least `normal`. */

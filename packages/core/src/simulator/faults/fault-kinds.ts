@@ -126,8 +126,3 @@ export const faultKinds: { readonly [kind: string]: FaultKind } = Object.fromEnt
     { form, ...descriptions[kind as FaultAction['kind']] },
   ]),
 )
-
-/** The syntax of each kind of fault. */
-export const faultForms: { readonly [kind: string]: string } = Object.fromEntries(
-  Object.entries(faultTable).map(([kind, { form }]) => [kind, form]),
-)

@@ -10,9 +10,6 @@ export type Arrival =
   | { readonly kind: 'message'; readonly from: NodeId; readonly packet: Packet }
   | { readonly kind: 'request'; readonly request: Request }
 
-/** @deprecated Use `Arrival`. */
-type EarlierArrival = { readonly kind: 'message'; readonly from: NodeId; readonly parcel: Packet }
-
 /**
  * The CPU model of a node. It handles one message at a time, and messages that arrive while it is busy are
  * queued.
@@ -70,9 +67,8 @@ export class CpuModel {
     this.#busyUntilMicros = Math.max(this.#busyUntilMicros, this.departureMicros)
   }
 
-  wait(arrival: Arrival | EarlierArrival): void {
-    // @deprecated The packet had another name in 0.2.0.
-    this.#inbox.push('parcel' in arrival ? { ...arrival, packet: arrival.parcel } : arrival)
+  wait(arrival: Arrival): void {
+    this.#inbox.push(arrival)
   }
 
   /** Removes the head of the inbox, unless the node is busy or paused. */

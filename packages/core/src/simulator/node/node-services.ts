@@ -127,21 +127,6 @@ export abstract class NodeServices {
 
   /** Delivers a message. The node handles it now, or when it is no longer busy. */
   abstract arrivePacket(from: NodeId, packet: Packet): void
-  abstract finishFastPathStep(
-    handling: 'recorded' | 'not routine',
-    from: NodeId,
-    message: unknown,
-  ): void
-  abstract turnByzantine(nodeClass: AnyNodeClass, observers: Observers): void
-
-  /** Delivers a message, given either as a packet or as the fields of one. */
-  arriveMessage(from: NodeId, packet: Packet): void
-  arriveMessage(from: NodeId, message: unknown, hash: number, sentIn: number): void
-  arriveMessage(from: NodeId, content: unknown, hash?: number, sentIn?: number): void {
-    if (hash === undefined || sentIn === undefined)
-      return this.arrivePacket(from, content as Packet)
-    this.arrivePacket(from, { ...this.world.transmission.packetOf(content), hash, sentIn })
-  }
 
   now(): Micros {
     return this.ownClock.localNow(this.world.nowMicros)
@@ -199,30 +184,5 @@ export abstract class NodeServices {
 
   verifyWork(id: string, nBits: number): boolean {
     return this.world.mining.verifyWork(id, nBits)
-  }
-
-  /** @deprecated Use `cpu`. */
-  get occupation(): CpuModel {
-    return this.cpu
-  }
-
-  /** @deprecated Use `arrivePacket`. */
-  arriveParcel(from: NodeId, packet: Packet): void {
-    this.arrivePacket(from, packet)
-  }
-
-  /** @deprecated Use `hostIndex`. */
-  get place(): number {
-    return this.hostIndex
-  }
-
-  /** @deprecated Use `finishFastPathStep`. */
-  afterStandIn(handling: 'recorded' | 'not routine', from: NodeId, message: unknown): void {
-    this.finishFastPathStep(handling, from, message)
-  }
-
-  /** @deprecated Use `turnByzantine`. */
-  lie(nodeClass: AnyNodeClass, observers: Observers): void {
-    this.turnByzantine(nodeClass, observers)
   }
 }

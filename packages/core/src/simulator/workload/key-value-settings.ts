@@ -26,8 +26,6 @@ export interface KeyValueSettings {
   readonly attempts: number
   /** The run ends after this many operations, since the whole history is kept in memory until it is checked. */
   readonly maxOperations?: number
-  /** @deprecated Use `maxOperations`. */
-  readonly mostOperations?: number
   /** Additional clients, numbered after the others, that send only submitted operations. */
   readonly scriptedClients?: number
   /** Each read goes to a random node, instead of the presumed leader. */

@@ -140,8 +140,7 @@ export class KeyValueWorkload implements Workload {
     rule: ClientRule = crashFaultClients,
   ) {
     this.settings = settings
-    // `mostOperations` is @deprecated, but still accepted.
-    this.maxOperations = settings.maxOperations ?? settings.mostOperations ?? defaultMaxOperations
+    this.maxOperations = settings.maxOperations ?? defaultMaxOperations
     this.forms = forms
     this.rule = rule
     this.commands = new DrawnCommands(settings)

@@ -23,7 +23,7 @@ import { type Chance, wilsonInterval } from './sampling.ts'
 // secret branch, and overtake many retargets later. Such a win is not rare, so these races have the true odds.
 
 /** An attack that undid a payment in a long race, at every depth that was tried. */
-export interface LongRaceWin {
+interface LongRaceWin {
   /** The attacker's share of all hash power. */
   readonly hashShare: number
   /** The attack, as in `ReversalChances`. */

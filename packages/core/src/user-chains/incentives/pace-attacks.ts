@@ -49,7 +49,7 @@ const shortRunsShare = 0.65
 const minUsefulSpeed = { minority: 1.02, alone: 1.5 }
 
 /** An attack that leaves the chain intact. */
-export interface PaceAttack {
+interface PaceAttack {
   readonly strategy: Strategy
   readonly hashShare: number
   /** How many times too fast the blocks came over the whole run. */

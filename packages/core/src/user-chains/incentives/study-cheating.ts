@@ -16,7 +16,7 @@ import {
 type ByMetric<Value> = { readonly [metric in Metric]?: Value | undefined }
 
 /** The best that was found with one hash share. */
-export interface Point {
+interface Point {
   readonly hashShare: number
   readonly honestShare: number
   readonly best: ByMetric<Measurement>

@@ -15,7 +15,7 @@ const minRetargets = 20
 const startUpFactor = 4
 
 /** A point in the growth of a chain, in true time. */
-export interface ChainMoment {
+interface ChainMoment {
   readonly height: number
   readonly atMs: number
 }

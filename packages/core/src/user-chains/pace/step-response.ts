@@ -12,7 +12,7 @@ const [minRuns, maxRuns] = [3, 16]
 const maxPoints = 120
 
 /** The mean of several runs, some blocks after a step in the hash power. */
-export interface StepPoint {
+interface StepPoint {
   /** 0 for the time just before the step. */
   readonly blocks: number
   readonly difficulty: number

@@ -53,7 +53,7 @@ export type LoadedData =
   | 'no append-only file'
   | 'no persistence'
 
-export interface NodeStart {
+interface NodeStart {
   readonly name: string
   /** Whether its steps must list their `fileOperations`. */
   readonly reportsFiles: boolean

@@ -2,11 +2,8 @@ import { listText } from '../../captions/caption-text.ts'
 import { faultEndWords } from '../../experiments/words/run-words.ts'
 import { type NodeRoles, nodeName } from '../../model/roles.ts'
 import { faultText } from '../../simulator/faults/fault-table.ts'
-import { shortened } from '../harness/message.ts'
 import { isOwnAction, type TestFault } from '../harness/test-fault.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
-import { jsonText } from '../protocol/json.ts'
-import type { HistoryEvent } from '../protocol/workload.ts'
 
 const ownWords = {
   snapshot: 'take a snapshot on',
@@ -50,24 +47,4 @@ export function faultWords(fault: TestFault, isEnd = false, roles?: NodeRoles): 
 
 export function faultNodes({ action }: TestFault): readonly number[] {
   return 'target' in action && action.target.kind === 'nodes' ? action.target.nodes : []
-}
-
-/**
- * `n1 gets the request broadcast 3`, `n1 replies to read: [3]`.
- * @deprecated Reports no longer use it. `diagramOfTest` describes a run's requests and replies.
- */
-export function historyWords({
-  node,
-  type,
-  f,
-  value,
-  error,
-  timedOutMicros,
-}: Pick<HistoryEvent, 'node' | 'type' | 'f' | 'value' | 'error' | 'timedOutMicros'>): string {
-  const isEmpty = value === null || (type !== 'ok' && jsonText(value) === '{}')
-  const text = isEmpty ? '' : shortened(jsonText(value))
-  if (type === 'invoke') return `${node} gets the request ${f} ${text}`.trimEnd()
-  const late = timedOutMicros === undefined ? '' : ' after the timeout'
-  if (type === 'ok') return `${node} replies to ${f}${late}: ${text || 'ok'}`
-  return `${f} ${text && `${text} `}on ${node} ${type === 'fail' ? 'fails' : 'has an unknown outcome'}: ${error}`
 }

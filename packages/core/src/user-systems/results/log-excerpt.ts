@@ -4,7 +4,7 @@ import { withoutColours } from '../harness/colours.ts'
 const lastLogLines = 12
 
 /** Node.js's own stack frames, and those of the adapter, would push the cause of a crash out of a short excerpt. */
-export function withoutRuntimeFrames(log: string): string {
+function withoutRuntimeFrames(log: string): string {
   return log
     .slice(-50_000)
     .replace(/^ +at .*(\bnode:|packages[\\/](cli[\\/]bundle|engines[\\/]src)).*\n/gm, '')

@@ -29,8 +29,10 @@ export interface Shrunk extends CheckedRun {
   /** Whether every request and fault that is left is known to be needed. */
   readonly isMinimal: boolean
   /** For each harsh model that the run had: whether the failure went away without it. Absent if time ran out. */
-  readonly needs: { readonly [model in HarshModel]?: boolean }
+  readonly needs: NeededModels
 }
+
+export type NeededModels = { readonly [model in HarshModel]?: boolean }
 
 export type HarshModel = 'reordering' | 'posixFileSystem'
 

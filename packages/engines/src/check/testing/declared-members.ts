@@ -1,8 +1,11 @@
+import type { ProtocolDeclaration } from '@quorate/core'
 import { limitFor } from './declared-model.ts'
 import type { Declaration, DeclaredRole } from './random-declaration.ts'
 
 /** The members with which a probe states its system model in `defineProtocol`. */
-export function declaredMembers(declaration: Declaration) {
+export function declaredMembers(
+  declaration: Declaration,
+): Omit<ProtocolDeclaration, 'name' | 'shape' | 'node'> {
   const { family, channels, synchrony, messagesSurviveSender, clocks } = declaration
   const { takesDelayBound, longestOutageMicros, recoveryMicros, omitsDefaults } = declaration
   return {

@@ -13,13 +13,13 @@ export interface FunctionNeverRun {
 }
 
 /** A host that has ended without a report of its coverage. */
-export interface LostHost {
+interface LostHost {
   readonly seed: number
   readonly host: string
 }
 
 /** A function, in terms that do not depend on how its file was compiled. */
-export interface FunctionLocation {
+interface FunctionLocation {
   readonly path: string
   readonly line: number
   /** Tells apart the functions that begin on one line. The last of them has the lowest rank. */

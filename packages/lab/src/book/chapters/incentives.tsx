@@ -1,5 +1,5 @@
 import { percentText } from '@quorate/core/base/quantity'
-import { eyalSirerRevenue } from '@quorate/core/experiments/reproduction/nakamoto'
+import { eyalSirerRevenue } from '@quorate/core/reproduction/nakamoto/selfish-mining'
 import { strategyText } from '@quorate/core/user-chains/strategy-text'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { toneOf } from '../../ui/period-tone.ts'

@@ -5,7 +5,7 @@ import { testReportOf } from '../../results/report.ts'
 import type { TestPlan } from '../plan.ts'
 import { runInVirtualTime } from '../virtual-time.ts'
 
-export interface ScriptedRequest {
+interface ScriptedRequest {
   readonly self: string
   readonly seconds: number
   readonly type: string

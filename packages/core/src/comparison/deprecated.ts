@@ -1,6 +1,0 @@
-/** The names of earlier releases. */
-
-export {
-  /** @deprecated Use `defaultComparison`. */
-  defaultComparison as usualComparison,
-} from './comparison-settings.ts'

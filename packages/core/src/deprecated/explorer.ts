@@ -1,2 +1,0 @@
-/** `quorate/explorer`, the earlier name of `quorate/model-checker`. */
-export * from '../model-checker/index.ts'

@@ -1,5 +1,0 @@
-/** The names of earlier releases. */
-export {
-  /** @deprecated Use `defaultSeeds`. */
-  defaultSeeds as usualSeeds,
-} from './sweep.ts'

@@ -1,0 +1,101 @@
+// oxlint-disable vocabulary/no-retired-words -- the names that are refused
+import { expect, test } from 'vitest'
+import { checkLinearizability, registerModel } from '../checkers/index.ts'
+import { diagramOfRun } from '../diagram/index.ts'
+import { Experiment, planOf, shrink } from '../experiments/index.ts'
+import { raft } from '../protocols/raft/raft.protocol.ts'
+import { defineProtocol } from './define-protocol.ts'
+import { FirstCome } from './testing/first-come.ts'
+
+const declare = (members: object) =>
+  defineProtocol({ name: 'old', family: 'crash', shape: 'decision', node: FirstCome, ...members })
+
+test.for([
+  ['usualNodes', 'defaultNodes'],
+  ['usualParameters', 'defaultParameters'],
+  ['foundingRecords', 'bootstrapRecords'],
+  ['standIn', 'fastPath'],
+  ['beyond', 'brokenAssumptions'],
+  ['variety', 'swarmSettings'],
+  ['looks', 'presentation'],
+] as const)('a declaration with %s is refused', ([member, replacement]) => {
+  const error = new RangeError(`old: ${member} has been removed: use ${replacement}`)
+  expect(() => declare({ [member]: () => 7 })).toThrow(error)
+  // A copy of a built-in protocol has the replacement too.
+  const protocol = { ...raft, name: 'old', [member]: () => 7 }
+  expect(() => planOf({ protocol } as never)).toThrow(error.message)
+})
+
+test('a removed member that is null or undefined counts as left out', () => {
+  expect(declare({ usualNodes: undefined, looks: null }).defaultNodes).toBe(3)
+})
+
+test.for([
+  ['glance', 'summary'],
+  ['hearsay', 'relayedOrders'],
+  ['tell', 'caption'],
+] as const)('a presentation with %s is refused', ([member, replacement]) => {
+  expect(() => declare({ presentation: { ...raft.presentation, [member]: () => [] } })).toThrow(
+    `old: ${member} has been removed: use ${replacement}`,
+  )
+})
+
+test('a summary with a removed field is refused when it is returned', () => {
+  const { presentation } = declare({
+    presentation: {
+      summary: () => ({ standing: 'leads', role: 'leads' }),
+      message: () => ({ sense: 'asks', text: 'asks' }),
+      caption: () => ({ title: '', reason: '' }),
+    },
+  })
+  expect(() => presentation?.summary({} as FirstCome)).toThrow(
+    /^old: presentation.summary failed: standing has been removed: use status/,
+  )
+  expect(() => presentation?.message({})).toThrow(
+    /^old: presentation.message failed: sense has been removed: use kind/,
+  )
+})
+
+test('a presentation may be an instance of a class', () => {
+  class Shown {
+    readonly #role = 'waits'
+    summary() {
+      return { role: this.#role }
+    }
+    message() {
+      return { text: this.#role }
+    }
+    caption() {
+      return { title: 'A title.', reason: '' }
+    }
+  }
+  const protocol = declare({ presentation: new Shown() })
+  expect(protocol.presentation?.summary({} as FirstCome)).toEqual({ role: 'waits' })
+  expect(protocol.narrate(new Map())).toBe('A title.')
+})
+
+test.for([
+  ['follow', 'beginSearch'],
+  ['likeness', 'equivalenceClass'],
+] as const)('a specification with %s is refused', ([member, replacement]) => {
+  const model: typeof registerModel = {
+    ...registerModel,
+    partition: (history) => registerModel.partition(history),
+    specify: (operations) =>
+      Object.assign(registerModel.specify(operations), { [member]: () => 0 }),
+  }
+  const command = { kind: 'write', register: 'x', value: '1' } as const
+  const history = [{ client: 0, command, result: { kind: 'write' }, call: 0, return: 1 }] as const
+  expect(() => checkLinearizability(history, model)).toThrow(
+    `${member} has been removed: use ${replacement}`,
+  )
+})
+
+test('a removed option is refused', () => {
+  const scenario = { protocol: 'raft', for: '1s' }
+  const plan = planOf(scenario)
+  expect(() => new Experiment(plan, { mostOperations: 5 } as never)).toThrow('use maxOperations')
+  expect(() => new Experiment(plan, { standIn: false } as never)).toThrow('use fastPath')
+  expect(() => shrink(scenario, { maximumEvents: 1 } as never)).toThrow('use maxEvents')
+  expect(() => diagramOfRun(new Experiment(plan), { most: 1 } as never)).toThrow('use maxEvents')
+})

@@ -1,0 +1,17 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { libraryName } from './library-name.ts'
+
+const manifest = JSON.parse(
+  readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8'),
+)
+
+test.for(Object.keys(manifest.exports))('the entry point %s leads to its source', (path) => {
+  const source = manifest.exports[path].types.replace(/.*\/types|\.d(?=\.ts$)/g, '')
+  expect(import.meta.resolve(libraryName(`quorate${path.slice(1)}`) ?? '')).toContain(source)
+})
+
+test.for(['quorate/model', 'quorate/main', 'quorate/model/schema', 'quorate/', 'quorated'])(
+  '%s is no part of the library',
+  (specifier) => expect(libraryName(specifier)).toBeUndefined(),
+)
