@@ -8,7 +8,7 @@ import { ScheduledEvent } from '../packages/core/src/simulator/event-queue/sched
 import { TimingWheel } from '../packages/core/src/simulator/event-queue/timing-wheel.ts'
 import { sized } from './size.ts'
 
-type Queue = Pick<TimingWheel, 'schedule' | 'pop'>
+type Queue = Pick<TimingWheel, 'schedule' | 'take'>
 
 /** The wheel's heap, without the wheel. */
 function heapAlone(): Queue {
@@ -20,7 +20,7 @@ function heapAlone(): Queue {
       heap.add(event)
       return event
     },
-    pop() {
+    take() {
       const first = heap.events[0] as ScheduledEvent
       heap.delete(first)
       return first
@@ -43,7 +43,7 @@ function measure(queue: Queue, pending: number): number {
   }
   const begun = process.cpuUsage().user
   for (let i = 0; i < events; i++) {
-    const { timeMicros, node } = queue.pop() as ScheduledEvent
+    const { timeMicros, node } = queue.take(Infinity) as ScheduledEvent
     queue.schedule(timeMicros + random.below(maxDelayMicros), messageKind, node, 0, 0, payload)
   }
   return (events * 1_000_000) / (process.cpuUsage().user - begun)

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
-import { rootOfBranch, type Transaction } from '@quorate/core/bitcoin-rules'
+import type { Transaction } from '@quorate/core/bitcoin-rules'
+import { rootOfBranch } from '@quorate/core/bitcoin-rules/testing/root-of-branch'
 import { fromHex } from '@quorate/core/model'
 import { expect, test } from 'vitest'
 import { addressOf } from '../keys/address.ts'

@@ -129,7 +129,7 @@ export const testnet4: ChainParameters = {
 }
 
 /** The default signet. Its blocks also carry a signature (BIP325), which is not checked here. */
-export const signet: ChainParameters = {
+const signet: ChainParameters = {
   ...bitcoin,
   name: 'signet',
   magic: 0x40cf030a,

@@ -26,7 +26,7 @@ const shortIdBytes = 6
 const maxTransactions = 0xffff
 
 /** A transaction that a compact block carries in full. */
-export interface PrefilledTransaction {
+interface PrefilledTransaction {
   /** The index in the block. */
   readonly index: number
   readonly transaction: Transaction

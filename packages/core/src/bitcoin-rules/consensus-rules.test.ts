@@ -5,7 +5,6 @@ import { mainnet, regtest, testnet4, withoutHashing } from './chain-parameters.t
 import type { Coins } from './coins.ts'
 import { consensusRules, type RuleName } from './consensus-rules.ts'
 import { encodeHeader } from './header.ts'
-import { verifyHeaderChain } from './header-chain.ts'
 import type { HeaderHistory } from './header-history.ts'
 import { checkHeader, checkHeaderInContext } from './header-rules.ts'
 import { nullIdentifier } from './identifier.ts'
@@ -22,6 +21,7 @@ import {
   verify,
   withFields,
 } from './testing/sample-blocks.ts'
+import { verifyHeaderChain } from './testing/verify-header-chain.ts'
 import { finalSequence, maxMoney, nullIndex, Transaction } from './transaction.ts'
 import type { TransactionFields } from './transaction-fields.ts'
 import { checkTransactionAlone } from './transaction-rules.ts'

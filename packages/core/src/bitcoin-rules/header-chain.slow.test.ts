@@ -3,11 +3,12 @@ import { describe, expect, test } from 'vitest'
 import { mainnet, regtest, testnet3, withoutHashing } from './chain-parameters.ts'
 import { decodeCompact, encodeCompact, workOf } from './difficulty.ts'
 import { BlockHeader, decodeHeader, encodeHeader, headerBytes } from './header.ts'
-import { type HeaderChainStart, verifyHeaderChain } from './header-chain.ts'
+import type { HeaderChainStart } from './header-chain.ts'
 import { type HeaderLink, LinkedHistory } from './header-history.ts'
 import { nullIdentifier } from './identifier.ts'
 import { ifPresent, realHeaders, realHeadersStart } from './testing/reference-data.ts'
 import { minedHeaders, withFields } from './testing/sample-blocks.ts'
+import { verifyHeaderChain } from './testing/verify-header-chain.ts'
 
 const forever = Number.POSITIVE_INFINITY
 const genesis = { kind: 'genesis' } as const

@@ -39,23 +39,6 @@ export interface HeaderChainVerdict {
 }
 
 /**
- * Verifies consecutive headers, 80 bytes each without anything between: their links, work, difficulty
- * and times.
- * @param nowSeconds the observer's clock; infinity to accept any future
- * @throws RangeError if the bytes are not a whole number of headers
- */
-export function verifyHeaderChain(
-  headers: Uint8Array,
-  start: HeaderChainStart,
-  parameters: ChainParameters,
-  nowSeconds: number,
-): HeaderChainVerdict {
-  const check = new HeaderChainCheck(headers, start, parameters, nowSeconds)
-  check.advance(check.count)
-  return check.verdict
-}
-
-/**
  * Verifies headers incrementally, so that a caller can show progress or be interrupted. It is built for
  * a million headers: it allocates nothing per header, and uses no bigint division while the difficulty
  * is constant.

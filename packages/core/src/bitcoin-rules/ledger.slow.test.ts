@@ -6,16 +6,10 @@ import { mainnet, regtest, withoutHashing } from './chain-parameters.ts'
 import { type Coins, totalSupply } from './coins.ts'
 import { type HeaderLink, LinkedHistory } from './header-history.ts'
 import { checkHeaderInContext } from './header-rules.ts'
-import {
-  applyTransaction,
-  type BlockUndo,
-  connectBlock,
-  disconnectBlock,
-  type LedgerContext,
-  revertTransaction,
-} from './ledger.ts'
+import { type BlockUndo, connectBlock, disconnectBlock, type LedgerContext } from './ledger.ts'
 import { medianTimePast } from './median-time.ts'
-import { maxSupplyAt, subsidyAt } from './subsidy.ts'
+import { subsidyAt } from './subsidy.ts'
+import { maxSupplyAt } from './testing/max-supply.ts'
 import { firstBlocks, ifUnpacked } from './testing/reference-data.ts'
 import { blockOf, coinbaseAt, payment, payTo, verify } from './testing/sample-blocks.ts'
 import type { Transaction } from './transaction.ts'
@@ -167,28 +161,6 @@ describe('connecting and disconnecting', () => {
       { numRuns: 200 },
     )
     expect(tried).toBeGreaterThan(100)
-  })
-
-  test('a single transaction is applied and reverted in the same way', () => {
-    fc.assert(
-      fc.property(anyPlans, anyPlan, (plans, plan) => {
-        const { coins, height } = ledgerBy(plans)
-        const [, ...payments] = blockBy(plan, coins, height + 1).transactions
-        const before = sorted(coins)
-        const applied = payments.map((transaction) => {
-          const supply = totalSupply(coins)
-          const result = applyTransaction(coins, transaction, contextAt(height + 1))
-          if (result.kind === 'violation') throw new Error(result.message)
-          expect(totalSupply(coins)).toBeLessThanOrEqual(supply - result.fee)
-          expect(applyTransaction(coins, transaction, contextAt(height + 1)).kind).toBe('violation')
-          return { transaction, spent: result.spent }
-        })
-        for (const { transaction, spent } of applied.toReversed()) {
-          revertTransaction(coins, transaction, spent)
-        }
-        expect(sorted(coins)).toEqual(before)
-      }),
-    )
   })
 
   test('disconnecting any block but the last is an error', () => {

@@ -57,15 +57,6 @@ export interface ConnectedBlock {
   readonly supplyChange: number
 }
 
-/** A transaction that was applied by itself, with what it takes to revert it. */
-export interface AppliedTransaction {
-  readonly kind: 'applied'
-  /** Satoshis. Outside a block no coinbase claims them. */
-  readonly fee: number
-  /** The coins that were spent, in the order of the inputs. */
-  readonly spent: readonly Coin[]
-}
-
 /** The fee and weight of a valid transaction. */
 export interface AcceptedTransaction {
   readonly kind: 'accepted'
@@ -146,32 +137,6 @@ export function checkTransaction(
   const fee = feeOf(coins, transaction, context)
   if (typeof fee !== 'number') return fee
   return { kind: 'accepted', fee, weight: transactionWeight(transaction) }
-}
-
-/**
- * Applies a transaction without a block, where something other than blocks puts transactions in
- * order. If it violates a rule, the UTXO set is unchanged.
- */
-export function applyTransaction(
-  coins: Coins,
-  transaction: Transaction,
-  context: LedgerContext,
-): AppliedTransaction | RuleViolation {
-  const accepted = checkTransaction(coins, transaction, context)
-  if (accepted.kind === 'violation') return accepted
-  const spent = spendCoins(coins, transaction)
-  createCoins(coins, transaction, context.height)
-  return { kind: 'applied', fee: accepted.fee, spent }
-}
-
-/** Reverts the transaction that was applied last. */
-export function revertTransaction(
-  coins: Coins,
-  transaction: Transaction,
-  spent: readonly Coin[],
-): void {
-  removeCoins(coins, transaction)
-  restoreCoins(coins, transaction, spent, spent.length)
 }
 
 /** Checks one transaction of a block, then spends and creates its coins; or does nothing. */

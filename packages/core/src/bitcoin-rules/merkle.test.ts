@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { nullIdentifier } from './identifier.ts'
-import { merkleBranch, merkleRoot, rootOfBranch } from './merkle.ts'
+import { merkleBranch, merkleRoot } from './merkle.ts'
+import { rootOfBranch } from './testing/root-of-branch.ts'
 
 /** A reference implementation with node:crypto and hex strings, to compare the fast one with. */
 function rootByDefinition(leaves: readonly string[]): string {

@@ -1,4 +1,4 @@
-import { digestBytes, doubleSha256, doubleSha256Into } from '../base/sha256.ts'
+import { digestBytes, doubleSha256Into } from '../base/sha256.ts'
 import { hashOf, type Identifier, identifierAt, nullIdentifier } from './identifier.ts'
 
 /**
@@ -40,24 +40,6 @@ export function merkleBranch(leaves: readonly Identifier[], index: number): read
     position >>= 1
   }
   return branch
-}
-
-/** The root that a leaf at `index` with this branch leads to. */
-export function rootOfBranch(
-  leaf: Identifier,
-  index: number,
-  branch: readonly Identifier[],
-): Identifier {
-  let hash = hashOf(leaf)
-  let position = index
-  for (const sibling of branch) {
-    const pair = new Uint8Array(2 * digestBytes)
-    pair.set(hash, (position & 1) * digestBytes)
-    pair.set(hashOf(sibling), ((position & 1) ^ 1) * digestBytes)
-    hash = doubleSha256(pair)
-    position >>= 1
-  }
-  return identifierAt(hash, 0)
 }
 
 function levelOf(leaves: readonly Identifier[]): Uint8Array {

@@ -1,7 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { fast, mainnet, regtest } from './chain-parameters.ts'
-import { maxSupplyAt, subsidyAt } from './subsidy.ts'
+import { subsidyAt } from './subsidy.ts'
+import { maxSupplyAt } from './testing/max-supply.ts'
 import { maxMoney } from './transaction.ts'
 
 test.each([

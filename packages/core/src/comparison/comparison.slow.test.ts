@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { longestGap } from '../experiments/metrics/longest-gap.ts'
 import { planOf } from '../experiments/plan/plan-of.ts'
 import { checkComparison } from './check-comparison.ts'
 import { compared } from './comparison.ts'
@@ -94,10 +93,3 @@ describe('a comparison', () => {
 })
 
 testDeclaredAxes(sampleProtocols)
-
-test('the longest gap may touch the start or the end of the run', () => {
-  expect(longestGap([], 3, 10)).toBe(7)
-  expect(longestGap([1, 4, 5, 12], 3, 10)).toBe(5)
-  expect(longestGap([4, 9], 3, 10)).toBe(5)
-  expect(longestGap([8], 3, 10)).toBe(5)
-})

@@ -1,15 +1,14 @@
 /** Bitcoin Script: the verifier, the standard scriptPubKeys and the sighashes. */
 
-export { hash160, ripemd160 } from './hashes.ts'
-export { type Instruction, instructionAt, instructionsOf, isPushOnly } from './instructions.ts'
+export { hash160 } from './hashes.ts'
+export { instructionsOf, isPushOnly } from './instructions.ts'
 export { op } from './opcodes.ts'
 export { pushOf } from './pushes.ts'
-export { type ScriptError, scriptErrors } from './script-errors.ts'
+export { scriptErrors } from './script-errors.ts'
 export {
   blockScriptFlags,
   mempoolScriptFlags,
   type ScriptFlag,
-  type ScriptFlags,
 } from './script-flags.ts'
 export { decodeNumber, encodeNumber } from './script-number.ts'
 export {
@@ -21,7 +20,6 @@ export {
   payToScriptHash,
   payToWitnessProgram,
   publicKeyHashOf,
-  type WitnessProgram,
   witnessProgramOf,
 } from './script-pubkey.ts'
 export { scriptVerifier } from './script-verifier.ts'
@@ -29,7 +27,6 @@ export {
   hashType,
   legacySighash,
   SharedHashes,
-  type TaprootSpending,
   taprootSighash,
   witnessSighash,
 } from './sighash.ts'
@@ -40,4 +37,4 @@ export {
   signatureCostOf,
 } from './sigop-count.ts'
 export { hashOfBranch, hashOfLeaf, taprootTweak, tapscriptLeaf } from './taproot.ts'
-export type { ScriptFailure, VerifyScripts } from './verify-scripts.ts'
+export type { VerifyScripts } from './verify-scripts.ts'

@@ -17,7 +17,7 @@ export type VerifyScripts = (
 ) => ScriptFailure | undefined
 
 /** The input whose scripts failed, and why. */
-export interface ScriptFailure {
+interface ScriptFailure {
   readonly inputIndex: number
   /** Bitcoin Core's name for it; its text is in `scriptErrors`. */
   readonly reason: ScriptError

@@ -26,13 +26,3 @@ export class LongestGap {
     return Math.max(longest, now - this.countsFrom(last, now))
   }
 }
-
-/**
- * The longest time without an event between `from` and `to`, which both count as events.
- * @param times in ascending order, in the unit of the result
- */
-export function longestGap(times: readonly number[], from: number, to: number): number {
-  const gap = new LongestGap(from)
-  for (const at of times) if (at >= from && at <= to) gap.add(at)
-  return gap.until(to)
-}

@@ -36,11 +36,6 @@ export class LargeAnswers {
     return new Refusal(keptAside, String(this.count))
   }
 
-  /** Undefined if the answer was dropped, or its command was skipped by installing a snapshot. */
-  encoderOf(ticket: number): (() => Uint8Array) | undefined {
-    return this.waiting.get(ticket)?.encode
-  }
-
   /** The same as an encoding that pauses. */
   encodingOf(ticket: number): Encoding | undefined {
     return this.waiting.get(ticket)?.encoding

@@ -92,19 +92,6 @@ export class SearchStack<N extends AnyNode> implements StateStore {
     return this.lows[index] === low && this.highs[index] === high
   }
 
-  /** Removes all states from an index on, except one, which moves to that index. */
-  keepOnly(kept: number, index: number): void {
-    const start = this.start(kept)
-    const stop = this.stop(kept)
-    this.#words.copyWithin(this.start(index), start, stop)
-    for (const column of [this.parents, this.depths, this.statuses, this.lows, this.highs]) {
-      column[index] = column[kept] as never
-    }
-    this.count = index + 1
-    this.end = this.start(index) + stop - start
-    this.#starts[this.count] = this.end
-  }
-
   /** Pops states until this many are left. */
   cutTo(count: number): void {
     this.count = count

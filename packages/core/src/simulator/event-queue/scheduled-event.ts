@@ -40,16 +40,6 @@ export class ScheduledEvent {
     this.next = undefined
     this.heapIndex = notInHeap
   }
-
-  /** @deprecated Use `heapIndex`. */
-  get heapPlace(): number {
-    return this.heapIndex
-  }
-
-  /** @deprecated Use `heapIndex`. */
-  set heapPlace(value: number) {
-    this.heapIndex = value
-  }
 }
 
 export function comesBefore(one: ScheduledEvent, other: ScheduledEvent): boolean {

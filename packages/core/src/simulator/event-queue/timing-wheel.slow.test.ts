@@ -97,7 +97,7 @@ function compare(steps: readonly Step[]): void {
     wheel.scheduledOf(eventKind).length +
     made.filter((one) => wheel.deadlineOf(one) !== undefined).length
   const pop = (limit: number): void => {
-    const event = wheel.pop(limit)
+    const event = wheel.take(limit)
     const popped = event
       ? `${event.kind === timerKind ? 'timer' : 'event'} ${event.node} at ${wheel.time}, ${pending()} pending`
       : `nothing by ${wheel.time}, ${pending()} pending`
@@ -135,7 +135,7 @@ function compare(steps: readonly Step[]): void {
 
 function popped(wheel: TimingWheel): string[] {
   const seen: string[] = []
-  for (let event = wheel.pop(); event; event = wheel.pop())
+  for (let event = wheel.take(Infinity); event; event = wheel.take(Infinity))
     seen.push(`${event.kind === timerKind ? 'timer' : String(event.payload)}@${wheel.time}`)
   return seen
 }
@@ -167,7 +167,7 @@ describe('a timing wheel', () => {
     const wheel = new TimingWheel()
     const payload = { text: 'hello' }
     wheel.schedule(17, 3, 5, -7, 2_000_000_000, payload)
-    const event = wheel.pop() as ScheduledEvent
+    const event = wheel.take(Infinity) as ScheduledEvent
     const { timeMicros: time, kind, node, a, b } = event
     expect({ time, kind, node, a, b }).toEqual({
       time: 17,
@@ -187,15 +187,15 @@ describe('a timing wheel', () => {
     }
     let next = 0
     schedule(4_000)
-    wheel.pop(time - 2_000)
+    wheel.take(time - 2_000)
     schedule(3_000)
-    wheel.pop(time - 2)
+    wheel.take(time - 2)
     schedule(3_000)
     for (let i = 0; i < 10_000; i++) {
-      const node = wheel.pop()?.node
+      const node = wheel.take(Infinity)?.node
       if (node !== i || wheel.time !== time) expect.fail(`event ${node} in place ${i}`)
     }
-    expect(wheel.pop()).toBeUndefined()
+    expect(wheel.take(Infinity)).toBeUndefined()
   })
 
   test('fires a rescheduled timer once, at its last deadline and in the order of its last arming', () => {
@@ -215,7 +215,7 @@ describe('a timing wheel', () => {
     const wheel = new TimingWheel()
     wheel.schedule(70_000_000, eventKind, 0, 0, 0, 'late')
     wheel.schedule(70_000_001, eventKind, 0, 0, 0, 'later')
-    expect(wheel.pop(60_000_000)).toBeUndefined()
+    expect(wheel.take(60_000_000)).toBeUndefined()
     expect(wheel.time).toBe(60_000_000)
     wheel.schedule(61_000_000, eventKind, 0, 0, 0, 'new')
     expect(popped(wheel)).toEqual(['new@61000000', 'late@70000000', 'later@70000001'])
@@ -228,17 +228,17 @@ describe('a timing wheel', () => {
     const second = wheel.schedule(1, eventKind, 0, 0, 0, 'second')
     expect(wheel.cancel(first)).toBe(false)
     expect(wheel.cancel(second)).toBe(true)
-    expect(wheel.pop()).toBeUndefined()
+    expect(wheel.take(Infinity)).toBeUndefined()
   })
 
   test('rejects past times, fractions and NaN', () => {
     const wheel = new TimingWheel()
     const timer = wheel.addTimer(timerKind, 0, 0)
-    wheel.pop(100)
+    wheel.take(100)
     for (const time of [99, 100.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53]) {
       expect(() => wheel.schedule(time, 1, 0, 0, 0, undefined)).toThrow(/integer of microseconds/)
       expect(() => wheel.setTimer(timer, time)).toThrow(/from 100 \(now\)/)
     }
-    expect(wheel.pop()).toBeUndefined()
+    expect(wheel.take(Infinity)).toBeUndefined()
   })
 })

@@ -5,7 +5,7 @@ import { comesBefore, notInHeap, ScheduledEvent } from './scheduled-event.ts'
 export type Timer = number
 
 /** The data of an event. */
-type EventContent = Pick<ScheduledEvent, 'kind' | 'node' | 'a' | 'b' | 'payload'>
+type EventContent = Pick<ScheduledEvent, 'kind' | 'node' | 'a'>
 
 // A timer's row: its deadline, the sequence number of its latest arming, and the time of its reminder.
 const deadlineAt = 0
@@ -51,12 +51,6 @@ const heapCost = 128
 export class TimingWheel {
   /** The time of the last event taken, or the limit of a `take` that found none. */
   time = 0
-  // The data of the event that `pop` last returned. The world uses `take`, which avoids these writes.
-  kind = 0
-  node = 0
-  a = 0
-  b = 0
-  payload: unknown = undefined
   nextSequence = 0
   /** A lower bound on the time of the next event. `lookAhead` makes it tight. */
   idleUntil = Number.NEGATIVE_INFINITY
@@ -132,8 +126,8 @@ export class TimingWheel {
   }
 
   /** Creates a disarmed timer. When it fires, its event has these values. */
-  addTimer(kind: number, node: number, a: number, b = 0, payload?: unknown): Timer {
-    const timer = this.#timerEvents.push({ kind, node, a, b, payload }) - 1
+  addTimer(kind: number, node: number, a: number): Timer {
+    const timer = this.#timerEvents.push({ kind, node, a }) - 1
     const row = timer * rowLength
     if (row === this.#timers.length) {
       const timers = new Float64Array(8 * row)
@@ -181,15 +175,6 @@ export class TimingWheel {
     const scheduled = this.#heap.events.filter(({ kind }) => kind >= 0)
     const armed = this.#timerEvents.filter((_, timer) => this.deadlineOf(timer) !== undefined)
     return this.#inSlots + scheduled.length + armed.length
-  }
-
-  /** Like `take`, but exposes the event in `kind`, `node`, `a`, `b` and `payload`. */
-  pop(limit: number = Number.POSITIVE_INFINITY): ScheduledEvent | undefined {
-    const event = this.take(limit)
-    if (event === undefined) return undefined
-    const { kind, node, a, b, payload } = event
-    Object.assign(this, { kind, node, a, b, payload })
-    return event
   }
 
   /**
@@ -285,8 +270,8 @@ export class TimingWheel {
     if (fires) this.cancelTimer(timer)
     this.#remind(timer, period)
     if (!fires) return undefined
-    const { kind, node, a, b, payload } = this.#timerEvents[timer] as EventContent
-    return new ScheduledEvent(timeMicros, sequence, kind, node, a, b, payload)
+    const { kind, node, a } = this.#timerEvents[timer] as EventContent
+    return new ScheduledEvent(timeMicros, sequence, kind, node, a, 0, undefined)
   }
 
   #refuse(time: number): never {

@@ -53,15 +53,4 @@ describe('links', () => {
     links.cut(() => true)
     expect([links.isCut(0, 1), links.isCut(0, 0)]).toEqual([true, false])
   })
-
-  test('have per-direction loss and delay until they are cleared', () => {
-    const links = new Links(2, new Mesh(2))
-    links.setLoss(0, 1, 0.5)
-    links.setDelay(0, 1, 30)
-    expect([links.loss(0, 1), links.loss(1, 0), links.delay(0, 1), links.delay(1, 0)]).toEqual([
-      0.5, 0, 30, 0,
-    ])
-    links.clear()
-    expect([links.loss(0, 1), links.delay(0, 1)]).toEqual([0, 0])
-  })
 })

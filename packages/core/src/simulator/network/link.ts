@@ -1,4 +1,3 @@
-import type { Micros } from '../../model/index.ts'
 import { type Connections, noLink } from './connections.ts'
 
 /** Identifies one partition or cut, so that it can be healed alone. */
@@ -12,17 +11,15 @@ const pageBits = 8
 const linksPerPage = 1 << pageBits
 
 /**
- * Per-link state: partitions, and loss and delay in addition to the network's. It also keeps the latest
- * arrival on each link, for FIFO ordering. A link is an ordered pair of endpoints.
+ * Per-link state: partitions, and the latest arrival on each link, for FIFO ordering.
+ * A link is an ordered pair of endpoints.
  */
 export class Links {
-  /** True if no link has a fault. Cached, since it is read for every message. */
+  /** True if no link is cut. Cached, since it is read for every message. */
   areHealthy = true
   readonly #endpoints: number
   #cuts: readonly { readonly id: CutId; readonly crosses: Crosses }[] = []
   #nextCut: CutId = 1
-  readonly #loss = new Map<number, number>()
-  readonly #delay = new Map<number, Micros>()
   readonly #connections: Connections
   /** The latest arrival on each numbered link. A page is allocated when one of its links is first used. */
   declare private readonly latest: (Float64Array | undefined)[]
@@ -37,10 +34,6 @@ export class Links {
     this.latest = new Array<Float64Array | undefined>(pages)
   }
 
-  #faultsChanged(): void {
-    this.areHealthy = this.#cuts.length + this.#loss.size + this.#delay.size === 0
-  }
-
   isCut(from: number, to: number): boolean {
     if (this.#cuts.length === 0 || from === to) return false
     for (const cut of this.#cuts) if (cut.crosses(from, to)) return true
@@ -51,43 +44,14 @@ export class Links {
   cut(crosses: Crosses): CutId {
     const id = this.#nextCut++
     this.#cuts = [...this.#cuts, { id, crosses }]
-    this.#faultsChanged()
+    this.areHealthy = false
     return id
   }
 
   /** Heals one partition, or all. */
   heal(id?: CutId): void {
     this.#cuts = id === undefined ? [] : this.#cuts.filter((cut) => cut.id !== id)
-    this.#faultsChanged()
-  }
-
-  /** The loss probability of a link, in addition to the network's. */
-  loss(from: number, to: number): number {
-    return this.#loss.size === 0 ? 0 : (this.#loss.get(from * this.#endpoints + to) ?? 0)
-  }
-
-  setLoss(from: number, to: number, probability: number): void {
-    if (probability === 0) this.#loss.delete(from * this.#endpoints + to)
-    else this.#loss.set(from * this.#endpoints + to, probability)
-    this.#faultsChanged()
-  }
-
-  /** Returns the extra delay that a link adds to every message. */
-  delay(from: number, to: number): Micros {
-    return this.#delay.size === 0 ? 0 : (this.#delay.get(from * this.#endpoints + to) ?? 0)
-  }
-
-  setDelay(from: number, to: number, micros: Micros): void {
-    if (micros === 0) this.#delay.delete(from * this.#endpoints + to)
-    else this.#delay.set(from * this.#endpoints + to, micros)
-    this.#faultsChanged()
-  }
-
-  /** Clears the loss and delay of all links. Partitions remain. */
-  clear(): void {
-    this.#loss.clear()
-    this.#delay.clear()
-    this.#faultsChanged()
+    this.areHealthy = this.#cuts.length === 0
   }
 
   /** Delays an arrival, if necessary, so that the message does not overtake an earlier one on its link. */

@@ -98,8 +98,6 @@ describe('the network', () => {
     network.setLoss(0.2)
     const lost = stream(network, 10_000, 10).filter((fate) => fate === 'loss').length
     expect(Math.abs(lost - 2_000)).toBeLessThan(4 * Math.sqrt(10_000 * 0.16))
-    network.setLinkLoss(0, 1, 1)
-    expect(sent(network, 0, 1)).toBe('loss')
     expect(stream(networkOf(constant), 100, 10)).not.toContain('loss')
   })
 
@@ -124,14 +122,13 @@ describe('the network', () => {
     }
   })
 
-  test('delays the messages of some endpoints, of one link, or of all', () => {
+  test('delays the messages of some endpoints, or of all', () => {
     const network = networkOf(constant)
     network.setExtraDelay(300, [1])
-    network.setLinkDelay(2, 1, 50)
     expect([sent(network, 0, 1), sent(network, 1, 0), sent(network, 2, 1)]).toEqual([
       [1_300],
       [1_300],
-      [1_350],
+      [1_300],
     ])
     expect(sent(network, 0, 2)).toEqual([1_000])
     network.setExtraDelay(40)
@@ -205,17 +202,13 @@ describe('cuts', () => {
     )
   })
 
-  test('overlapping partitions heal one by one, and all faults end together', () => {
+  test('overlapping partitions heal one by one, or all together', () => {
     const network = networkOf(constant)
     const first = network.partition([[0], [1]])
     network.partition([[0], [1, 2]])
     network.heal(first)
     expect(cutLinks(network)).toEqual(['0>1', '0>2', '1>0', '2>0'])
-    network.setLoss(1)
-    network.setExtraDelay(10)
-    network.setLinkLoss(0, 1, 1)
-    network.setDuplication(1)
-    network.clearFaults()
+    network.heal()
     expect(cutLinks(network)).toEqual([])
     expect(sent(network, 0, 1, 100_000)).toEqual([101_000])
   })

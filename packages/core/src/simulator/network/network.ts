@@ -56,9 +56,6 @@ export class Network {
   readonly boundMicros: number
   /** @internal How long each endpoint's uplink has been in use, apart from a protocol's fast path. */
   readonly uplinkBusyMicros: Float64Array
-
-  /** Made on first use: a mesh of n nodes has n² entries. */
-  #neighbours: readonly (readonly Endpoint[])[] | undefined = undefined
   readonly #endpoints: number
   readonly #regions: Int32Array
   readonly #latency: LatencyTable
@@ -136,7 +133,7 @@ export class Network {
     if (this.#links.isCut(from, to))
       return early ? this.#hold(from, to, latency) : this.#lose('cut', nowMicros + latency)
     let departed = this.#transmit(from, to, bytes, nowMicros)
-    const loss = this.#loss(from, to)
+    const loss = this.#lossProbability
     if (loss > 0 && this.#faultRandom.bernoulli(loss)) {
       if (early) return this.#hold(from, to, latency)
       const delay = this.#scheduler.retransmits ? this.#scheduler.retransmissionDelay(loss) : -1
@@ -233,18 +230,9 @@ export class Network {
     return this.#links.cut((one, other) => senders.has(one) && receivers.has(other))
   }
 
-  /** Each node's neighbours, in ascending order. For a single node, `connections` is cheaper. */
-  get neighbours(): readonly (readonly Endpoint[])[] {
-    const { connections } = this
-    this.#neighbours ??= Array.from({ length: connections.nodes }, (_, node) =>
-      connections.neighboursOf(node),
-    )
-    return this.#neighbours
-  }
-
-  /** Isolates one endpoint, or each of several, from all others in both directions. */
-  isolate(endpoints: Endpoint | readonly Endpoint[]): CutId {
-    const cutOff = this.#setOf(typeof endpoints === 'number' ? [endpoints] : endpoints)
+  /** Isolates each of these endpoints from all others in both directions. */
+  isolate(endpoints: readonly Endpoint[]): CutId {
+    const cutOff = this.#setOf(endpoints)
     return this.#links.cut((from, to) => cutOff.has(from) || cutOff.has(to))
   }
 
@@ -289,28 +277,6 @@ export class Network {
     if (this.#extraDelays.every((extra) => extra === 0)) this.#extraDelays = undefined
   }
 
-  /** One link loses a message with this probability, besides what every link loses. */
-  setLinkLoss(from: Endpoint, to: Endpoint, probability: number): void {
-    this.#setOf([from, to])
-    this.#links.setLoss(from, to, checkedProbability('loss', probability))
-  }
-
-  /** Messages on one link take this much longer, besides other extra delays. */
-  setLinkDelay(from: Endpoint, to: Endpoint, micros: Micros): void {
-    this.#setOf([from, to])
-    this.#links.setDelay(from, to, checkedMicros('extra delay', micros))
-  }
-
-  /** Ends every fault: partitions, loss, duplication, reordering and extra delays. */
-  clearFaults(): void {
-    this.#links.heal()
-    this.#links.clear()
-    this.#lossProbability = 0
-    this.#duplication = 0
-    this.#reordering = 0
-    this.#extraDelays = undefined
-  }
-
   /** Occupies the sender's uplink. Returns when the last bit has passed the slower of the two ends. */
   #transmit(from: Endpoint, to: Endpoint, bytes: number, now: Micros): number {
     const upload = this.#uploadMicrosPerByte[from] as number
@@ -326,16 +292,10 @@ export class Network {
     return this.#latency.draw(this.#regions[from] as number, this.#regions[to] as number, random)
   }
 
-  #loss(from: Endpoint, to: Endpoint): number {
-    const link = this.#links.loss(from, to)
-    return link === 0 ? this.#lossProbability : 1 - (1 - this.#lossProbability) * (1 - link)
-  }
-
   #extraDelay(from: Endpoint, to: Endpoint): number {
-    const link = this.#links.delay(from, to)
     const extra = this.#extraDelays
-    if (extra === undefined) return link
-    return link + Math.max(extra[from] as number, extra[to] as number)
+    if (extra === undefined) return 0
+    return Math.max(extra[from] as number, extra[to] as number)
   }
 
   /** No message is lost before GST: it is held until then. */

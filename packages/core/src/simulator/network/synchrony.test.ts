@@ -76,7 +76,9 @@ describe('a partially synchronous network', () => {
             expect(arrivedAt).toBeLessThanOrEqual(latest)
           },
           (now) => {
-            if (now >= gstMicros) network.clearFaults()
+            if (now < gstMicros) return
+            network.heal()
+            network.setLoss(0)
           },
         )
       }),

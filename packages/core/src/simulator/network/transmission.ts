@@ -363,11 +363,6 @@ export class Transmission {
   handOver(message: unknown): unknown {
     return handOver(this.#passing, this.#schema.message as Type<unknown>, message)
   }
-
-  /** @deprecated Use `packetOf`. */
-  parcelOf(message: unknown): Packet {
-    return this.packetOf(message)
-  }
 }
 
 /**

@@ -1,5 +1,6 @@
-import { mainnet, maxSupplyAt, satoshisPerCoin, subsidyAt } from '@quorate/core/bitcoin-rules'
-import { eyalSirerRevenue } from '@quorate/core/experiments/reproduction/nakamoto'
+import { mainnet, satoshisPerCoin, subsidyAt } from '@quorate/core/bitcoin-rules'
+import { maxSupplyAt } from '@quorate/core/bitcoin-rules/testing/max-supply'
+import { eyalSirerRevenue } from '@quorate/core/reproduction/nakamoto/selfish-mining'
 import { expect, test } from 'vitest'
 import { reportOf } from '../../worker/whole-run.ts'
 import { momentsOf } from '../testing/moment.ts'
