@@ -209,7 +209,6 @@ describe('quorate linearizable', () => {
       gzipSync(text),
       Buffer.from(`\ufeff${text}`, 'utf16le'),
       Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
-      Buffer.from(text, 'utf16le'),
     ]
     const paths = contents.map((content) => file(content))
     expect((await quorate('linearizable', ...paths)).exitCode).toBe(0)
@@ -217,16 +216,24 @@ describe('quorate linearizable', () => {
     expect(refusal(await quorate('linearizable', torn))).toContain(`cannot read '${torn}': `)
   })
 
-  test('distinguishes strings in any code page', async () => {
+  test('refuses a code page, and UTF-16 without a byte order mark', async () => {
     const written = (value: string) =>
       [
         `{"client":1,"f":"write","value":"é","call":1,"return":2}`,
         `{"client":1,"f":"read","value":"${value}","call":3,"return":4}`,
       ].join('\n')
-    const same = file(Buffer.from(written('é'), 'latin1'))
-    expect((await quorate('linearizable', same)).exitCode).toBe(0)
-    const other = file(Buffer.from(written('è'), 'latin1'))
-    expect((await quorate('linearizable', other)).exitCode).toBe(1)
+    expect((await quorate('linearizable', file(written('é')))).exitCode).toBe(0)
+    expect((await quorate('linearizable', file(written('è')))).exitCode).toBe(1)
+    const contents = [
+      Buffer.from(written('é'), 'latin1'),
+      Buffer.from(written('è'), 'latin1'),
+      Buffer.from(written('e').replace('é', 'e'), 'utf16le'),
+    ]
+    for (const path of contents.map((content) => file(content))) {
+      expect(refusal(await quorate('linearizable', path))).toContain(
+        `${path} is not UTF-8 text: save it as UTF-8`,
+      )
+    }
   })
 
   test('optionally treats nil reads as Knossos does, and reports if the verdict depends on them', async () => {

@@ -55,7 +55,6 @@ test.each([
   ],
   ['gzip', gzipSync(stale)],
   ['UTF-16', Buffer.from(`\ufeff${stale}`, 'utf16le')],
-  ['Latin-1', Buffer.from(stale, 'latin1')],
   [
     'UTF-8 with a character across two chunks',
     ' '.repeat(2 ** 18 - 1 - stale.indexOf('é')) + stale,
@@ -70,6 +69,36 @@ test.each([
         examples: [{ cycle: [{ kind: 'realtime' }, { kind: 'rw', key: 'é' }] }],
       },
     ],
+  })
+})
+
+test('one invalid byte, far from the start, is refused and causes no garbage-read', async () => {
+  const transaction = (call: unknown[], result = call) =>
+    `${jsonLines([0, 'invoke', call], [0, 'ok', result])}\n`
+  const appends = Array.from({ length: 3_000 }, (_, key) => transaction(['append', `b${key}`, 1]))
+  const history = (encoding: BufferEncoding) =>
+    Buffer.concat([
+      Buffer.from(transaction(['append', 'a', 'é']) + appends.join('')),
+      Buffer.from(transaction(['append', 'c', 'é']), encoding),
+      Buffer.from(transaction(['r', 'a', null], ['r', 'a', ['é']])),
+    ])
+  expect((await quorate('transactions', file(history('utf8')))).exitCode).toBe(0)
+  const path = file(history('latin1'))
+  expect(await quorate('transactions', path)).toMatchObject({
+    exitCode: 2,
+    stdout: '',
+    stderr: `quorate: ${path} is not UTF-8 text: save it as UTF-8\n`,
+  })
+})
+
+test.each([
+  ['Latin-1', Buffer.from(stale, 'latin1')],
+  ['UTF-16 without a byte order mark', Buffer.from(staleRead('e'), 'utf16le')],
+])('it refuses %s', async (_, content) => {
+  const path = file(content)
+  expect(await quorate('transactions', path)).toMatchObject({
+    exitCode: 2,
+    stderr: `quorate: ${path} is not UTF-8 text: save it as UTF-8\n`,
   })
 })
 

@@ -28,7 +28,6 @@ test.each<[string, string | Uint8Array]>([
   ['UTF-8 with a byte-order mark', `\ufeff${text}`],
   ['UTF-16, little end first', utf16(`\ufeff${text}`, false)],
   ['UTF-16, big end first', utf16(`\ufeff${text}`, true)],
-  ['UTF-16 without a byte-order mark', utf16(text, false)],
   ['lines as Windows ends them', text.replaceAll('\n', '\r\n')],
   ['lines as old Macs ended them', text.replaceAll('\n', '\r')],
   [
@@ -43,10 +42,11 @@ test.each<[string, string | Uint8Array]>([
 })
 
 test.each<[string, string | Uint8Array, RegExp]>([
+  ['latin.yaml', Buffer.from(text, 'latin1'), /latin\.yaml is not UTF-8 text: save it as UTF-8$/],
   [
-    'latin.yaml',
-    Buffer.from(text, 'latin1'),
-    /latin\.yaml: line 1 is not valid text in UTF-8: save the file as UTF-8$/,
+    'no-mark.yaml',
+    utf16('protocol: raft', false),
+    /no-mark\.yaml is not UTF-8 text: save it as UTF-8$/,
   ],
   [
     'node.yaml',
@@ -60,6 +60,7 @@ test.each<[string, string | Uint8Array, RegExp]>([
   ],
   ['mine.ts', 'export class Mine {}', /mine\.ts is a program, not a scenario: /],
   ['mine.mjs', 'export class Mine {}', /mine\.mjs is a program, not a scenario: /],
+  ['run.trace', 'quorate trace 2\n\0', /run\.trace is a recorded run: use quorate replay /],
   ['net.csv', ',a\na,0', /net\.csv is a table, not a scenario: .* --network /],
 ])('%s gets a one-line error with the location and the reason', async (name, content, reason) => {
   await expect(readScenarioFile(written(name, content))).rejects.toThrow(reason)

@@ -21,5 +21,8 @@ test("a password does not depend on the file's encoding or line endings", () => 
 test('a file without a readable password is refused', () => {
   expect(() => read('\nsecret')).toThrow('no password on its first line')
   expect(() => read(Buffer.from('sécret', 'latin1'))).toThrow('not UTF-8')
+  expect(() => read(Buffer.from('secret', 'utf16le'))).toThrow(
+    /password is not UTF-8 text: save it as UTF-8$/,
+  )
   expect(() => read('secret\n'.repeat(10_000))).toThrow('too large')
 })

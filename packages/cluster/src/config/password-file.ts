@@ -1,4 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs'
+import { decodeText, EncodingError } from '../runtime/decode-text.ts'
 
 const maxBytes = 65_536
 
@@ -11,12 +12,10 @@ export function readPasswordFile(path: string, refuse: (problem: string) => Erro
   let text: string | undefined
   try {
     const bytes = beginningOf(path)
-    // Windows PowerShell writes UTF-16 with a byte-order mark.
-    const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8'
-    if (bytes.length <= maxBytes) text = new TextDecoder(encoding, { fatal: true }).decode(bytes)
+    if (bytes.length <= maxBytes) text = decodeText(bytes, path)
   } catch (error) {
-    const { syscall, code } = error as NodeJS.ErrnoException
-    throw refuse(`${path} ${syscall ? `cannot be read (${code})` : 'is not UTF-8 text'}`)
+    if (error instanceof EncodingError) throw refuse(error.message)
+    throw refuse(`${path} cannot be read (${(error as NodeJS.ErrnoException).code})`)
   }
   if (text === undefined) throw refuse(`${path} is too large: a password file may have 64 KiB`)
   const [password] = text.split(/[\r\n]/)

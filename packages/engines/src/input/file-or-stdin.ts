@@ -8,3 +8,8 @@ import { buffer } from 'node:stream/consumers'
 export async function readFileOrStdin(path: string): Promise<Buffer> {
   return path === '-' ? await buffer(process.stdin) : readFileSync(path)
 }
+
+/** How a sentence names a file, or the standard input if the path is `-`. */
+export function inputName(path: string): string {
+  return path === '-' ? 'the standard input' : path
+}

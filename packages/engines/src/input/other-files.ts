@@ -1,6 +1,6 @@
 /** Files that people give as a scenario by mistake, with advice on what to do instead. */
 const others: readonly {
-  readonly is: (path: string, text: string) => boolean
+  readonly is: (path: string) => boolean
   readonly advice: (path: string) => string
 }[] = [
   {
@@ -9,7 +9,7 @@ const others: readonly {
       `${path} is a program, not a scenario: give a protocol of quorate list, or a scenario in YAML or JSON`,
   },
   {
-    is: (_, text) => text.startsWith('quorate trace'),
+    is: (path) => /\.trace$/i.test(path),
     advice: (path) => `${path} is a recorded run: use quorate replay ${path}`,
   },
   {
@@ -24,6 +24,6 @@ const others: readonly {
 ]
 
 /** Advice for a file that is known not to be a scenario; undefined for any other. */
-export function otherFile(path: string, text: string): string | undefined {
-  return others.find(({ is }) => is(path, text))?.advice(path)
+export function otherFile(path: string): string | undefined {
+  return others.find(({ is }) => is(path))?.advice(path)
 }

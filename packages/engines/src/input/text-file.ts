@@ -1,22 +1,18 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
+import { decodeText } from '@quorate/cluster/runtime/decode-text'
 import { similarFile } from '../similar-file.ts'
-import { UsageError } from '../usage-error.ts'
+import { UsageError, withUsageErrors } from '../usage-error.ts'
 
 /** More than any useful file has: a network of 1,000 regions takes 7 MB. */
 const maxFileBytes = 32_000_000
 
 /**
- * The text of a file that a person has typed or saved: in UTF-8, or in UTF-16 as Windows saves it.
+ * The text of a file that a person has typed or saved.
  * @throws UsageError that names the file, if it is unreadable, too large or not text
  */
 export function readText(path: string): string {
   const bytes = readBytes(path)
-  try {
-    return plainText(textOf(bytes))
-  } catch (error) {
-    if (error instanceof RangeError) throw new UsageError(`${path}: ${error.message}`)
-    throw error
-  }
+  return plainText(withUsageErrors(() => decodeText(bytes, path)))
 }
 
 function readBytes(path: string): Uint8Array {
@@ -50,39 +46,12 @@ function readAtMost(path: string, maxBytes: number): Uint8Array {
   }
 }
 
-/**
- * @returns the text, without its byte-order mark
- * @throws RangeError that names the line, if the bytes are not valid text
- */
-function textOf(bytes: Uint8Array): string {
-  const encoding = encodingOf(bytes)
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
-  } catch {
-    const readable = new TextDecoder(encoding).decode(bytes)
-    const line = readable.slice(0, readable.indexOf('\ufffd')).split('\n').length
-    throw new RangeError(
-      `line ${line} is not valid text in ${encoding.toUpperCase()}: save the file as UTF-8`,
-    )
-  }
-}
-
 /** Unifies line ends and accents, and drops the Markdown fence (```) of a text that was copied with it. */
 function plainText(text: string): string {
   return text
     .replace(/\r\n?/g, '\n')
     .replace(/^```\w*[ \t]*$/gm, '')
     .normalize('NFC')
-}
-
-/** The encoding by the byte-order mark. Without a mark, zero bytes show UTF-16: text in UTF-8 has none. */
-function encodingOf([first, second, third, fourth]: Uint8Array): string {
-  const isLittle =
-    (first === 0xff && second === 0xfe) || (first && second === 0 && third && fourth === 0)
-  if (isLittle) return 'utf-16le'
-  const isBig =
-    (first === 0xfe && second === 0xff) || (first === 0 && second && third === 0 && fourth)
-  return isBig ? 'utf-16be' : 'utf-8'
 }
 
 /** Whether the path is a regular file. Input from a pipe cannot be read twice. */

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import {
   planOf,
@@ -187,8 +188,8 @@ function within<T>(location: string, text: string, read: () => T): T {
 
 /** Reads a file that should be a scenario, or other data that a person has typed. */
 function readTyped(path: string): string {
-  const text = readText(path)
-  const other = otherFile(path, text)
+  // The advice comes before the reading, because a trace is not text.
+  const other = existsSync(path) ? otherFile(path) : undefined
   if (other !== undefined) throw new UsageError(other)
-  return text
+  return readText(path)
 }
