@@ -1,5 +1,6 @@
-import { text } from 'node:stream/consumers'
-import { oneLine, UsageError } from '@quorate/engines/usage-error'
+import { buffer } from 'node:stream/consumers'
+import { decodeText } from '@quorate/cluster/runtime/decode-text'
+import { oneLine, UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import { clientFlags } from './flags.ts'
 import { nodeSummary } from './node-summary.ts'
 import { resultText } from './result-text.ts'
@@ -47,7 +48,7 @@ export async function runBitcoinCli(settings: Settings, given: readonly string[]
     settings.flag('stdinrpcpass', false),
     settings.flag('stdin', false),
   ]
-  const lines = readsPassword || readsWords ? linesOf(await text(process.stdin)) : []
+  const lines = readsPassword || readsWords ? await inputLines() : []
   const client = new RpcClient(
     settings,
     readsPassword ? lines.shift() : settings.text('rpcpassword'),
@@ -79,7 +80,9 @@ export async function runBitcoinCli(settings: Settings, given: readonly string[]
   }
 }
 
-function linesOf(input: string): string[] {
+async function inputLines(): Promise<string[]> {
+  const bytes = await buffer(process.stdin)
+  const input = withUsageErrors(() => decodeText(bytes, 'the standard input'))
   return input === '' ? [] : input.replace(/\r?\n$/, '').split(/\r?\n/)
 }
 

@@ -36,6 +36,17 @@ test('bitcoin-cli drives the node, with the output and exit codes of Bitcoin Cor
   expect(await cli('-rpcuser=alice', '-rpcpassword=wrong', 'getbalance')).toMatchObject({
     exitCode: 1,
   })
+  const withPassword = (input: Buffer) => {
+    const client = start(['bitcoin-cli', flag, '-rpcuser=alice', '-stdinrpcpass', 'getbalance'])
+    client.process.stdin?.end(input)
+    return client.result
+  }
+  expect((await withPassword(Buffer.from('\ufeffsecret\r\n', 'utf16le'))).stdout).toBe(
+    '50.00000000\n',
+  )
+  expect(refusal(await withPassword(Buffer.from('sécret', 'latin1')))).toContain(
+    'the standard input is not UTF-8 text',
+  )
   expect((await cli('getblockfilter', blocks[0])).stderr).toContain('Index is not enabled')
   expect((await cli('-getinfo')).stdout).toMatch(
     /Blocks: 101\n.*Wallet: 7\n.*Balance: 50.00000000\n/s,

@@ -1,3 +1,4 @@
+import { decodeText } from '@quorate/cluster/runtime/decode-text'
 import { causalOrderOf } from '@quorate/core/causality'
 import {
   pluralize,
@@ -14,7 +15,7 @@ import { unreadableFile } from '@quorate/engines/input/text-file'
 import { columnsOf } from '@quorate/engines/output/text-layout'
 import { explainUnshrunk } from '@quorate/engines/run/explained-run'
 import { toVerdict } from '@quorate/engines/run/run-to-end'
-import { UsageError } from '@quorate/engines/usage-error'
+import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { showCounterexample } from '../counterexample/replay-counterexample.ts'
 import {
@@ -95,7 +96,7 @@ Examples:
     )
     .action(async (path: string, flags: ReplayFlags) => {
       const source = open(path)
-      const text = textOf(source)
+      const text = textOf(source, path)
       process.exitCode = looksLikeCounterexample(text)
         ? await counterexample(path, text, flags)
         : await replay(path, traceIn(source, path), flags)
@@ -111,10 +112,10 @@ function open(path: string): TraceSource {
 }
 
 /** The text of a file that begins like JSON; empty for others. */
-function textOf(source: TraceSource): string {
+function textOf(source: TraceSource, path: string): string {
   const start = Buffer.from(source.read(0, Math.min(64, source.length)))
   if (!/^\s*\{/.test(start.toString('latin1'))) return ''
-  return Buffer.from(source.read(0, source.length)).toString()
+  return withUsageErrors(() => decodeText(source.read(0, source.length), path))
 }
 
 function counterexample(path: string, text: string, flags: ReplayFlags): Promise<number> {

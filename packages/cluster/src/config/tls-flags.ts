@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { NodeTls } from '../network/tls.ts'
+import { decodeText, EncodingError } from '../runtime/decode-text.ts'
 import { type GivenFlags, NodeOptionsError, required } from './flag-values.ts'
 
 export const tlsFlags = {
@@ -53,11 +54,12 @@ function readPem(
 ): string {
   const path = required(given, `${flag} FILE`)
   try {
-    const pem = readFileSync(path, 'utf8')
+    const pem = decodeText(readFileSync(path), path)
     if (what === 'certificate') new X509Certificate(pem)
     else createPrivateKey(pem)
     return pem
   } catch (error) {
+    if (error instanceof EncodingError) throw new NodeOptionsError(`${flag} ${error.message}`)
     const { syscall, code } = error as NodeJS.ErrnoException
     const fault = syscall ? `cannot be read (${code})` : `is not a ${what} in PEM format`
     throw new NodeOptionsError(`${flag} ${path} ${fault}`)
