@@ -117,6 +117,17 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     expect(await user.read('.unplaced')).toBe('× read → "<img src=x>"')
     expect(await user.barriers()).toEqual([])
 
+    const accented = historyFile.replaceAll('<img src=x>', 'é')
+    await user.openFile('wide.jsonl', Buffer.from(`\ufeff${accented}`, 'utf16le').swap16())
+    expect(await user.read('.unplaced')).toBe('× read → "é"')
+    for (const [name, content] of [
+      ['latin.jsonl', Buffer.from(accented, 'latin1')],
+      ['no-mark.jsonl', Buffer.from(historyFile, 'utf16le')],
+    ] as const) {
+      await user.openFile(name, content)
+      expect(await user.read('[role=alert]')).toContain(`${name}: the file is not UTF-8 text`)
+    }
+
     const { bytes, hash } = traceFile({ protocol: 'ben-or', chaos: true, seed: 3 })
     await user.openFile('run.trace', bytes)
     await user.openFile('cut.trace', bytes.subarray(0, -9))

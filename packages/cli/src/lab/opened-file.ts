@@ -1,10 +1,13 @@
 import { readFileSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
+import { decodeText, EncodingError } from '@quorate/cluster/runtime/decode-text'
 import { HistoryError, readHistory } from '@quorate/core/checkers'
 import { guessedFormat } from '@quorate/core/checkers/linearizability'
 import { decodeTraceFile } from '@quorate/core/experiments'
+import { looksLikeTrace } from '@quorate/core/experiments/trace-file/trace-file'
 import { decodeCounterexample } from '@quorate/core/model-checker'
 import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexample/counterexample'
+import { isGzip } from '@quorate/engines/input/file-signatures'
 import { unreadableFile } from '@quorate/engines/input/text-file'
 import { historyText } from '@quorate/engines/linearizable/history-file'
 import { MemoryLimit } from '@quorate/engines/linearizable/memory-limit'
@@ -24,16 +27,18 @@ export type Recorded =
  */
 export async function recordedIn(path: string): Promise<Recorded | undefined> {
   const bytes = bytesOf(path)
-  const text = bytes.toString('utf8')
+  if (isGzip(bytes)) return await history(path)
   try {
-    if (text.startsWith('quorate trace'))
+    if (looksLikeTrace(bytes))
       return { kind: 'trace', protocol: decodeTraceFile(bytes).scenario.protocol }
+    const text = decodeText(bytes, 'it')
     if (looksLikeCounterexample(text))
       return { kind: 'counterexample', protocol: decodeCounterexample(text).protocol }
+    if (/\.ya?ml$/i.test(path) || /^\s*\{[^}]*"protocol"\s*:/.test(text)) return undefined
   } catch (error) {
+    if (error instanceof EncodingError) throw unknownKind(path, error)
     throw new UsageError(`${path}: ${(error as Error).message}`)
   }
-  if (/\.ya?ml$/i.test(path) || /^\s*\{[^}]*"protocol"\s*:/.test(text)) return undefined
   return await history(path)
 }
 
@@ -56,8 +61,12 @@ async function history(path: string): Promise<Recorded> {
     return { kind: 'history' }
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error
-    throw new UsageError(
-      `${basename(path)} is not a trace, counterexample, scenario or history: ${error.message}`,
-    )
+    throw unknownKind(path, error)
   }
+}
+
+function unknownKind(path: string, reason: Error): UsageError {
+  return new UsageError(
+    `${basename(path)} is not a trace, counterexample, scenario or history: ${reason.message}`,
+  )
 }

@@ -1,3 +1,4 @@
+import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js'
 import {
   checkLinearizability,
   HistoryError,
@@ -7,6 +8,7 @@ import {
 import { guessedFormat, guessedObject, repeatedKey } from '@quorate/core/checkers/linearizability'
 import { decodeTraceFile, Experiment, planOf, scenarioFrom } from '@quorate/core/experiments'
 import { scenarioAsRecorded } from '@quorate/core/experiments/trace-file/earlier-traces'
+import { looksLikeTrace } from '@quorate/core/experiments/trace-file/trace-file'
 import { decodeCounterexample, replayCounterexample } from '@quorate/core/model-checker'
 import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexample/counterexample'
 import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
@@ -21,14 +23,26 @@ export type Opened = { readonly settings: readonly Setting[] } | { readonly reco
 /** @throws Error with one line that says what is wrong with the file */
 export async function openedFile(file: Blob): Promise<Opened> {
   const bytes = new Uint8Array(await file.arrayBuffer())
-  // Windows saves text as UTF-16, with a byte-order mark.
-  const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes)
-  if (text.startsWith('quorate trace')) return await trace(bytes)
+  if (looksLikeTrace(bytes)) return await trace(bytes)
+  const text = decodeText(bytes)
   if (looksLikeCounterexample(text)) return await counterexample(text)
   if (/^\s*\{/.test(text) && /"protocol"\s*:/.test(text)) return scenarioInJson(text)
   if (/^protocol\s*:/m.test(text))
     throw new RangeError('the page does not read YAML: open this scenario with quorate lab FILE')
   return history(text)
+}
+
+/** The same rule as `decodeText` in the package `cluster`, which the lab may not import. */
+function decodeText(bytes: Uint8Array): string {
+  const notText = new RangeError('the file is not UTF-8 text: save it as UTF-8')
+  let text: string
+  try {
+    text = new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true }).decode(bytes)
+  } catch {
+    throw notText
+  }
+  if (text.includes('\0')) throw notText
+  return text
 }
 
 function scenarioInJson(text: string): Opened {

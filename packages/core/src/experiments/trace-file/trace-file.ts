@@ -86,6 +86,11 @@ export function encodeTraceFile(scenario: Scenario, trace: Trace, complete: bool
   return writer.finish()
 }
 
+/** Whether the bytes begin like a trace file. A trace is binary, so a caller asks this before it decodes a file as text. */
+export function looksLikeTrace(bytes: Uint8Array): boolean {
+  return Array.from(magic).every((character, at) => bytes[at] === character.charCodeAt(0))
+}
+
 /**
  * Decodes a trace file.
  * @throws ScenarioError with a one-line message, unless the bytes are a complete trace file
