@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { temporaryFolder } from './temporary-folder.ts'
 
-/** Texts by their relative paths. */
-export type Files = { readonly [path: string]: string }
+/** Contents by their relative paths. */
+export type Files = { readonly [path: string]: string | Uint8Array }
 
 /** A temporary folder with these files. */
 export function folderWith(files: Files): string {

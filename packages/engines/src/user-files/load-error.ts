@@ -1,7 +1,9 @@
 // oxlint-disable error-text/no-matching -- other people's wordings only choose the advice and the location that is shown
+
 import { basename } from 'node:path'
 import { isError } from '@quorate/core/base/realms'
 import { thrownText } from '@quorate/core/model'
+import { UsageError } from '../usage-error.ts'
 
 /** What to do about errors whose own message does not say. */
 const advice: readonly (readonly [RegExp, string])[] = [
@@ -46,6 +48,7 @@ export function adviceFor(reason: string): string | undefined {
 
 /** Why a user's file could not be loaded, with the location and the way forward if they are known. */
 export function loadErrorText(error: unknown): string {
+  if (error instanceof UsageError) return error.message
   if (!isError(error)) return thrownText(error)
   // A file with a syntax error never runs, so Node.js names the location ahead of the stack.
   const [, location] = /^(\S+:\d+)\n/.exec(error.stack ?? '') ?? []

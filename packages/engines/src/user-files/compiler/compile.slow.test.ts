@@ -240,6 +240,38 @@ test('a build from the source of a package is outdated once the package is built
   expect(changedInput(inputs.recorded)).toBe(output)
 })
 
+describe('the encoding', () => {
+  const latin1 = (text: string) => Buffer.from(`${text}\n// é`, 'latin1')
+
+  test('of a source file may be UTF-16 with a byte order mark', () => {
+    const wide = () => Buffer.from("\ufeffexport const a: string = 'é'", 'utf16le')
+    for (const content of [wide(), wide().swap16()])
+      expect(built({ 'a.ts': content }).first.code).toContain("'é'")
+  })
+
+  test.for<[string, Files]>([
+    ['a.ts', { 'a.ts': Buffer.from('export {}', 'utf16le') }],
+    ['b.ts', { 'a.ts': 'import "./b"', 'b.ts': latin1('export {}') }],
+    ['tsconfig.json', { 'a.ts': '', 'tsconfig.json': latin1('{}') }],
+    [
+      'base.json',
+      { 'a.ts': '', 'tsconfig.json': '{ "extends": "./base.json" }', 'base.json': latin1('{}') },
+    ],
+    ['globals.d.ts', { 'a.ts': '', ...commonJs, 'globals.d.ts': latin1('') }],
+  ])('of %s is refused if it is another one', ([name, files]) => {
+    expect(() => built(files)).toThrow(`${name} is not UTF-8 text: save it as UTF-8`)
+  })
+
+  test('of JavaScript and of installed packages is left to Node.js', () => {
+    const { first } = built({
+      'a.cts': 'export * from "old"; export * from "./b.cjs"',
+      'b.cjs': latin1('exports.own = 1'),
+      'node_modules/old/index.js': latin1('exports.installed = 1'),
+    })
+    expect(first.exportNames).toEqual(expect.arrayContaining(['own', 'installed']))
+  })
+})
+
 test('ts-node without a tsconfig.json has no native class fields', () => {
   const files = { 'main.ts': 'export class A { size = 1 }' }
   expect(built(files).first.code).not.toContain('this.size')

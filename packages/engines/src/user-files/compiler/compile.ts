@@ -1,6 +1,7 @@
 /** Compiles a user's program with TypeScript, and with the options of the user's project. */
 import { isBuiltin } from 'node:module'
 import { dirname } from 'node:path'
+import { UsageError } from '../../usage-error.ts'
 import type { Build, BuildRequest, CompiledFile } from '../build.ts'
 import { isInstalled, isTypeScript } from '../file-kinds.ts'
 import { compilerPath } from './choose-compiler.ts'
@@ -12,11 +13,13 @@ import { type Formats, formatsOf, moduleKindOf } from './module-formats.ts'
 import { isNodeKind, Projects } from './projects.ts'
 import { type Compilation, type Source, sourcesOf } from './sources.ts'
 
+/** @throws UsageError if one of the user's files is not text */
 export function compile(request: BuildRequest, inputs: Inputs): Build {
   const tsconfig = request.tsconfig ?? inputs.findUp(dirname(request.entry), 'tsconfig.json')
   const { ts, saveCodeCache } = loadCompiler(compilerPath(tsconfig, inputs))
   const compilation = { ts, inputs, request, projects: new Projects(ts, inputs, request) }
   const sources = sourcesOf(compilation)
+  refuseUndecodable(inputs)
   const formats = formatsOf(compilation, sources)
   const emit = emitterOf(compilation, sources, formats)
   const compiled = [...sources.values()].filter((one) => one.isCompiled)
@@ -40,9 +43,15 @@ export function compile(request: BuildRequest, inputs: Inputs): Build {
     const exportNames = exportNamesOf(compilation, sources, codes, path)
     return [path, { ...file, exportNames, defaultIsExports: imported.has(path) }]
   })
+  // The emitter reads further files, such as declarations.
+  refuseUndecodable(inputs)
   saveCodeCache()
   const { preloads } = (sources.get(request.entry) as Source).project
   return { files: Object.fromEntries(files), warnings: compilation.projects.warnings, preloads }
+}
+
+function refuseUndecodable({ encodingErrors: [first] }: Inputs): void {
+  if (first) throw new UsageError(first.message)
 }
 
 function importsOnlyPackages({ specifiers, targets }: Source): boolean {

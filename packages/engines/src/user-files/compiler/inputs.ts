@@ -1,14 +1,14 @@
 /** The compiler asks all its questions about the file system here, so that a later run can tell whether a build is current. */
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
+import { decodeText, EncodingError } from '@quorate/cluster/runtime/decode-text'
+import { isInstalled } from '../file-kinds.ts'
 
 const questions = {
   readFile(path: string): string {
     const bytes = readFileSync(path)
-    // Windows PowerShell writes UTF-16, which `tsc` reads too.
-    const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe
-    return bytes.toString(isUtf16 ? 'utf16le' : 'utf8').replace(/^\ufeff/, '')
+    return isReadByNode(path) ? new TextDecoder().decode(bytes) : decodeText(bytes, path)
   },
   fileExists: (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile(),
   directoryExists: (path: string) => statSync(path, { throwIfNoEntry: false })?.isDirectory(),
@@ -22,15 +22,26 @@ const questions = {
       .sort(),
 }
 
+/** Node.js accepts invalid UTF-8 in these files. A program that it runs must also compile, whatever its packages contain. */
+function isReadByNode(path: string): boolean {
+  return isInstalled(path) || /\.[cm]?js$/i.test(path) || basename(path) === 'package.json'
+}
+
 type Question = keyof typeof questions
 type Answer<Name extends Question> = ReturnType<(typeof questions)[Name]> | undefined
 
 export type Input = readonly [question: Question, path: string, digest: string]
 
-function answerTo<Name extends Question>(question: Name, path: string): Answer<Name> {
+/** @param onNotText hears of a file that exists but is not text, for which there is no answer either */
+function answerTo<Name extends Question>(
+  question: Name,
+  path: string,
+  onNotText?: (error: EncodingError) => void,
+): Answer<Name> {
   try {
     return questions[question](path) as Answer<Name>
-  } catch {
+  } catch (error) {
+    if (error instanceof EncodingError) onNotText?.(error)
     return undefined
   }
 }
@@ -50,6 +61,8 @@ export function changedInput(inputs: readonly Input[]): string | undefined {
 /** Gives one answer to each question, and records it. TypeScript can use it as its host for resolving modules. */
 export class Inputs {
   readonly recorded: Input[] = []
+  /** The files that are not text. They are collected, because TypeScript ignores errors in reading a `tsconfig.json`. */
+  readonly encodingErrors: EncodingError[] = []
   readonly #answers = new Map<string, unknown>()
 
   readonly readFile = (path: string) => this.#ask('readFile', path)
@@ -79,7 +92,7 @@ export class Inputs {
   #ask<Name extends Question>(question: Name, path: string): Answer<Name> {
     const key = `${question} ${path}`
     if (!this.#answers.has(key)) {
-      const answer = answerTo(question, path)
+      const answer = answerTo(question, path, (error) => this.encodingErrors.push(error))
       this.#answers.set(key, answer)
       this.recorded.push([question, path, digestOf(answer)])
     }
