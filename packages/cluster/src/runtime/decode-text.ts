@@ -1,6 +1,7 @@
 /**
  * Turns the bytes of a user's file into text. The file is UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell
- * writes it. Any other file is refused, because a guess could change a value or a password.
+ * writes it. Any other file is refused, because a guess could change a value or a password. The lab calls `decodeText`
+ * too, so this file must import nothing from Node.js.
  */
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 

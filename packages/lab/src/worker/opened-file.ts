@@ -1,4 +1,4 @@
-import { getBOMEncoding } from '@exodus/bytes/encoding-browser.js'
+import { decodeText } from '@quorate/cluster/runtime/decode-text'
 import {
   checkLinearizability,
   HistoryError,
@@ -24,25 +24,12 @@ export type Opened = { readonly settings: readonly Setting[] } | { readonly reco
 export async function openedFile(file: Blob): Promise<Opened> {
   const bytes = new Uint8Array(await file.arrayBuffer())
   if (looksLikeTrace(bytes)) return await trace(bytes)
-  const text = decodeText(bytes)
+  const text = decodeText(bytes, 'the file')
   if (looksLikeCounterexample(text)) return await counterexample(text)
   if (/^\s*\{/.test(text) && /"protocol"\s*:/.test(text)) return scenarioInJson(text)
   if (/^protocol\s*:/m.test(text))
     throw new RangeError('the page does not read YAML: open this scenario with quorate lab FILE')
   return history(text)
-}
-
-/** The same rule as `decodeText` in the package `cluster`, which the lab may not import. */
-function decodeText(bytes: Uint8Array): string {
-  const notText = new RangeError('the file is not UTF-8 text: save it as UTF-8')
-  let text: string
-  try {
-    text = new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    throw notText
-  }
-  if (text.includes('\0')) throw notText
-  return text
 }
 
 function scenarioInJson(text: string): Opened {
