@@ -74,7 +74,7 @@ test.each(catalogue)('a spread of $name is a valid declaration', (protocol) => {
   expect(declarationWarnings(define({ ...protocol, name: 'p' }))).toEqual([])
 })
 
-test('deprecated names, null, undefined and infinite bounds are accepted', () => {
+test('null, undefined and infinite bounds are accepted', () => {
   const world = inWorld({ disk: undefined, bounds: { crashes: Infinity, depth: Infinity } })
-  expect(declarationWarnings(define({ beyond: [], leader: null, ...world }))).toEqual([])
+  expect(declarationWarnings(define({ leader: null, ...world }))).toEqual([])
 })

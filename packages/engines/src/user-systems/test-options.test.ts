@@ -38,8 +38,8 @@ test.for<Partial<TestOptions>>([
   { latency: 2e6 },
   { availability: 2 },
   { maxTxnLength: 10_001 },
-])('a program may still give %j, which the flag refuses', (option) => {
-  expect(validTestOptions({ bin, ...option })).toMatchObject(option)
+])('a program may not give %j, which the flag refuses too', (option) => {
+  expect(() => validTestOptions({ bin, ...option })).toThrow(`${Object.keys(option)} must be at`)
 })
 
 test('only the models of the network and the disk replace the settings of a stored plan', () => {
@@ -64,7 +64,7 @@ describe('a stored plan', () => {
     return readPlan(path)
   }
 
-  test.for([{}, { keyCount: 0, maxTxnLength: 0, maxWritesPerKey: 0 }, { nemeses: ['flood'] }])(
+  test.for([{}, { keyCount: 0, maxTxnLength: 0, maxWritesPerKey: 0 }, { nemeses: ['flood'] }, { rate: 2e6, latencyMs: 2e6, availability: 2 }])(
     'is read as it was written, with %j',
     async (settings) => {
       expect(await readWith(settings)).toMatchObject({ ...plan, settings })
