@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { StoredLog } from '@quorate/core/model'
 import { describe, expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
-import { StoppedNode } from '../recovery/stopped-node.ts'
+import { SalvagedNode } from '../recovery/salvaged-node.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 
 const kinds = ['member', 'log', 'log-', 'checkpoint-', 'snapshot-']
@@ -155,7 +155,7 @@ test("a flipped bit in the head's version byte is not mistaken for a later forma
   await nodes.stop(0)
   const path = fileOf(nodes.directory(0), 'log')
   writeFileSync(path, readFileSync(path).with(7, 6))
-  expect((await StoppedNode.open(nodes.directory(0))).damage).toBeUndefined()
+  expect((await SalvagedNode.open(nodes.directory(0))).damage).toBeUndefined()
   await nodes.startAll()
   await nodes.agree()
   expect(nodes.valueAt(0, 'k2')).toBe('2')

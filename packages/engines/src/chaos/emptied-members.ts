@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NodeStartError } from '@quorate/cluster'
 import type { NotAMemberError } from '@quorate/cluster/members/member-identity'
-import { StoppedNode } from '@quorate/cluster/recovery/stopped-node'
+import { SalvagedNode } from '@quorate/cluster/recovery/salvaged-node'
 import type { NodeId } from '@quorate/core/model'
 import type { ChaosCluster } from './chaos-cluster.ts'
 import type { Round } from './round.ts'
@@ -71,7 +71,7 @@ export async function restartWithoutSurvivor(
 ): Promise<void> {
   const { processes } = cluster
   const termOf = async (node: NodeId) =>
-    (await StoppedNode.open(processes.directoryOf(node))).log.lastTerm
+    (await SalvagedNode.open(processes.directoryOf(node))).log.lastTerm
   for (let restart = 0; restart < maxRestarts && emptied.length > 0; restart++) {
     await Promise.all(emptied.map((node) => cluster.startWith(node, ['--client-port', '0'])))
     await sleep(electionMs)

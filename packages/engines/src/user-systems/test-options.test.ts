@@ -64,12 +64,14 @@ describe('a stored plan', () => {
     return readPlan(path)
   }
 
-  test.for([{}, { keyCount: 0, maxTxnLength: 0, maxWritesPerKey: 0 }, { nemeses: ['flood'] }, { rate: 2e6, latencyMs: 2e6, availability: 2 }])(
-    'is read as it was written, with %j',
-    async (settings) => {
-      expect(await readWith(settings)).toMatchObject({ ...plan, settings })
-    },
-  )
+  test.for([
+    {},
+    { keyCount: 0, maxTxnLength: 0, maxWritesPerKey: 0 },
+    { nemeses: ['flood'] },
+    { rate: 2e6, latencyMs: 2e6, availability: 2 },
+  ])('is read as it was written, with %j', async (settings) => {
+    expect(await readWith(settings)).toMatchObject({ ...plan, settings })
+  })
 
   test('gets the default of a setting that it lacks', async () => {
     expect((await readWith({ topology: undefined })).settings.topology).toBe('grid')

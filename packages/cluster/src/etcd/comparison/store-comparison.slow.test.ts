@@ -2,7 +2,7 @@ import { cpSync, readdirSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Raft } from '@quorate/core/protocols/raft/raft'
 import { describe, expect, test } from 'vitest'
-import { StoppedNode } from '../../recovery/stopped-node.ts'
+import { SalvagedNode } from '../../recovery/salvaged-node.ts'
 import { released } from '../../storage/testing/released-directory.ts'
 import { clientOf } from '../../testing/library-clients.ts'
 import { withRetries } from '../../testing/local-nodes.ts'
@@ -41,7 +41,7 @@ describe.each(protocols)('on %s', (protocol) => {
     expect((await http('GET', `${url(0)}/readyz/data_corruption`)).status).toBe(503)
     await nodes.stopAll()
     await expect(start(2)).rejects.toThrow('was found to differ')
-    await expect(StoppedNode.open(nodes.directory(2))).rejects.toThrow('was found to differ')
+    await expect(SalvagedNode.open(nodes.directory(2))).rejects.toThrow('was found to differ')
   })
 
   test('a majority serves without its third member, and stores of format 1 agree', async () => {

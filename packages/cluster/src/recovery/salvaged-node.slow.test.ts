@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { Disk } from '../storage/disk.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
-import { StoppedNode } from './stopped-node.ts'
+import { defaultMaxSessions, SalvagedNode } from './salvaged-node.ts'
 
 /** Keeps the snapshot with this number from being completed, until `release` is called. */
 function delaySnapshot(number: number) {
@@ -32,9 +32,9 @@ function lastFile(directory: string, prefix: string): string {
 }
 
 async function recovered(directory: string) {
-  const node = await StoppedNode.open(directory)
+  const node = await SalvagedNode.open(directory)
   const store = new EtcdStore()
-  node.replayInto(store)
+  node.ownLog.replayInto(store, node.maxSessions ?? defaultMaxSessions(node.protocol))
   return { damage: node.damage, revision: store.revision, lastIndex: node.lastIndex }
 }
 
