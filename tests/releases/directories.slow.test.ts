@@ -18,12 +18,12 @@ import { ClusterNode } from '@quorate/cluster/node/cluster-node'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { bundled, quorate, start } from '../../packages/cli/src/testing/command.ts'
+import { bundled, quorate, quorateJson, start } from '../../packages/cli/src/testing/command.ts'
 import { EtcdMembers } from '../../packages/cli/src/testing/etcd-members.ts'
 import { openReplica } from './testing/open-replica.ts'
 import { copyOf, released } from './testing/released-files.ts'
 
-/** What each directory held when it was written. All releases were given the same requests. */
+/** What each directory held when it was written. All releases were given the same requests, unless a test says otherwise. */
 const expected = JSON.parse(readFileSync(new URL('testing/expected.json', import.meta.url), 'utf8'))
 const root = { user: 'root', password: 'throwaway-root' }
 const timeoutMs = 90_000
@@ -97,9 +97,11 @@ async function expectResponses(file: string, flags: string, lines: string[]): Pr
 }
 
 test.for(released('{raft,multi-paxos}-{log,checkpoint}'))('%s has its keys', async (file) => {
+  // From 0.8.0 on, k8 was written only once.
+  const k8 = /^0\.[1-7]\./.test(file) ? 'changed' : 'value-8-é%20日本'
   await expectResponses(file, file.includes('raft') ? quickRaft : quickMultiPaxos, [
     'get k0 = ok value-0-é%20日本',
-    'get k8 = ok changed',
+    `get k8 = ok ${k8}`,
     'get k59 = ok value-59-é%20日本',
     'get k7 = none',
     'get empty = ok',
@@ -311,4 +313,22 @@ test.for(released('bitcoind'))('%s opens with bitcoind’s flags', async (file) 
     labels: JSON.parse(await cli('listlabels')),
   }).toEqual({ ...expected.bitcoind, tip: expected.bitcoind.tip[dirname(file)] })
   expect(await cli('sendtoaddress', await cli('getnewaddress'), '60')).toMatch(/^[\da-f]{64}$/)
+})
+
+test.for(released('network'))('%s has its nodes and blocks, and its keys sign', async (file) => {
+  const directory = copyOf(file)
+  const data = ['--data', directory]
+  onTestFinished(async () => void (await quorate('down', ...data)))
+  // The nodes take the ports that the folder records, or others if those are in use.
+  const started = await quorate('up', '--detach', ...data)
+  expect(started.exitCode, started.stderr).toBe(0)
+  expect(await quorateJson('status', ...data)).toMatchObject({ nodes: expected.network.nodes })
+  const { ports } = JSON.parse(readFileSync(join(directory, 'initial-nodes.json'), 'utf8'))
+  for (const port of ports)
+    for (const [index, id] of expected.network.blocks.entries()) {
+      const response = await fetch(`http://${at(port)}/rest/blockhashbyheight/${index + 1}.hex`)
+      expect((await response.text()).trim()).toBe(id)
+    }
+  const payment = await quorate('submit', 'bob pays carol 7', ...data)
+  expect(payment.exitCode, payment.stderr).toBe(0)
 })

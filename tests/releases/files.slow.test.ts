@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { expect, test } from 'vitest'
 import {
   quorate,
@@ -31,6 +31,12 @@ function expectKeys(current: { schema: string }, pattern: string): void {
 test.for(released('*.trace'))('the events of %s can be listed', async (file) => {
   const { stdout, stderr } = await quorate('replay', copyOf(file), '--events', '0-20')
   expect(stdout.split('\n').length, stderr).toBeGreaterThan(20)
+})
+
+test.for(released('chaos.trace'))('%s has its requests and its faults', async (file) => {
+  const { stdout, stderr } = await quorate('replay', copyOf(file), '--events', '0-20')
+  expect(stdout, stderr).toMatch(/^ 6 +0\.009737 s +node 3 +propose request of client 0$/m)
+  expect(stdout).toMatch(/^18 +0\.057329 s +fault\n19 +0\.057329 s +node 0 +crash$/m)
 })
 
 test.for(released('{two-votes,lasso}.json'))('%s still shows its violation', async (file) => {
@@ -69,7 +75,7 @@ test.for(released('plan.json'))('%s still loses its message', async (file) => {
   expect(JSON.parse(stdout)).toMatchObject({ details: { lost: 1 } })
 })
 
-test.for(released('programs/{asert,broadcast,lease-lock,register}.ts'))(
+test.for(released('programs/{asert,broadcast,coin,lease-lock,my-chain,my-protocol,register}.ts'))(
   '%s still runs without a violation',
   async (file) => {
     const { exitCode, stdout, stderr } = await quorate('run', copyOf(file))
@@ -77,14 +83,17 @@ test.for(released('programs/{asert,broadcast,lease-lock,register}.ts'))(
   },
 )
 
-test.for(released('programs/plan.json'))('%s still shows its stale read', async (file) => {
-  const words = ['test', 'register.system.ts', '--plan', 'plan.json', '--no-shrink', '--json']
-  const { exitCode, stdout, stderr } = await quorateIn(copyOf(dirname(file)), ...words)
-  expect(exitCode, stderr).toBe(1)
-  expect(JSON.parse(stdout).properties).toContainEqual(
-    expect.objectContaining({ name: expect.stringMatching(/lineariz/), verdict: 'violated' }),
-  )
-})
+test.for(released('programs/{plan,shutdown-plan}.json'))(
+  '%s still shows its stale read',
+  async (file) => {
+    const words = ['test', 'register.system.ts', '--plan', basename(file), '--no-shrink', '--json']
+    const { exitCode, stdout, stderr } = await quorateIn(copyOf(dirname(file)), ...words)
+    expect(exitCode, stderr).toBe(1)
+    expect(JSON.parse(stdout).properties).toContainEqual(
+      expect.objectContaining({ name: expect.stringMatching(/lineariz/), verdict: 'violated' }),
+    )
+  },
+)
 
 test.for(released('programs/billing/plan.json'))('%s still shows two holders', async (file) => {
   const words = ['test', 'billing.system.ts', '--plan', 'plan.json', '--no-shrink']
