@@ -56,9 +56,7 @@ function statusOf(host: ProcessHost, members: Membership, request: Uint8Array): 
   const { head, finalised, undoneFinalBlocks } = host.outputs
   const { heights, stateHeights } = chainStatusRequest.decode(request)
   const hashes = stateHashes(host, stateHeights.slice(0, maxRequestedHeights))
-  const blocks = heights
-    .slice(0, maxRequestedHeights)
-    .flatMap((height) => host.outputs.blockAt(height) ?? [])
+  const blocks = blocksAt(host, heights.slice(0, maxRequestedHeights))
   const header = {
     clusterId: members.clusterId,
     memberId: members.idOf(host.self),
@@ -72,4 +70,13 @@ function statusOf(host: ProcessHost, members: Membership, request: Uint8Array): 
       chain: { head, finalised, counts: { undoneFinalBlocks }, blocks, ...hashes },
     }),
   ])
+}
+
+function blocksAt({ protocol, node, outputs }: ProcessHost, heights: readonly number[]) {
+  // The outputs lack the blocks that the node has loaded from its disk.
+  const chain = heights.length > 0 ? protocol.chainOf?.(node) : undefined
+  return heights.flatMap((height) => {
+    const id = chain?.[height]
+    return id === undefined ? (outputs.blockAt(height) ?? []) : { id, height }
+  })
 }
