@@ -1,5 +1,4 @@
 import { extname, join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { type Client, Supervisor } from '@quorate/cluster'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import type { NodeId, Protocol } from '@quorate/core/model'
@@ -119,13 +118,11 @@ export class ChaosCluster {
 
   /** A node that considers itself the leader. */
   async leader(): Promise<NodeId | undefined> {
-    const statuses = await Promise.all(
-      this.nodes.map((node) =>
-        Promise.race([this.processes.sendLine(node, 'status').catch(() => ''), sleep(1_000, '')]),
-      ),
-    )
-    const role = `role=${this.#options.protocol.leader}`
-    return this.nodes.find((node) => statuses[node]?.split(' ').includes(role))
+    const client = this.processes.connect({ attemptTimeoutMs: 1_000 })
+    const statuses = await client.status()
+    await client.close()
+    const leader = statuses.findIndex((status) => status.error === undefined && status.isLeader)
+    return leader === -1 ? undefined : leader
   }
 
   /** For the time between faults, when every node must run: which node does not, and why. */
