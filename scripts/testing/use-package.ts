@@ -25,11 +25,11 @@ const world = raft?.worlds?.[0]
 if (raft && world) console.log(traceHash, explore(worldOptions(raft, world)).verdict)
 
 const cluster = await Supervisor.start({ protocol: 'raft', nodes: 3 })
-const client = cluster.client()
+const client = cluster.connect()
 await client.put('greeting', 'hello')
 await cluster.kill(0)
 console.log(await client.get('greeting'))
-client.close()
+await client.close()
 await cluster.stop()
 
 const regtest = await startRegtest()

@@ -1,8 +1,6 @@
 import { createHash, createPrivateKey } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { createConnection } from 'node:net'
 import { dirname, join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { startRegtest } from '@quorate/bitcoin'
 import {
   type Client,
@@ -72,8 +70,8 @@ async function startCluster(options: SupervisorOptions): Promise<Supervisor> {
   return cluster
 }
 
-/** Starts three nodes, and expects each `REQUEST = RESPONSE` of the line protocol from one of them. */
-async function expectResponses(file: string, flags: string, lines: string[]): Promise<void> {
+/** Starts three nodes on a copy of their directories, and returns their endpoints. */
+async function startThreeNodes(file: string, flags: string): Promise<string[]> {
   const folder = copyOf(file)
   const ports = await freePorts(6)
   const nodes = `--nodes ${ports.slice(3).map(at).join()}`
@@ -82,37 +80,30 @@ async function expectResponses(file: string, flags: string, lines: string[]): Pr
       join(folder, `${id}`),
       `${flags} ${nodes} --id ${id} --client-port ${ports[id]}`,
     )
-  const ask = async (port: number, request: string | undefined) => {
-    const socket = createConnection(port, '127.0.0.1')
-    socket.write(`${request}\n`)
-    const { value } = await createInterface(socket)[Symbol.asyncIterator]().next()
-    socket.destroy()
-    return value?.trim()
-  }
-  for (const [request, response] of lines.map((line) => line.split(' = ')))
-    await eventually(async () => {
-      const responses = await Promise.all(ports.slice(0, 3).map((port) => ask(port, request)))
-      expect(responses).toContain(response)
-    })
+  return ports.slice(0, 3).map(at)
 }
 
 test.for(released('{raft,multi-paxos}-{log,checkpoint}'))('%s has its keys', async (file) => {
+  const flags = file.includes('raft') ? quickRaft : quickMultiPaxos
+  const client = clientOf({ endpoints: await startThreeNodes(file, flags) })
+  expect(await client.get('k0')).toBe('value-0-é 日本')
   // From 0.8.0 on, k8 was written only once.
-  const k8 = /^0\.[1-7]\./.test(file) ? 'changed' : 'value-8-é%20日本'
-  await expectResponses(file, file.includes('raft') ? quickRaft : quickMultiPaxos, [
-    'get k0 = ok value-0-é%20日本',
-    `get k8 = ok ${k8}`,
-    'get k59 = ok value-59-é%20日本',
-    'get k7 = none',
-    'get empty = ok',
-  ])
+  expect(await client.get('k8')).toBe(/^0\.[1-7]\./.test(file) ? 'changed' : 'value-8-é 日本')
+  expect(await client.get('k59')).toBe('value-59-é 日本')
+  expect(await client.get('k7')).toBeUndefined()
+  expect(await client.get('empty')).toBe('')
 })
 
 test.for(released('nakamoto-chain'))('%s has its blocks', async (file) => {
-  const blocks = readFileSync(copyOf(`${file}.expected`), 'utf8')
-    .trim()
-    .split('\n')
-  await expectResponses(file, '--protocol nakamoto --hashes-per-second 2000', blocks)
+  // Each line has the id of one block, from the genesis block on.
+  const ids = readFileSync(copyOf(`${file}.expected`), 'utf8').match(/\b[\da-f]{64}\b/g) ?? []
+  expect(ids).toHaveLength(7)
+  const endpoints = await startThreeNodes(file, '--protocol nakamoto --hashes-per-second 2000')
+  const client = clientOf({ endpoints })
+  const idsAt = async (endpoint: string) => [
+    ...(await client.blockIdsAt(endpoint, [...ids.keys()])).values(),
+  ]
+  await eventually(async () => expect(await Promise.all(endpoints.map(idsAt))).toContainEqual(ids))
 })
 
 /** The keys, history, leases, users and roles that one node has. */

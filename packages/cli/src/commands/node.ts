@@ -18,9 +18,9 @@ export function addNode(program: Command): void {
       'after',
       `
 The node prints 'ready' once it has started, and logs to stderr. Its client port
-speaks etcd's API, HTTP and a line protocol. On SIGTERM it transfers leadership
-and stops. To listen on an address that other machines can reach, the node needs
-either TLS and authentication, or --insecure.
+speaks etcd's API and HTTP. On SIGTERM it transfers leadership and stops. To
+listen on an address that other machines can reach, the node needs either TLS
+and authentication, or --insecure.
 
 The nodes of a new cluster need the same --nodes, in the same order. After that,
 the directory says which member a node is, --id selects its own address, and the

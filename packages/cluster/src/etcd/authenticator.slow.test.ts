@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtcdStore } from '@quorate/core/machines/etcd'
@@ -6,7 +5,6 @@ import { expect, onTestFinished, test } from 'vitest'
 import { connect } from '../client/connect.ts'
 import { parseClientFlags } from '../config/client-flags.ts'
 import { peerAddressOf } from '../members/peer-addresses.ts'
-import { rawClient } from '../testing/single-node.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { grpcHealthPrefix } from './methods/health.ts'
 import { eventually } from './testing/eventually.ts'
@@ -27,14 +25,11 @@ const startGuarded = (nodes = 1) =>
   startService({ nodes, flags: ['--root-password-file', fileWith('\ufeffpass: wörd\r\n')] })
 
 test('with a root password, no transport and no method serves an anonymous client, from the first request on', async () => {
-  const { url, port, grpc, service } = await startGuarded()
-  const lines = rawClient(port)
-  lines.socket.end('put a b\n')
+  const { url, grpc, service } = await startGuarded()
   expect((await http('PUT', `${url}/kv/a`, 'b')).status).toBe(401)
   expect(
     (await http('GET', `${url}/kv/a?watch`, '', { authorization: basic('root:wrong') })).status,
   ).toBe(401)
-  await eventually(() => expect(lines.answers()).toMatch(/^error authentication is enabled/))
   const library = connect({ endpoints: [url] })
   onTestFinished(() => library.close())
   await expect(library.put('a', 'b')).rejects.toThrow(/user/)
@@ -149,19 +144,18 @@ test('a user has the same permissions on every node, until they are revoked', as
 })
 
 test('enabling authentication closes what is already open, even right after a restart', async () => {
-  const { url, port, start, stop } = await startService()
-  const lines = rawClient(port)
-  lines.socket.write('put a b\n')
-  await eventually(() => expect(lines.answers()).toBe('ok\n'))
+  const { url, start, stop } = await startService()
+  const library = connect({ endpoints: [url] })
+  onTestFinished(() => library.close())
+  await library.put('a', 'b')
   const events = await follow(`${url}/kv/a?watch`)
   await post(url, 'auth/user/add', { name: 'root', password: 'pass: wörd' })
   await post(url, 'auth/user/grant', { user: 'root', role: 'root' })
   await post(url, 'auth/enable')
   await http('PUT', `${url}/kv/a`, 'hidden', { authorization: root })
-  lines.socket.write('get a\n')
-  await once(lines.socket, 'close')
+  await expect(library.get('a')).rejects.toThrow(/user/)
   await eventually(() => expect(events()).toContain('event: error'))
-  expect(lines.answers() + events()).not.toContain('hidden')
+  expect(events()).not.toContain('hidden')
   await stop(0)
   await start(0)
   expect((await http('GET', `${url}/kv/a?stale`)).status).toBe(401)

@@ -157,7 +157,7 @@ export class EtcdService {
     this.#repeat(tickMs, async () => {
       await this.#compactor?.compactIfDue()
       await clearCompacted(this.store)
-      // Writes through the line protocol bypass the per-request quota check.
+      // Without this, the alarm would be raised or disarmed only by the next write.
       if (this.isLeader && backend.quota.needsEnforcing(0)) await backend.quota.enforce(0)
     })
     this.#repeat(largeAnswerMs, () => {

@@ -10,6 +10,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { connect } from '../client/connect.ts'
 import { parseClientFlags } from '../config/client-flags.ts'
 import { ConnectionLimit } from '../server/connection-limit.ts'
+import { linkTo } from '../testing/library-clients.ts'
 import { rawClient } from '../testing/single-node.ts'
 import { methods, type WatchCreateRequest, watchRequest, watchResponse } from '../wire/etcd-api.ts'
 import type { UnaryMethod } from '../wire/method.ts'
@@ -156,11 +157,8 @@ test.each([[[]], [['--node-http2']]])(
 
 test('beyond the limit of connections, clients are told why, and probes and metrics still answer', async () => {
   const { url, port, grpc, warnings } = await startService({ flags: ['--max-connections=2'] })
-  const held = [rawClient(port), rawClient(port)]
-  for (const { socket, answers } of held) {
-    socket.write('get a\n')
-    await eventually(() => expect(answers()).toBe('none\n'))
-  }
+  const held = [await linkTo(port), await linkTo(port)]
+  for (const link of held) await link.call(methods.range, rangeRequest.encode(all), 90_000)
   for (const path of ['livez', 'readyz', 'health', 'metrics'])
     expect((await http('GET', `${url}/${path}`)).status).toBe(200)
   expect(await http('GET', `${url}/kv/a`)).toMatchObject({
@@ -176,7 +174,7 @@ test('beyond the limit of connections, clients are told why, and probes and metr
   onTestFinished(() => library.close())
   await expect(library.get('a')).rejects.toThrow('too many connections')
   expect(warnings[0]).toContain('--max-connections')
-  held[0]?.socket.destroy()
+  held[0]?.close('to make room')
   await eventually(async () => expect((await http('GET', `${url}/kv/a`)).status).toBe(404))
 })
 

@@ -85,17 +85,20 @@ test('a message that is too long, compressed or truncated fails only its own cal
 
 test('the first bytes of a connection may come one by one', async () => {
   const { port } = await startService()
-  for (const [request, answer] of [
-    ['GET /livez HTTP/1.0\r\n\r\n', 'HTTP/1.1 200'],
-    ['PUT a b\n', "error unknown verb 'PUT'"],
-  ] as const) {
-    const { socket, answers } = rawClient(port)
+  const sendSlowly = async (request: string) => {
+    const client = rawClient(port)
     for (const character of request) {
-      await new Promise((resolve) => socket.setNoDelay().write(character, resolve))
+      await new Promise((resolve) => client.socket.setNoDelay().write(character, resolve))
       await nextTurn()
     }
-    await eventually(() => expect(answers()).toContain(answer))
+    return client
   }
+  const probe = await sendSlowly('GET /livez HTTP/1.0\r\n\r\n')
+  await eventually(() => expect(probe.answers()).toContain('HTTP/1.1 200'))
+  // Only its fifth byte shows that this is not HTTP.
+  const other = await sendSlowly('PUT a b\n')
+  await eventually(() => expect(other.socket.closed).toBe(true))
+  expect(other.answers()).toBe('')
 })
 
 test('every method either accepts arbitrary bytes and JSON or reports an invalid argument', async () => {

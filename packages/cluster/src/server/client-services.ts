@@ -12,6 +12,7 @@ import type { Membership, PeerVersions } from '../members/membership.ts'
 import type { Transport } from '../network/transport.ts'
 import { chainMethods } from './chain-methods.ts'
 import { ClientPort, type ClientPortOptions } from './client-port.ts'
+import { faultMethods } from './fault-methods.ts'
 import { MetricsPort } from './metrics-port.ts'
 import { protocolMetrics } from './protocol-metrics.ts'
 import { signedMethods } from './signed-methods.ts'
@@ -65,14 +66,13 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
     store instanceof EtcdStore && !signs
       ? new EtcdService({ protocol, host, store, peers: transport.calls, members, ...settings })
       : undefined
-  const listeners = { allowFaults, etcd, tls, usesNodeHttp2: options.usesNodeHttp2 }
+  const faults = allowFaults ? faultMethods(host, transport, etcd) : undefined
+  const listeners = { faultMethods: faults, etcd, tls, usesNodeHttp2: options.usesNodeHttp2 }
   const port =
     clientPort === 0
       ? undefined
       : new ClientPort({
           protocol,
-          host,
-          transport,
           bind,
           port: clientPort,
           ...listeners,

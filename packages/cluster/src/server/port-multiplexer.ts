@@ -20,13 +20,12 @@ export interface PortMultiplexerOptions {
   readonly tls: NodeTls | undefined
   readonly limit: ConnectionLimit
   readonly usesNodeHttp2: boolean
-  lines(socket: Socket, info: ClientInfo): void
   library(socket: Socket, info: ClientInfo): void
 }
 
-type WireProtocol = 'tls' | 'http2' | 'http' | 'library' | 'lines'
+type WireProtocol = 'tls' | 'http2' | 'http' | 'library' | 'unknown'
 
-/** The first bytes of each protocol. Anything else is the line protocol, whose verbs are in lower case. */
+/** The first bytes of each protocol. A connection that begins with any other bytes is closed. */
 const prefixes: readonly (readonly [string, WireProtocol])[] = [
   ['\x16\x03', 'tls'],
   ['\0', 'library'],
@@ -73,7 +72,7 @@ export class PortMultiplexer {
 
   accept(socket: Socket, isSecure: boolean): void {
     const refusal = isSecure ? 'this node speaks TLS only: use https' : undefined
-    // Without TLS there is no timeout: the client may be a person who is about to type a line.
+    // Without TLS there is no timeout: an HTTP client may open a connection before it needs one.
     if (isSecure) socket.setTimeout(handshakeMs, () => socket.destroy())
     this.#sniff(socket, { certifiedName: undefined, refusal })
   }
@@ -118,7 +117,6 @@ export class PortMultiplexer {
     const needsTls = info.refusal !== undefined
     if (protocol === 'http') this.#http.accept(socket, info)
     else if (protocol === 'http2') this.#serveGrpc(socket, info)
-    else if (protocol === 'lines') this.#options.lines(socket, info)
     else if (protocol === 'library' && !needsTls) this.#options.library(socket, info)
     else if (protocol === 'tls' && needsTls) this.#tls?.emit('connection', socket)
     else socket.destroy()
@@ -156,7 +154,7 @@ export class PortMultiplexer {
 function sniffProtocol(first: string): WireProtocol | undefined {
   const known = prefixes.find(([prefix]) => first.startsWith(prefix))
   if (known) return known[1]
-  return prefixes.some(([prefix]) => prefix.startsWith(first)) ? undefined : 'lines'
+  return prefixes.some(([prefix]) => prefix.startsWith(first)) ? undefined : 'unknown'
 }
 
 function tlsServer(tls: NodeTls, accept: (socket: TLSSocket) => void): Server {

@@ -13,13 +13,13 @@ test('Multi-Paxos runs as processes too, and killing all at once loses nothing a
   }
   const cluster = await startCluster({ protocol: 'multi-paxos', nodes: 3, parameters })
   const writers = new Writers()
-  const clientOf = () => cluster.client({ timeoutMs: 30_000, attemptTimeoutMs: 1_000 })
+  const clientOf = () => cluster.connect({ timeoutMs: 30_000, attemptTimeoutMs: 1_000 })
   for (let round = 0; round < 5; round += 1) {
     const client = clientOf()
     writers.start(client, 6, `${round}`)
     await writers.more(20)
     await Promise.all(cluster.nodes.map((node) => cluster.kill(node)))
-    client.close()
+    await client.close()
     await writers.stop()
     await Promise.all(cluster.nodes.map((node) => cluster.startNode(node)))
   }

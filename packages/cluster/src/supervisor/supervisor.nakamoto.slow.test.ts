@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { startCluster } from '../testing/start-cluster.ts'
-import { blocksAt, heightOf } from './testing/chain-queries.ts'
+import { blocksAt, maxHeightOf } from './testing/chain-queries.ts'
 
 test('three mining processes converge after a partition heals, and keep their chain when killed', async () => {
   const cluster = await startCluster({
@@ -14,14 +14,16 @@ test('three mining processes converge after a partition heals, and keep their ch
     checkpointBytes: 500,
     allowFaults: true,
   })
-  const all = cluster.nodes
-  await blocksAt(cluster, all, 3)
+  const client = cluster.connect({ timeoutMs: 30_000, attemptTimeoutMs: 30_000 })
+  onTestFinished(() => client.close())
+  const all = cluster.endpoints
+  await blocksAt(client, all, 3)
 
   await cluster.cut(0, 1)
   await cluster.cut(0, 2)
-  const before = Math.max(...(await Promise.all(all.map((node) => heightOf(cluster, node)))))
+  const before = await maxHeightOf(client)
   // The chains diverge from here, because no block crosses the partition.
-  const apart = await blocksAt(cluster, all, before + 3)
+  const apart = await blocksAt(client, all, before + 3)
   expect(apart[0]).not.toBe(apart[1])
 
   await cluster.heal(0, 1)
@@ -29,15 +31,14 @@ test('three mining processes converge after a partition heals, and keep their ch
   let agreed = new Set(apart)
   while (agreed.size > 1) {
     await sleep(100)
-    agreed = new Set(await blocksAt(cluster, all, before + 3))
+    agreed = new Set(await blocksAt(client, all, before + 3))
   }
 
   // A block with six confirmations is final for practical purposes, even across a crash.
-  await blocksAt(cluster, all, before + 9)
-  const deep = await blocksAt(cluster, all, before + 3)
+  await blocksAt(client, all, before + 9)
+  const deep = await blocksAt(client, all, before + 3)
   expect(new Set(deep).size).toBe(1)
-  await Promise.all(all.map((node) => cluster.kill(node)))
-  await Promise.all(all.map((node) => cluster.startNode(node)))
-  expect(await blocksAt(cluster, all, before + 3)).toEqual(deep)
-  expect(await cluster.sendLine(0, 'balance 0')).toMatch(/^ok \d+ \d+$/)
+  await Promise.all(cluster.nodes.map((node) => cluster.kill(node)))
+  await Promise.all(cluster.nodes.map((node) => cluster.startNode(node)))
+  expect(await blocksAt(client, all, before + 3)).toEqual(deep)
 })

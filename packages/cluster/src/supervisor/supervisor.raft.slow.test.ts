@@ -2,31 +2,40 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { putRequest, transaction, transactionResponse } from '@quorate/core/machines/etcd'
 import { scaled } from '@quorate/core/testing/scaled'
 import { expect, onTestFinished, test } from 'vitest'
+import type { Client } from '../client/client.ts'
 import { BadRequestError, RefusedError, UnknownOutcomeError } from '../client/client-errors.ts'
-import type { ClusterClient } from '../client/legacy/cluster-client.ts'
+import { transactionRequestOf } from '../client/transactions.ts'
+import { linkTo, pollOptions } from '../testing/library-clients.ts'
 import { quickRaft, startCluster, steadyRaft } from '../testing/start-cluster.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { Writers } from '../testing/writers.ts'
+import { methods } from '../wire/etcd-api.ts'
 import type { Supervisor } from './supervisor.ts'
 
 const threeNodes = { protocol: 'raft', nodes: 3, parameters: quickRaft } as const
 
-function clientOf(cluster: Supervisor, timeoutMs = 30_000): ClusterClient {
-  const client = cluster.client({ timeoutMs, attemptTimeoutMs: 1_000 })
+function clientOf(cluster: Supervisor, timeoutMs = 30_000, endpoints = cluster.endpoints): Client {
+  const client = cluster.connect({ endpoints, timeoutMs, attemptTimeoutMs: 1_000 })
   onTestFinished(() => client.close())
   return client
 }
 
-/** The leader, according to all nodes that respond. */
+const clientOfNode = (cluster: Supervisor, node: number) =>
+  clientOf(cluster, 30_000, cluster.endpoints.slice(node, node + 1))
+
+const linkToNode = (cluster: Supervisor, node: number) =>
+  linkTo(cluster.clientAddresses[node]?.port as number)
+
+/** Waits until a node considers itself the leader. */
 async function leaderOf(cluster: Supervisor): Promise<number> {
+  const client = clientOf(cluster)
   for (;;) {
-    for (const node of cluster.nodes) {
-      if (cluster.processOf(node) === undefined) continue
-      const status = await cluster.sendLine(node, 'status')
-      if (status.includes(' role=leader ')) return node
-    }
+    const statuses = await client.status()
+    const leader = statuses.findIndex((status) => status.error === undefined && status.isLeader)
+    if (leader !== -1) return leader
     await sleep(20)
   }
 }
@@ -39,71 +48,58 @@ test('three processes serve keys and values through any node', async () => {
   expect(await client.get('nothing')).toBeUndefined()
   await client.put('empty', '')
   expect(await client.get('empty')).toBe('')
-  expect(await client.compareAndSwap('a key', 'not this', 'x')).toBe(false)
-  expect(await client.compareAndSwap('empty', '', 'full')).toBe(true)
-  expect(await client.compareAndSwap('new', undefined, '1')).toBe(true)
-  expect(await client.compareAndSwap('new', undefined, '2')).toBe(false)
-  expect(await client.range('', 10)).toEqual([
+  expect(await client.compareAndSet('a key', 'not this', 'x')).toBe(false)
+  expect(await client.compareAndSet('empty', '', 'full')).toBe(true)
+  expect(await client.compareAndSet('new', undefined, '1')).toBe(true)
+  expect(await client.compareAndSet('new', undefined, '2')).toBe(false)
+  const { entries } = await client.list('')
+  expect(entries.map(({ key, value }) => [key, value])).toEqual([
     ['a key', 'a value with 100% of\nthe characters\u{1F642}'],
     ['empty', 'full'],
     ['new', '1'],
   ])
   expect(await client.delete('new')).toBe(true)
   expect(await client.delete('new')).toBe(false)
-  await expect(client.put('', 'x'.repeat((1 << 20) + 1))).rejects.toThrow(BadRequestError)
-  for (const node of cluster.nodes) {
-    let answer = 'refused'
-    while (answer.startsWith('refused')) answer = await cluster.sendLine(node, 'get empty')
-    expect(answer).toBe('ok full')
-  }
+  await expect(client.put('', 'x')).rejects.toThrow(BadRequestError)
+  await expect(client.put('large', 'x'.repeat((3 << 19) + 1))).rejects.toThrow(BadRequestError)
+  for (const node of cluster.nodes)
+    expect(await clientOfNode(cluster, node).get('empty')).toBe('full')
 })
 
-test('a request can be typed by hand, and an invalid one gets the correct usage', async () => {
-  const cluster = await startCluster({ ...threeNodes, parameters: steadyRaft })
-  const leader = await leaderOf(cluster)
-  const follower = (leader + 1) % 3
-  expect(await cluster.sendLine(leader, 'put fruit apple')).toBe('ok')
-  expect(await cluster.sendLine(leader, 'get fruit')).toBe('ok apple')
-  const { port } = cluster.clientAddresses[leader] ?? {}
-  const refusal = await cluster.sendLine(follower, 'put fruit pear')
-  expect(refusal).toBe(`refused not-the-leader node=${leader} port=${port}`)
-  const answers = await cluster.sendLine(
-    leader,
-    'put a b c\nhello\n@x get a\nget 5%\nrange a 0\ncut 1\nget fruit',
-  )
-  expect(answers.split('\n')).toEqual([
-    "error write 'put KEY VALUE', with one space between words",
-    expect.stringMatching(/^error unknown verb 'hello': there are get, put, /),
-    "@x error '@x' is not a request id: write @CLIENT:SEQUENCE, two numbers",
-    "error '5%' has a % that begins no escape: write %25 for a percent sign",
-    'error limit is 0; expected 1 to 10000',
-    expect.stringMatching(/^error unknown verb 'cut'/),
-    'ok apple',
-  ])
-  expect(await cluster.sendLine(leader, 'status')).toMatch(
-    /^ok node=\d protocol=raft role=leader recorded=\d+ durable=\d+ connected=[\d,]+ dropped=\d+ currentTerm=\d/,
-  )
+test('a link cannot be cut without allowFaults', async () => {
+  const cluster = await startCluster({ ...threeNodes, nodes: 2 })
   await expect(cluster.cut(0, 1)).rejects.toThrow(
-    "node 0 answered 'cut 1' with 'error unknown verb",
+    'node 0 did not cut its link to node 1: start the cluster with allowFaults',
   )
 })
 
 test('a retried request is applied once, even across a leader change', async () => {
   const cluster = await startCluster({ ...threeNodes, parameters: steadyRaft })
+  /** Puts the key if it is absent, and returns whether it was. */
+  const create = async (node: number, sequence: number, key: string) => {
+    const request = transactionRequestOf({
+      when: [{ key, version: 0 }],
+      do: [{ put: key, value: 'v' }],
+    })
+    const link = await linkToNode(cluster, node)
+    const response = await link.call(
+      methods.transaction,
+      transaction.encode(request),
+      pollOptions.timeout,
+      { name: { client: 77, sequence } },
+    )
+    return transactionResponse.decode(response).succeeded
+  }
   const leader = await leaderOf(cluster)
-  expect(await cluster.sendLine(leader, '@77:1 create k v')).toBe('@77:1 ok swapped')
-  expect(await cluster.sendLine(leader, '@77:1 create k v')).toBe('@77:1 ok swapped')
-  expect(await cluster.sendLine(leader, '@77:2 create k v')).toBe('@77:2 ok unchanged')
-  // If this request ran twice, its second reply would be `unchanged`.
-  const retried = '@77:3 create other v'
-  expect(await cluster.sendLine(leader, retried)).toBe('@77:3 ok swapped')
+  expect(await create(leader, 1, 'k')).toBe(true)
+  expect(await create(leader, 1, 'k')).toBe(true)
+  expect(await create(leader, 2, 'k')).toBe(false)
+  // If this request ran twice, its second reply would be false.
+  expect(await create(leader, 3, 'other')).toBe(true)
   await cluster.kill(leader)
   const next = await leaderOf(cluster)
   expect(next).not.toBe(leader)
-  // The new leader refuses until it has committed an entry of its own term.
-  let answer = ''
-  while (!answer.startsWith('@77:3 ok')) answer = await cluster.sendLine(next, retried)
-  expect(answer).toBe('@77:3 ok swapped')
+  expect(await create(next, 3, 'other')).toBe(true)
 })
 
 test('a partitioned leader acknowledges nothing, while the others continue without it', async () => {
@@ -113,14 +109,17 @@ test('a partitioned leader acknowledges nothing, while the others continue witho
   const leader = await leaderOf(cluster)
   const others = cluster.nodes.filter((node) => node !== leader)
   for (const other of others) await cluster.cut(leader, other)
-  const atMinority = cluster.sendLine(leader, 'put k minority')
+  const link = await linkToNode(cluster, leader)
+  const request = putRequest.encode({ key: 'k', value: 'minority' })
+  const atMinority = link.call(methods.put, request, pollOptions.timeout).then(
+    () => 'acknowledged',
+    () => 'failed',
+  )
   await client.put('k', 'majority')
+  // A node forwards a waiting write once it finds the new leader, so the write must end before the links heal.
+  expect(await atMinority).toBe('failed')
   for (const other of others) await cluster.heal(leader, other)
-  let answer = 'refused'
-  while (!answer.startsWith('ok')) answer = await cluster.sendLine(leader, 'get k')
-  expect(answer).toBe('ok majority')
-  await cluster.kill(leader)
-  expect(await atMinority).not.toMatch(/^ok/)
+  expect(await clientOfNode(cluster, leader).get('k')).toBe('majority')
 })
 
 test('a write that could not be sent is reported as definitely not applied', async () => {
@@ -132,8 +131,12 @@ test('a write that could not be sent is reported as definitely not applied', asy
 test('a write that was sent and not answered has an unknown outcome, and is not a refusal', async () => {
   const cluster = await startCluster({ ...threeNodes, parameters: steadyRaft })
   const leader = await leaderOf(cluster)
-  for (const node of cluster.nodes) if (node !== leader) await cluster.kill(node)
-  const client = clientOf(cluster, 1_000)
+  const client = clientOf(cluster, 5_000)
+  // A client sends no write before it has a session, and it needs a quorum to open one.
+  await client.put('k', 'first')
+  await Promise.all(
+    cluster.nodes.filter((node) => node !== leader).map((node) => cluster.kill(node)),
+  )
   await expect(client.put('k', 'v')).rejects.toThrow(UnknownOutcomeError)
 })
 
@@ -165,7 +168,7 @@ test('repeatedly killing all nodes at once loses nothing that was acknowledged',
     writers.start(client, 6, `${round}`)
     await writers.more(15)
     await Promise.all(cluster.nodes.map((node) => cluster.kill(node)))
-    client.close()
+    await client.close()
     await writers.stop()
     await Promise.all(cluster.nodes.map((node) => cluster.startNode(node)))
   }

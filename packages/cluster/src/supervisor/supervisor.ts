@@ -1,19 +1,19 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
-import { createConnection } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import type { NodeId } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import type { Client } from '../client/client.ts'
 import { type ConnectOptions, connect } from '../client/connect.ts'
-import { ClusterClient, type ClusterClientOptions } from '../client/legacy/cluster-client.ts'
+import { Link } from '../client/link.ts'
 import type { Address } from '../network/address.ts'
 import { addressText } from '../network/address.ts'
 import { ensureNodeKey, removeDamagedNodeKey, writePublicKeys } from '../network/node-keys.ts'
 import { freePorts } from '../runtime/free-ports.ts'
 import { siblingModule } from '../runtime/sibling-module.ts'
 import { ensureClientKey } from '../wire/client-keys.ts'
+import { faultMethodPaths, faultRequest, type LinkAction } from '../wire/fault-messages.ts'
+import { CallError, codes, maxMessageBytes } from '../wire/method.ts'
 import { NodeProcesses } from './node-processes.ts'
 
 export { NodeStartError } from './node-processes.ts'
@@ -40,6 +40,8 @@ export interface SupervisorOptions {
 }
 
 const loopback = '127.0.0.1'
+/** How long a node may take to answer `cut` or `heal`. */
+const faultTimeoutMs = 60_000
 
 /** Runs a local cluster, with one child process per node. The children exit when their parent does. */
 export class Supervisor {
@@ -126,10 +128,6 @@ export class Supervisor {
     return join(this.#directory, `node-${node}`)
   }
 
-  client(options: Omit<ClusterClientOptions, 'addresses'> = {}): ClusterClient {
-    return new ClusterClient({ ...options, addresses: this.clientAddresses })
-  }
-
   /** The process id of a node, or undefined if the node is not running. */
   processOf(node: NodeId): number | undefined {
     return this.#processes.processOf(node)
@@ -189,37 +187,35 @@ export class Supervisor {
     if (this.#isTemporary) rmSync(this.#directory, { recursive: true, force: true })
   }
 
-  /** Cuts the link between two nodes, both ways. Needs `allowFaults`. */
+  /** Cuts the link between two nodes, both ways. It needs `allowFaults`, and nodes without TLS or authentication. */
   async cut(a: NodeId, b: NodeId): Promise<void> {
-    await this.#sendOrThrow(a, `cut ${b}`)
-    await this.#sendOrThrow(b, `cut ${a}`)
+    await this.#changeLink('cut', a, b)
+    await this.#changeLink('cut', b, a)
   }
 
+  /** Restores a link that `cut` has cut. */
   async heal(a: NodeId, b: NodeId): Promise<void> {
-    await this.#sendOrThrow(a, `heal ${b}`)
-    await this.#sendOrThrow(b, `heal ${a}`)
+    await this.#changeLink('heal', a, b)
+    await this.#changeLink('heal', b, a)
   }
 
-  /** Sends one line of the legacy line protocol to a node, and returns its response. */
-  async sendLine(node: NodeId, line: string): Promise<string> {
-    const socket = createConnection({ host: loopback, port: this.#clientPorts[node] as number })
-    socket.end(`${line}\n`)
-    return (await text(socket)).trimEnd()
-  }
-
-  /** @deprecated Use `sendLine`. */
-  ask(node: NodeId, line: string): Promise<string> {
-    return this.sendLine(node, line)
-  }
-
-  /** @deprecated Use `writeStdin`. */
-  tell(node: NodeId, line: string): void {
-    this.writeStdin(node, line)
-  }
-
-  async #sendOrThrow(node: NodeId, line: string): Promise<void> {
-    const answer = await this.sendLine(node, line)
-    if (answer !== 'ok') throw new Error(`node ${node} answered '${line}' with '${answer}'`)
+  async #changeLink(action: LinkAction, node: NodeId, peer: NodeId): Promise<void> {
+    const address = { host: loopback, port: this.#clientPorts[node] as number }
+    const link = new Link({ ...address, name: addressText(address), isSecure: false }, undefined)
+    try {
+      await link.greet(faultTimeoutMs, maxMessageBytes)
+      await link.call(faultMethodPaths[action], faultRequest.encode({ peer }), faultTimeoutMs)
+    } catch (cause) {
+      const reason =
+        cause instanceof CallError && cause.code === codes.unimplemented
+          ? 'start the cluster with allowFaults'
+          : (cause as Error).message
+      throw new Error(`node ${node} did not ${action} its link to node ${peer}: ${reason}`, {
+        cause,
+      })
+    } finally {
+      link.close('the call has ended')
+    }
   }
 
   #flagsOf(node: NodeId): string[] {

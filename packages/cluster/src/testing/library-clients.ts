@@ -3,6 +3,8 @@ import { type AddressInfo, createConnection, createServer, type Socket } from 'n
 import { onTestFinished } from 'vitest'
 import type { Client } from '../client/client.ts'
 import { type ConnectOptions, connect } from '../client/connect.ts'
+import { Link } from '../client/link.ts'
+import { maxMessageBytes } from '../wire/method.ts'
 
 /** Long enough for a very busy machine. */
 export const pollOptions = { timeout: 90_000 }
@@ -16,6 +18,17 @@ export function clientOf(ports: readonly number[], options: Partial<ConnectOptio
   })
   onTestFinished(() => client.close())
   return client
+}
+
+/** One connection to a port on this machine, which retries nothing and lets a test choose request ids. */
+export async function linkTo(port: number): Promise<Link> {
+  const link = new Link(
+    { name: `port ${port}`, host: '127.0.0.1', port, isSecure: false },
+    undefined,
+  )
+  onTestFinished(() => link.close('the test has ended'))
+  await link.greet(pollOptions.timeout, maxMessageBytes)
+  return link
 }
 
 export async function take<Item>(items: AsyncIterator<Item, void>, count: number): Promise<Item[]> {

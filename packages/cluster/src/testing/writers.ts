@@ -1,10 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from 'vitest'
+import type { Client } from '../client/client.ts'
 import { RefusedError, UnknownOutcomeError } from '../client/client-errors.ts'
-import type { ClusterClient } from '../client/legacy/cluster-client.ts'
-
-/** A range returns a limited number of keys, so each group of this many has a prefix of its own. */
-const keysPerPrefix = 1_000
 
 /** Concurrent clients. Each writes its own keys in sequence, and records which were acknowledged. */
 export class Writers {
@@ -12,16 +9,16 @@ export class Writers {
   #stopping = false
   #done: Promise<void>[] = []
 
-  start(client: ClusterClient, count: number, label: string): void {
+  start(client: Client, count: number, label: string): void {
     this.#stopping = false
     this.#done = Array.from({ length: count }, (_, writer) =>
       this.#write(client, `${label}/${writer}`),
     )
   }
 
-  async #write(client: ClusterClient, prefix: string): Promise<void> {
+  async #write(client: Client, prefix: string): Promise<void> {
     for (let i = 0; !this.#stopping; i += 1) {
-      const key = `${prefix}/${Math.floor(i / keysPerPrefix)}/${i}`
+      const key = `${prefix}/${i}`
       try {
         await client.put(key, `value of ${key}`)
         this.acknowledged.set(key, `value of ${key}`)
@@ -42,11 +39,9 @@ export class Writers {
     await Promise.all(this.#done)
   }
 
-  async check(client: ClusterClient): Promise<void> {
-    const prefixes = new Set([...this.acknowledged.keys()].map((key) => key.replace(/\d+$/, '')))
-    const stored = new Map<string, string>()
-    for (const prefix of prefixes)
-      for (const [key, value] of await client.range(prefix, keysPerPrefix)) stored.set(key, value)
+  async check(client: Client): Promise<void> {
+    const { entries } = await client.list('')
+    const stored = new Map(entries.map(({ key, value }) => [key, value]))
     for (const [key, value] of this.acknowledged) expect(stored.get(key), key).toBe(value)
   }
 }

@@ -40,7 +40,7 @@ export async function startByzantineCluster(
 
 export function testForgedReplies(protocol: string, attack: string): void {
   test(`${protocol}: a node that forges replies and ${attack} cannot deceive the client`, async () => {
-    const { cluster, client, ports, keys } = await startByzantineCluster(protocol, [0], attack)
+    const { client, ports, keys } = await startByzantineCluster(protocol, [0], attack)
     expect(await client.put('k', 'one')).toEqual({ revision: 2 })
     expect(await client.get('k')).toBe('one')
     expect(await client.compareAndSet('k', 'one', 'two')).toBe(true)
@@ -55,7 +55,6 @@ export function testForgedReplies(protocol: string, attack: string): void {
     )
     await expect(clientOf(ports).get('k')).rejects.toThrow('Byzantine')
     await expect((await client.watch('k')).next()).rejects.toThrow('Byzantine')
-    expect(await cluster.sendLine(1, 'get k')).toMatch(/^error .* Byzantine/)
     expect(() => clientOf(ports.slice(1), { keys })).toThrow('the cluster has 4 nodes')
     // Each reply is then signed with another key than the expected one.
     await expect(clientOf(ports.toReversed(), { keys }).delete('none')).rejects.toThrow(

@@ -1,30 +1,25 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Supervisor } from '../supervisor.ts'
+import type { Client } from '../../client/client.ts'
 
-interface Tip {
-  readonly block: string
-  readonly height: number
+/** The height of the highest head among the client's endpoints. */
+export async function maxHeightOf(client: Client): Promise<number> {
+  const heights = (await client.status()).map((status) => {
+    if (status.error !== undefined) throw new Error(`${status.endpoint}: ${status.error}`)
+    return status.chain?.head?.height ?? 0
+  })
+  return Math.max(...heights)
 }
 
-async function askBlock(cluster: Supervisor, node: number, line: string): Promise<Tip | undefined> {
-  const [kind, block = '', height] = (await cluster.sendLine(node, line)).split(' ')
-  return kind === 'ok' ? { block, height: Number(height) } : undefined
-}
-
-export async function heightOf(cluster: Supervisor, node: number): Promise<number> {
-  return (await askBlock(cluster, node, 'tip'))?.height ?? 0
-}
-
-/** Waits until these nodes have a block at this height, and returns its id on each. */
+/** Waits until these endpoints have a block at this height, and returns its id on each. */
 export async function blocksAt(
-  cluster: Supervisor,
-  nodes: number[],
+  client: Client,
+  endpoints: readonly string[],
   height: number,
 ): Promise<string[]> {
   for (;;) {
-    const asked = nodes.map((node) => askBlock(cluster, node, `block ${height}`))
-    const blocks = (await Promise.all(asked)).map((tip) => tip?.block)
-    if (blocks.every((block) => block !== undefined)) return blocks as string[]
+    const asked = endpoints.map((endpoint) => client.blockIdsAt(endpoint, [height]))
+    const blocks = (await Promise.all(asked)).map((ids) => ids.get(height))
+    if (blocks.every((block) => block !== undefined)) return blocks
     await sleep(50)
   }
 }

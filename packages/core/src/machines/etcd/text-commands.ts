@@ -24,7 +24,7 @@ type Command = KeyValueCommand<Uint8Array>
 type Result = KeyValueResult<Uint8Array>
 
 /**
- * Executes a `KeyValueStore` command, as sent by the legacy line protocol and as found in older logs.
+ * Executes a `KeyValueStore` command, as found in the logs of releases up to 0.8.
  * @param mayWrite false for a query, which must be read-only
  */
 export function answerText(store: TextStore, command: Uint8Array, mayWrite: boolean): Uint8Array {
