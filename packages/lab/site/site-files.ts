@@ -18,7 +18,6 @@ import {
   projectSources,
   sandboxSource,
 } from './paths.ts'
-import { type MovedPages, redirectPages, redirectScriptPath } from './redirect-pages.ts'
 import { sandboxPage } from './sandbox-page.ts'
 import { searchSections } from './search-sections.ts'
 
@@ -38,12 +37,11 @@ export interface Contents {
   readonly root: string
   /** The Markdown of the API reference, by file name. */
   readonly apiPages: Readonly<Record<string, string>>
-  readonly movedPages: MovedPages
 }
 
 /** The site's files other than the lab and the scripts, keyed by path. */
 export function siteFiles(
-  { root, apiPages, movedPages }: Contents,
+  { root, apiPages }: Contents,
   { site, book, introduction }: Scripts,
 ): Map<string, string | Uint8Array> {
   const first = [
@@ -69,7 +67,6 @@ export function siteFiles(
     ['icon.svg', readFileSync(new URL('../icon.svg', import.meta.url))],
     [introductionPath, introductionFile(landing, introduction, fontLicense)],
     [forwarderPath, readFileSync(new URL(forwarderPath, import.meta.url))],
-    [redirectScriptPath, readFileSync(new URL(redirectScriptPath, import.meta.url))],
     ['preview.png', readFileSync(new URL('../../../docs/introduction.png', import.meta.url))],
     ['licenses/font.txt', fontLicense],
     [searchSectionsPath, JSON.stringify(searchSections(documents.values()))],
@@ -81,10 +78,5 @@ export function siteFiles(
   add([landing, sandbox, ...bookPages(contents(bookSource), documents)], [site, book])
   add(manualPages(contents(manualSource), documents), [site])
   for (const [source, content] of attachments) files.set(pathOf(source), content)
-  for (const [path, text] of redirectPages(movedPages)) {
-    if (files.has(path))
-      throw new Error(`${path} exists, but moved-pages.json says that it has moved`)
-    files.set(path, text)
-  }
   return files
 }

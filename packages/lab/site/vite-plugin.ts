@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import type { Plugin, Rolldown } from 'vite'
 import { bundleIntroduction } from './bundle-introduction.ts'
-import movedPages from './moved-pages.json' with { type: 'json' }
 import type { Entry } from './page-shell.ts'
 import { siteFiles } from './site-files.ts'
 
@@ -19,7 +18,7 @@ export function sitePages(root: string): Plugin {
         book: entryOf('book', chunks),
         introduction: await bundleIntroduction(this.environment.getTopLevelConfig()),
       }
-      const contents = { root, apiPages: apiPagesOf(root), movedPages }
+      const contents = { root, apiPages: apiPagesOf(root) }
       for (const [fileName, source] of siteFiles(contents, scripts))
         this.emitFile({ type: 'asset', fileName, source })
     },

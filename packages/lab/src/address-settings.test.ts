@@ -27,7 +27,7 @@ test.each(['', 'soon', '-1s', '5 s', '1,5s'])('the time %j is rejected', (text) 
 test.each([
   ['protocol=raft&at=1s&at=2s', 'at is given twice'],
   ['compare=raft,pbft&compare=paxos,raft', 'compare is given twice'],
-  ['learn=raft&nodes=7', 'nodes has no effect beside learn'],
+  ['map&nodes=7', 'nodes has no effect beside map'],
   // oxlint-disable-next-line vocabulary/no-retired-words -- an address
   ['file=opened/a.trace&film=opened/b', 'film has no effect beside file'],
 ])('the address #%s is refused', (fragment, message) => {

@@ -4,18 +4,9 @@ import { recordingSetting } from './served-files.ts'
 import { type Setting, textOf } from './setting-texts.ts'
 
 /** The page reads these settings itself. All others belong to the scenario, and are validated with it. */
-const pageSettings = [
-  'at',
-  'compare',
-  'map',
-  'challenge',
-  'learn',
-  'file',
-  recordingSetting,
-  'exact',
-]
+const pageSettings = ['at', 'compare', 'map', 'challenge', 'file', recordingSetting, 'exact']
 /** Each of these determines the whole screen, so it allows no other setting. */
-const completeSettings = ['map', 'learn', 'file', recordingSetting]
+const completeSettings = ['map', 'file', recordingSetting]
 
 /** @throws RangeError for a setting that would have no effect */
 export function checkPageSettings(settings: readonly Setting[]): void {

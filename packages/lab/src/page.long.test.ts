@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { broken, hashHere, longAddresses, twoLeaders } from './testing/addresses.ts'
 import { chromiumFound, unlessFound } from './testing/chromium.ts'
 import { labInBrowser, phone } from './testing/lab-in-browser.ts'
-import { testInteractions, testReleasedAddresses } from './testing/page-tests.ts'
+import { testAddresses, testInteractions } from './testing/page-tests.ts'
 import { counterexampleFile, historyFile } from './testing/sample-files.ts'
 
 describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
@@ -71,7 +71,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     expect(await user.traceHash()).toBe(hashHere(address))
   })
 
-  testReleasedAddresses(lab, [...longAddresses])
+  testAddresses(lab, longAddresses)
 
   describe('all scenarios', () => {
     test.for(catalogue)(

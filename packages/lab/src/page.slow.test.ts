@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { userProtocolPath } from './served-files.ts'
-import { hashHere, longAddresses, releasedAddresses, twoLeaders } from './testing/addresses.ts'
+import { hashHere, longAddresses, shortAddresses, twoLeaders } from './testing/addresses.ts'
 import { chromiumFound, unlessFound } from './testing/chromium.ts'
 import { downloadSizes } from './testing/download-sizes.ts'
 import { labInBrowser, phone } from './testing/lab-in-browser.ts'
-import { testInteractions, testReleasedAddresses } from './testing/page-tests.ts'
+import { testAddresses, testInteractions } from './testing/page-tests.ts'
 import { counterexampleFile, historyFile, traceFile } from './testing/sample-files.ts'
 import type { Visitor } from './testing/visitor.ts'
 
@@ -19,21 +19,15 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
 
   describe('by keyboard', () => testInteractions(lab, 'keyboard'))
 
-  test.for([...longAddresses])(
-    'the released address %s shows the start of its run',
-    async (address) => {
-      const page = await newPage()
-      await page.goto(lab.site.siteUrl + address)
-      await page.locator('.node').first().waitFor()
-      expect(page.url()).toContain('lab.html')
-      expect((await page.getByRole('alert').allInnerTexts()).join('')).toBe('')
-    },
-  )
+  test.for(longAddresses)('the address %s shows the start of its run', async (address) => {
+    const page = await newPage()
+    await page.goto(lab.site.siteUrl + address)
+    await page.locator('.node').first().waitFor()
+    expect(page.url()).toContain('lab.html')
+    expect((await page.getByRole('alert').allInnerTexts()).join('')).toBe('')
+  })
 
-  testReleasedAddresses(
-    lab,
-    releasedAddresses.filter((address) => !longAddresses.has(address)),
-  )
+  testAddresses(lab, shortAddresses)
 
   test('the clock stays with the picture during a long jump, and a short run is offered', async () => {
     const page = await newPage()

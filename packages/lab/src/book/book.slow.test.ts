@@ -273,13 +273,4 @@ describe.skipIf(!chromiumFound)(`the book in a browser${unlessFound}`, () => {
     await page.getByText('Show the answer').click()
     expect(await page.getByText('only a key').isVisible()).toBe(true)
   })
-
-  test.for([
-    ['#learn=no-end', 'flp'],
-    ['lab.html#learn', 'index'],
-  ])('the address %s opens the book', async ([address = '', name]) => {
-    const { page } = await open(address)
-    await page.waitForURL(`${site.siteUrl}book/${name}.html`)
-    expect(await page.locator('h1').count()).toBe(1)
-  })
 })

@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { readBookTerms } from '../../site/book-terms.ts'
 import { projectSources } from '../../site/paths.ts'
-import type { MovedPages } from '../../site/redirect-pages.ts'
 import { siteFiles } from '../../site/site-files.ts'
 import { termDefinitions } from '../../site/term-definitions.ts'
 import { brokenLinks } from '../testing/broken-links.ts'
@@ -21,7 +20,7 @@ function folderWith(files: Iterable<readonly [string, string | Uint8Array]>): st
 }
 
 /** The site of a small repository that also has these files. */
-function siteWith(sources: Record<string, string>, movedPages: MovedPages = {}) {
+function siteWith(sources: Record<string, string>) {
   const repository = {
     ...Object.fromEntries(Object.values(projectSources).map((source) => [source, '# Project'])),
     'docs/introduction.md': '# Introduction\n```figure scene-strangers\n```',
@@ -40,7 +39,6 @@ function siteWith(sources: Record<string, string>, movedPages: MovedPages = {}) 
   const contents = {
     root: folderWith(Object.entries(repository)),
     apiPages: { 'quorate.md': '# quorate\n### Node' },
-    movedPages,
   }
   const files = siteFiles(contents, { site: entry, book: entry, introduction })
   return {
@@ -104,21 +102,6 @@ describe('the pages', () => {
       'manual/page.html links to index.html#no',
       'manual/page.html links to ../lab.html#protocol=moon',
     ])
-  })
-
-  test('the link check reports a redirect to a missing page or anchor', () => {
-    const sections = { a: 'manual/page.html#twice', b: 'manual/page.html#no' }
-    const site = siteWith({}, { 'old/one': { '': 'manual/no.html', ...sections } })
-    expect(site.broken()).toEqual([
-      'manual/old/one.html links to ../no.html',
-      'manual/old/one.html links to ../page.html#no',
-    ])
-  })
-
-  test('a redirect must not replace a page', () => {
-    expect(() => siteWith({}, { page: { '': 'manual/index.html' } })).toThrow(
-      'manual/page.html exists',
-    )
   })
 
   test('the introduction as one file keeps only the links that need no other file, and its script stays whole', () => {

@@ -28,12 +28,6 @@ test('no page and no search result has a broken link or anchor', () => {
   expect(brokenLinks(site.files)).toEqual([])
 })
 
-test('every page that a release published is still there, or redirects', () => {
-  const released = readFileSync(new URL('testing/released-pages.txt', import.meta.url), 'utf8')
-  const paths = released.trim().split('\n')
-  expect(paths.filter((path) => !existsSync(join(site.files, path)))).toEqual([])
-})
-
 test.for([landingSource, ...chapterNames.map((name) => `docs/book/${name}.md`)])(
   'each figure of %s has a still in the Markdown, which the site leaves out',
   (source) => {
@@ -116,23 +110,6 @@ describe.skipIf(!chromiumFound)(`the site in a subfolder, in a browser${unlessFo
       expect(page.url()).toContain(site.url + address.replace(/#$/, ''))
     },
   )
-
-  test.for([
-    ['protocols/raft.html', 'reference/built-in-protocols.html#raft'],
-    ['protocols/raft.html#no-such-section', 'reference/built-in-protocols.html#raft'],
-    ['service.html#backup-and-restore', 'run/operate.html#take-backups'],
-    ['reference/quorate.diagram.html#svgdiagram', 'reference/api/quorate.diagram.html#svgdiagram'],
-  ])('the released address %s leads to %s', async ([from, to]) => {
-    const { page } = await open(`manual/${from}`)
-    await page.locator(':target').waitFor()
-    expect(page.url()).toBe(`${site.siteUrl}manual/${to}`)
-  })
-
-  test('a released address also redirects without JavaScript', async () => {
-    const { page } = await open('manual/lab.html', { javaScriptEnabled: false })
-    await page.locator('h1').waitFor()
-    expect(page.url()).toBe(`${site.siteUrl}manual/learn/lab.html`)
-  })
 
   test('the landing page keeps the address of one of its figures', async () => {
     const { page } = await open('#figure-scene-sybil')

@@ -21,11 +21,6 @@ export async function followAddress(): Promise<void> {
   opening.abort()
   notice.value = undefined
   const address = readAddress(location.hash)
-  const lesson = textOf(address.settings, 'learn')
-  if (lesson !== undefined) {
-    const { chapterOfLesson } = await import('../lesson-addresses.ts')
-    return location.replace(`book/${chapterOfLesson.get(lesson) ?? 'index'}.html`)
-  }
   const file = textOf(address.settings, 'file')
   const path = file ?? textOf(address.settings, recordingSetting)
   if (path === undefined) {

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { chapterOfLesson } from '../lesson-addresses.ts'
 import { settingsOf } from '../scenario-address.ts'
 import { broken, hashHere, twoLeaders } from './addresses.ts'
 import type { LabInBrowser } from './lab-in-browser.ts'
@@ -88,14 +87,12 @@ export function testInteractions({ open }: LabInBrowser, way: 'mouse' | 'keyboar
   })
 }
 
-/** Tests that each address of an earlier release opens the same chapter, challenge or run. */
-export function testReleasedAddresses(lab: LabInBrowser, addresses: readonly string[]): void {
-  test.for(addresses)('the released address %s opens', async (address) => {
+/** Tests that each address opens its challenge, or the same run as in Node.js. */
+export function testAddresses(lab: LabInBrowser, addresses: readonly string[]): void {
+  test.for(addresses)('the address %s opens', async (address) => {
     const user = await lab.open(lab.site.siteUrl + address)
-    const [[kind, name] = []] = settingsOf(address)
-    const path = kind === 'learn' ? `book/${chapterOfLesson.get(name ?? '')}.html` : 'lab.html'
-    await user.page.waitForURL(({ pathname }) => pathname.endsWith(path))
-    if (kind === 'learn') return
+    const [[kind] = []] = settingsOf(address)
+    await user.page.waitForURL(({ pathname }) => pathname.endsWith('lab.html'))
     await user.page
       .locator(kind === 'challenge' ? '.task' : '.clock')
       .first()

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { chapterOfLesson } from '../../lesson-addresses.ts'
 import { type Figure, figureNamed } from '../figure.ts'
 import type { Game } from '../kit/game.ts'
 import { chapterNames, chapterText } from '../testing/chapter-texts.ts'
@@ -32,8 +31,4 @@ describe.for(chapterNames)('the chapter %s', async (chapter) => {
   test('asks for a prediction', () => {
     expect(text).toMatch(/^\*\*Make a prediction\.\*\* /m)
   })
-})
-
-test('each lesson’s address leads to a chapter', () => {
-  expect(chapterNames).toEqual(expect.arrayContaining([...chapterOfLesson.values()]))
 })
