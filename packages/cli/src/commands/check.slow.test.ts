@@ -224,14 +224,14 @@ describe('quorate check', () => {
   })
 
   test('reports when a search proves nothing', async () => {
-    for (const search of ['bitstate', 'deep --steps 50000', 'guided --steps 50000']) {
+    for (const search of ['bitstate', 'deep --steps 50000']) {
       const args = ['check', 'raft', '--timeouts', 'election=1', '--search', ...search.split(' ')]
       const { exitCode, stdout } = await quorate(...args)
       expect(exitCode).toBe(3)
       expect(stdout).toContain('which proves nothing')
     }
     const bug = ['check', 'raft+two-votes-in-a-term', '--timeouts', 'election=2']
-    const found = await quorateJson(...bug, '--search', 'guided', '--seed', '3')
+    const found = await quorateJson(...bug, '--search', 'deep', '--seed', '3')
     expect(found.worlds[0]).toMatchObject({ verdict: 'violated', certainty: { kind: 'sampled' } })
   })
 

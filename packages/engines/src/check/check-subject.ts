@@ -287,10 +287,7 @@ function worldsOf(
 
 function worldNamed(own: readonly CheckWorld[], wanted: string, protocol: Protocol): CheckWorld {
   const names = own.map(({ name }) => displayName(protocol, name))
-  const found = own.find(({ name }, i) => [name, names[i], String(i + 1)].includes(wanted))
-  // Earlier releases named the worlds without requests after requests.
-  const renamed = wanted.replace(/^(one request|two requests)/, 'no requests')
-  const world = found ?? own.find(({ name, capped }) => capped && name === renamed)
+  const world = own.find(({ name }, i) => [name, names[i], String(i + 1)].includes(wanted))
   if (world) return world
   if (/[./\\]/.test(wanted)) return readDataFile(wanted, shapedWorld)
   const known =

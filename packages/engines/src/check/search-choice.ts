@@ -10,9 +10,9 @@ type SearchName = (typeof searchNames)[number]
 export interface SearchOptions {
   /**
    * Runs only this search. By default, the check runs simulations, a breadth-first search and a deep search. The
-   * breadth-first search finds a shortest counterexample. `guided` is an older name for `deep`.
+   * breadth-first search finds a shortest counterexample.
    */
-  readonly search?: 'breadth-first' | 'depth-first' | 'bitstate' | 'deep' | 'guided' | undefined
+  readonly search?: 'breadth-first' | 'depth-first' | 'bitstate' | 'deep' | undefined
   /**
    * The number of threads for the simulations, and for a depth-first or deep search (default: one per core). If you
    * check your own protocol, give it as a file name, because each thread has to load the file.
@@ -72,7 +72,7 @@ export function searchChoice(options: SearchOptions): SearchChoice {
     redis,
     symmetry = false,
   } = options
-  const name = searchNames.find((known) => known === (search === 'guided' ? 'deep' : search))
+  const name = searchNames.find((known) => known === search)
   if (!name) {
     throw new UsageError(`--search '${search}': the searches are ${searchNames.join(', ')}`)
   }
