@@ -64,7 +64,7 @@ describe('quorate list', () => {
   test('prints one JSON document', async () => {
     const document = await quorateJson('list')
     expect(Object.keys(document)[0]).toBe('schema')
-    expect(document.schema).toBe('quorate.list/1')
+    expect(document.schema).toBe('quorate.list/2')
     expect(document.protocols.map(({ name }: { name: string }) => name)).toEqual(
       catalogue.map(({ name }) => name),
     )
@@ -75,8 +75,8 @@ describe('quorate list', () => {
       shape: 'log',
       resilience: 'n > 2f',
       finality: 'immediate',
-      // oxlint-disable-next-line vocabulary/no-retired-words -- a JSON key
-      usualNodes: 5,
+      defaultNodes: 5,
+      channelFaults: { lose: true, duplicate: true, reorder: true },
       paper: { authors: 'Diego Ongaro', year: 2014 },
     })
     expect(raft.parameters.heartbeatMs).toMatchObject({ unit: 'ms' })

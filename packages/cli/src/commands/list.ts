@@ -92,7 +92,7 @@ function protocolNamed(name: string): DefinedProtocol {
 
 function listDocument(protocols: readonly DefinedProtocol[]) {
   return {
-    schema: 'quorate.list/1',
+    schema: 'quorate.list/2',
     protocols: protocols.map((protocol) => ({
       name: protocol.name,
       title: protocol.title,
@@ -102,7 +102,6 @@ function listDocument(protocols: readonly DefinedProtocol[]) {
       faults: protocol.faults,
       synchrony: protocol.synchrony,
       synchronyNote: protocol.synchronyNote,
-      channels: channelFaultsOf(protocol).lose ? 'lossy' : 'reliable',
       channelFaults: channelFaultsOf(protocol),
       crashes: protocol.crashes,
       resilience: protocol.resilience.bound,
@@ -111,8 +110,7 @@ function listDocument(protocols: readonly DefinedProtocol[]) {
       axes: protocol.axes ?? null,
       roles: protocol.roles,
       paper: protocol.paper,
-      // oxlint-disable-next-line vocabulary/no-retired-words -- a JSON key
-      usualNodes: protocol.defaultNodes,
+      defaultNodes: protocol.defaultNodes,
       parameters: protocol.node.schema.parameters,
       triggers: triggersOf(protocol),
       attacks: protocol.attacks.map(({ name, what }) => ({ name, what })),
