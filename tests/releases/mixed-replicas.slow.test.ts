@@ -1,33 +1,56 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
-import { bundleRelease, hasCommit } from '@quorate/cluster/testing/earlier-release'
+import { bundleRelease, hasCommit, previousRelease } from '@quorate/cluster/testing/earlier-release'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { bundled, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
 import { ReplicaProcess } from './testing/replica-process.ts'
 import type { OpenOptions } from './testing/replica-program.ts'
 
-/** Replicas have compared their states since 0.5.0. They have done so with other messages since 0.6.0. */
-const releases = [
-  { name: '0.5.0', commit: 'ed16890f' },
-  { name: '0.6.0', commit: '25d17db6' },
-  { name: '0.7.0', commit: 'f4c2959b' },
-]
+type Release = 'earlier' | 'current'
+/** A process of each release for each replica. Only one of the two has the replica open. */
+type Processes = Record<Release, readonly ReplicaProcess[]>
 
-const eventually = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 60_000 })
+const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 60_000 })
 
 /** The replica at `lone` is of one release, and the two others are of the other. */
 const lone = 2
 const all = [0, 1, lone]
+const bothWays = [
+  ['earlier', 'current'],
+  ['current', 'earlier'],
+] as const
 
-async function startCluster(processes: readonly ReplicaProcess[]) {
+/** Starts the processes before the tests of a suite, and kills them afterwards. */
+function processesWith(commit: string): Processes {
+  const processes: Processes = { earlier: [], current: [] }
+  beforeAll(async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'quorate-release-'))
+    const earlier = await bundleRelease(commit, 'index.ts', folder)
+    processes.earlier = all.map(() => new ReplicaProcess(earlier))
+    processes.current = all.map(() => new ReplicaProcess(bundled('cluster.js')))
+    return async () => {
+      await Promise.all([...processes.earlier, ...processes.current].map((one) => one.kill()))
+      rmSync(folder, { recursive: true, force: true })
+    }
+  })
+  return processes
+}
+
+async function startCluster(processes: Processes, releases: Release[], version: 1 | 2 = 1) {
   const members = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
   const folder = temporaryFolder()
-  const at = (index: number) => processes[index] as ReplicaProcess
-  const restart = async (self: number, release: Pick<OpenOptions, 'version' | 'isFlawed'>) => {
+  const directoryOf = (index: number) => join(folder, `${index}`)
+  const at = (index: number) => processes[releases[index] as Release][index] as ReplicaProcess
+  const restart = async (
+    self: number,
+    options: Pick<OpenOptions, 'version' | 'isFlawed' | 'join'>,
+    release = releases[self] as Release,
+  ) => {
     await at(self).call('close')
-    await at(self).call('open', { members, self, directory: join(folder, `${self}`), ...release })
+    releases[self] = release
+    await at(self).call('open', { members, self, directory: directoryOf(self), ...options })
   }
   /** Reads wait until a replica has caught up, so the statuses after them are about the same state. */
   const expectAgreement = async (total: number, version: number, indexes = all) => {
@@ -38,40 +61,64 @@ async function startCluster(processes: readonly ReplicaProcess[]) {
         expect(await at(index).call('status')).toMatchObject({ agreement: 'agreed', version }),
       )
   }
-  onTestFinished(async () => void (await Promise.all(processes.map((one) => one.call('close')))))
-  await Promise.all(all.map((index) => restart(index, { version: 1 })))
+  const closeAll = async () => void (await Promise.all(all.map((index) => at(index).call('close'))))
+  onTestFinished(closeAll)
+  await Promise.all(all.map((index) => restart(index, { version })))
   const snapshotNumbers = (self: number) =>
-    readdirSync(join(folder, `${self}`))
+    readdirSync(directoryOf(self))
       .filter((name) => /^snapshot-\d+$/.test(name))
       .map((name) => Number(name.split('-')[1]))
-  return { at, restart, expectAgreement, snapshotNumbers }
+  return { at, restart, closeAll, expectAgreement, directoryOf, snapshotNumbers }
 }
 
-describe.runIf(releases.every(({ commit }) => hasCommit(commit))).for(releases)(
-  'replicas of $name and of this version (needs the git history)',
-  ({ commit }) => {
-    let processes: { readonly [Release in 'earlier' | 'current']: ReplicaProcess[] }
+describe.runIf(hasCommit(previousRelease))(
+  'replicas of 0.8 and of this version (needs the git history)',
+  () => {
+    const processes = processesWith(previousRelease)
 
-    beforeAll(async () => {
-      const folder = mkdtempSync(join(tmpdir(), 'quorate-release-'))
-      const earlier = await bundleRelease(commit, 'index.ts', folder)
-      const twoOf = (release: URL) => [new ReplicaProcess(release), new ReplicaProcess(release)]
-      processes = { earlier: twoOf(earlier), current: twoOf(bundled('cluster.js')) }
-      return async () => {
-        await Promise.all([...processes.earlier, ...processes.current].map((one) => one.kill()))
-        rmSync(folder, { recursive: true, force: true })
+    test('run each command once through a rolling upgrade and back', async () => {
+      const cluster = await startCluster(processes, ['earlier', 'earlier', 'earlier'])
+      const { at, restart, expectAgreement, snapshotNumbers } = cluster
+      let total = 0
+      const addAt = async (index: number) => {
+        expect(await at(index).call(total % 2 ? 'add' : 'addWithBytes', 1)).toBe(total + 1)
+        total += 1
+      }
+      for (const release of ['current', 'earlier'] as const) {
+        for (const index of all) {
+          let isRestarting = true
+          const writes = (async () => {
+            while (isRestarting) await addAt((index + 1) % all.length)
+          })()
+          await restart(index, { version: 1 }, release)
+          isRestarting = false
+          await writes
+          // The next release to open this directory finds a snapshot that this one has written.
+          const before = snapshotNumbers(index).at(-1) ?? 0
+          while ((snapshotNumbers(index)[0] ?? 0) <= before) await addAt(index)
+          await expectAgreement(total, 1)
+        }
       }
     })
 
-    test.for([
-      ['earlier', 'current'],
-      ['current', 'earlier'],
-    ] as const)('two %s replicas and one %s replica are one cluster', async ([two, one]) => {
-      const { at, restart, expectAgreement, snapshotNumbers } = await startCluster([
-        ...processes[two],
-        processes[one][0] as ReplicaProcess,
-      ])
-      for (const index of all) expect(await at(index).call('add', 1)).toBe(index + 1)
+    test.for(bothWays)('two %s replicas take in one %s replica', async ([two, one]) => {
+      const cluster = await startCluster(processes, [two, two, two])
+      const { at, restart, expectAgreement, directoryOf } = cluster
+      await at(0).call('addWithBytes', 1)
+      await expectAgreement(1, 1)
+      await at(lone).call('close')
+      rmSync(directoryOf(lone), { recursive: true })
+      await eventually(() => restart(lone, { version: 1, join: true }, one))
+      expect(await at(lone).call('addWithBytes', 1)).toBe(2)
+      await expectAgreement(2, 1)
+      await restart(lone, { version: 1 }, two)
+      await expectAgreement(2, 1)
+    })
+
+    test.for(bothWays)('two %s replicas and one %s replica are one cluster', async ([two, one]) => {
+      const cluster = await startCluster(processes, [two, two, one])
+      const { at, restart, expectAgreement, snapshotNumbers } = cluster
+      for (const index of all) expect(await at(index).call('addWithBytes', 1)).toBe(index + 1)
       await expectAgreement(3, 1)
 
       // Only a replica of the other release can send the snapshot.
@@ -117,3 +164,27 @@ describe.runIf(releases.every(({ commit }) => hasCommit(commit))).for(releases)(
     })
   },
 )
+
+const release05 = 'ed16890f'
+
+describe.runIf(hasCommit(release05))('replicas of 0.5 (needs the git history)', () => {
+  const processes = processesWith(release05)
+
+  test('stop and start together on this version, and their saved hashes are no divergence', async () => {
+    const cluster = await startCluster(processes, ['earlier', 'earlier', 'earlier'])
+    const { at, restart, closeAll, expectAgreement, directoryOf } = cluster
+    for (let i = 0; i < 30; i++) await at(0).call('add', 1)
+    const savedBy = (index: number) =>
+      JSON.parse(readFileSync(join(directoryOf(index), 'machine.json'), 'utf8'))
+    for (const index of all)
+      await eventually(() => expect(savedBy(index).agreed.commandsRun).toBe(30))
+    await closeAll()
+    await Promise.all(all.map((index) => restart(index, { version: 1 }, 'current')))
+    await expectAgreement(30, 1)
+    for (const index of all) {
+      const { warnings } = await at(index).call('status')
+      expect(warnings.filter((warning) => /state|damaged/.test(warning))).toEqual([])
+    }
+    expect(await at(lone).call('add', 1)).toBe(31)
+  })
+})

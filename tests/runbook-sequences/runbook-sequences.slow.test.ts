@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { hasCommit } from '@quorate/cluster/testing/earlier-release'
+import { hasCommit, previousRelease } from '@quorate/cluster/testing/earlier-release'
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { type Build, bundleCommit, checkoutBuild } from './testing/builds.ts'
 import { judge } from './testing/judge.ts'
@@ -22,26 +22,39 @@ test.concurrent.for([...Object.keys(fixedSequences), ...seeds])(
   },
 )
 
-const commit = 'f4c2959b'
-
-describe.runIf(hasCommit(commit))('with Quorate 0.7.0 (needs the git history)', () => {
-  let release: Build
-
+/** Bundles a commit before the tests of a suite. */
+function buildOf(commit: string): () => Build {
+  let build: Build
   beforeAll(() => {
     const folder = mkdtempSync(join(tmpdir(), 'quorate-release-'))
-    release = bundleCommit(commit, folder)
+    build = bundleCommit(commit, folder)
     return () => rmSync(folder, { recursive: true })
   })
+  return () => build
+}
+
+const release07 = 'f4c2959b'
+
+describe.runIf(hasCommit(release07))('with Quorate 0.7.0 (needs the git history)', () => {
+  const release = buildOf(release07)
 
   test.concurrent('a member of that release exits when the current list is rolled out', async () => {
-    const failure = await judge('store-current-list', { ...options, build: release })
+    const failure = await judge('store-current-list', { ...options, build: release() })
     if (failure) rmSync(failure.folder, { recursive: true })
     expect(failure?.summary).toMatch(/^step 2, roll out .* exited with 2$/)
     expect(failure?.report).toContain('give each node a data directory of its own')
   })
+})
 
-  test.concurrent('the same roll-out succeeds if it also upgrades the members', async () => {
-    const mixed = { ...options, initialBuild: release, buildFlags: ['--upgrade-from', commit] }
+describe.runIf(hasCommit(previousRelease))('with Quorate 0.8.0 (needs the git history)', () => {
+  const release = buildOf(previousRelease)
+
+  test.concurrent('a roll-out of the current list can also upgrade the members', async () => {
+    const mixed = {
+      ...options,
+      initialBuild: release(),
+      buildFlags: ['--upgrade-from', previousRelease],
+    }
     expect((await judge('store-current-list', mixed))?.report).toBeUndefined()
   })
 })

@@ -8,6 +8,7 @@ export interface OpenOptions {
   readonly version: 1 | 2
   /** Makes the replica diverge: it adds one more to each amount of version 2 that is 1,000 or more. */
   readonly isFlawed?: boolean
+  readonly join?: boolean
 }
 
 const { createReplica }: typeof Cluster = await import(process.argv[2] as string)
@@ -15,15 +16,16 @@ const { createReplica }: typeof Cluster = await import(process.argv[2] as string
 /** The commands that this process has run since it opened its replica. */
 let commandsSinceOpen = 0
 let failure: string | undefined
+let warnings: string[] = []
 let replica: Awaited<ReturnType<typeof open>>
 
 /** The state has several kinds of value, since both releases must hash and save each alike. */
 function machineOf({ version, isFlawed }: OpenOptions) {
   const state = { total: 0, amounts: new Map<string, bigint>(), last: [Buffer.of(), new Date(0)] }
-  const add = (current: typeof state, amount: number) => {
+  const add = (current: typeof state, amount: number, bytes = Buffer.of(amount)) => {
     commandsSinceOpen += 1
     current.amounts.set(`é${amount % 7}`, BigInt(amount))
-    current.last = [Buffer.of(amount), new Date(amount)]
+    current.last = [Buffer.of(Number(Buffer.isBuffer(bytes)), ...bytes), new Date(amount)]
     current.total += amount
     return current.total
   }
@@ -34,20 +36,21 @@ function machineOf({ version, isFlawed }: OpenOptions) {
     migrate: (old: typeof state) => ({ ...old, total: 100 * old.total }),
     state,
     commands: {
-      add: (current: typeof state, amount: number) =>
-        add(current, isFlawed && amount >= 1_000 ? amount + 1 : amount),
+      add: (current: typeof state, amount: number, bytes?: Buffer<ArrayBuffer>) =>
+        add(current, isFlawed && amount >= 1_000 ? amount + 1 : amount, bytes),
     },
   }
   return version === 1 ? first : second
 }
 
 function open(options: OpenOptions) {
-  const { members, self, directory } = options
+  const { members, self, directory, join = false } = options
   return createReplica({
     machine: machineOf(options),
     members,
     self,
     directory,
+    join,
     parameters: {
       snapshotEntries: 20,
       trailingEntries: 0,
@@ -56,7 +59,9 @@ function open(options: OpenOptions) {
       heartbeatMs: 50,
     },
     timeoutMs: 60_000,
-    onEvent() {},
+    onEvent({ level, message }) {
+      if (level === 'warning') warnings.push(message)
+    },
     onFailure(error) {
       failure = error.name
     },
@@ -67,15 +72,18 @@ const methods = {
   async open(options: OpenOptions) {
     commandsSinceOpen = 0
     failure = undefined
+    warnings = []
     replica = await open(options)
   },
   close: () => replica?.close(),
   add: (amount: number) => replica.run.add(amount),
+  /** Its entry has the replicas' own format, since JSON has no bytes. */
+  addWithBytes: (amount: number) => replica.run.add(amount, Buffer.of(1, 2)),
   read: () => replica.read((state) => state),
   keepThisState: () => replica.keepThisState(),
   status() {
     const { role, machine } = replica.status()
-    return { role, ...machine, commandsSinceOpen, failure }
+    return { role, ...machine, commandsSinceOpen, failure, warnings }
   },
 }
 

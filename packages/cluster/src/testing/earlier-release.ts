@@ -7,6 +7,9 @@ import { build } from 'rolldown'
 /** The top folder of this checkout. */
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 
+/** The commit of 0.8.0, the only release whose nodes can be in one cluster with those of this version. */
+export const previousRelease = 'd4c929ce'
+
 /** A shallow clone lacks the commits of earlier releases. */
 export function hasCommit(commit: string): boolean {
   return spawnSync('git', ['cat-file', '-e', commit], { cwd: root }).status === 0
