@@ -8,7 +8,6 @@ import {
   comparisonEntry,
   machineEntry,
   packing,
-  packLegacy,
   Settings,
   settingsPieces,
   unpacking,
@@ -21,8 +20,6 @@ import { capturing, type Encoder } from './values/encode.ts'
 import type { Steps } from './values/steps.ts'
 
 const noBytes = new Uint8Array()
-/** The format of release 0.4 is written in one step, which for more than this would delay heartbeats. */
-const maxLegacyBytes = 256 << 10
 const retrySnapshotMs = 2_000
 
 /** What the running replica tells its store. A store that is only read from files needs none of it. */
@@ -39,8 +36,6 @@ export interface StoreCoordinator {
   readonly maySnapshot: boolean
   /** Waits for a comparison of the current state. Resolves to false if that state must not be saved. */
   confirmState(urgency: 'soon', signal: AbortSignal): Promise<boolean>
-  /** Whether a member runs release 0.4, and so reads only its format. */
-  readonly hasOldPeer: boolean
 }
 
 /** Combines the MVCC store and a user's state machine into one, with one log and one snapshot. */
@@ -117,20 +112,22 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   override pieces(): Generator<Uint8Array, void> {
     if (!this.canSave) throw new Error('the state was saved while commands were deferred')
     const { readers, saved, commandsRun } = this.machine
-    const reader = readers.start(serializing(saved, this.coordinator?.hasOldPeer))
+    const reader = readers.start(capturing(saved, ''))
     return this.#withState(new PieceReader(super.pieces()), commandsRun, reader)
   }
 
   *#withState(
     store: PieceReader,
     commandsRun: number,
-    reader: StateReader<Uint8Array | Steps<Uint8Array>>,
+    reader: StateReader<Encoder>,
   ): Generator<Uint8Array, void> {
     let state: Uint8Array
     try {
       yield noBytes
-      const captured = yield* asEmptyChunks(reader.finishing())
-      state = captured instanceof Uint8Array ? captured : yield* asEmptyChunks(captured)
+      const encoder = yield* asEmptyChunks(reader.finishing())
+      // Commands need not wait for the remaining steps.
+      const encoded = yield* asEmptyChunks(encoder.finishing())
+      state = yield* asEmptyChunks(packing(encoded))
     } catch (error) {
       this.#retrySnapshotAtMs = performance.now() + Math.max(retrySnapshotMs, 20 * reader.costMs)
       throw error
@@ -145,7 +142,7 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
     const saved = yield* readingSnapshot(pieces)
     const { store, commandsRun, state } = decode(Settings, saved.settings)
     const found = yield* unpacking(state)
-    // The format of release 0.4 is JSON, and has the state alone.
+    // Releases up to 0.8 may have written devalue's JSON, which has the state alone.
     const machine =
       state[0] === '['.charCodeAt(0)
         ? { version: 1, state: found as object }
@@ -156,23 +153,6 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
       this.adopt({ ...saved, settings: store })
     }
   }
-}
-
-/** @returns the bytes, or for a large state the steps that are left. Commands need not wait for those. */
-function* serializing(
-  saved: SavedMachine,
-  hasOldPeer = false,
-): Steps<Uint8Array | Steps<Uint8Array>> {
-  const encoder = yield* capturing(saved, '')
-  const mayBeLegacy = saved.version === 1 && saved.timeMs === undefined
-  if (mayBeLegacy && hasOldPeer) return packLegacy(saved.state)
-  if (encoder.sizeBytes > maxLegacyBytes) return finishing(encoder)
-  const encoded = yield* encoder.finishing()
-  return mayBeLegacy && encoded.fitsLegacy ? packLegacy(saved.state) : yield* packing(encoded)
-}
-
-function* finishing(encoder: Encoder): Steps<Uint8Array> {
-  return yield* packing(yield* encoder.finishing())
 }
 
 function* asEmptyChunks<T>(steps: Steps<T>): Generator<Uint8Array, T> {

@@ -145,8 +145,6 @@ export class Replica<
    * took too long
    */
   async keepThisState(): Promise<void> {
-    if (this.#coordinator.hasOldPeer)
-      throw new RefusedError("'keepThisState' was not done: it needs Quorate 0.5 on all replicas")
     await this.#coordinator.sender.send()
   }
 

@@ -63,7 +63,7 @@ export class CommandCalls {
       timeMs: clock.nowMs(),
       seed: newSeed(),
     })
-    const request = encodeEntry(entry, rollout.hasOldPeer)
+    const request = encodeEntry(entry)
     return this.#channel.call({ method: runMethod, request, effect: 'write', what })
   }
 }

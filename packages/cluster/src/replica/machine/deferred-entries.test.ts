@@ -31,14 +31,13 @@ function newStore() {
     fail: (error) => expect.unreachable(error.message),
     maySnapshot: true,
     confirmState: async () => true,
-    hasOldPeer: false,
   }
   return Object.assign(store, { hashedAt })
 }
 
 const put = encodeCall({ call: calls.put, request: putRequest.encode({ key: 'key' }) })
 const push = (timeMs: number) => encodeEntry({ name: 'push', arguments: [], version: 2, timeMs })
-const kept = encodeValue({ version: 1, state: { items: [-1] } }, '').bytes
+const kept = encodeValue({ version: 1, state: { items: [-1] } }, '')
 const transfer = [
   encodeEntry({ kind: 'begin', id: 'id' }),
   encodeEntry({ kind: 'part', id: 'id', index: 0, bytes: kept }),

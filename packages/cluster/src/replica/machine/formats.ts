@@ -1,24 +1,24 @@
 import { bytes as byteString, encode, type Infer, natural, struct } from '@quorate/core/model'
-import { stringify } from 'devalue'
-import { BadRequestError, RefusedError } from '../../client/client-errors.ts'
+import { RefusedError } from '../../client/client-errors.ts'
 import { CommandError } from '../machine.ts'
 import { decodeValue, decoding } from '../values/decode.ts'
-import { type Encoded, encodeValue } from '../values/encode.ts'
+import { encodeValue } from '../values/encode.ts'
 import { parseFlat, stringifyFlat } from '../values/flat-json.ts'
 import { encodeSmallResult } from '../values/small-result.ts'
 import { copyingBytes, type Steps } from '../values/steps.ts'
 import type { Stamp } from './current-command.ts'
 
-// How a machine's entries, outcomes and state are written. Release 0.4 wrote devalue's JSON, which loses a Buffer's
-// class and fails on deep values. It is still written where it is exact, so that both releases form one cluster.
+// How a machine's entries, outcomes and state are written. A command of version 1 whose arguments have only JSON's types
+// is written in devalue's JSON. All else has the format of `values/encode.ts`, behind a marker. Stored data of earlier
+// releases may have devalue's JSON for any value.
 
 /** The first byte of an entry for the machine. The store's commands use lower values. */
 export const machineEntry = 64
 const entryPrefix = String.fromCharCode(machineEntry)
-/** Asks each replica to hash its state. Release 0.4 takes it for a malformed command of the store, and goes on. */
+/** Asks each replica to hash its state. */
 export const comparisonEntry = 65
 
-/** Release 0.4 stops at these bytes, and quotes them, rather than skip what it cannot apply. */
+/** No JSON begins with these bytes. */
 const marker = Buffer.from('Quorate0.5')
 
 export type Entry =
@@ -67,14 +67,7 @@ export function* settingsPieces({
     yield state.subarray(start, start + pieceBytes)
 }
 
-const isLegacy = (bytes: Uint8Array) => bytes[0] !== marker[0]
-
-/** @throws BadRequestError, or RangeError if the value is too deep */
-export function packLegacy(value: unknown): Uint8Array {
-  return Buffer.from(stringify(value))
-}
-
-function pack({ bytes }: Encoded): Uint8Array {
+function pack(bytes: Uint8Array): Uint8Array {
   return Buffer.concat([marker, bytes])
 }
 
@@ -90,7 +83,7 @@ export function contentOf(packed: Uint8Array): Uint8Array {
 }
 
 /** `pack` for a whole state, which is too large to copy in one step. */
-export function* packing({ bytes }: Encoded): Steps<Uint8Array> {
+export function* packing(bytes: Uint8Array): Steps<Uint8Array> {
   const packed = Buffer.allocUnsafe(marker.length + bytes.length)
   packed.set(marker)
   yield* copyingBytes(bytes, packed, marker.length)
@@ -98,7 +91,7 @@ export function* packing({ bytes }: Encoded): Steps<Uint8Array> {
 }
 
 export function* unpacking(bytes: Uint8Array): Generator<void, unknown> {
-  return isLegacy(bytes) ? unpack(bytes) : yield* decoding(bytes.subarray(marker.length))
+  return bytes[0] === marker[0] ? yield* decoding(contentOf(bytes)) : unpack(bytes)
 }
 
 export function unpack(bytes: Uint8Array, start = 0): unknown {
@@ -109,31 +102,13 @@ export function unpack(bytes: Uint8Array, start = 0): unknown {
   return parseFlat(buffer.toString('utf8', start))
 }
 
-/**
- * @param forOldPeer whether a member runs release 0.4, which then gets a Buffer as a Uint8Array, as it always did
- * @throws BadRequestError
- */
-export function encodeEntry(entry: Entry, forOldPeer = false): Uint8Array {
+/** @throws BadRequestError */
+export function encodeEntry(entry: Entry): Uint8Array {
   const isFirstVersion = entry.kind === undefined && (entry.first ?? 1) === 1
   const flat = isFirstVersion && stringifyFlat(entry, entry.arguments)
   if (flat) return Buffer.from(entryPrefix + flat)
   const encoded = encodeValue(entry, entry.kind ?? entry.name)
-  const body =
-    isFirstVersion && (encoded.fitsLegacy || forOldPeer)
-      ? legacyEntry(entry, entry.name)
-      : pack(encoded)
-  return Buffer.concat([Uint8Array.of(machineEntry), body])
-}
-
-function legacyEntry(entry: Entry, name: string): Uint8Array {
-  try {
-    return packLegacy(entry)
-  } catch (cause) {
-    throw new BadRequestError(
-      `the arguments of '${name}' need Quorate 0.5 on all replicas: ${(cause as Error).message}`,
-      { cause },
-    )
-  }
+  return Buffer.concat([Uint8Array.of(machineEntry), marker, encoded])
 }
 
 /** A quick test that every `migrate` and `replace` passes, so that other entries are not decoded twice. */

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeId } from '@quorate/core/model'
 import type { Raft } from '@quorate/core/protocols/raft/raft'
 import type { Channel } from '../../client/channel.ts'
-import { BadRequestError, RefusedError } from '../../client/client-errors.ts'
+import { RefusedError } from '../../client/client-errors.ts'
 import { isOutage } from '../../client/failures.ts'
 import { PendingResult } from '../../etcd/pending-result.ts'
 import type { ClusterNode } from '../../node/cluster-node.ts'
@@ -158,10 +158,6 @@ export class MachineCoordinator implements StoreCoordinator {
     return this.detector.objection === undefined
   }
 
-  get hasOldPeer(): boolean {
-    return this.rollout.hasOldPeer
-  }
-
   get isStopped(): boolean {
     return this.#stopped.signal.aborted
   }
@@ -236,7 +232,7 @@ export class MachineCoordinator implements StoreCoordinator {
    */
   async confirmState(urgency: 'now' | 'soon', signal?: AbortSignal): Promise<boolean> {
     const { detector, rounds } = this
-    if (this.#options.onlyWarns || this.hasOldPeer) return true
+    if (this.#options.onlyWarns) return true
     signal?.addEventListener('abort', () => this.#wakeAll())
     const { commandsRun } = this.machine
     const startMs = performance.now()
@@ -270,13 +266,8 @@ export class MachineCoordinator implements StoreCoordinator {
 
   async #requestHash(what: string): Promise<void> {
     const request = Uint8Array.of(comparisonEntry)
-    try {
-      // The entry changes nothing, so it needs no session.
-      await this.#options.channel.call({ method: runMethod, request, effect: 'read', what })
-    } catch (error) {
-      // A leader of release 0.4 commits it, and answers that it is malformed.
-      if (!(error instanceof BadRequestError)) throw error
-    }
+    // The entry changes nothing, so it needs no session.
+    await this.#options.channel.call({ method: runMethod, request, effect: 'read', what })
   }
 
   async #run(): Promise<void> {

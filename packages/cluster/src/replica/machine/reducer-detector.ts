@@ -40,7 +40,7 @@ export class ReducerDetector {
     const before = hashIfSmall(state)
     this.#checksLeft.set(command, before === undefined ? 0 : checksLeft - 1)
     if (before === undefined) return undefined
-    this.#isInitialState &&= before === hashOf(decodeValue(version.initialState.bytes))
+    this.#isInitialState &&= before === hashOf(decodeValue(version.initialState))
     // A query may return an object with the state's fields too. So a command that does not copy the state is suspected
     // only as long as no command has changed the state.
     const isReducer = (result: unknown) => {

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { checkShape } from '@quorate/core/base/json-shape'
 import { maxOf } from '@quorate/core/base/long-lists'
 import type { NodeId } from '@quorate/core/model'
-import { isUnknownCall } from '../../network/peer-calls.ts'
 import { type MemberView, peersOf } from '../status.ts'
 import { type Capabilities, capabilitiesShape } from './machine-file.ts'
 import type { MachineParts } from './machine-parts.ts'
@@ -19,23 +18,15 @@ export class Rollout {
   readonly #parts: MachineParts
   /** The connected peers. */
   readonly #asked = new Map<NodeId, { isAnswered: boolean }>()
-  /** Peers that run release 0.4, which cannot say what it has. */
-  readonly #old = new Set<NodeId>()
   /** By name: why a command is refused, or the empty text. It spares each call a look at all members. */
   readonly #reasons = new Map<string, string>()
 
   constructor(parts: MachineParts) {
     this.#parts = parts
     const own = parts.machine.versions.map(({ number, commands }) => [number, [...commands.keys()]])
-    parts.node.transport.calls.serve(method, (_, from) => {
-      // A peer that was still starting did not know this call either. Release 0.4 never makes it.
-      if (this.#old.delete(from)) this.#asked.delete(from)
-      return Buffer.from(JSON.stringify(Object.fromEntries(own)))
-    })
-  }
-
-  get hasOldPeer(): boolean {
-    return this.#old.size > 0 && peersOf(this.#parts.node).some(({ node }) => this.#old.has(node))
+    parts.node.transport.calls.serve(method, () =>
+      Buffer.from(JSON.stringify(Object.fromEntries(own))),
+    )
   }
 
   /** The newest version in which a member has a command; 0 if it has no machine. */
@@ -77,11 +68,8 @@ export class Rollout {
       const capabilities = JSON.parse(Buffer.from(answer).toString())
       checkShape(capabilities, capabilitiesShape, 'the answer')
       members[peer] = capabilities
-      this.#old.delete(peer)
-    } catch (error) {
-      if (!isUnknownCall(error)) return false
-      delete members[peer]
-      this.#old.add(peer)
+    } catch {
+      return false
     }
     if (JSON.stringify(members[peer]) !== before) file.save()
     return true
@@ -137,7 +125,7 @@ export class Rollout {
   #without(version: number): MemberView[] {
     return peersOf(this.#parts.node).filter(({ node }) => {
       const known = this.#knownOf(node)
-      return this.#old.has(node) ? version > 1 : known !== undefined && !known[version]
+      return known !== undefined && !known[version]
     })
   }
 

@@ -9,7 +9,6 @@ import {
   type Entry,
   mayChangeWholeState,
   type Outcome,
-  packLegacy,
   packOutcome,
   unpack,
 } from './formats.ts'
@@ -79,7 +78,7 @@ export class RunningMachine {
     this.versions = versions
     this.newest = versions.at(-1) as Version
     this.version = this.newest
-    this.state = decodeValue(this.newest.initialState.bytes) as object
+    this.state = decodeValue(this.newest.initialState) as object
   }
 
   /** The machine has migrated, and no snapshot has replaced the entries of the earlier version yet. */
@@ -108,7 +107,7 @@ export class RunningMachine {
   assumeFirst(version: Version): void {
     if (this.commandsRun > 0 || this.version === version) return
     this.version = version
-    this.state = decodeValue(version.initialState.bytes) as object
+    this.state = decodeValue(version.initialState) as object
   }
 
   /** To be called for every entry of the log, also those of the store. */
@@ -138,11 +137,7 @@ export class RunningMachine {
     const outcome = this.#outcomeOf(entry)
     this.#forgetPrepared()
     const name = entry.kind ?? entry.name
-    const packed = this.#packed(
-      outcome,
-      name,
-      entry.kind === undefined && entry.version === undefined,
-    )
+    const packed = this.#packed(outcome, name)
     if (entry.kind === 'begin' || entry.kind === 'part') return packed.bytes
     if (entry.kind !== 'replace') this.transfer?.commandsSince.push(Uint8Array.from(command))
     this.commandsRun += 1
@@ -161,7 +156,7 @@ export class RunningMachine {
     if (entry.kind !== undefined) return this.#transferStep(entry)
     if (this.commandsRun === 0) {
       const first = this.#versionNumbered(entry.first ?? 1)
-      this.#become(first, decodeValue(first.initialState.bytes) as object)
+      this.#become(first, decodeValue(first.initialState) as object)
     }
     const { number, commands } = this.version
     if ((entry.version ?? 1) < number || number < (entry.minVersion ?? 1))
@@ -279,16 +274,16 @@ export class RunningMachine {
   }
 
   /** Only the fact of an error is hashed: its message and class differ between versions of Node.js, and with a minifier. */
-  #packed(outcome: Outcome, name: string, isLegacy: boolean): { bytes: Uint8Array; hash: number } {
+  #packed(outcome: Outcome, name: string): { bytes: Uint8Array; hash: number } {
     try {
       const packed = packOutcome(outcome, name)
       const content = contentOf(packed)
       if (content.length > largeResultBytes) this.observer.returnedMuch?.(name)
       const hash = 'result' in outcome ? crc32(content) : 0
-      return { bytes: isLegacy ? packLegacy(outcome) : packed, hash }
+      return { bytes: packed, hash }
     } catch (error) {
       this.observer.returnedNotPlain?.(error as Error)
-      return this.#packed({ thrown: (error as Error).message }, name, isLegacy)
+      return this.#packed({ thrown: (error as Error).message }, name)
     }
   }
 }

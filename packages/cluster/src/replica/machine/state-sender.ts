@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { RefusedError } from '../../client/client-errors.ts'
-import { type Encoded, encoding } from '../values/encode.ts'
+import { encoding } from '../values/encode.ts'
 import type { MachineParts } from './machine-parts.ts'
 import type { StateReader } from './state-readers.ts'
 import { cancelIndex } from './state-transfer.ts'
@@ -13,7 +13,7 @@ const maxSilenceMs = 30_000
 /** The sender's side of `keepThisState`. */
 export class StateSender {
   readonly #parts: MachineParts
-  #sent: { readonly id: string; reader?: StateReader<Encoded> } | undefined
+  #sent: { readonly id: string; reader?: StateReader<Uint8Array> } | undefined
   #progress = { mark: '', atMs: 0 }
 
   constructor(parts: MachineParts) {
@@ -58,7 +58,7 @@ export class StateSender {
     const reader = this.#sent?.id === id ? this.#sent.reader : undefined
     if (!reader) throw new RefusedError(`'${what}' was not done: another call came in between`)
     this.#sent = undefined
-    const { bytes } = await reader.result()
+    const bytes = await reader.result()
     const parts = Math.ceil(bytes.length / partBytes)
     for (let index = 0; index < parts; index += 1) {
       const part = bytes.subarray(index * partBytes, (index + 1) * partBytes)

@@ -28,7 +28,7 @@ export function notANumberWarnings(
   version: Version,
 ): Map<string, string> {
   if (notANumber === undefined || version.hints.expectsNotANumber) return new Map()
-  const initial = withoutPauses(summarizing(decodeValue(version.initialState.bytes) as object))
+  const initial = withoutPauses(summarizing(decodeValue(version.initialState) as object))
   const unexpected = [...notANumber].filter(([field]) => !initial.notANumber?.has(field))
   return new Map(
     unexpected.map(([field, path]) => [

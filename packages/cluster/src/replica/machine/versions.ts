@@ -3,7 +3,7 @@ import { withoutPauses } from '@quorate/core/machines/pieces'
 import { BadRequestError } from '../../client/client-errors.ts'
 import type { AnyMachine, OldCommand } from '../machine.ts'
 import { copying } from '../values/decode.ts'
-import { type Encoded, encoding } from '../values/encode.ts'
+import { encoding } from '../values/encode.ts'
 import { copyingLeniently } from '../values/lenient-copy.ts'
 import { type CommandContext, runAsCommand } from './current-command.ts'
 import { SourceHints } from './source-hints.ts'
@@ -13,7 +13,7 @@ type SwitchRule = 'same arguments' | 'wait' | OldCommand
 /** One version of a machine, validated. */
 export interface Version {
   readonly number: number
-  readonly initialState: Encoded
+  readonly initialState: Uint8Array
   readonly commands: ReadonlyMap<string, (state: object, ...operands: unknown[]) => unknown>
   readonly hints: SourceHints
   readonly migrate: ((state: object) => unknown) | undefined

@@ -49,7 +49,7 @@ export function* copying<T>(
   name: string,
   resolve?: (object: object) => object,
 ): Generator<void, T> {
-  return (yield* decoding((yield* encoding(value, name, resolve)).bytes)) as T
+  return (yield* decoding(yield* encoding(value, name, resolve))) as T
 }
 
 function add(frame: Frame, value: unknown): void {

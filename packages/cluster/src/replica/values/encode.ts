@@ -15,21 +15,12 @@ export const tags = { undefined: 0, null: 1, false: 2, true: 3, natural: 4, floa
 /** In the two top bits of an object's tag. */
 export const locks = [undefined, Object.preventExtensions, Object.seal, Object.freeze]
 
-/** Release 0.4 serializes by recursion. */
-const maxLegacyDepth = 200
-
-export interface Encoded {
-  readonly bytes: Uint8Array
-  /** Whether the value also survives the format of release 0.4 exactly. */
-  readonly fitsLegacy: boolean
-}
-
 /** @throws BadRequestError if the value is not plain data */
 export function* encoding(
   value: unknown,
   name: string,
   resolve?: (object: object) => object,
-): Generator<void, Encoded> {
+): Generator<void, Uint8Array> {
   return yield* (yield* capturing(value, name, resolve)).finishing()
 }
 
@@ -45,7 +36,7 @@ export function* capturing(
 }
 
 /** `encoding` without pauses, and without the cost of a generator. @throws BadRequestError */
-export function encodeValue(value: unknown, name: string): Encoded {
+export function encodeValue(value: unknown, name: string): Uint8Array {
   const encoder = new Encoder()
   for (const walk = new Walk(value, name, encoder); walk.step(); );
   return encoder.finish()
@@ -59,18 +50,12 @@ interface View {
 }
 
 export class Encoder implements Visitor {
-  #fitsLegacy = true
   readonly #writer = new ValueWriter()
   readonly #objects = new ObjectNumbering()
   readonly #keys = new KeyNumbering()
   /** The binary arrays, by the number of their buffer. */
   #views: { readonly buffers: Numbering<ArrayBufferLike>; readonly lists: View[][] } | undefined
   #isBufferShared = false
-  #depth = 0
-
-  get sizeBytes(): number {
-    return this.#writer.length
-  }
 
   /** Also the number that the next object gets. */
   protected get objectCount(): number {
@@ -92,7 +77,6 @@ export class Encoder implements Visitor {
       utf8Bytes += Buffer.byteLength(piece)
       yield
     }
-    this.#fitsLegacy &&= isWellFormed
     writer.byte(isWellFormed ? tags.text : tags.utf16)
     writer.natural(isWellFormed ? utf8Bytes : 2 * text.length)
     for (const piece of piecesOfText(text)) {
@@ -109,7 +93,6 @@ export class Encoder implements Visitor {
       writer.byte(isWellFormed ? tags.text : tags.utf16)
       if (isWellFormed) writer.text(value)
       else writer.bytes(Buffer.from(value, 'utf16le'))
-      this.#fitsLegacy &&= isWellFormed
     } else if (typeof value === 'bigint') {
       const digits = value.toString()
       if (writer.shortAscii(tags.bigint, digits)) return
@@ -139,7 +122,6 @@ export class Encoder implements Visitor {
     this.open(parts)
     const { items } = parts
     for (let i = 0; i < items.length; i += 1) this.#primitive(items[i])
-    this.close()
     return true
   }
 
@@ -161,15 +143,7 @@ export class Encoder implements Visitor {
           ? 2
           : 1
     writer.byte(tags.firstKind + kindIndexes[kind] + (lock << 6))
-    this.#depth += 1
-    if (
-      lock > 0 ||
-      this.#depth > maxLegacyDepth ||
-      kind === 'sparse' ||
-      (kind === 'RegExp' && items[2] !== 0)
-    )
-      this.#fitsLegacy = false
-    if (bytes) return this.#binary(id, bytes, kind === 'Buffer')
+    if (bytes) return this.#binary(id, bytes)
     writer.natural(items.length)
     if (kind === 'sparse') writer.natural((object as unknown[]).length)
     if (keys && keys.length > itemsPerStep) return forEachInSteps(keys, (key) => this.#key(key))
@@ -179,22 +153,17 @@ export class Encoder implements Visitor {
     return undefined
   }
 
-  close(): void {
-    this.#depth -= 1
-  }
+  close(): void {}
 
   #key(key: string): void {
     const index = this.#keys.numberOf(key)
     this.#writer.natural(index < 0 ? this.#keys.add(key) : index)
-    if (index >= 0) return
-    this.#primitive(key)
-    this.#fitsLegacy &&= key !== '__proto__'
+    if (index < 0) this.#primitive(key)
   }
 
   /** Only its own bytes are written: a small Buffer lies in a pool with other data. */
-  #binary(id: number, bytes: Uint8Array, isBuffer: boolean): Steps | undefined {
+  #binary(id: number, bytes: Uint8Array): Steps | undefined {
     const { buffer, byteOffset: start, length } = bytes
-    this.#fitsLegacy &&= !isBuffer && length === buffer.byteLength
     this.#views ??= { buffers: new Numbering(), lists: [] }
     const { buffers, lists } = this.#views
     const view = { id, start, end: start + length }
@@ -216,19 +185,18 @@ export class Encoder implements Visitor {
   }
 
   /** `finishing` without pauses. Most values of a command need no generator for it. */
-  finish(): Encoded {
+  finish(): Uint8Array {
     if (this.#isBufferShared) return withoutPauses(this.finishing())
     this.#listLength(0)
-    const bytes = this.#writer.written ?? withoutPauses(this.#writer.joining())
-    return { bytes, fitsLegacy: this.#fitsLegacy }
+    return this.#writer.written ?? withoutPauses(this.#writer.joining())
   }
 
-  *finishing(): Steps<Encoded> {
+  *finishing(): Steps<Uint8Array> {
     const writer = this.#writer
     const before = writer.length
     if (this.#views) yield* this.#sharedMemory(this.#views.lists)
     this.#listLength(writer.length - before)
-    return { bytes: yield* writer.joining(), fitsLegacy: this.#fitsLegacy }
+    return yield* writer.joining()
   }
 
   #listLength(listBytes: number): void {

@@ -26,18 +26,26 @@ test("the text is devalue's, and is written only for a value that survives it", 
       fc.pre(text !== undefined)
       expect(text).toBe(stringify(value))
       expect(stringifyFlat(value, value.list)).toBe(text)
-      expect(encoded(value).fitsLegacy).toBe(true)
+      expect(encoded(parse(text as string))).toEqual(encoded(value))
     }),
     { numRuns: 1_000 },
   )
 })
 
+/** Skips a value that devalue cannot write. */
+function textOf(value: unknown): string {
+  try {
+    return stringify(value)
+  } catch {
+    throw new fc.PreconditionFailure()
+  }
+}
+
 test('any text of devalue gives the value that devalue reads', () => {
   fc.assert(
     fc.property(values, (value) => {
-      fc.pre(encoded(value).fitsLegacy)
-      const text = stringify(value)
-      expect(encoded(parseFlat(text)).bytes).toEqual(encoded(parse(text)).bytes)
+      const text = textOf(value)
+      expect(encoded(parseFlat(text))).toEqual(encoded(parse(text)))
     }),
     { numRuns: 1_000 },
   )

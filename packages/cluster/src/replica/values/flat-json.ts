@@ -9,7 +9,7 @@ import { urlOf } from './url.ts'
 
 const undefinedIndex = -1
 const unsupported = Number.NaN
-/** Well within what release 0.4 can read. */
+/** `flatten` is recursive. */
 const maxDepth = 32
 /** devalue escapes these, and JSON does not. */
 const escaped = /[<\u2028\u2029]/g

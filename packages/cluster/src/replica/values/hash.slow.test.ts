@@ -9,7 +9,7 @@ import { summarizing } from './hash.ts'
 
 const summaryOf = (state: unknown) => withoutPauses(summarizing(state as object))
 const hashOf = (state: unknown) => summaryOf(state).hash
-const restored = (state: unknown) => decodeValue(encodeValue(state, 'state').bytes)
+const restored = (state: unknown) => decodeValue(encodeValue(state, 'state'))
 const listOf = <T>(length: number, itemOf: (i: number) => T) =>
   Array.from({ length }, (_, i) => itemOf(i))
 
@@ -225,7 +225,7 @@ describe('the hash', () => {
 describe('a URL from another version of Node.js', () => {
   /** Such a URL may have a text that this version never produces. */
   function written(href: string): URL {
-    const { bytes } = encodeValue(Object.assign(new URL('x:'), { toString: () => href }), 'state')
+    const bytes = encodeValue(Object.assign(new URL('x:'), { toString: () => href }), 'state')
     return decodeValue(bytes) as URL
   }
 
@@ -258,7 +258,7 @@ test.runIf('Temporal' in globalThis)(
     const time = Reflect.get(globalThis, 'Temporal').ZonedDateTime.from(
       '2030-01-01T12:00[Asia/Tokyo]',
     )
-    const bytes = Buffer.from(encodeValue(time, 'state').bytes)
+    const bytes = Buffer.from(encodeValue(time, 'state'))
     bytes.write('11:00:00+08', bytes.indexOf('12:00:00+09'))
     expect(hashOf(decodeValue(bytes))).toBe(hashOf(time))
   },
@@ -283,7 +283,7 @@ describe('a state that is not plain data', () => {
 
 describe('sizeBytes', () => {
   const errorOf = (state: unknown) =>
-    Math.abs(summaryOf(state).sizeBytes / encodeValue(state, 'state').bytes.length - 1)
+    Math.abs(summaryOf(state).sizeBytes / encodeValue(state, 'state').length - 1)
 
   test('is close to the size of the encoding', () => {
     const values = fc.anything({
@@ -326,7 +326,7 @@ test('a large state with shared, equal and cyclic objects has the bytes and the 
     again: [...records.toReversed(), ...owners],
     late: [...late, ...late],
   }
-  const { bytes } = encodeValue(state, 'state')
+  const bytes = encodeValue(state, 'state')
   expect(crc32(bytes)).toBe(612283116)
   expect(summaryOf(state)).toMatchObject({
     hash: 2614472978,

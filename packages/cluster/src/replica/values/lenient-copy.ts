@@ -18,7 +18,7 @@ export function* copyingLeniently<T>(value: T): Steps<T> {
 export function* capturingLeniently<T>(value: T): Steps<Steps<T>> {
   const encoder = new LenientEncoder()
   for (const walk = new Walk(value, '', encoder); walk.step(); ) yield
-  const { bytes } = yield* encoder.finishing()
+  const bytes = yield* encoder.finishing()
   return decoding(bytes, encoder.given) as Steps<T>
 }
 

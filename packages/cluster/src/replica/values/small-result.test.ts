@@ -19,7 +19,7 @@ test("a small result has the general encoder's bytes, since replicas of all rele
     fc.property(fc.oneof(primitive, fc.dictionary(key, primitive), fc.anything()), (result) => {
       const bytes = encodeSmallResult(prefix, result)
       fc.pre(bytes !== undefined)
-      expect([...bytes]).toEqual([...prefix, ...encodeValue({ result }, '').bytes])
+      expect([...bytes]).toEqual([...prefix, ...encodeValue({ result }, '')])
     }),
     { numRuns: 500 },
   )

@@ -12,7 +12,7 @@ const maxTextLength = 1_024
 const emptyList = new Uint8Array(4)
 /** What precedes the result. The tag of `undefined` is one byte. */
 const wrapper = Uint8Array.from(
-  encodeValue({ result: undefined }, '').bytes.subarray(0, -1 - emptyList.length),
+  encodeValue({ result: undefined }, '').subarray(0, -1 - emptyList.length),
 )
 
 /** @returns `prefix` and then the encoding of `{ result }`; undefined if the result needs the general encoder */

@@ -87,7 +87,7 @@ test.each<[string, () => unknown]>([
   const state = { value: make() }
   countWork()
   const summary = run(summarizing(state))
-  const copy = run(decoding(run(encoding(state, 'state')).bytes))
+  const copy = run(decoding(run(encoding(state, 'state'))))
   expect(run(summarizing(copy as object))).toEqual({ ...summary, notPlain: undefined })
 })
 

@@ -3,7 +3,6 @@ import { isDeepStrictEqual } from 'node:util'
 import { runInNewContext } from 'node:vm'
 import { withoutPauses } from '@quorate/core/machines/pieces'
 import { DecodeError } from '@quorate/core/model'
-import { parse, stringify } from 'devalue'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { copying, decodeValue } from './decode.ts'
@@ -37,19 +36,9 @@ describe('a value survives exactly', () => {
           isDeepStrictEqual(copy(value), value) ||
             fc.stringify(copy(value)) === fc.stringify(value),
         ).toBe(true)
-        expect(encoded(copy(value)).bytes).toEqual(encoded(value).bytes)
+        expect(encoded(copy(value))).toEqual(encoded(value))
         expect(summary(copy(value))).toEqual(summary(value))
-        expect(encoded(withoutPauses(copyingLeniently(value))).bytes).toEqual(encoded(value).bytes)
-      }),
-    )
-  })
-
-  test('in the format of release 0.4 too, wherever that is written', () => {
-    fc.assert(
-      fc.property(anything, (value) => {
-        const { bytes, fitsLegacy } = encoded(value)
-        if (fitsLegacy)
-          expect(encoded(parse(Buffer.from(stringify(value)).toString())).bytes).toEqual(bytes)
+        expect(encoded(withoutPauses(copyingLeniently(value)))).toEqual(encoded(value))
       }),
     )
   })
@@ -137,7 +126,7 @@ test.each([
 test('bytes that are no value are refused', () => {
   fc.assert(
     fc.property(anything, fc.nat(), (value, cut) => {
-      const { bytes } = encoded([value, 'end'])
+      const bytes = encoded([value, 'end'])
       const shorter = Buffer.concat([
         bytes.subarray(0, cut % (bytes.length - 8)),
         new Uint8Array(4),
@@ -149,13 +138,13 @@ test('bytes that are no value are refused', () => {
 })
 
 test.each([100, 200_000])('a text of %d bytes that is not UTF-8 is refused', (length) => {
-  const { bytes } = encoded('a'.repeat(length))
+  const bytes = encoded('a'.repeat(length))
   expect(() => decodeValue(bytes.with(50, 0xff))).toThrow(DecodeError)
 })
 
 test('every NaN has the same encoding', () => {
   const [negative] = new Float64Array(new Uint8Array(8).fill(0xff).buffer)
-  expect(encoded(negative).bytes).toEqual(encoded(Number.NaN).bytes)
+  expect(encoded(negative)).toEqual(encoded(Number.NaN))
 })
 
 describe('a lenient copy', () => {
