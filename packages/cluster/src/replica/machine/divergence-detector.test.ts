@@ -8,7 +8,6 @@ import {
 
 const summaryOf = (hash: number) => ({
   hash,
-  hashV1: hash + 1_000,
   keyOrder: 0,
   sizeBytes: 0,
   notPlain: undefined,
@@ -45,8 +44,7 @@ function replica(saved: readonly SavedHash[] = []) {
   return { detector, judge, warnings, file }
 }
 
-const release05 = { hash: undefined, keyOrder: undefined } as never
-const notPlain = { ...summaryOf(1), hashV1: undefined, notPlain: 'state.x is not plain data' }
+const notPlain = { ...summaryOf(1), notPlain: 'state.x is not plain data' }
 
 test.each<[string, HashVote[], Partial<HashRound>, string]>([
   ['one peer agrees', [vote('a', 1), vote('b', 2)], {}, 'agreed'],
@@ -90,19 +88,6 @@ test.each<[string, HashVote[], Partial<HashRound>, string]>([
     [vote('a', 1)],
     { isVoter: false },
     'unchecked',
-  ],
-  ['a peer of release 0.5 agrees', [vote('a', 1, release05)], {}, 'agreed'],
-  [
-    'peers of two releases have another state',
-    [vote('a', 2, release05), vote('b', 2)],
-    {},
-    'differs',
-  ],
-  [
-    'only its state is not plain data',
-    [vote('a', 1, release05), vote('b', 1, release05)],
-    { own: notPlain },
-    'differs',
   ],
   ['no state is plain data', [vote('a', 1, notPlain)], { own: notPlain }, 'unchecked'],
 ])('the agreement if %s', (_, votes, round, agreement) => {
@@ -167,7 +152,6 @@ describe('a replay that differs from the saved hash', () => {
     ['agreed', { agreedAt: 8 }, 'agreed'],
     ['own', { witnessedAt: 7 }, 'no majority'],
     ['own', { witnessedAt: 8 }, 'agreed'],
-    ['v1', { witnessedAt: 7 }, 'no majority'],
   ] as const)('(%s) beside an equal peer with %o is: %s', (kind, evidence, agreement) => {
     const { detector, judge } = replayed(kind)
     judge([vote('a', 1, evidence)])
@@ -183,12 +167,6 @@ describe('a replay that differs from the saved hash', () => {
     detector.replayed(8, summaryOf(1))
     if (commandsRun > 8) detector.replaced(commandsRun)
     expect(detector.contradictedAt > 0).toBe(counts)
-  })
-
-  test('of release 0.5 is told by the hash of that release', () => {
-    const { detector } = replica([{ commandsRun: 8, hash: 1_001, kind: 'v1' }])
-    detector.replayed(8, summaryOf(1))
-    expect(detector.contradictedAt).toBe(0)
   })
 })
 

@@ -11,8 +11,8 @@ import type { StateSummary } from '../values/hash.ts'
 // A majority alone is not enough, since all replicas may restart with a changed command and agree on a history that
 // never happened. So each one saves its latest hashes, and its replay must pass through them.
 
-/** What a replica says about its state after some number of commands. Release 0.5 gives only `hashV1`. */
-export interface HashVote extends Partial<Pick<StateSummary, 'hash' | 'hashV1' | 'keyOrder'>> {
+/** What a replica says about its state after some number of commands. */
+export interface HashVote extends Pick<StateSummary, 'hash' | 'keyOrder'> {
   /** Its address. */
   readonly member: string
   readonly isVoter: boolean
@@ -43,8 +43,8 @@ export interface HashRound {
 export interface SavedHash {
   readonly commandsRun: number
   readonly hash: number
-  /** `agreed` by a majority, only this replica's `own`, or saved by release 0.5, which did not say. */
-  readonly kind: 'agreed' | 'own' | 'v1'
+  /** `agreed` by a majority, or only this replica's `own`. */
+  readonly kind: 'agreed' | 'own'
   readonly isNotPlain?: true
 }
 
@@ -120,11 +120,10 @@ export class DivergenceDetector {
     return this.#expected.length > 0 && this.#expected.some(isAt(commandsRun))
   }
 
-  replayed(commandsRun: number, { hash, hashV1 }: StateSummary): void {
+  replayed(commandsRun: number, { hash }: StateSummary): void {
     for (const saved of this.#expected.filter(isAt(commandsRun))) {
       this.#expected = this.#expected.filter((other) => other !== saved)
-      if (saved.hash !== (saved.kind === 'v1' ? hashV1 : hash))
-        this.#contradicted = [...this.#contradicted, saved]
+      if (saved.hash !== hash) this.#contradicted = [...this.#contradicted, saved]
       else this.#witness(commandsRun, saved.kind === 'agreed')
     }
   }
@@ -316,7 +315,7 @@ export class DivergenceDetector {
       return
     }
     this.#differing.delete(member)
-    if (keyOrder !== undefined && keyOrder !== agreed.keyOrder)
+    if (keyOrder !== agreed.keyOrder)
       this.#warn(
         `${member} has the same state, but some object has its properties in another order there. If a reader or a command depends on that order, use a Map, and call keepThisState() on the replica whose order is right`,
       )
@@ -362,21 +361,17 @@ export class DivergenceDetector {
  * Before the first command, each version has its own initial state. Replicas may assume different ones for a moment, and
  * some have no machine yet while a release that adds one is deployed.
  */
-export function isComparable(commandsRun: number, one?: number, other?: number): boolean {
+export function isComparable(commandsRun: number, one: number, other: number): boolean {
   return commandsRun > 0 || one === other
 }
 
 const isAt = (commandsRun: number) => (saved: SavedHash) => saved.commandsRun === commandsRun
-
-type Hashes = Pick<HashVote, 'hash' | 'hashV1'>
 
 /** A peer whose replay differs outvotes nobody. But it may be the leader, which computes the results that callers get here. */
 function dissentIn({ own, votes }: HashRound): HashVote[] {
   return votes.filter((vote) => vote.isVoter && !isSameState(own, vote))
 }
 
-function isSameState(one: Hashes, other: Hashes): boolean {
-  return one.hash === undefined || other.hash === undefined
-    ? one.hashV1 === other.hashV1
-    : one.hash === other.hash
+function isSameState(one: Pick<HashVote, 'hash'>, other: Pick<HashVote, 'hash'>): boolean {
+  return one.hash === other.hash
 }

@@ -8,7 +8,6 @@ import {
   option,
   struct,
 } from '@quorate/core/model'
-import { isUnknownCall } from '../../network/peer-calls.ts'
 import { type MemberView, peersOf } from '../status.ts'
 import type { StateSummary } from '../values/hash.ts'
 import {
@@ -18,7 +17,6 @@ import {
   isComparable,
 } from './divergence-detector.ts'
 import type { MachineParts } from './machine-parts.ts'
-import type { Rollout } from './rollout.ts'
 import type { StateHash, StateHashes } from './state-hashes.ts'
 
 // The messages with which replicas compare their states.
@@ -32,7 +30,8 @@ const Vote = struct({
   /** 0 for a replica without a machine. */
   version: natural,
   hash: natural,
-  hashV1: option(natural),
+  /** Release 0.8 sends a second hash here, and needs none from its peers. */
+  unusedHash: option(natural),
   keyOrder: natural,
   contradictedAt: natural,
   agreedAt: natural,
@@ -46,10 +45,10 @@ type Vote = Infer<typeof Vote>
 const Question = struct({ from: natural, to: natural, vote: Vote })
 const Answer = struct({ vote: option(Vote), outcomes: option(natural) })
 
-/** All that release 0.5 knows. Without `wantsState`, it is also the way to compare only the outcomes. */
-const methodV1 = 'machine.hashes'
-const QuestionV1 = struct({ from: natural, to: natural, wantsState: bool })
-const AnswerV1 = struct({
+/** Compares only the outcomes. The other fields keep the encoding of release 0.8, which ignores them in this use. */
+const outcomesMethod = 'machine.hashes'
+const OutcomesQuestion = struct({ from: natural, to: natural, wantsState: bool })
+const OutcomesAnswer = struct({
   isBehind: bool,
   abstains: bool,
   state: option(natural),
@@ -65,7 +64,6 @@ interface Span {
 export interface ExchangeParts extends MachineParts {
   readonly hashes: StateHashes
   readonly detector: DivergenceDetector
-  readonly rollout: Rollout
   /** Resolves once the detector knows how the replay so far compares with this replica's past. */
   checkReplay(): Promise<void>
 }
@@ -80,19 +78,26 @@ export class HashExchange {
     calls.serve(method, async (body, from) =>
       encode(Answer, await this.#answer(decode(Question, body), from)),
     )
-    calls.serve(methodV1, async (body) =>
-      encode(AnswerV1, await this.#answerV1(decode(QuestionV1, body))),
-    )
+    calls.serve(outcomesMethod, (body) => {
+      const { from, to } = decode(OutcomesQuestion, body)
+      const outcomes = parts.machine.history.hashOf(from, to)
+      return encode(OutcomesAnswer, {
+        isBehind: false,
+        abstains: false,
+        state: undefined,
+        outcomes,
+      })
+    })
   }
 
   /** Whether a peer has other outcomes for these commands. It costs no hash of the state. */
   async outcomesDiffer(span: Span): Promise<boolean> {
     const answers = await Promise.all(
       peersOf(this.#parts.node).map((peer) =>
-        this.#askV1(peer, span, false).catch(() => undefined),
+        this.#askForOutcomes(peer, span).catch(() => undefined),
       ),
     )
-    return answers.some((answer) => this.#hasOtherOutcomes(answer?.outcomes, span))
+    return answers.some((outcomes) => this.#hasOtherOutcomes(outcomes, span))
   }
 
   /** Ends as soon as the verdict is certain, so that one slow peer holds nobody up. The detector hears the rest later. */
@@ -144,41 +149,19 @@ export class HashExchange {
   }
 
   async #ask(peer: MemberView, question: Infer<typeof Question>): Promise<PeerAnswer> {
-    const { node } = this.#parts
-    try {
-      const body = encode(Question, question)
-      const answer = await node.transport.calls.call(peer.node, method, body, timeoutMs)
-      const { vote, outcomes } = decode(Answer, answer)
-      if (vote === undefined) return 'not yet'
-      if (!isComparable(question.to, vote.version, question.vote.version)) return 'no vote'
-      return voteOf(peer, question.to, vote, this.#hasOtherOutcomes(outcomes, question))
-    } catch (error) {
-      if (!isUnknownCall(error)) throw error
-      return await this.#askForVoteV1(peer, question)
-    }
-  }
-
-  async #askForVoteV1(peer: MemberView, question: Infer<typeof Question>): Promise<PeerAnswer> {
-    const { to, vote } = question
-    if (!isComparable(to, this.#parts.rollout.newestVersionOf(peer.node), vote.version))
-      return 'no vote'
-    const { state, abstains, outcomes } = await this.#askV1(peer, question, true)
-    // Release 0.5 gives no hash of a state that is not plain data. If our state is like that, waiting is pointless.
-    if (state === undefined) return vote.hashV1 === undefined ? 'no vote' : 'not yet'
-    const voteV1 = {
-      version: vote.version,
-      hashV1: state,
-      contradictedAt: abstains ? to : 0,
-      agreedAt: to,
-      witnessedAt: to,
-    }
-    return voteOf(peer, to, voteV1, this.#hasOtherOutcomes(outcomes, question))
-  }
-
-  async #askV1(peer: MemberView, { from, to }: Span, wantsState: boolean) {
-    const body = encode(QuestionV1, { from, to, wantsState })
     const { calls } = this.#parts.node.transport
-    return decode(AnswerV1, await calls.call(peer.node, methodV1, body, timeoutMs))
+    const answer = await calls.call(peer.node, method, encode(Question, question), timeoutMs)
+    const { vote, outcomes } = decode(Answer, answer)
+    if (vote === undefined) return 'not yet'
+    if (!isComparable(question.to, vote.version, question.vote.version)) return 'no vote'
+    return voteOf(peer, question.to, vote, this.#hasOtherOutcomes(outcomes, question))
+  }
+
+  async #askForOutcomes(peer: MemberView, { from, to }: Span): Promise<number | undefined> {
+    const { calls } = this.#parts.node.transport
+    const body = encode(OutcomesQuestion, { from, to, wantsState: false })
+    return decode(OutcomesAnswer, await calls.call(peer.node, outcomesMethod, body, timeoutMs))
+      .outcomes
   }
 
   async #answer(
@@ -193,15 +176,6 @@ export class HashExchange {
     return { vote: own, outcomes }
   }
 
-  async #answerV1(question: Infer<typeof QuestionV1>): Promise<Infer<typeof AnswerV1>> {
-    const { from, to, wantsState } = question
-    const { commandsRun, history } = this.#parts.machine
-    const outcomes = history.hashOf(from, to)
-    const own = wantsState ? await this.#voteAt(to) : undefined
-    const abstains = own !== undefined && own.contradictedAt > 0
-    return { isBehind: commandsRun < to, abstains, state: own?.hashV1, outcomes }
-  }
-
   async #voteAt(commandsRun: number): Promise<Vote | undefined> {
     const hash = this.#parts.hashes.at(commandsRun)
     if (hash === undefined) return undefined
@@ -210,10 +184,18 @@ export class HashExchange {
     return this.#voteOn(hash, summary)
   }
 
-  #voteOn({ version }: StateHash, { hash, hashV1, keyOrder }: StateSummary): Vote {
+  #voteOn({ version }: StateHash, { hash, keyOrder }: StateSummary): Vote {
     const { contradictedAt, agreedAt, witnessedAt } = this.#parts.detector
     const number = version.commands.size === 0 ? 0 : version.number
-    return { version: number, hash, hashV1, keyOrder, contradictedAt, agreedAt, witnessedAt }
+    return {
+      version: number,
+      hash,
+      unusedHash: undefined,
+      keyOrder,
+      contradictedAt,
+      agreedAt,
+      witnessedAt,
+    }
   }
 
   #hasOtherOutcomes(outcomes: number | undefined, { from, to }: Span): boolean {
@@ -227,7 +209,7 @@ type PeerAnswer = HashVote | 'not yet' | 'no vote'
 function voteOf(
   { address, isLearner }: MemberView,
   commandsRun: number,
-  vote: Omit<HashVote, 'member' | 'isVoter' | 'commandsRun' | 'hasOtherOutcomes'>,
+  vote: Vote,
   hasOtherOutcomes: boolean,
 ): HashVote {
   return { ...vote, member: address, isVoter: !isLearner, commandsRun, hasOtherOutcomes }

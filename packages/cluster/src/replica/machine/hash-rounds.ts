@@ -10,7 +10,6 @@ import {
 } from './hash-pacing.ts'
 import type { MachineParts } from './machine-parts.ts'
 import { DivergedError } from './on-divergence.ts'
-import type { Rollout } from './rollout.ts'
 import { type StateHash, StateHashes } from './state-hashes.ts'
 import { shapeWarnings } from './state-shape.ts'
 import { notANumberWarnings, warnAboutState } from './state-warnings.ts'
@@ -51,7 +50,7 @@ export class HashRounds {
   /** The hashes of replayed states that the detector has not seen yet. The key is the number of commands run. */
   readonly #replayHashes = new Map<number, StateHash>()
 
-  constructor(parts: MachineParts, rollout: Rollout, onlyWarns: boolean) {
+  constructor(parts: MachineParts, onlyWarns: boolean) {
     this.#parts = parts
     const { machine, file, report } = parts
     this.hashes = new StateHashes(machine)
@@ -66,7 +65,7 @@ export class HashRounds {
     // The replay begins with this replica's snapshot, so it cannot reach any earlier state.
     detector.forgetBefore(machine.commandsRun)
     const checkReplay = () => this.#checkReplay()
-    this.#exchange = new HashExchange({ ...parts, hashes, detector, rollout, checkReplay })
+    this.#exchange = new HashExchange({ ...parts, hashes, detector, checkReplay })
   }
 
   /** Called before the machine leaves its current state. Hashes that state if there is a saved hash to check it against. */

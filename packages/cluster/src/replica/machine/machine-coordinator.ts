@@ -88,7 +88,7 @@ export class MachineCoordinator implements StoreCoordinator {
     this.clock = new ClusterClock(parts)
     this.rollout = new Rollout(parts)
     this.#versionSwitch = new VersionSwitch(parts, this.rollout, this.clock)
-    this.rounds = new HashRounds(parts, this.rollout, onlyWarns)
+    this.rounds = new HashRounds(parts, onlyWarns)
     this.detector = this.rounds.detector
     this.sender = new StateSender(parts)
     store.coordinator = this

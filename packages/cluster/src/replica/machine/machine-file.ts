@@ -10,16 +10,14 @@ import { isMediaError } from '../../storage/checksummed-file.ts'
 import { Disk } from '../../storage/disk.ts'
 import type { SavedHash } from './divergence-detector.ts'
 
-// The file is JSON, so that earlier releases can read it after a rollback. Its last property is the CRC-32 of the JSON
-// without that property, and a line break ends the file. Earlier releases write no line break. Only that tells their
-// files apart, because they may change the content and keep the old checksum.
+// The file is JSON. Its last property is the CRC-32 of the JSON without that property, and a line break ends the file.
+// Releases up to 0.6 wrote no line break. Only that tells their files apart, because they may have changed the content
+// and kept the old checksum.
 
 /** The names of a program's commands, by the version of its machine. */
 export type Capabilities = { readonly [version: string]: readonly string[] }
 
 interface Content {
-  /** The only hash that release 0.5 saved. */
-  readonly agreed?: Omit<SavedHash, 'kind'>
   readonly hashes?: readonly SavedHash[]
   /** By node: what each member had when it was last reachable. */
   readonly members: { [node: string]: Capabilities }
@@ -47,7 +45,6 @@ const shape = {
   type: 'object',
   required: ['members'],
   properties: {
-    agreed: hashShape,
     hashes: { type: 'array', items: hashShape },
     members: { type: 'object', additionalProperties: capabilitiesShape },
     initialFields: capabilitiesShape,
@@ -93,10 +90,9 @@ export class MachineFile {
     return this.#content.members
   }
 
+  /** The property `agreed` of release 0.5 is not among them, since that release had another hash function. */
   get savedHashes(): SavedHash[] {
-    const { agreed, hashes = [] } = this.#content
-    // A hash of the initial state would keep a later release from adding a machine.
-    return agreed?.commandsRun ? [...hashes, { ...agreed, kind: 'v1' }] : [...hashes]
+    return [...(this.#content.hashes ?? [])]
   }
 
   saveHashes(hashes: readonly SavedHash[]): void {

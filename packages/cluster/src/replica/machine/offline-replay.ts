@@ -47,9 +47,8 @@ export function watchReplay(
     const due = expected.filter(({ commandsRun }) => commandsRun === machine.commandsRun)
     if (due.length === 0) return
     expected = expected.filter((saved) => !due.includes(saved))
-    const { hash, hashV1 } = withoutPauses(hashes.take().reader.finishing())
-    for (const saved of due)
-      compared.push({ ...saved, isSame: saved.hash === (saved.kind === 'v1' ? hashV1 : hash) })
+    const { hash } = withoutPauses(hashes.take().reader.finishing())
+    for (const saved of due) compared.push({ ...saved, isSame: saved.hash === hash })
   }
   machine.observer = { leaving, replaced: loaded, adopted: () => loaded(machine.commandsRun) }
   return () => {

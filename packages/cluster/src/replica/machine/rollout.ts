@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkShape } from '@quorate/core/base/json-shape'
-import { maxOf } from '@quorate/core/base/long-lists'
 import type { NodeId } from '@quorate/core/model'
 import { type MemberView, peersOf } from '../status.ts'
 import { type Capabilities, capabilitiesShape } from './machine-file.ts'
@@ -27,13 +26,6 @@ export class Rollout {
     parts.node.transport.calls.serve(method, () =>
       Buffer.from(JSON.stringify(Object.fromEntries(own))),
     )
-  }
-
-  /** The newest version in which a member has a command; 0 if it has no machine. */
-  newestVersionOf(node: NodeId): number | undefined {
-    const known = this.#knownOf(node)
-    const versions = Object.keys(known ?? {}).filter((number) => known?.[number]?.length)
-    return known && maxOf(versions.map(Number), 0)
   }
 
   /** A peer that connects again may run another release. Calls wait briefly for its answer. */

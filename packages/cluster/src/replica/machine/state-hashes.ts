@@ -69,12 +69,7 @@ export class StateHashes {
 
   *#summarizing(state: object, version: number): Generator<void, StateSummary> {
     const summary = yield* summarizing(state)
-    const { hash, hashV1, sizeBytes } = summary
-    this.sizeBytes = sizeBytes
-    return {
-      ...summary,
-      hash: mix(version, hash) >>> 0,
-      hashV1: hashV1 === undefined ? undefined : mix(version, hashV1) >>> 0,
-    }
+    this.sizeBytes = summary.sizeBytes
+    return { ...summary, hash: mix(version, summary.hash) >>> 0 }
   }
 }

@@ -20,7 +20,7 @@ function team(): object {
   return { first: members[0], state }
 }
 
-test.each<[string, unknown, hashV1: number, hash: number]>([
+test.each<[string, unknown, hash: number]>([
   [
     'simple values',
     {
@@ -29,10 +29,9 @@ test.each<[string, unknown, hashV1: number, hash: number]>([
       map: new Map([[true, new Date(5)]]),
       bytes: Buffer.from('a'),
     },
-    2815745376,
     2451621483,
   ],
-  ['cycles', team(), 832732985, 3806191726],
+  ['cycles', team(), 3806191726],
   [
     'other kinds',
     [
@@ -42,7 +41,6 @@ test.each<[string, unknown, hashV1: number, hash: number]>([
       Object.assign(new Array(3), { a: 1 }),
       new Float32Array(Int32Array.of(-2).buffer),
     ],
-    1770897470,
     4150090905,
   ],
   [
@@ -53,11 +51,10 @@ test.each<[string, unknown, hashV1: number, hash: number]>([
       new Map(listOf(3_000, (i) => [i, undefined])),
       { ...listOf(3_000, String) },
     ],
-    2538916087,
     2555868650,
   ],
-])('the hashes of %s are the same in every release', (_, state, hashV1, hash) => {
-  expect(summaryOf(state)).toMatchObject({ hashV1, hash })
+])('the hashes of %s are the same in every release', (_, state, hash) => {
+  expect(summaryOf(state)).toMatchObject({ hash })
 })
 
 /** Objects that refer to each other by their index. The first is the root. */
@@ -268,7 +265,6 @@ describe('a state that is not plain data', () => {
   test('is hashed with a placeholder, and its first such value is named', () => {
     const summary = summaryOf({ a: [new Error()], b: () => 1, count: 1 })
     expect(summary.notPlain).toMatch(/^state.a\[0\] is not plain data: an instance of Error/)
-    expect(summary.hashV1).toBeUndefined()
     expect(hashOf({ a: [Symbol()], b: new WeakMap(), count: 1 })).toBe(summary.hash)
     expect(hashOf({ a: [Symbol()], b: new WeakMap(), count: 2 })).not.toBe(summary.hash)
     expect(hashOf({ a: [{}], b: {}, count: 1 })).not.toBe(summary.hash)
@@ -330,7 +326,6 @@ test('a large state with shared, equal and cyclic objects has the bytes and the 
   expect(crc32(bytes)).toBe(612283116)
   expect(summaryOf(state)).toMatchObject({
     hash: 2614472978,
-    hashV1: 4126096413,
     keyOrder: 2326540030,
     notANumber: new Map([['late', 'state.late[2].a']]),
   })

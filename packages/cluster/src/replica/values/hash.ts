@@ -26,8 +26,6 @@ import {
 export interface StateSummary {
   /** Equal states share it, on every version of Node.js. Whatever is not plain data counts as one placeholder. */
   readonly hash: number
-  /** The first version of the hash, which release 0.5 computes; undefined if the state is not plain data. */
-  readonly hashV1: number | undefined
   /** Differs between equal states whose objects have their properties in another order. */
   readonly keyOrder: number
   /** About the size of the state in a snapshot. */
@@ -60,14 +58,9 @@ interface Frame {
   readonly id: number | undefined
   readonly startBytes: number
   hash: number
-  hashV1: number
   keyOrder: number
   reachesCycle: boolean
 }
-
-/** In place of the depth of an object that is no longer open. */
-const closed = -1
-const closedAndReachesCycle = -2
 
 const maxFieldsWithNotANumber = 100
 
@@ -89,14 +82,14 @@ class Hasher implements Visitor {
   readonly #notANumber = new Map<string, string>()
   #isSubstituteNext = false
   readonly #open: Frame[] = []
-  #root = { hash: 0, hashV1: 0, keyOrder: 0 }
+  #root = { hash: 0, keyOrder: 0 }
   readonly #size = new SizeEstimate()
   readonly #graph = new CyclicGraph()
   readonly #ids = new ObjectNumbering()
   // These are by id. An object for each would be more work for the garbage collector.
-  readonly #depths: number[] = []
+  /** False while an object is open, and for good if it reaches a cycle. */
+  readonly #hasFinalHash: boolean[] = []
   readonly #hashes: number[] = []
-  readonly #hashesV1: number[] = []
   readonly #keyOrders: number[] = []
 
   primitive(value: unknown): Steps | undefined {
@@ -104,7 +97,7 @@ class Hasher implements Visitor {
     if (Number.isNaN(value)) this.#noteNotANumber()
     const hash = hashOfPrimitive(value)
     this.#size.primitive(value)
-    this.#add(hash, hash, 0)
+    this.#add(hash, 0)
     return undefined
   }
 
@@ -123,7 +116,7 @@ class Hasher implements Visitor {
       this.#size.primitive(piece)
       yield
     }
-    this.#add(hash, hash, 0)
+    this.#add(hash, 0)
   }
 
   repeats(object: object): boolean {
@@ -147,17 +140,15 @@ class Hasher implements Visitor {
     // This is what `open`, `primitive` and `close` do, without a frame.
     const { keys = [], items } = parts
     let hash = mix(seeds.firstKind + kindIndexes.Object, items.length)
-    let hashV1 = hash
     let keyOrder = 0
     for (let i = 0; i < items.length; i += 1) {
       const itemHash = hashOfPrimitive(items[i])
-      const label = hashKey(keys[i] as string, itemHash)
+      const label = hashOfText(keys[i] as string, seeds.key)
       hash = (hash + mixFully(label, itemHash)) | 0
-      hashV1 = (hashV1 + (termV1[0] as number)) | 0
       keyOrder = mix(mix(keyOrder, label), 0)
     }
     this.#size.record(parts, mixFully(hash, 0))
-    this.#add(hash, hashV1, mix(keyOrder, hash))
+    this.#add(hash, mix(keyOrder, hash))
     return true
   }
 
@@ -183,7 +174,6 @@ class Hasher implements Visitor {
       id: isRemembered ? this.#remember(object) : undefined,
       startBytes: this.#size.bytes,
       hash,
-      hashV1: hash,
       keyOrder: 0,
       reachesCycle: false,
     }
@@ -200,16 +190,15 @@ class Hasher implements Visitor {
   }
 
   #remember(object: object): number {
-    this.#depths.push(this.#open.length)
+    this.#hasFinalHash.push(false)
     this.#hashes.push(0)
-    this.#hashesV1.push(0)
     this.#keyOrders.push(0)
     return this.#ids.add(object)
   }
 
   close(parts: Parts): void {
     const frame = this.#open.pop() as Frame
-    const { id, hashV1, reachesCycle } = frame
+    const { id, reachesCycle } = frame
     const text = comparableTextOf(parts)
     const hash =
       text === undefined ? frame.hash : hashOfText(text, seeds.firstKind + kindIndexes[parts.kind])
@@ -217,13 +206,12 @@ class Hasher implements Visitor {
     const keyOrder = mix(frame.keyOrder, hash)
     if (id === undefined) {
       this.#size.leaf(parts.object, mixFully(hash, 0), frame.startBytes)
-      this.#add(hash, hashV1, keyOrder)
+      this.#add(hash, keyOrder)
       return
     }
     this.#hashes[id] = hash
-    this.#hashesV1[id] = hashV1
     this.#keyOrders[id] = keyOrder
-    this.#depths[id] = reachesCycle ? closedAndReachesCycle : closed
+    this.#hasFinalHash[id] = !reachesCycle
     if (reachesCycle) this.#graph.vertices.push(id)
     this.#addObject(id)
   }
@@ -234,7 +222,6 @@ class Hasher implements Visitor {
     const keyOrder = isCyclic ? yield* this.#graph.hashing(this.#keyOrders) : this.#root.keyOrder
     return {
       hash: hash >>> 0,
-      hashV1: this.#notPlain ? undefined : this.#root.hashV1 >>> 0,
       keyOrder: keyOrder >>> 0,
       sizeBytes: Math.max(0, this.#size.bytes),
       notPlain: this.#notPlain,
@@ -243,14 +230,11 @@ class Hasher implements Visitor {
   }
 
   #addObject(id: number): void {
-    const depth = this.#depths[id] as number
-    const hashV1 =
-      depth < 0 ? (this.#hashesV1[id] as number) : mix(seeds.cycle, this.#open.length - depth)
-    if (depth === closed) {
-      this.#add(this.#hashes[id] as number, hashV1, this.#keyOrders[id] as number)
+    if (this.#hasFinalHash[id]) {
+      this.#add(this.#hashes[id] as number, this.#keyOrders[id] as number)
       return
     }
-    const label = this.#add(seeds.cycle, hashV1, 0)
+    const label = this.#add(seeds.cycle, 0)
     const top = this.#open.at(-1)
     if (!top) return
     top.reachesCycle = true
@@ -258,42 +242,24 @@ class Hasher implements Visitor {
   }
 
   /** Adds an item to the innermost open object. @returns the hash of the item's key, or its index */
-  #add(hash: number, hashV1: number, keyOrder: number): number {
+  #add(hash: number, keyOrder: number): number {
     const top = this.#open.at(-1)
     if (!top) {
-      this.#root = { hash, hashV1, keyOrder }
+      this.#root = { hash, keyOrder }
       return 0
     }
     const { keys, next } = top.parts
     if (!keys) {
       top.hash = mix(top.hash, hash)
-      top.hashV1 = mix(top.hashV1, hashV1)
       top.keyOrder = mix(top.keyOrder, keyOrder)
       return next - 1
     }
-    const label = hashKey(keys[next - 1] as string, hashV1)
+    const label = hashOfText(keys[next - 1] as string, seeds.key)
     // A sum does not depend on the order of the properties.
     top.hash = (top.hash + mixFully(label, hash)) | 0
-    top.hashV1 = (top.hashV1 + (termV1[0] as number)) | 0
     top.keyOrder = mix(mix(top.keyOrder, label), keyOrder)
     return label
   }
-}
-
-/** The second result of `hashKey`. */
-const termV1 = new Int32Array(1)
-
-/** Computes `hashOfText` of a key for both versions of the hash, in one pass. @returns the key's label */
-function hashKey(key: string, itemHashV1: number): number {
-  let label = mix(seeds.key, key.length)
-  let term = mix(mix(seeds.key, itemHashV1), key.length)
-  for (let i = 0; i < key.length; i += 1) {
-    const unit = key.charCodeAt(i)
-    label = mix(label, unit)
-    term = mix(term, unit)
-  }
-  termV1[0] = term
-  return label
 }
 
 const float = new Float64Array(1)
@@ -312,15 +278,12 @@ function* hashingBytes(frame: Frame, bytes: Uint8Array): Steps {
   const { object, kind } = frame.parts
   const floats = kind.startsWith('Float') ? (object as Float64Array) : undefined
   let checksum = 0
-  let checksumV1 = 0
   for (let start = 0; start < bytes.length; start += bytesPerStep) {
     if (start > 0) yield
     const piece = bytes.subarray(start, start + bytesPerStep)
-    checksumV1 = crc32(piece, checksumV1)
-    checksum = floats ? crc32(withOneNaN(piece, floats, start), checksum) : checksumV1
+    checksum = crc32(floats ? withOneNaN(piece, floats, start) : piece, checksum)
   }
   frame.hash = mix(frame.hash, checksum)
-  frame.hashV1 = mix(frame.hashV1, checksumV1)
 }
 
 /** The bytes of `floats` from `start` on, with all bits set in each NaN. */
