@@ -218,11 +218,6 @@ export class EtcdService {
     return first && `ALARM ${first}`
   }
 
-  /** @deprecated Use `checkHealth`. */
-  trouble(alarms: 'with alarms' | 'without alarms'): Promise<string | undefined> {
-    return this.checkHealth(alarms)
-  }
-
   metrics(): string {
     return metricsPage(this.#backend, { ...this.#counters, running: this.#admission.running })
   }

@@ -1,7 +1,7 @@
 // A member is started from an old copy of its directory, such as a disk image.
 import { cpSync, existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { emptySummary, LogComparison } from '@quorate/core/members/log-comparison'
+import { LogComparison } from '@quorate/core/members/log-comparison'
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import type { Raft } from '@quorate/core/protocols/raft/raft'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -14,6 +14,7 @@ import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { lastCopyPath } from './last-copy.ts'
 import { readIdentity } from './member-identity.ts'
 import { checkOwnAddress } from './own-address.ts'
+import { emptySummary } from './testing/empty-summary.ts'
 
 type ProtocolName = 'raft' | 'multi-paxos'
 

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Sessions } from '@quorate/core/machines/session'
 import {
-  emptySummary,
   type LogComparison,
   type LogComparisonParts,
   LogSummary,
@@ -14,7 +13,7 @@ import { MultiPaxos } from '@quorate/core/protocols/multi-paxos/multi-paxos'
 import { Raft } from '@quorate/core/protocols/raft/raft'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
-import { isUnknownCall, PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
+import { PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
 import { lastCopyError, markAsLastCopy } from './last-copy.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { markAsOldCopy } from './old-copy.ts'
@@ -105,7 +104,6 @@ async function summaryOf(
     try {
       return decode(LogSummary, await calls.call(peer, method, body, callTimeoutMs))
     } catch (error) {
-      if (isUnknownCall(error)) return emptySummary
       if (error instanceof DecodeError) return undefined
       if (!(error instanceof PeerCallError)) throw error
       if (error.wasSent) return undefined

@@ -1,4 +1,6 @@
 import { cpSync, rmSync } from 'node:fs'
+import { LogSummary } from '@quorate/core/members/log-comparison'
+import { encode } from '@quorate/core/model'
 import type { Raft } from '@quorate/core/protocols/raft/raft'
 import type { RaftMessage } from '@quorate/core/protocols/raft/raft.messages'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -6,6 +8,7 @@ import { LocalNodes } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { internalRequest } from './internal-request.ts'
+import { emptySummary } from './testing/empty-summary.ts'
 
 /** Node 0 stays the leader, however slow the machine is. */
 const steady = '--param electionTimeoutMs=600000'
@@ -32,20 +35,10 @@ async function check(nodes: LocalNodes, times = 1, answering = [0, 1, 2]): Promi
   }
 }
 
-/** An earlier release fails a call that it does not know. */
-function actAsEarlierRelease(nodes: LocalNodes, index: number, method: string): void {
-  nodes.at(index).transport.calls.serve(method, () => {
-    throw new Error('the node does not know this call')
-  })
-}
-
-test.for([
-  { release: 'this', reporters: 3 },
-  { release: 'an earlier', reporters: 2 },
-])('an old copy of a directory in $release release is reported', async ({ release, reporters }) => {
+test('an old copy of a directory is reported', async () => {
   const nodes = await started(`${steady} ${noSnapshots}`)
   // Otherwise the old copy would learn what it is, and stop.
-  actAsEarlierRelease(nodes, 0, 'members.logSummary')
+  nodes.at(0).transport.calls.serve('members.logSummary', () => encode(LogSummary, emptySummary))
   const oldCopy = temporaryDirectory()
   await nodes.stop(2)
   cpSync(nodes.directory(2), oldCopy, { recursive: true })
@@ -57,23 +50,19 @@ test.for([
   rmSync(nodes.directory(2), { recursive: true })
   cpSync(oldCopy, nodes.directory(2), { recursive: true })
   await nodes.start(2, steady)
-  if (release !== 'this') {
-    actAsEarlierRelease(nodes, 2, 'members.stalled')
-    await nodes.fill('later', 1)
-  }
-  while (nodes.progressEvents.length < reporters) await check(nodes)
+  while (nodes.progressEvents.length < 3) await check(nodes)
   const name = `node 2 at ${nodes.address(2)}`
   const warning = expect.stringMatching(`^${name} is connected, but its log does not .* --join`)
   expect(nodes.progressEvents.splice(0)).toEqual(
-    Array(reporters).fill({ level: 'warning', message: warning }),
+    Array(3).fill({ level: 'warning', message: warning }),
   )
 
   // A new leader does not know what the member has acknowledged, and sends it everything.
   const { host } = nodes.at(0)
   await internalRequest(host, { kind: 'transfer', to: 1 }, 60_000)
-  while (nodes.progressEvents.length < reporters) await check(nodes)
+  while (nodes.progressEvents.length < 3) await check(nodes)
   expect(nodes.progressEvents).toEqual(
-    Array(reporters).fill({ level: 'info', message: `${name} has caught up` }),
+    Array(3).fill({ level: 'info', message: `${name} has caught up` }),
   )
 })
 

@@ -35,7 +35,7 @@ interface Progress {
 /**
  * Finds members that are connected, but whose log does not advance. That happens if a disk hangs, or if a member keeps
  * running on an old copy of its directory, since the leader does not send acknowledged entries again. Only the leader
- * can see this, so it tells the others. It needs nothing from a peer of an earlier release, which fails the call.
+ * can see this, so it tells the others.
  */
 export class StalledMembers {
   readonly #raft: Raft

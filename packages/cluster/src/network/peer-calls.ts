@@ -40,13 +40,6 @@ export class PeerCallError extends Error {
   }
 }
 
-const unknownCall = 'the node does not know this call'
-
-/** Whether a peer has refused a call because it runs an earlier release. */
-export function isUnknownCall(error: unknown): boolean {
-  return error instanceof PeerCallError && error.message === unknownCall
-}
-
 /** RPC between nodes. It uses the protocol's connections, and so is authenticated in the same way. */
 export class PeerCalls {
   readonly #send: (to: NodeId, frame: Uint8Array) => void
@@ -87,11 +80,6 @@ export class PeerCalls {
     })
   }
 
-  /** @deprecated Use `call`. */
-  ask(peer: NodeId, method: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
-    return this.call(peer, method, body, timeoutMs)
-  }
-
   /** Takes a frame that begins with `callPrefix`. @throws DecodeError */
   receive(from: NodeId, frame: Uint8Array): void {
     const envelope = decode(Envelope, frame.subarray(1))
@@ -117,7 +105,7 @@ export class PeerCalls {
   ): Promise<void> {
     try {
       const handler = this.#handlers.get(method)
-      if (handler === undefined) throw new Error(unknownCall)
+      if (handler === undefined) throw new Error('the node does not know this call')
       this.#post(from, { kind: 'response', call, body: await handler(body, from) })
     } catch (error) {
       this.#post(from, { kind: 'failure', call, reason: (error as Error).message })

@@ -12,7 +12,7 @@ import { labelledOwnerOf } from '../storage/log-directory.ts'
 import { DataLossError } from '../storage/log-format.ts'
 
 // The parameter `maxSessions` decides which entries of a log are refused as expired, so a log must always be
-// applied with the same value. It has a file of its own, which earlier releases ignore.
+// applied with the same value. It has a file of its own.
 
 export function maxSessionsPath(directory: string): string {
   return join(directory, 'max-sessions')

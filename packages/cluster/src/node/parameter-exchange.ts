@@ -6,8 +6,7 @@ import type { PeerCalls } from '../network/peer-calls.ts'
 const timeoutMs = 5_000
 
 /**
- * Tells each peer the parameters that must be the same on all nodes, and warns about a peer that has others. These are
- * calls after the handshake, since earlier releases refuse a longer handshake but merely fail a call that they do not know.
+ * Tells each peer the parameters that must be the same on all nodes, and warns about a peer that has others.
  * @returns what to call when a peer has connected
  */
 export function exchangeParameters(

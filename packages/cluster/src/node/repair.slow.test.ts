@@ -97,7 +97,7 @@ describe.each(['raft', 'multi-paxos'] as const)('a running node of %s', (protoco
     // A restart drops the messages that are queued for node 2.
     for (const index of [0, 1]) await nodes.stop(index)
     for (const index of [0, 1]) await nodes.start(index)
-    // A node of version 0.2.0 sends its file unchecked.
+    // The bytes change after the sender has checked them.
     for (const index of [0, 1]) {
       const { snapshots } = nodes.at(index).host
       const read = snapshots.read.bind(snapshots)

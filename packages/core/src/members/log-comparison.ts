@@ -46,15 +46,6 @@ export const LogSummary = struct({
 })
 export type LogSummary = Infer<typeof LogSummary>
 
-/** Stands for the summary of a peer of an earlier release. */
-export const emptySummary: LogSummary = {
-  termStarts: [],
-  committedDigest: undefined,
-  lastRequests: [],
-  lacksLastRequest: false,
-  leader: undefined,
-}
-
 /** The sessions of a state that has applied the entries up to `index`. */
 export type AppliedSessions = Parameters<typeof lacksRequests>[0]
 
@@ -138,10 +129,7 @@ export abstract class LogComparison<Message> {
     }
   }
 
-  /**
-   * Whether a peer's snapshot lacks requests that this node knows to be committed. This needs no summary, so it also
-   * works with a peer of an earlier release.
-   */
+  /** Whether a peer's snapshot lacks requests that this node knows to be committed. This needs no summary. */
   snapshotLacksRequests(snapshot: AppliedSessions): boolean {
     return lacksRequests(snapshot, [...this.applied.sessions, ...this.unappliedRuns()])
   }

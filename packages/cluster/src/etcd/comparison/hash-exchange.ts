@@ -12,7 +12,7 @@ import {
   text,
   union,
 } from '@quorate/core/model'
-import { isUnknownCall, PeerCallError, type PeerCalls } from '../../network/peer-calls.ts'
+import { PeerCallError, type PeerCalls } from '../../network/peer-calls.ts'
 import { inSlices } from '../../runtime/time-slices.ts'
 import type { Proposer } from '../proposer.ts'
 import { hashing } from './store-hash.ts'
@@ -96,20 +96,18 @@ export class HashExchange {
     // A member that is far behind would make its peers hash for nothing.
     await proposer.catchUp()
     const id = randomInt(1, 2 ** 48)
-    const mayTakePart = await Promise.all(connected().map((peer) => this.#announce(peer, id)))
-    if (!mayTakePart.includes(true)) return verdictOf(self, voters(), new Map([[self, '']]))
+    const peers = connected()
+    if (peers.length === 0) return verdictOf(self, voters(), new Map([[self, '']]))
+    await Promise.all(peers.map((peer) => this.#announce(peer, id)))
     const comparison = this.#expect(id)
     await Promise.race([comparison.captured, proposer.commit(comparisonMarker(BigInt(id)))])
     return await comparison.verdict
   }
 
-  #announce(peer: NodeId, id: number): Promise<boolean> {
-    return this.#options.peers
-      .call(peer, announceMethod, encode(natural, id), announceTimeoutMs)
-      .then(
-        () => true,
-        (error: unknown) => !isUnknownCall(error),
-      )
+  /** A peer that does not answer in time may still take part. */
+  async #announce(peer: NodeId, id: number): Promise<void> {
+    const { peers } = this.#options
+    await peers.call(peer, announceMethod, encode(natural, id), announceTimeoutMs).catch(() => {})
   }
 
   #expect(id: number): Comparison {

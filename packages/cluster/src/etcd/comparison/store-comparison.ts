@@ -192,7 +192,7 @@ export class StoreComparison {
     if (standing === 'unchecked' || this.#differing.length > 0) return true
     if (connected().length === 0) return false
     const { intervalMs = defaultMs, afterCompactionMs } = this.#checks
-    // A follower begins a comparison only if the leader does not, for example because it runs an earlier release.
+    // A follower begins a comparison only if the leader does not, for example because its flags turn comparisons off.
     const hasPassed = (timeMs: number) => elapsedMs > (host.status.isLeader ? timeMs : 2 * timeMs)
     const hasCompacted = store.history.compacted !== this.#last.compacted
     return (

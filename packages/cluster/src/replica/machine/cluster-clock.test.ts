@@ -6,8 +6,8 @@ import { ClusterClock } from './cluster-clock.ts'
 
 const yearMs = 365 * 86_400_000
 
-/** The clock of node 0, whose peers' clocks are ahead of its own by these times. `undefined` is release 0.5. */
-function clockAmong(aheadMs: readonly (number | undefined)[]) {
+/** The clock of node 0, whose peers' clocks are ahead of its own by these times. */
+function clockAmong(aheadMs: readonly number[]) {
   const nodes = [0, ...aheadMs].map((_, node) => ({ node }))
   const network = { isUp: true }
   const all: PeerCalls[] = nodes.map(
@@ -18,8 +18,7 @@ function clockAmong(aheadMs: readonly (number | undefined)[]) {
       ),
   )
   for (const [index, ms] of aheadMs.entries())
-    if (ms !== undefined)
-      all[index + 1]?.serve('machine.clock', () => encode(natural, Date.now() + ms))
+    all[index + 1]?.serve('machine.clock', () => encode(natural, Date.now() + ms))
   const transport = { calls: all[0], connected: () => nodes.slice(1).map(({ node }) => node) }
   const node = {
     transport,
@@ -38,7 +37,6 @@ test.each([
   ['it is a year ahead itself', [-yearMs, -yearMs], -1],
   ['it is a year behind itself', [yearMs, yearMs], 1],
   ['it is a year ahead of its only peer', [-yearMs], -1],
-  ['its peers run an earlier release', [undefined, undefined], 0],
 ])('the time of a command if %s', async (_, aheadMs, years) => {
   const { clock, warnings } = clockAmong(aheadMs)
   await clock.sampleIfDue()

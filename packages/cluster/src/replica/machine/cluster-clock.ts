@@ -1,5 +1,4 @@
 import { decode, encode, type NodeId, natural } from '@quorate/core/model'
-import { isUnknownCall } from '../../network/peer-calls.ts'
 import type { MachineParts } from './machine-parts.ts'
 
 const method = 'machine.clock'
@@ -72,9 +71,8 @@ export class ClusterClock {
       // The peer has read its clock at some point of the round trip. A slow answer alone must not look like a difference.
       const [min, max] = [timeMs - performance.now(), timeMs - sentMs]
       this.#offsetsMs.set(peer, Math.min(max, Math.max(min, ownOffsetMs())))
-    } catch (error) {
-      // Release 0.5 does not tell its time, so there is nothing to wait for.
-      if (!isUnknownCall(error)) return
+    } catch {
+      return
     } finally {
       this.#asked.delete(peer)
     }

@@ -39,7 +39,7 @@ export function currentCommand(): CurrentCommand {
 export class CommandContext implements CurrentCommand {
   /**
    * The latest time that a command has read. It advances only when one does, so a machine that never asks for the time
-   * has nothing to save, and its snapshots stay readable for earlier releases.
+   * has nothing to save.
    */
   latestTimeMs: number
   readonly #stamp: Stamp

@@ -10,7 +10,6 @@ import type { ClusterNode } from '../../node/cluster-node.ts'
 import { scrubUntil } from '../../node/scrubber.ts'
 import type { Report } from '../events.ts'
 import { replicaClosed, runMethod } from '../local-route.ts'
-import { CommandError } from '../machine.ts'
 import type { MachineStore, StoreCoordinator } from '../machine-store.ts'
 import { ClusterClock } from './cluster-clock.ts'
 import type { DeferredEntries } from './deferred-entries.ts'
@@ -303,9 +302,7 @@ export class MachineCoordinator implements StoreCoordinator {
     try {
       await this.#versionSwitch.switchIfPossible()
     } catch (error) {
-      // A CommandError comes from a new leader of release 0.5, whose own migration has failed.
-      if (!(error instanceof CommandError || isOutage(error) || this.isStopped))
-        this.fail(error as Error)
+      if (!(isOutage(error) || this.isStopped)) this.fail(error as Error)
     }
     this.#isSwitching = false
   }

@@ -1,7 +1,7 @@
 /** If its sender crashes and no leader cancels it, a transfer is dropped after this many entries. */
 const maxEntries = 100_000
 
-/** A part with this index cancels its transfer. Release 0.5 ignores it. */
+/** A part with this index cancels its transfer. */
 export const cancelIndex = -1
 
 /**

@@ -1,5 +1,4 @@
 import { decode, encode, natural, option, text } from '@quorate/core/model'
-import { isUnknownCall } from '../../network/peer-calls.ts'
 import { sanitizePeerText } from '../../network/peer-text.ts'
 import { type MemberView, membersOf } from '../status.ts'
 import type { Steps } from '../values/steps.ts'
@@ -75,9 +74,9 @@ export class VersionSwitch {
       const failure = decode(Failure, answer)
       return failure && sanitizePeerText(failure)
     } catch (error) {
-      // Release 0.5 cannot be asked, and a member that has gone down meanwhile counts like any that is down.
+      // A member that has gone down meanwhile counts like any that is down.
       const isDown = !transport.connected().includes(node)
-      return isUnknownCall(error) || isDown ? undefined : (error as Error).message
+      return isDown ? undefined : (error as Error).message
     }
   }
 
