@@ -36,7 +36,6 @@ import { headPath } from '../storage/log-head.ts'
 import { NumberedFiles } from '../storage/numbered-files.ts'
 import type { StorageEvent } from '../storage/snapshot-files.ts'
 import { withClientKeys } from '../wire/client-keys.ts'
-import { migrateWhenAllUpgraded } from './format-migration.ts'
 import { KeyFile } from './key-file.ts'
 import { checkMaxSessions, saveMaxSessions } from './max-sessions-file.ts'
 import { exchangeParameters } from './parameter-exchange.ts'
@@ -144,10 +143,8 @@ export class ClusterNode {
       })
       started.#services = { members, clientSide, keyFile, options }
       await members.checkBeforeListening()
+      if (host.fileOwner === undefined) await host.addLabels()
       members.start()
-      migrateWhenAllUpgraded(host, transport, started.#stopping.signal).catch((error: Error) =>
-        host.fail(error),
-      )
       await clientSide.start()
       await transport.start()
       started.#events = events
@@ -339,6 +336,8 @@ async function startHost(
   })
   // The links must exist for the messages that a node sends at startup.
   transport.setPeers(peersToDial(identity, options, ({ address }) => address))
+  // A node of 0.8 migrates a directory of format 2 only after every peer has answered this call.
+  transport.calls.serve('storage.labels', () => new Uint8Array(0))
   const warn = (text: string) => events.peerWarning?.(text)
   const announceParameters = exchangeParameters(transport.calls, options, warn)
   const host = await ProcessHost.start({

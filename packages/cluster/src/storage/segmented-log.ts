@@ -115,7 +115,7 @@ export class SegmentedLog extends GroupCommit {
     return this.#head.current.label && this.#fileOwner
   }
 
-  /** Migrates a log of format 2, by a checkpoint. Earlier releases cannot open the directory afterwards. */
+  /** Migrates a log of format 2, by a checkpoint. Releases up to 0.6 cannot open the directory afterwards. */
   async addLabels(): Promise<void> {
     await this.#replaced()
     if (this.#hasLabels) return
