@@ -11,7 +11,6 @@ import {
 } from '@quorate/core/machines/etcd'
 import type { NodeStatus, Protocol } from '@quorate/core/model'
 import type { ClientLimits } from '../config/client-flags.ts'
-import type { PeerVersions } from '../members/membership.ts'
 import { headerOnly } from '../wire/etcd-api.ts'
 import { failures } from '../wire/method.ts'
 import { ChangeNotifier } from './change-notifier.ts'
@@ -27,7 +26,6 @@ import { Quota, type QuotaOptions } from './quota.ts'
 
 export interface BackendOptions extends QuotaOptions, StoreComparisonOptions {
   readonly protocol: Protocol
-  readonly versions: PeerVersions
   /** The cluster's name, which backups record. */
   readonly cluster: string
   readonly limits?: ClientLimits

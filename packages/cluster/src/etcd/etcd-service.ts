@@ -192,7 +192,6 @@ export class EtcdService {
     // Runs after the node's current step, once for everything that it has committed.
     void Promise.resolve().then(() => {
       this.#isNotifyPending = false
-      if (this.store.isUpgraded) this.#backend.options.versions.refuseOlder()
       this.#backend.notifier.notify()
       this.proposer.applied()
     })

@@ -27,7 +27,7 @@ import { hasValidChecksum } from '../storage/checksummed-file.ts'
 import { ignoredParameter } from './bootstrap.ts'
 import { hasClientData } from './client-data.ts'
 import { watchForLostEntries } from './lost-entries.ts'
-import { isUpgradedDirectory, memberPath, writeIdentity } from './member-identity.ts'
+import { memberPath, writeIdentity } from './member-identity.ts'
 import { MemberSearch, peersToDial } from './member-search.ts'
 import { activeEntries, Change, memberAddress, withMoves } from './member-table.ts'
 import {
@@ -35,7 +35,6 @@ import {
   type Membership,
   MembershipError,
   membershipReasons,
-  type PeerVersions,
   unlistedAddressRefusal,
 } from './membership.ts'
 import { OwnAddressCheck } from './own-address.ts'
@@ -84,7 +83,7 @@ export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'evicted'>
  * Keeps a node's peer connections in line with the member table, and forwards membership changes to the
  * leader.
  */
-export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer {
+export class ClusterMembers implements Membership, PeerAuthorizer {
   readonly clusterId: bigint
   readonly #parts: ClusterMembersParts
   readonly #known: KnownMembers
@@ -100,7 +99,6 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   #progressTimer: NodeJS.Timeout | undefined
   readonly #ids: bigint[] = []
   #isStopped = false
-  #isUpgraded = false
   /** The pending joins, by address. An earlier one is from a process that has died, and would replace its successor. */
   readonly #latestJoins = new Map<string, Change>()
   #hasWarnedOfOtherCluster = false
@@ -156,8 +154,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   }
 
   start(): void {
-    if (isUpgradedDirectory(this.#parts.options.directory)) this.refuseOlder()
-    else this.#save(this.#known.identity)
+    this.#save(this.#known.identity)
     const { transport, warn } = this.#parts
     const isWaiting = () => this.#unanimousElection?.isWaiting === true
     const ignored = ignoredParameter(this.#parts.options, this.#known.identity)
@@ -213,23 +210,6 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
   addressesTriedFor(peer: NodeId): string[] {
     const entry = this.#known.identity.table.entries.find(({ node }) => node === peer)
     return entry ? this.#search.addressesTriedFor(entry) : []
-  }
-
-  // ── PeerVersions. ──
-
-  areAllCurrent(): boolean {
-    return this.#parts.transport.areAllPeersCurrent
-  }
-
-  refuseOlder(): void {
-    if (this.#isUpgraded || this.#isStopped) return
-    this.#isUpgraded = true
-    this.#parts.transport.refuseOlderPeers()
-    try {
-      this.#save(this.#known.identity)
-    } catch (error) {
-      this.#parts.host.fail(error as Error)
-    }
   }
 
   // ── Membership. ──
@@ -341,7 +321,7 @@ export class ClusterMembers implements Membership, PeerVersions, PeerAuthorizer 
 
   #save(identity: MemberIdentity): void {
     const kept = this.#ownAddress.identityToKeep(identity)
-    writeIdentity(this.#parts.options.directory, kept, this.#isUpgraded)
+    writeIdentity(this.#parts.options.directory, kept)
   }
 
   #reportProgress(node: NodeId, isStalled: boolean): void {

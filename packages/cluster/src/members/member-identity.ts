@@ -5,14 +5,7 @@ import { directoryIdOf, MemberIdentity, withDirectory } from '@quorate/core/memb
 import { decode, encode } from '@quorate/core/model'
 import { renameWithRetrySync } from '../runtime/rename.ts'
 import { tempSuffix } from '../storage/atomic-file.ts'
-import {
-  formatVersion,
-  readChecksummed,
-  readPart,
-  upgradedFormat,
-  versionOf,
-  withChecksum,
-} from '../storage/checksummed-file.ts'
+import { readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
 import { syncDirectoryNow } from '../storage/directory-sync.ts'
 import { type FileOwner, fromOtherDirectory } from '../storage/file-label.ts'
 import { labelledOwnerOf } from '../storage/log-directory.ts'
@@ -89,23 +82,13 @@ export function readIdentityFile(path: string): MemberIdentity | undefined {
   return existsSync(path) ? decode(MemberIdentity, Buffer.concat(readChecksummed(path))) : undefined
 }
 
-/** Whether the directory's node has seen its whole cluster upgraded: see `upgradedFormat`. */
-export function isUpgradedDirectory(directory: string): boolean {
-  const path = memberPath(directory)
-  return existsSync(path) && versionOf(readPart(path, 0, 16)) === upgradedFormat
-}
-
 /**
  * Writes and fsyncs the identity synchronously, so that no message from a new peer is handled first. This
  * is rare.
  */
-export function writeIdentity(
-  directory: string,
-  identity: MemberIdentity,
-  isUpgraded = false,
-): void {
+export function writeIdentity(directory: string, identity: MemberIdentity): void {
   const path = memberPath(directory)
-  writeFileSync(path + tempSuffix, Buffer.concat(identityFile(identity, isUpgraded)), {
+  writeFileSync(path + tempSuffix, Buffer.concat(identityFile(identity)), {
     flush: true,
   })
   renameWithRetrySync(path + tempSuffix, path)
@@ -113,7 +96,6 @@ export function writeIdentity(
 }
 
 /** The bytes of the files `member` and `joining`. */
-export function identityFile(identity: MemberIdentity, isUpgraded = false): Uint8Array[] {
-  const version = isUpgraded ? upgradedFormat : formatVersion
-  return [...withChecksum([encode(MemberIdentity, identity)], version)]
+export function identityFile(identity: MemberIdentity): Uint8Array[] {
+  return [...withChecksum([encode(MemberIdentity, identity)])]
 }

@@ -31,14 +31,6 @@ export interface Membership {
   update(id: bigint, peerUrl: string): Promise<void>
 }
 
-/** The versions that the other members run, during a rolling upgrade. */
-export interface PeerVersions {
-  /** Whether every member that has joined is connected, and runs this version. */
-  areAllCurrent(): boolean
-  /** From now on, older versions can neither connect to this node nor open its data directory. */
-  refuseOlder(): void
-}
-
 const explanations = {
   unsupported: 'the members of this cluster are fixed: only Raft without --keys changes them',
   'not found': 'the cluster has no such member',

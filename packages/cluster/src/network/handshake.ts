@@ -67,13 +67,10 @@ export type HandshakeMessage = Infer<typeof HandshakeMessage>
 export type Hello = Extract<HandshakeMessage, { kind: 'hello' }>
 
 export const magic = 'quorate'
-/** The wire version. Version 3 has the same frames as 2, and tells peers that the node supports cluster version 3. */
-export const version = 3
-/**
- * The oldest version that this node speaks. A release keeps the version of the release before it, so that nodes
- * can be upgraded one by one. Version 1 had a store without revisions, and cannot be mixed with later ones.
- */
-const oldestVersion = 2
+/** The wire version. Version 4 has the same frames as 3. */
+export const version = 4
+/** The version of the previous release, which a node also speaks, so that nodes can be upgraded one by one. */
+const oldestVersion = 3
 /** The maximum size of a handshake message. */
 export const maxHandshakeBytes = 1 << 17
 export const challengeBytes = 32
@@ -179,13 +176,6 @@ export function identityRefusal(
 export function versionRefusal(agreed: number): string | undefined {
   if (agreed >= oldestVersion && agreed <= version) return undefined
   return `wire version ${agreed} is not among ${oldestVersion} to ${version}: upgrade the older node`
-}
-
-/** Why a peer that speaks this version is refused, after the whole cluster has been upgraded. */
-export function downgradeRefusal(agreed: number, minVersion: number): string | undefined {
-  return agreed < minVersion
-    ? 'all members have been upgraded, so an older version cannot take part: upgrade the older node'
-    : undefined
 }
 
 export function clusterRefusal(

@@ -7,7 +7,6 @@ import { FrameDecoder } from './frame-decoder.ts'
 import { writeBatch, writeFrame } from './frame-writer.ts'
 import {
   decodeHandshake,
-  downgradeRefusal,
   encodeHandshake,
   type HandshakeMessage,
   type Hello,
@@ -28,7 +27,6 @@ import { dialPeer, type NodeTls } from './tls.ts'
 export interface OutgoingLinkOptions {
   readonly party: LocalNode
   gate(): PeerAuthorizer | undefined
-  minVersion(): number
   readonly peer: NodeId
   readonly address: Address
   readonly tls: NodeTls | undefined
@@ -69,8 +67,6 @@ const idleMs = 0.5
  * since the operating system may take many minutes to notice that a machine is gone.
  */
 export class OutgoingLink {
-  /** The wire version of the latest connection. */
-  version = 0
   readonly traffic: PeerTraffic = {
     sentBytes: 0,
     receivedBytes: 0,
@@ -280,9 +276,7 @@ export class OutgoingLink {
       throw new Error(`the peer cannot prove that it is node ${peer}`)
     }
     const gate = this.#options.gate()
-    const mismatch =
-      versionRefusal(handshake.version) ??
-      downgradeRefusal(handshake.version, this.#options.minVersion())
+    const mismatch = versionRefusal(handshake.version)
     if (mismatch !== undefined) throw new Error(mismatch)
     const refusal = identityRefusal(gate, peer, handshake.identity, true)
     if (refusal && !gate?.mustInform?.(handshake.identity)) throw refusal
@@ -294,7 +288,6 @@ export class OutgoingLink {
     if (refusal) return
     this.#state = 'open'
     this.wasRefused = false
-    this.version = handshake.version
     this.#backoff.reset()
     this.#options.opened(clientPort)
     this.#flush()

@@ -9,7 +9,7 @@ import { freePorts } from '../runtime/free-ports.ts'
 import { RawPeer, until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { writeFrame } from './frame-writer.ts'
-import { encodeHandshake, type LocalNode } from './handshake.ts'
+import { encodeHandshake, type LocalNode, version } from './handshake.ts'
 import { sendHandshake } from './handshake-request.ts'
 import { ensureNodeKey, readNodeKeys, writePublicKeys } from './node-keys.ts'
 import { Transport, type TransportEvent, type TransportOptions } from './transport.ts'
@@ -113,7 +113,7 @@ test('nodes with the wrong protocol, cluster or id are refused with a reason', a
     [{ to: 1 }, 'it is node 0, but node 1 was dialled'],
     [{ from: 2 }, 'node 2 is not a peer: there are nodes 0 to 1'],
     [{ from: 0 }, 'node 0 is not a peer: there are nodes 0 to 1'],
-    [{ version: 1 }, 'wire version 1 is not among 2 to 3: upgrade the older node'],
+    [{ version: 2 }, 'wire version 2 is not among 3 to 4: upgrade the older node'],
     [{ magic: 'x' }, "the magic 'x' is not 'quorate'"],
     [{ challenge: new Uint8Array(3) }, 'a challenge of 3 bytes: it must have 32'],
   ] as const
@@ -301,7 +301,7 @@ test('a silent peer times out, but one that sends only keep-alives does not', as
       socket,
       encodeHandshake({
         kind: 'welcome',
-        version: 2,
+        version,
         identity: new Uint8Array(0),
         clientPort: 0,
         challenge,
@@ -351,8 +351,8 @@ test('a newer peer negotiates the version that both support', async () => {
   const { ends, ports } = await makeEnds()
   await ends[0].transport.start()
   const peer = rawPeer(ports[0])
-  await peer.enter({ version: 4 })
-  expect(peer.handshakes[0]).toMatchObject({ kind: 'welcome', version: 3 })
+  await peer.enter({ version: version + 1 })
+  expect(peer.handshakes[0]).toMatchObject({ kind: 'welcome', version })
 })
 
 test('a call to a peer returns a reply, or reports whether it was sent', async () => {

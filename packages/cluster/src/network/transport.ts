@@ -4,7 +4,6 @@ import type { NodeId } from '@quorate/core/model'
 import type { Address } from './address.ts'
 import { addressText, connectionOptions } from './address.ts'
 import {
-  downgradeRefusal,
   type Hello,
   handshakeTimeoutMs,
   helloOf,
@@ -12,7 +11,6 @@ import {
   type LocalNode,
   type PeerAuthorizer,
   probeTimeoutMs,
-  version,
 } from './handshake.ts'
 import { sendHandshake } from './handshake-request.ts'
 import { IncomingConnection } from './incoming-connection.ts'
@@ -101,7 +99,6 @@ export class Transport {
   /** The pending calls of `greet`. */
   readonly #greetings = new Set<Greeting>()
   #paused = false
-  #minVersion = 0
 
   constructor(options: TransportOptions) {
     this.#options = options
@@ -231,18 +228,6 @@ export class Transport {
     return [...this.#links.keys()]
   }
 
-  /** Whether every peer is connected, and speaks this node's wire version. */
-  get areAllPeersCurrent(): boolean {
-    return [...this.#links.values()].every((link) => link.isOpen && link.version === version)
-  }
-
-  /** Disconnects and refuses peers that speak an older wire version. */
-  refuseOlderPeers(): void {
-    this.#minVersion = version
-    for (const [peer, link] of this.#links)
-      if (link.isOpen && link.version < version) this.reconnect(peer)
-  }
-
   /** Messages dropped so far because a peer's queue was full. */
   get dropped(): number {
     return [...this.#links.values()].reduce((sum, link) => sum + link.dropped, 0)
@@ -285,7 +270,6 @@ export class Transport {
     return new OutgoingLink({
       party,
       gate: () => this.gate,
-      minVersion: () => this.#minVersion,
       peer,
       address,
       tls: this.#options.tls,
@@ -313,7 +297,7 @@ export class Transport {
       gate: this.gate,
       maxFrameBytes: maxFrameBytes ?? defaultMaxFrameBytes,
       keepAliveMs: (silenceMs ?? defaultSilenceMs) / keepAlivesPerTimeout,
-      refuses: (hello) => this.#refuses(hello) ?? downgradeRefusal(hello.version, this.#minVersion),
+      refuses: (hello) => this.#refuses(hello),
       opened: (opened, hello) => {
         for (const other of this.#incoming) {
           if (other !== opened && other.peer === hello.from) other.close()

@@ -137,6 +137,6 @@ export async function runEtcdNode(configuration: EtcdConfiguration): Promise<voi
 /** As in etcd, a member is ready when it can serve and the others know its name. */
 async function isReady({ members, host, clientSide: { etcd } }: ClusterNode): Promise<boolean> {
   if (etcd === undefined || (await etcd.checkHealth('without alarms'))) return false
-  // Names are published only once all members have been seen on this version.
+  // Names are published only once the leader has raised the cluster version.
   return !etcd.store.isUpgraded || etcd.store.members.has(members.idOf(host.self))
 }

@@ -8,7 +8,7 @@ import type { ComparisonEvent } from '../etcd/comparison/store-comparison.ts'
 import { EtcdService } from '../etcd/etcd-service.ts'
 import { NodeMetrics } from '../etcd/node-metrics.ts'
 import type { ProcessHost } from '../host/process-host.ts'
-import type { Membership, PeerVersions } from '../members/membership.ts'
+import type { Membership } from '../members/membership.ts'
 import type { Transport } from '../network/transport.ts'
 import { chainMethods } from './chain-methods.ts'
 import { ClientPort, type ClientPortOptions } from './client-port.ts'
@@ -21,7 +21,7 @@ export interface ClientServicesParts {
   readonly options: NodeOptions
   readonly host: ProcessHost
   readonly transport: Transport
-  readonly members: Membership & PeerVersions
+  readonly members: Membership
   damagedFiles(): number
   reportComparison(event: ComparisonEvent): void
   /** Writes a warning to the node's log. */
@@ -55,7 +55,6 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
     rootPassword,
     retention,
     cluster: options.cluster,
-    versions: members,
     corruptionChecks: options.corruptionChecks,
     connected: () => transport.connected(),
     reportComparison: parts.reportComparison,

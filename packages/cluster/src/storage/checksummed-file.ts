@@ -9,10 +9,7 @@ import { DataLossError, LogDamageError } from './log-format.ts'
 const magic = 'QUORATE'
 /** The version of the data directory's format. In version 1, everything was in the file `log`. */
 export const formatVersion = 2
-/**
- * The version of the file `member` once the whole cluster has been upgraded. Its content is unchanged, but
- * version 0.2.0 refuses it, and so never replays commands that it would apply differently.
- */
+/** Releases 0.3 to 0.8 gave the file `member` this version, so that 0.2.0 would refuse it. Its content is that of version 2. */
 export const upgradedFormat = 3
 /** The version of a directory whose files have labels: see file-label.ts. */
 export const labelledFormat = 4

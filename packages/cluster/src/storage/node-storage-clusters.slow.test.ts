@@ -8,6 +8,7 @@ import { seedDataDirectory } from '../node/seed-directory.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { DataLossError } from './log-format.ts'
+import { logFormatOf } from './log-head.ts'
 import { logOwnerOf } from './node-storage.ts'
 import { released } from './testing/released-directory.ts'
 
@@ -45,6 +46,17 @@ describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
       'v19',
       '0',
     ])
+  })
+
+  test('an old directory migrates at its start, and a majority raises the cluster version', async () => {
+    const nodes = await LocalNodes.prepare(name)
+    for (const node of [0, 1]) {
+      cpSync(released(name, node), nodes.directory(node), { recursive: true })
+      await nodes.start(node)
+      expect(logFormatOf(nodes.directory(node))).toBe(4)
+    }
+    await until(() => [0, 1].every((node) => nodes.at(node).clientSide.etcd?.store.isUpgraded))
+    expect(nodes.valueAt(1, 'k19')).toBe('v19')
   })
 
   test('a new cluster begins from a backup, and a node that began without it stops', async () => {
