@@ -248,8 +248,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
 
   // ── PeerAuthorizer. ──
 
-  // oxlint-disable-next-line vocabulary/no-retired-words -- a public name
-  card(): Uint8Array {
+  identity(): Uint8Array {
     return encode(MemberIdentity, this.#ownAddress.identityToKeep(this.#known.identity))
   }
 

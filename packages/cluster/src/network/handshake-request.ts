@@ -46,7 +46,7 @@ export function sendHandshake(
           if (refusal) refusal = receivedRefusal(refusal.message, reply)
           else if (reply.kind === 'welcome' || reply.kind === 'joined') resolve(reply)
           else if (reply.kind === 'refused') {
-            // Its kind follows, or an older peer ends the connection.
+            // Its kind follows.
             refusal = receivedRefusal(reply.reason)
             return
           }

@@ -7,7 +7,6 @@ import {
   refusalOf,
   version,
 } from './handshake.ts'
-import { kindOfOlderRefusal } from './older-refusals.ts'
 
 const local: LocalNode = {
   protocol: 'raft',
@@ -35,11 +34,8 @@ test.for([
   [{ from: 2 }, 'other cluster'],
   [{ protocol: 'pbft' }, 'other'],
   [{ version: 0 }, 'other'],
-] as const)(
-  'a hello with %j is refused as "%s", in words that older peers know',
-  ([change, kind]) => {
-    const refusal =
-      refusalOf({ ...hello, ...change }, local, false) ?? expect.unreachable('it is accepted')
-    expect([refusal.kind, kindOfOlderRefusal(refusal.message)]).toEqual([kind, kind])
-  },
-)
+] as const)('a hello with %j is refused as "%s"', ([change, kind]) => {
+  const refusal =
+    refusalOf({ ...hello, ...change }, local, false) ?? expect.unreachable('it is accepted')
+  expect(refusal.kind).toBe(kind)
+})

@@ -13,7 +13,6 @@ import {
   union,
 } from '@quorate/core/model'
 import type { NodeKeys } from './node-keys.ts'
-import { kindOfOlderRefusal } from './older-refusals.ts'
 import { PeerRefusal, refusalKindNamed } from './peer-refusal.ts'
 
 /**
@@ -60,7 +59,7 @@ export const HandshakeMessage = union({
    * is accepted only if a member already has the node's address.
    */
   joinAsListed: { protocol: text, request: bytes },
-  /** Follows `refused`, with its `RefusalKind`. Versions up to 0.7.0 do not send it, and hang up before they read it. */
+  /** Follows `refused`, with its `RefusalKind`. */
   refusedAs: { refusalKind: text },
 })
 export type HandshakeMessage = Infer<typeof HandshakeMessage>
@@ -87,8 +86,7 @@ export const joinTimeoutMs = 10_000
  */
 export interface PeerAuthorizer {
   /** This node's encoded `MemberIdentity`. */
-  // oxlint-disable-next-line vocabulary/no-retired-words -- a public name
-  card(): Uint8Array
+  identity(): Uint8Array
   /**
    * The identity without its directory ids, for the `welcome` to an unknown node. That node would hang up on an
    * id that it disputes, before it has sent the identity from which this node learns that it has lost its data.
@@ -190,11 +188,10 @@ export function clusterRefusal(
 
 /**
  * The refusal that a peer has sent.
- * @param next the message after `refused`; undefined if the peer has ended the connection instead
+ * @param next the message after `refused`; undefined until it has arrived
  */
 export function receivedRefusal(reason: string, next?: HandshakeMessage): PeerRefusal {
-  const kind =
-    next?.kind === 'refusedAs' ? refusalKindNamed(next.refusalKind) : kindOfOlderRefusal(reason)
+  const kind = next?.kind === 'refusedAs' ? refusalKindNamed(next.refusalKind) : 'other'
   return new PeerRefusal(kind, reason)
 }
 
@@ -258,6 +255,5 @@ export function decodeHandshake(frame: Uint8Array): HandshakeMessage {
 
 /** The identity that a node sends in the handshake. It is empty if the membership is fixed. */
 export function identityOf(gate: PeerAuthorizer | undefined): Uint8Array {
-  // oxlint-disable-next-line vocabulary/no-retired-words -- a public name
-  return gate?.card() ?? new Uint8Array(0)
+  return gate?.identity() ?? new Uint8Array(0)
 }

@@ -237,8 +237,6 @@ export class OutgoingLink {
         socket.destroy(error as Error)
       }
     })
-    // An older peer sends nothing after `refused`.
-    socket.on('end', () => refusal && socket.destroy())
     socket.on('drain', () => this.#flush())
     socket.on('error', (error) => {
       failure = error

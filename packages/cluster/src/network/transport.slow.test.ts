@@ -129,12 +129,7 @@ test.for([
   ['its kind, whatever its words', 'go away', 'other cluster', 'other cluster'],
   ['its kind, even if its words suggest another', 'it was dialled', 'other', 'other'],
   ['no kind that this version lacks', 'it was dialled', 'a later kind', 'other'],
-  [
-    'its words, if the peer is too old to send a kind',
-    'it was dialled',
-    undefined,
-    'other cluster',
-  ],
+  ['no kind, if the connection ends before it', 'it was dialled', undefined, 'other'],
 ] as const)('a refusal is known by %s', async ([, reason, sent, expected]) => {
   const { ends, ports } = await makeEnds()
   const server = createServer((socket) => {

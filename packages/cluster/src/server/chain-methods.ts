@@ -19,7 +19,6 @@ import { TransactionSubmitter } from './transaction-submitter.ts'
 /** The error message for requests to the store of a chain. */
 export function chainRefusal(protocol: Protocol): string {
   const { title } = protocol
-  // `quorate get` of versions up to 0.7.0 looks for the phrase at the end of the message.
   if (chainStateOf(protocol))
     return `${title} is a chain, and only transactions change its state: quorate submit sends it a transaction, and ${errorPhrases.chainWithState}`
   return `${title} is a chain, and has no key-value store: quorate submit sends it a transaction, and quorate status shows its blocks${openNetworkHint(protocol)}`
