@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { checkShape } from '@quorate/core/base/json-shape'
 import { Queue } from 'bullmq'
 import type { Build } from '../program.ts'
 import { claim, release } from './queue-claim.ts'
@@ -11,12 +12,22 @@ export interface ListedQueue {
   readonly build: Build
 }
 
-/** Workers of earlier releases read `kind` and `version`, to say why they skip the queue. */
 interface QueueEntry {
   readonly kind: QueueId['kind']
   readonly work: string
   readonly version: string
   readonly files: readonly string[]
+}
+
+const entryShape = {
+  type: 'object',
+  required: ['kind', 'work', 'version', 'files'],
+  properties: {
+    kind: { enum: ['sweep', 'check'] },
+    work: { type: 'string' },
+    version: { type: 'string' },
+    files: { type: 'array', items: { type: 'string' } },
+  },
 }
 
 /** Begins the name under which a process claims a queue that it deletes. */
@@ -30,7 +41,7 @@ export async function listQueue(redis: Connection, { id, build }: ListedQueue): 
 export async function listedQueues(redis: Connection): Promise<ListedQueue[]> {
   return Object.entries(await redis.hgetall(queuesKey))
     .filter(([hash]) => /^[0-9a-f]{16}$/.test(hash))
-    .map(([hash, text]) => queueFrom(hash, text))
+    .flatMap(([hash, text]) => queueFrom(hash, text) ?? [])
 }
 
 /** Deletes a queue, unless a live command has claimed it. */
@@ -39,33 +50,21 @@ export async function deleteIfAbandoned(redis: Connection, id: QueueId): Promise
   if ((await claim(redis, id, self)) !== self) return
   const queue = new Queue(queueName(id), { ...bullmqOptions(redis), skipMetasUpdate: true })
   queue.on('error', () => {})
-  // It fails if a worker of an earlier release, which takes no claim, deletes the queue at the same time.
+  // It fails if the claim expires, and another process deletes the queue at the same time.
   await queue.obliterate({ force: true }).catch(() => {})
   await queue.close()
   await redis.hdel(queuesKey, id.hash)
   await release(redis, id, self)
 }
 
-/** Earlier releases write only a version, and name a queue by its sweep. */
-function queueFrom(hash: string, text: string): ListedQueue {
-  const { kind, work, version, files } = fieldsIn(text)
-  return {
-    id: {
-      kind: kind === 'check' ? kind : 'sweep',
-      work: typeof work === 'string' ? work : hash,
-      hash,
-    },
-    build: {
-      id: typeof version === 'string' ? version : 'unknown',
-      files: Array.isArray(files) ? files.map(String) : [],
-    },
-  }
-}
-
-function fieldsIn(text: string): { readonly [field in keyof QueueEntry]?: unknown } {
+/** Undefined if the entry is malformed. */
+function queueFrom(hash: string, text: string): ListedQueue | undefined {
   try {
-    return Object(JSON.parse(text))
+    const entry = JSON.parse(text)
+    checkShape(entry, entryShape, 'the entry')
+    const { kind, work, version, files } = entry as QueueEntry
+    return { id: { kind, work, hash }, build: { id: version, files } }
   } catch {
-    return {}
+    return undefined
   }
 }

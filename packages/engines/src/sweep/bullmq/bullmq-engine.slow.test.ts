@@ -274,13 +274,17 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, () => {
     expect(worker.runs).toBe(0)
   })
 
-  test.concurrent('skips the queue of an earlier release', async ({ expect }) => {
+  test.concurrent('skips the queue of the previous release', async ({ expect }) => {
     const hash = '0123456789abcdef'
-    await client.hset(queuesKey, hash, JSON.stringify({ version: '0.5.0' }))
+    await client.hset(
+      queuesKey,
+      hash,
+      JSON.stringify({ kind: 'sweep', work: hash, version: '0.8.0', files: [] }),
+    )
     await client.set(collectorKey(hash), 'its command')
     const only = await QueueConsumer.connected(server.url, build, 1, notify, hash)
     await expect(only.serve(never)).rejects.toThrow(
-      'sweep 0123456789abcdef needs quorate 0.5.0, and this worker is 1.0.0',
+      'sweep 0123456789abcdef needs quorate 0.8.0, and this worker is 1.0.0',
     )
     const any = await QueueConsumer.connected(server.url, build, 1, notify)
     const stop = new AbortController()
