@@ -43,8 +43,5 @@ export function stateLines(
       causeOfDifferentStates,
     ]
   if (result === 'equal') return [`The nodes that answer have the same state ${where}.`]
-  const silent = chains.filter(({ finalStateHash }) => finalStateHash === undefined)
-  const names = silent.length > 0 ? silent.map(({ endpoint }) => endpoint) : notCompared
-  const cause = silent.length > 0 ? ' A node of an older release does not report its state.' : ''
-  return [`The state of ${names.join(', ')} could not be compared.${cause}`]
+  return [`The state of ${notCompared.join(', ')} could not be compared.`]
 }

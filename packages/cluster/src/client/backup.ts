@@ -1,4 +1,3 @@
-import { BackupEncoder, isBackup } from '../storage/backup-file.ts'
 import { type BackupHead, readBackupHead } from '../storage/backup-summary.ts'
 import { methods, snapshotRequest, snapshotResponse } from '../wire/etcd-api.ts'
 import { CallError } from '../wire/method.ts'
@@ -36,19 +35,8 @@ export async function* snapshotChunks(
   }
 }
 
-async function* fileChunks(channel: Channel): Chunks {
-  let encoder: BackupEncoder | undefined
-  let isFirst = true
-  for await (const chunk of snapshotChunks(channel, snapshotRequest.encode({ asFile: true }))) {
-    // A node of version 0.2.0 sends the bare snapshot.
-    if (isFirst && !isBackup(chunk)) {
-      encoder = new BackupEncoder()
-      yield encoder.header({ cluster: '', isLocal: false })
-    }
-    isFirst = false
-    yield encoder?.body(chunk) ?? chunk
-  }
-  if (encoder) yield encoder.trailer()
+function fileChunks(channel: Channel): Chunks {
+  return snapshotChunks(channel, snapshotRequest.encode({ asFile: true }))
 }
 
 /**

@@ -59,7 +59,7 @@ export class Client extends StoreWithMembers {
 
   /**
    * @internal The ids of the blocks that the chain of one endpoint has at these heights, by height. It is empty if the
-   * node does not answer, or is of an older release.
+   * node does not answer.
    */
   async blockIdsAt(endpoint: string, heights: readonly number[]): Promise<Map<number, string>> {
     const node = this.#endpoints.find(({ name }) => name === endpoint)
@@ -67,8 +67,7 @@ export class Client extends StoreWithMembers {
   }
 
   /**
-   * @internal The states that the chain of one endpoint has at these heights. It is empty if the node does not answer,
-   * or is of an older release.
+   * @internal The states that the chain of one endpoint has at these heights. It is empty if the node does not answer.
    */
   async statesAt(endpoint: string, heights: readonly number[]): Promise<readonly BlockState[]> {
     const node = this.#endpoints.find(({ name }) => name === endpoint)

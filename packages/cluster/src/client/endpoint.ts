@@ -31,11 +31,11 @@ export interface NodeStatus {
   readonly chain?: {
     readonly head: { readonly id: string; readonly height: number } | null
     readonly finalised: { readonly id: string; readonly height: number } | null
-    /** How many final blocks reorgs have undone since the node started. A node of an older release omits it. */
+    /** How many final blocks reorgs have undone since the node started. */
     readonly undoneFinalBlocks?: number
     /**
      * The hash of the state after the block `finalised`, or of the genesis state while that is null. A chain without a
-     * state omits it, and so does a node of an older release.
+     * state omits it.
      */
     readonly finalStateHash?: string
   }

@@ -268,11 +268,6 @@ export class QuorumChannel implements Channel {
           return decode(RequestOutcome, outcome)
         throw new Error(`${endpoint.name} does not sign with the key of node ${node}`)
       } catch (error) {
-        // Nodes of earlier releases have no such method, and run only protocols whose clients ask all nodes.
-        if (method === awaitMethod && (error as CallError).code === codes.unimplemented) {
-          broadcast.submittedTo.add(node)
-          continue
-        }
         if (node === broadcast.proposer && !broadcast.isDone) this.#submitElsewhere(broadcast)
         // The message may come from a Byzantine node, so truncate and sanitize it.
         broadcast.errors.set(

@@ -1,10 +1,8 @@
-import { headerOnly, methods, watchRequest } from '../wire/etcd-api.ts'
-import { type CallError, codes } from '../wire/method.ts'
+import { headerOnly, methods } from '../wire/etcd-api.ts'
 import type { Link, OpenStream } from './link.ts'
 
 const intervalMs = 1_000
 const timeoutMs = 10_000
-const progressRequest = watchRequest.encode({ progressRequest: {} })
 
 /**
  * Asks a node how far the watches of one connection have come, with one request for all of them. Without
@@ -19,8 +17,6 @@ class LinkProgress {
   readonly #streams = new Set<OpenStream>()
   #timer: NodeJS.Timeout | undefined
   #isAsking = false
-  /** Nodes of version 0.2.0 lack the method, so each of their streams is asked. */
-  #isOldNode = false
 
   constructor(link: Link) {
     this.#link = link
@@ -39,8 +35,7 @@ class LinkProgress {
   }
 
   async #ask(): Promise<void> {
-    if (this.#isOldNode) for (const stream of this.#streams) stream.send(progressRequest)
-    if (this.#isOldNode || this.#isAsking) return
+    if (this.#isAsking) return
     this.#isAsking = true
     this.asked += 1
     try {
@@ -49,9 +44,8 @@ class LinkProgress {
         request: this.asked,
         revision: headerOnly.decode(response).header?.revision ?? 0,
       }
-    } catch (error) {
-      // After any other failure, the next request tries again.
-      this.#isOldNode = (error as CallError).code === codes.unimplemented
+    } catch {
+      // The next request tries again.
     }
     this.#isAsking = false
   }

@@ -19,32 +19,17 @@ export async function peerAddressOf(
   tls: NodeTls | undefined,
   timeoutMs = handshakeTimeoutMs,
 ): Promise<Address> {
-  // The list of members may need credentials, but earlier releases have only that route.
-  return (
-    (await ask(address, tls, '/v3/cluster/member/self', timeoutMs)) ??
-    (await ask(address, tls, '/v3/cluster/member/list', timeoutMs)) ??
-    address
-  )
-}
-
-/** Returns undefined if the answer is an HTTP error. */
-async function ask(
-  address: Address,
-  tls: NodeTls | undefined,
-  path: string,
-  timeoutMs: number,
-): Promise<Address | undefined> {
   const question = request({
     ...address,
     method: 'POST',
-    path,
+    path: '/v3/cluster/member/self',
     headers: { 'content-type': 'application/json' },
     createConnection: () => dialPeer(address, tls, () => {}),
     signal: AbortSignal.timeout(timeoutMs),
   }).on('error', () => {})
   try {
     const [response] = (await once(question.end('{}'), 'response')) as [IncomingMessage]
-    if (response.statusCode !== 200) return undefined
+    if (response.statusCode !== 200) return address
     let body = ''
     for await (const chunk of response) {
       body += chunk

@@ -25,11 +25,10 @@ export const chainStatus = message({
     message({
       head: nested(1, block),
       finalised: nested(2, block),
-      // In a message of their own, so that a client can tell a count of 0 from an older node that does not count.
       counts: nested(3, message({ undoneFinalBlocks: int64(1) })),
-      /** The blocks of the active chain at the requested heights. An older node sends none. */
+      /** The blocks of the active chain at the requested heights. */
       blocks: list(nested(4, block)),
-      // Only a node of a chain with a state sets the remaining fields, and an older node does not.
+      // Only a node of a chain with a state sets the remaining fields.
       finalStateHash: text(5),
       /** The states of the active chain at the requested heights. */
       states: list(nested(6, message({ id: text(1), height: int64(2), hash: text(3) }))),

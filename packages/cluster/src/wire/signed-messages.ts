@@ -29,7 +29,7 @@ export const openingCommand = Uint8Array.of(calls.leaseRevoke)
 export const RequestOutcome = union({
   done: { result: bytes },
   refused: { reason: text },
-  /** The node has run `openingCommand`. Nodes of earlier releases answer `done`. */
+  /** The node has run `openingCommand`. */
   opened: { appliedIndex: natural },
 })
 export type RequestOutcome = Infer<typeof RequestOutcome>

@@ -1,6 +1,6 @@
 const firstRetryMs = 20
 const lastRetryMs = 1_000
-/** The longest pause between two attempts to connect, with jitter. Earlier versions have the same. */
+/** The longest pause between two attempts to connect, with jitter. */
 export const maxRedialMs = 1.5 * lastRetryMs
 
 /** The exponential backoff between a node's attempts to connect to one peer. */

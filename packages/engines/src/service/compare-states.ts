@@ -1,6 +1,6 @@
 import type { BlockState } from '@quorate/cluster/wire/chain-status'
 
-/** The hashes that one node has reported. A node of an older release reports none. */
+/** The hashes that one node has reported. */
 export interface NodeStates<Name> {
   readonly name: Name
   readonly states: readonly BlockState[]
