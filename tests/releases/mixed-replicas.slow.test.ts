@@ -170,6 +170,18 @@ const release05 = 'ed16890f'
 describe.runIf(hasCommit(release05))('replicas of 0.5 (needs the git history)', () => {
   const processes = processesWith(release05)
 
+  test('are refused by a replica of this version, which could not compare its state with theirs', async () => {
+    const { at, expectAgreement } = await startCluster(processes, ['earlier', 'earlier', 'current'])
+    await at(0).call('add', 1)
+    await expectAgreement(1, 1, [0, 1])
+    await eventually(async () =>
+      expect((await at(lone).call('status')).warnings).toContainEqual(
+        expect.stringContaining('the peer runs Quorate 0.7 or earlier'),
+      ),
+    )
+    expect((await at(lone).call('status')).commandsSinceOpen).toBe(0)
+  })
+
   test('stop and start together on this version, and their saved hashes are no divergence', async () => {
     const cluster = await startCluster(processes, ['earlier', 'earlier', 'earlier'])
     const { at, restart, closeAll, expectAgreement, directoryOf } = cluster

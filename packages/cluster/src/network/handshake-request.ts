@@ -13,7 +13,7 @@ import { dialPeer, type NodeTls } from './tls.ts'
 
 type Reply =
   | (HandshakeMessage & { kind: 'welcome' | 'joined' })
-  | { kind: 'refused'; refusal: PeerRefusal }
+  | { kind: 'refused'; refusal: PeerRefusal; hasKind: boolean }
   | { kind: 'unanswered'; reason: string }
 
 /** Sends one handshake message to a peer port, and closes the connection after the reply. */
@@ -31,6 +31,7 @@ export function sendHandshake(
     let reason =
       'no member answers there; check the address, and that both nodes use TLS with the same authority, or neither'
     let refusal: PeerRefusal | undefined
+    let hasKind = false
     const socket = dialPeer(address, tls, () => writeFrame(socket, encodeHandshake(handshake)))
     const giveUp = () => socket.destroy()
     const deadline = setTimeout(giveUp, timeoutMs)
@@ -43,6 +44,7 @@ export function sendHandshake(
       try {
         decoder.feed(chunk as Buffer, (frame) => {
           const reply = decodeHandshake(frame)
+          hasKind = reply.kind === 'refusedAs'
           if (refusal) refusal = receivedRefusal(refusal.message, reply)
           else if (reply.kind === 'welcome' || reply.kind === 'joined') resolve(reply)
           else if (reply.kind === 'refused') {
@@ -63,7 +65,7 @@ export function sendHandshake(
       signal?.removeEventListener('abort', giveUp)
       clearTimeout(deadline)
       clearTimeout(connectDeadline)
-      resolve(refusal ? { kind: 'refused', refusal } : { kind: 'unanswered', reason })
+      resolve(refusal ? { kind: 'refused', refusal, hasKind } : { kind: 'unanswered', reason })
     })
   })
 }

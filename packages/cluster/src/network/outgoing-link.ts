@@ -19,9 +19,11 @@ import {
   type PeerAuthorizer,
   prove,
   receivedRefusal,
+  version,
   versionRefusal,
 } from './handshake.ts'
 import { PeerRefusal, type RefusalKind } from './peer-refusal.ts'
+import { checkPreviousRelease } from './previous-release.ts'
 import { dialPeer, type NodeTls } from './tls.ts'
 
 export interface OutgoingLinkOptions {
@@ -78,7 +80,7 @@ export class OutgoingLink {
   readonly #options: OutgoingLinkOptions
   #address: Address
   #socket: Socket | undefined
-  #state: 'idle' | 'waiting' | 'handshake' | 'open' | 'stopped' = 'idle'
+  #state: 'idle' | 'waiting' | 'handshake' | 'welcomed' | 'open' | 'stopped' = 'idle'
   #retry: NodeJS.Timeout | undefined
   readonly #backoff = new RedialBackoff()
   /** Frames from `#head` on are waiting; those before it were sent or dropped. */
@@ -264,20 +266,36 @@ export class OutgoingLink {
    * @throws if the connection cannot be used
    */
   #onHandshake(socket: Socket, hello: Hello, handshake: HandshakeMessage): void {
-    const { party, peer } = this.#options
+    const { party, peer, tls } = this.#options
     if (this.#state === 'open' && handshake.kind === 'alive') return
     if (this.#state !== 'handshake' || handshake.kind !== 'welcome') {
       throw new Error(`the peer sent an unexpected '${handshake.kind}'`)
     }
-    const { challenge, proof, clientPort } = handshake
+    const { challenge, proof } = handshake
     if (!isProven(party.keys, peer, 'welcome', hello, challenge, proof)) {
       throw new Error(`the peer cannot prove that it is node ${peer}`)
     }
-    const gate = this.#options.gate()
     const mismatch = versionRefusal(handshake.version)
     if (mismatch !== undefined) throw new Error(mismatch)
-    const refusal = identityRefusal(gate, peer, handshake.identity, true)
-    if (refusal && !gate?.mustInform?.(handshake.identity)) throw refusal
+    this.#state = 'welcomed'
+    if (handshake.version === version) return this.#open(socket, hello, handshake)
+    const closed = new AbortController()
+    socket.on('close', () => closed.abort())
+    checkPreviousRelease(this.#address, tls, hello, closed.signal)
+      .then(() => socket.destroyed || this.#open(socket, hello, handshake))
+      .catch((error: Error) => socket.destroy(error))
+  }
+
+  /**
+   * Ends the handshake with this node's proof.
+   * @throws if the peer is not a member
+   */
+  #open(socket: Socket, hello: Hello, welcome: HandshakeMessage & { kind: 'welcome' }): void {
+    const { party, peer } = this.#options
+    const { challenge, clientPort, identity } = welcome
+    const gate = this.#options.gate()
+    const refusal = identityRefusal(gate, peer, identity, true)
+    if (refusal && !gate?.mustInform?.(identity)) throw refusal
     // The peer's identity may have changed its address, which closes this link.
     if (this.#socket !== socket) return
     const ours = prove(party.keys, 'proof', hello, challenge)

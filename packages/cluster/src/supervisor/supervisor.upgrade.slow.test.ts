@@ -45,6 +45,27 @@ test.runIf(hasCommit(previousRelease)).for(bothWays)(
   },
 )
 
+const release07 = 'f4c2959b'
+
+test.runIf(hasCommit(release07))(
+  'a node refuses peers of 0.7 in one line, and an upgrade that goes on regardless loses nothing (needs the git history)',
+  async () => {
+    const builds = ['old', 'old', 'old'] as const
+    const cluster = await MixedCluster.start({ protocol: 'raft', builds, commit: release07 })
+    const { supervisor, client } = cluster
+    for (const node of supervisor.nodes) {
+      await client.put(`before ${node}`, '')
+      await cluster.restartAs(node, 'new')
+      if (node === 2) break
+      await eventually(() =>
+        expect(supervisor.logOf(node)).toContain('runs Quorate 0.7 or earlier'),
+      )
+    }
+    await cluster.expectEqualHashes()
+    expect((await client.list('before')).entries).toHaveLength(3)
+  },
+)
+
 test.runIf(hasCommit(previousRelease))(
   'nodes of 0.8 take a node of this version for upgraded, and so migrate their old directories (needs the git history)',
   async () => {
