@@ -28,7 +28,7 @@ export class TransactionSubmitter {
 
   /** @throws CallError */
   async answer(request: Uint8Array): Promise<Uint8Array> {
-    const { transaction: byteString, awaitsFinal, readsRefusal } = submitRequest.decode(request)
+    const { transaction: byteString, awaitsFinal } = submitRequest.decode(request)
     const transaction = new Uint8Array(Buffer.from(byteString, 'latin1'))
     const { outputs, protocol, node } = this.#host
     const state = chainStateOf(protocol)
@@ -41,7 +41,6 @@ export class TransactionSubmitter {
     if (reply?.blockId !== undefined && awaitsFinal)
       reply = (await this.#reply(transaction, 'final', deadlineMs)) ?? reply
     const { blockId, refusal = '' } = reply ?? {}
-    if (refusal && !readsRefusal) throw new CallError(codes.invalidArgument, refusal)
     const block = blockId === undefined ? undefined : outputs.blockOnChain(blockId)
     return submitResponse.encode({
       block,

@@ -13,7 +13,7 @@ export const submitPollMs = 1_000
 export const submitRequest = message({
   transaction: bytes(1),
   awaitsFinal: flag(2),
-  /** Older clients do not read `refusal`, so they get an error instead. */
+  /** Without it, a node of 0.8 answers with an error in place of `refusal`. */
   readsRefusal: flag(3),
 })
 
