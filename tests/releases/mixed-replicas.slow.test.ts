@@ -191,6 +191,12 @@ describe.runIf(hasCommit(release05))('replicas of 0.5 (needs the git history)', 
     for (const index of all)
       await eventually(() => expect(savedBy(index).agreed.commandsRun).toBe(30))
     await closeAll()
+    const sources = { from: directoryOf(0), others: [directoryOf(1), directoryOf(2)] }
+    const recovered = await processes.current[0]?.call('recover', {
+      ...sources,
+      directory: directoryOf(3),
+    })
+    expect(recovered).toMatchObject({ damage: expect.not.stringContaining('another state') })
     await Promise.all(all.map((index) => restart(index, { version: 1 }, 'current')))
     await expectAgreement(30, 1)
     for (const index of all) {

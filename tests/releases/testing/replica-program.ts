@@ -11,7 +11,7 @@ export interface OpenOptions {
   readonly join?: boolean
 }
 
-const { createReplica }: typeof Cluster = await import(process.argv[2] as string)
+const { createReplica, recoverReplica }: typeof Cluster = await import(process.argv[2] as string)
 
 /** The commands that this process has run since it opened its replica. */
 let commandsSinceOpen = 0
@@ -20,7 +20,7 @@ let warnings: string[] = []
 let replica: Awaited<ReturnType<typeof open>>
 
 /** The state has several kinds of value, since both releases must hash and save each alike. */
-function machineOf({ version, isFlawed }: OpenOptions) {
+function machineOf({ version, isFlawed }: Pick<OpenOptions, 'version' | 'isFlawed'>) {
   const state = { total: 0, amounts: new Map<string, bigint>(), last: [Buffer.of(), new Date(0)] }
   const add = (current: typeof state, amount: number, bytes = Buffer.of(amount)) => {
     commandsSinceOpen += 1
@@ -80,6 +80,8 @@ const methods = {
   /** Its entry has the replicas' own format, since JSON has no bytes. */
   addWithBytes: (amount: number) => replica.run.add(amount, Buffer.of(1, 2)),
   read: () => replica.read((state) => state),
+  recover: (directories: { from: string; others: string[]; directory: string }) =>
+    recoverReplica({ ...directories, machine: machineOf({ version: 1 }) }),
   keepThisState: () => replica.keepThisState(),
   status() {
     const { role, machine } = replica.status()
