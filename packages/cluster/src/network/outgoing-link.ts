@@ -101,10 +101,6 @@ export class OutgoingLink {
     return this.#state === 'open'
   }
 
-  get queuedBytes(): number {
-    return this.#queueBytes
-  }
-
   start(): void {
     if (this.#state === 'idle' || this.#state === 'stopped') this.#dial()
   }

@@ -41,7 +41,7 @@ export class BackupFormatError extends Error {
 }
 
 /** Encodes a backup incrementally. */
-export class BackupEncoder {
+class BackupEncoder {
   readonly #hash = createHash('sha256')
   #bytes = 0
 

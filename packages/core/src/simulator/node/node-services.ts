@@ -15,7 +15,6 @@ import type {
 import { ProtocolError } from '../../model/protocol-error.ts'
 import { rolesOfNodes } from '../../system-model/role-assignment.ts'
 import { idealExpiringKeys, idealLottery } from '../ideal-keys.ts'
-import type { Packet } from '../network/packets.ts'
 import type { Observers } from '../observers.ts'
 import type { Clock } from './clock.ts'
 import { coalitionFor } from './coalition.ts'
@@ -124,9 +123,6 @@ export abstract class NodeServices {
     const { world, self, accomplices } = this
     return accomplices.includes(self) ? coalitionFor(world, self, accomplices) : undefined
   }
-
-  /** Delivers a message. The node handles it now, or when it is no longer busy. */
-  abstract arrivePacket(from: NodeId, packet: Packet): void
 
   now(): Micros {
     return this.ownClock.localNow(this.world.nowMicros)
