@@ -40,38 +40,24 @@ export class BackupFormatError extends Error {
   override readonly name = 'BackupFormatError'
 }
 
-/** Encodes a backup incrementally. */
-class BackupEncoder {
-  readonly #hash = createHash('sha256')
-  #bytes = 0
-
-  header(info: BackupInfo): Uint8Array {
-    return this.body(Buffer.from(`${heading}2\n${JSON.stringify(info)}\n`))
-  }
-
-  body(chunk: Uint8Array): Uint8Array {
-    this.#hash.update(chunk)
-    this.#bytes += chunk.length
-    return chunk
-  }
-
-  trailer(): Uint8Array {
-    const zeros = sectorBytes - 1 - ((this.#bytes + 1) % sectorBytes)
-    const padding = Buffer.alloc(zeros + 2)
-    padding.writeUInt16BE(zeros, zeros)
-    return Buffer.concat([this.body(padding), this.#hash.digest()])
-  }
-}
-
 /** The chunks of a backup file, from those of a snapshot. */
 export function* backupFile(
   info: BackupInfo,
   snapshot: Iterable<Uint8Array>,
 ): Generator<Uint8Array, void> {
-  const encoder = new BackupEncoder()
-  yield encoder.header(info)
-  for (const chunk of snapshot) yield encoder.body(chunk)
-  yield encoder.trailer()
+  const hash = createHash('sha256')
+  let bytes = 0
+  const hashed = (chunk: Uint8Array) => {
+    hash.update(chunk)
+    bytes += chunk.length
+    return chunk
+  }
+  yield hashed(Buffer.from(`${heading}2\n${JSON.stringify(info)}\n`))
+  for (const chunk of snapshot) yield hashed(chunk)
+  const zeros = sectorBytes - 1 - ((bytes + 1) % sectorBytes)
+  const padding = Buffer.alloc(zeros + 2)
+  padding.writeUInt16BE(zeros, zeros)
+  yield Buffer.concat([hashed(padding), hash.digest()])
 }
 
 export function isBackup(firstBytes: Uint8Array): boolean {
