@@ -24,10 +24,10 @@ test.each([
   expect(retiredWordsIn(text)).toEqual([])
 })
 
-test('the docs have no retired words, except in the list of old names', () => {
+test('the docs have no retired words, except in the changelog', () => {
   const pages = globSync(['*.md', 'deploy/*.md', 'docs/**/*.md', 'packages/*/{,src/*/}README.md'], {
     cwd: root,
-    exclude: ['CHANGELOG.md', 'docs/upgrade.md', 'docs/reference/{commands,define-protocol}.md'],
+    exclude: ['CHANGELOG.md', 'docs/reference/{commands,define-protocol}.md'],
   })
   const found = pages.flatMap((page) =>
     retiredWordsIn(readFileSync(join(root, page), 'utf8')).map(
