@@ -9,6 +9,11 @@ const replacements = {
     variety: 'swarmSettings',
     looks: 'presentation',
   },
+  raft: {
+    mayAnswerAtOnce: 'canServeLeaseRead',
+    showsAll: 'hasApplied',
+    askToTakeOver: 'sendTimeoutNow',
+  },
   presentation: { glance: 'summary', hearsay: 'relayedOrders', tell: 'caption' },
   nodeSummary: { standing: 'status, which is leader, follower, candidate or decided' },
   messageSummary: { sense: 'kind, which is request, vote, data, response or heartbeat' },

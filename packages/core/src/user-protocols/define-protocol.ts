@@ -230,6 +230,9 @@ function checkMembers(members: Partial<ProtocolDeclaration>): UnknownField[] {
       throw new RangeError('minNodes is larger than defaultNodes: declare a defaultNodes that fits')
     if ([...mutants, ...attacks].some((one) => one.name === undefined || !one.node?.schema))
       throw new RangeError('each of its mutants and attacks needs a name, and a class as its node')
+    for (const { node } of [members, ...mutants, ...attacks])
+      if (node && 'canServeLeaseRead' in node.prototype)
+        refuseRemovedMembers('raft', node.prototype)
     for (const world of [...worlds, ...mutants.flatMap((mutant) => mutant.world ?? [])]) {
       where = `${name}, world '${world.name}'`
       checkWorldValues(world)

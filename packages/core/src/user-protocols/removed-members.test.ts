@@ -4,6 +4,7 @@ import { checkLinearizability, registerModel } from '../checkers/index.ts'
 import { diagramOfRun } from '../diagram/index.ts'
 import { Experiment, planOf, shrink } from '../experiments/index.ts'
 import { raft } from '../protocols/raft/raft.protocol.ts'
+import { Raft } from '../protocols/raft/raft.ts'
 import { defineProtocol } from './define-protocol.ts'
 import { FirstCome } from './testing/first-come.ts'
 
@@ -24,6 +25,25 @@ test.for([
   // A copy of a built-in protocol has the replacement too.
   const protocol = { ...raft, name: 'old', [member]: () => 7 }
   expect(() => planOf({ protocol } as never)).toThrow(error.message)
+})
+
+test.for([
+  ['mayAnswerAtOnce', 'canServeLeaseRead'],
+  ['showsAll', 'hasApplied'],
+  ['askToTakeOver', 'sendTimeoutNow'],
+] as const)('a subclass of Raft that overrides %s is refused', ([method, replacement]) => {
+  class Overriding extends Raft {
+    [method]() {}
+  }
+  const message = `old: ${method} has been removed: use ${replacement}`
+  const variant = { ...raft.mutants[0], node: Overriding }
+  for (const members of [{ node: Overriding }, { mutants: [variant] }, { attacks: [variant] }])
+    expect(() => defineProtocol({ ...raft, name: 'old', ...members } as never)).toThrow(message)
+  // Another class may use the name for a method of its own.
+  class Unrelated extends FirstCome {
+    [method]() {}
+  }
+  expect(declare({ node: Unrelated }).node).toBe(Unrelated)
 })
 
 test('a removed member that is null or undefined counts as left out', () => {
