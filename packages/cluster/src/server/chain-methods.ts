@@ -11,6 +11,7 @@ import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import type { Methods } from '../wire/method.ts'
 import { readStateMethod } from '../wire/state-messages.ts'
 import { submitMethod } from '../wire/submit-messages.ts'
+import { blocksAt } from './blocks-at.ts'
 import { stateHashes } from './state-hashes.ts'
 import { readState } from './state-reader.ts'
 import { refusing, statusOnly, unary } from './status-only.ts'
@@ -69,13 +70,4 @@ function statusOf(host: ProcessHost, members: Membership, request: Uint8Array): 
       chain: { head, finalised, counts: { undoneFinalBlocks }, blocks, ...hashes },
     }),
   ])
-}
-
-function blocksAt({ protocol, node, outputs }: ProcessHost, heights: readonly number[]) {
-  // The outputs lack the blocks that the node has loaded from its disk.
-  const chain = heights.length > 0 ? protocol.chainOf?.(node) : undefined
-  return heights.flatMap((height) => {
-    const id = chain?.[height]
-    return id === undefined ? (outputs.blockAt(height) ?? []) : { id, height }
-  })
 }
