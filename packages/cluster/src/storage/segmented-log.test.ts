@@ -1,10 +1,14 @@
 import { appendFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ListLog } from '../testing/list-log.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
+import { tempSuffix } from './atomic-file.ts'
 import { Disk, DiskFile } from './disk.ts'
+import { createLog } from './log-directory.ts'
 import { LogDamageError } from './log-format.ts'
+import { LogHead } from './log-head.ts'
 import type { SegmentedLog } from './segmented-log.ts'
 
 const options = { isSegmented: true, checkpointBytes: 100 }
@@ -33,6 +37,33 @@ test('a checkpoint replaces the segments before it, and a torn write is dropped'
   const log = await ListLog.open(directory, options)
   expect(log.records).toEqual(records)
   await log.close()
+})
+
+test('an interrupted migration goes on only after the leftovers of the crash are deleted', async () => {
+  const directory = temporaryDirectory()
+  const owner = { protocol: 'list', node: 0 }
+  await createLog({ disk: new Disk(), directory, owner }, undefined, { records: [] })
+  const old = await ListLog.open(directory, options)
+  await appendAll(old)
+  await old.close()
+  // The crash came after the head got its label, and before any other file did.
+  const label = { directory: 'id', node: 0, labelledFrom: 3 }
+  await LogHead.create(new Disk(), directory, { ...LogHead.read(directory), label })
+  writeFileSync(join(directory, files[0] + tempSuffix), 'half of a checkpoint')
+  class SlowDisk extends Disk {
+    override async remove(path: string) {
+      await sleep(100)
+      await super.remove(path)
+    }
+  }
+  const log = await ListLog.open(directory, { ...options, disk: new SlowDisk() })
+  await (log.opened as SegmentedLog).addLabels()
+  await sleep(100)
+  await log.close()
+  expect(log.failure).toBeUndefined()
+  const migrated = await ListLog.open(directory, options)
+  expect(migrated.records).toEqual(records)
+  await migrated.close()
 })
 
 test.for(files)('%s is reported as lost if it is deleted or truncated anywhere', async (name) => {

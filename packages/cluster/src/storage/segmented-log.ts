@@ -82,12 +82,13 @@ export class SegmentedLog extends GroupCommit {
     if (logFormatOf(directory) === undefined) await createFirstLog(options, fileOwner)
     const found = await readLog(options, fileOwner.directory)
     const segment = await LogFile.resume(disk, found.path, found.recovered)
-    const head = await openHead(options, found.head, (error) => log.fail(error))
-    const log: SegmentedLog = new SegmentedLog(options, { fileOwner, found, segment, head })
     for (const files of Object.values(filesOf(options))) {
       await files.removeTempFiles()
       await files.removeBelow(found.segments[0]?.start ?? 0)
     }
+    const head = await openHead(options, found.head, (error) => log.fail(error))
+    // The log may begin to replace its files in the next turn of the event loop, so nothing below may wait.
+    const log: SegmentedLog = new SegmentedLog(options, { fileOwner, found, segment, head })
     head.advance(found.recovered.position)
     return log
   }
