@@ -176,7 +176,9 @@ describe.runIf(hasCommit(release05))('replicas of 0.5 (needs the git history)', 
     await expectAgreement(1, 1, [0, 1])
     await eventually(async () =>
       expect((await at(lone).call('status')).warnings).toContainEqual(
-        expect.stringContaining('the peer runs Quorate 0.7 or earlier'),
+        expect.stringMatching(
+          /the peer runs Quorate 0.7 or earlier.*together. Take a backup first$/,
+        ),
       ),
     )
     expect((await at(lone).call('status')).commandsSinceOpen).toBe(0)

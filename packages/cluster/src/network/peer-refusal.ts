@@ -7,6 +7,8 @@ const refusalKinds = [
   'unlisted address',
   /** Too few members are running to commit a join. */
   'no majority',
+  /** The peer runs a release that is too old. */
+  'old release',
   'other',
 ] as const
 

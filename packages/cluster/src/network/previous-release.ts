@@ -1,6 +1,7 @@
 import type { Address } from './address.ts'
 import { type Hello, handshakeTimeoutMs } from './handshake.ts'
 import { sendHandshake } from './handshake-request.ts'
+import { PeerRefusal } from './peer-refusal.ts'
 import type { NodeTls } from './tls.ts'
 
 /**
@@ -19,7 +20,8 @@ export async function checkPreviousRelease(
   const reply = await sendHandshake(address, tls, refused, handshakeTimeoutMs, { signal })
   if (reply.kind === 'unanswered') throw new Error(reply.reason)
   if (reply.kind === 'refused' && reply.hasKind) return
-  throw new Error(
+  throw new PeerRefusal(
+    'old release',
     'the peer runs Quorate 0.7 or earlier, which cannot be in one cluster with this release: stop all members, and upgrade them together',
   )
 }

@@ -166,6 +166,7 @@ function adviceFor({ reason, refusalKind }: Disconnection): string {
   // The replica is running, so removing it would only hide a second cluster.
   if (refusalKind === 'other cluster')
     return "The replica at that address is not this member, and may be serving as another cluster. Check 'members' on both replicas, and start the one with the wrong data with an empty directory and 'join: true'"
+  if (refusalKind === 'old release') return 'Take a backup first'
   return 'If it is gone for good, call removeMember'
 }
 
