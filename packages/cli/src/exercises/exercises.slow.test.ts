@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
@@ -37,22 +37,6 @@ describe.each([
     expect(stdout).not.toContain('too large')
     expect(exitCode).toBe(3)
   })
-})
-
-test('a folder without rules, as release 0.4 wrote it, is still checked', async () => {
-  const folder = solvedExercise('paxos')
-  renameSync(join(folder, 'stages.ts'), join(folder, 'current.ts'))
-  writeFileSync(
-    join(folder, 'stages.ts'),
-    `import { searches } from './checks/searches.ts'
-export { default, describeNode, explanations } from './current.ts'
-export const stages = [{ title: 'elect a leader', cases: searches.electLeader }]`,
-  )
-  const { stdout, exitCode } = await quorateIn(folder, 'check', '.')
-  expect(stdout).toMatch(
-    /^✓ Stage 1: elect a leader \([\d,]+ states model-checked\)\n\nPassed 1 of 1/,
-  )
-  expect(exitCode).toBe(0)
 })
 
 test('an endless loop fails the stage, with its method and the run up to it', async () => {

@@ -14,7 +14,7 @@ async function failureOf(exercise: Exercise, stage: number) {
   return { ...result, recording, text: failedText('', result, exercise).replace(/\s+/g, ' ') }
 }
 
-/** A Raft exercise without rules, as release 0.4 wrote it, and with only one kind of case. */
+/** A Raft exercise without rules, and with only one kind of case. */
 async function withoutRules(kind: string, ...edits: Edit[]): Promise<Exercise> {
   return { ...withCases(await loadExercise(solvedExercise('raft', edits)), kind), rules: [] }
 }

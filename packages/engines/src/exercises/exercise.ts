@@ -13,7 +13,7 @@ export interface Exercise {
   /** The name of the protocol: the path of `stages.ts`, which imports the student's node. */
   readonly protocol: string
   readonly stages: readonly Stage[]
-  /** The checks of the README's numbered rules. Folders that release 0.4 wrote have none. */
+  /** The checks of the README's numbered rules. */
   readonly rules: readonly ExerciseRule[]
   /** What each property means, in plain words. */
   readonly explanations: { readonly [property: string]: string }
@@ -95,10 +95,10 @@ export async function loadExercise(
   }
   await loadProtocols([protocol], notify)
   const exported = (await exportsOf(protocol)) as Partial<Exercise>
-  const { stages, rules = [], explanations, describeNode } = exported
+  const { stages, rules, explanations, describeNode } = exported
   const hasCases = (stage: Stage) => Array.isArray(stage?.cases) && stage.cases.length > 0
   const hasStages = Array.isArray(stages) && stages.length > 0 && stages.every(hasCases)
-  if (!hasStages || !explanations || !describeNode)
+  if (!hasStages || !rules || !explanations || !describeNode)
     throw new UsageError(`${protocol} does not have the stages of an exercise: ${advice}`)
   return { protocol, stages, rules, explanations, describeNode }
 }
