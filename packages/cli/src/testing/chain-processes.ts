@@ -1,11 +1,10 @@
-import { createConnection } from 'node:net'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { type Client, connect } from '@quorate/cluster'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { Disk } from '@quorate/cluster/storage/disk'
 import { readLog } from '@quorate/cluster/storage/log-directory'
 import { logOwnerOf, replayingNode } from '@quorate/cluster/storage/node-storage'
+import { changeLink } from '@quorate/cluster/supervisor/change-link'
 import { type Protocol, parameterValues } from '@quorate/core/model'
 import type { SealedBlock } from '@quorate/core/user-chains/messages'
 import type { RulesNode } from '@quorate/core/user-chains/rules-node'
@@ -58,9 +57,10 @@ export class ChainProcesses {
 
   /** Cuts or heals all links of one node, at both ends. */
   async setLinks(node: number, verb: 'cut' | 'heal'): Promise<void> {
+    const addressOf = (id: number) => ({ host: '127.0.0.1', port: this.#ports[id] as number })
     for (const peer of this.nodes.filter((one) => one !== node)) {
-      await this.#send(node, `${verb} ${peer}`)
-      await this.#send(peer, `${verb} ${node}`)
+      await changeLink(addressOf(node), verb, peer)
+      await changeLink(addressOf(peer), verb, node)
     }
   }
 
@@ -80,11 +80,5 @@ export class ChainProcesses {
       for (const block of (node as RulesNode).blocks.values()) blocks.set(block.id, block)
     }
     return blocks
-  }
-
-  async #send(node: number, line: string): Promise<void> {
-    const socket = createConnection({ host: '127.0.0.1', port: this.#ports[node] as number })
-    socket.end(`${line}\n`)
-    expect(await text(socket)).toBe('ok\n')
   }
 }

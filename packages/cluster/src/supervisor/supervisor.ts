@@ -5,15 +5,15 @@ import type { NodeId } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import type { Client } from '../client/client.ts'
 import { type ConnectOptions, connect } from '../client/connect.ts'
-import { Link } from '../client/link.ts'
 import type { Address } from '../network/address.ts'
 import { addressText } from '../network/address.ts'
 import { ensureNodeKey, removeDamagedNodeKey, writePublicKeys } from '../network/node-keys.ts'
 import { freePorts } from '../runtime/free-ports.ts'
 import { siblingModule } from '../runtime/sibling-module.ts'
 import { ensureClientKey } from '../wire/client-keys.ts'
-import { faultMethodPaths, faultRequest, type LinkAction } from '../wire/fault-messages.ts'
-import { CallError, codes, maxMessageBytes } from '../wire/method.ts'
+import type { LinkAction } from '../wire/fault-messages.ts'
+import { CallError, codes } from '../wire/method.ts'
+import { changeLink } from './change-link.ts'
 import { NodeProcesses } from './node-processes.ts'
 
 export { NodeStartError } from './node-processes.ts'
@@ -40,8 +40,6 @@ export interface SupervisorOptions {
 }
 
 const loopback = '127.0.0.1'
-/** How long a node may take to answer `cut` or `heal`. */
-const faultTimeoutMs = 60_000
 
 /** Runs a local cluster, with one child process per node. The children exit when their parent does. */
 export class Supervisor {
@@ -200,11 +198,8 @@ export class Supervisor {
   }
 
   async #changeLink(action: LinkAction, node: NodeId, peer: NodeId): Promise<void> {
-    const address = { host: loopback, port: this.#clientPorts[node] as number }
-    const link = new Link({ ...address, name: addressText(address), isSecure: false }, undefined)
     try {
-      await link.greet(faultTimeoutMs, maxMessageBytes)
-      await link.call(faultMethodPaths[action], faultRequest.encode({ peer }), faultTimeoutMs)
+      await changeLink(this.clientAddresses[node] as Address, action, peer)
     } catch (cause) {
       const reason =
         cause instanceof CallError && cause.code === codes.unimplemented
@@ -213,8 +208,6 @@ export class Supervisor {
       throw new Error(`node ${node} did not ${action} its link to node ${peer}: ${reason}`, {
         cause,
       })
-    } finally {
-      link.close('the call has ended')
     }
   }
 
