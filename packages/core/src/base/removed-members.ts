@@ -38,3 +38,10 @@ export function refuseRemovedMembers(
       throw new RangeError(`${removed} has been removed: use ${replacement}`)
   }
 }
+
+/** Like {@link refuseRemovedMembers}, for the methods that a subclass of a built-in protocol overrides. */
+export function refuseRemovedMethods(nodeClass: new (...args: never[]) => object): void {
+  const { prototype } = nodeClass
+  // Only a subclass of Raft has this method. Another class may use the removed names for methods of its own.
+  if ('canServeLeaseRead' in prototype) refuseRemovedMembers('raft', prototype)
+}

@@ -1,6 +1,6 @@
 import { checkDeclared, type UnknownField } from '../base/json-shape.ts'
 import { didYouMean } from '../base/nearest-name.ts'
-import { refuseRemovedMembers } from '../base/removed-members.ts'
+import { refuseRemovedMembers, refuseRemovedMethods } from '../base/removed-members.ts'
 import { longestOutageSpacings } from '../checkers/chain/longest-outage.ts'
 import { declaresCommands } from '../checkers/specification/own-commands.ts'
 import { finality } from '../checkers/standard-properties.ts'
@@ -230,9 +230,7 @@ function checkMembers(members: Partial<ProtocolDeclaration>): UnknownField[] {
       throw new RangeError('minNodes is larger than defaultNodes: declare a defaultNodes that fits')
     if ([...mutants, ...attacks].some((one) => one.name === undefined || !one.node?.schema))
       throw new RangeError('each of its mutants and attacks needs a name, and a class as its node')
-    for (const { node } of [members, ...mutants, ...attacks])
-      if (node && 'canServeLeaseRead' in node.prototype)
-        refuseRemovedMembers('raft', node.prototype)
+    for (const { node } of [members, ...mutants, ...attacks]) if (node) refuseRemovedMethods(node)
     for (const world of [...worlds, ...mutants.flatMap((mutant) => mutant.world ?? [])]) {
       where = `${name}, world '${world.name}'`
       checkWorldValues(world)

@@ -3,11 +3,13 @@ import { expect, test } from 'vitest'
 import { checkLinearizability, registerModel } from '../checkers/index.ts'
 import { diagramOfRun } from '../diagram/index.ts'
 import { Experiment, planOf, shrink } from '../experiments/index.ts'
+import { explore, worldOptions } from '../model-checker/index.ts'
 import { raft } from '../protocols/raft/raft.protocol.ts'
 import { Raft } from '../protocols/raft/raft.ts'
 import { defineProtocol } from './define-protocol.ts'
 import { FirstCome } from './testing/first-come.ts'
 
+const smallWorld = raft.worlds![0]!
 const declare = (members: object) =>
   defineProtocol({ name: 'old', family: 'crash', shape: 'decision', node: FirstCome, ...members })
 
@@ -25,6 +27,7 @@ test.for([
   // A copy of a built-in protocol has the replacement too.
   const protocol = { ...raft, name: 'old', [member]: () => 7 }
   expect(() => planOf({ protocol } as never)).toThrow(error.message)
+  expect(() => explore(worldOptions(protocol, smallWorld))).toThrow(`use ${replacement}`)
 })
 
 test.for([
@@ -39,6 +42,7 @@ test.for([
   const variant = { ...raft.mutants[0], node: Overriding }
   for (const members of [{ node: Overriding }, { mutants: [variant] }, { attacks: [variant] }])
     expect(() => defineProtocol({ ...raft, name: 'old', ...members } as never)).toThrow(message)
+  expect(() => explore(worldOptions(raft, smallWorld, Overriding))).toThrow(`use ${replacement}`)
   // Another class may use the name for a method of its own.
   class Unrelated extends FirstCome {
     [method]() {}

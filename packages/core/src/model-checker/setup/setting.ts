@@ -1,3 +1,4 @@
+import { refuseRemovedMembers, refuseRemovedMethods } from '../../base/removed-members.ts'
 import { isRetried } from '../../checkers/specification/own-commands.ts'
 import { channelFaultsOf } from '../../model/channels.ts'
 import type { Invariant } from '../../model/checker.ts'
@@ -103,6 +104,8 @@ export function settingOf<N extends AnyNode>(
   const { protocol, commands = [], bounds = {}, symmetry = 'none', attackers = [] } = options
   const nodeClass = options.nodeClass ?? protocol?.node
   if (!nodeClass) throw new RangeError('give a protocol or a node class')
+  refuseRemovedMembers('protocol', protocol)
+  for (const one of [{ nodeClass }, ...attackers]) refuseRemovedMethods(one.nodeClass)
   const invariants = options.invariants ?? protocol?.invariants
   if (!invariants) throw new RangeError('give a protocol or invariants')
   checkCounts(options.nodes, commands)
