@@ -57,3 +57,19 @@ test('a project that emits declarations can have the examples and the exercises'
     cpSync(join(root, folder), join(project, folder), { recursive: true })
   expect(errorsIn(globSync('{examples,packages}/**/*.ts', { cwd: project }))).toBe('')
 })
+
+test('a project that emits declarations can export classes that it derives', () => {
+  const source = `import { machine, natural, protocolNamed, struct, type Type, union } from 'quorate'
+    export const RaftNode = protocolNamed('raft')!.node
+    export const variantOf = (name: string) => class extends protocolNamed(name)!.node {}
+    export const versioned = <T>(value: Type<T>) => struct({ version: natural, value })
+    const empty = { message: union({}), record: union({}), command: union({}) }
+    export const withQuorum = (size: number) =>
+      class extends machine({ ...empty, state: { votes: natural }, timers: [], parameters: {} }) {
+        hasQuorum() {
+          return this.votes >= size
+        }
+      }`
+  writeFileSync(join(project, 'derived.ts'), source)
+  expect(errorsIn(['derived.ts'])).toBe('')
+})

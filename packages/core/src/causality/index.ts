@@ -3,6 +3,7 @@
  * @module quorate/causality
  */
 
+export { noEvent } from '../simulator/causes.ts'
 export {
   CausalOrder,
   type CausalPast,

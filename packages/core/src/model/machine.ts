@@ -84,6 +84,7 @@ export type MachineClass<
     parameters: ParameterValues<P>,
   ): FieldValues<S> & Machine<Outgoing<M>, Outgoing<R>, T, ParameterValues<P>>
   readonly schema: MachineSchema<S, M, R, C, T, P>
+  /** @internal */
   readonly state: StateOperations
 }
 
@@ -102,6 +103,7 @@ export interface AnyNodeClass<N extends AnyNode = AnyNode> {
     readonly timers: readonly string[]
     readonly parameters: ParameterDeclarations
   }
+  /** @internal */
   readonly state: StateOperations
 }
 
@@ -189,6 +191,7 @@ export function withFields<B extends AnyNodeConstructor, const S extends Fields>
 interface AnyNodeConstructor {
   // biome-ignore lint/suspicious/noExplicitAny: a class is contravariant in its host, so no other argument admits every one
   new (host: any, parameters: any): object
+  /** @internal */
   readonly state: StateOperations
 }
 

@@ -16,6 +16,7 @@ export interface ParameterDeclaration {
   readonly valuesToTry?: readonly number[]
 }
 
+/** The parameters of a protocol, by name. */
 export type ParameterDeclarations = { readonly [name: string]: ParameterDeclaration }
 
 /** The values of declared parameters, never changed while a protocol runs. */
