@@ -1,6 +1,6 @@
 import { setProtocolHint } from '@quorate/core/user-protocols/name-hint'
+import { plainReason } from '@quorate/engines/error-text'
 import { withoutRedisPassword } from '@quorate/engines/input/redis-address'
-import { plainReason } from '@quorate/engines/input/text-file'
 import { isCodeStopped } from '@quorate/engines/process/watchdog/code-stopped'
 import { oneLine } from '@quorate/engines/usage-error'
 import { version } from '@quorate/engines/version'

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { replaceFile } from '@quorate/bitcoin/storage/replace-file'
-import { firstLine, plainReason, readText } from '@quorate/engines/input/text-file'
+import { firstLine, plainReason } from '@quorate/engines/error-text'
+import { readText } from '@quorate/engines/input/text-file'
 import { UsageError } from '@quorate/engines/usage-error'
 
 /** The nodes of `quorate up bitcoin`. Their directories have the same names. */

@@ -3,7 +3,7 @@ import { BackupWriteError, writeBackupFile } from '@quorate/cluster/recovery/bac
 import { StaleBackupError } from '@quorate/cluster/recovery/backup-replacement'
 import { type BackupHead, BackupSummary } from '@quorate/cluster/storage/backup-summary'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { plainReason } from '@quorate/engines/input/text-file'
+import { plainReason } from '@quorate/engines/error-text'
 import type { Job } from '@quorate/engines/job'
 import { backupOfStopped } from '@quorate/engines/service/stopped-nodes'
 import { oneLine, UsageError } from '@quorate/engines/usage-error'

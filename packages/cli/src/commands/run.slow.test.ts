@@ -266,7 +266,7 @@ describe('a scenario file', () => {
       'protocol: raft\nfaults: [crash:9@5s]',
       /bad-fault\.yaml: fault 'crash:9@5s': there is no node 9/,
     ],
-    ['bytes', '\x00\x01\x02{\x7f', /bytes\.yaml: /],
+    ['bytes', '\x00\x01\x02{\x7f', /bytes\.yaml is not UTF-8 text/],
   ])('that is %s gets a one-line error with the file name', async (name, content, reason) => {
     const path = written(`${name.replace(' ', '-')}.yaml`, content)
     expect(refusal(await quorate('run', path))).toMatch(reason)

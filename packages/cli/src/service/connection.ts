@@ -9,7 +9,8 @@ import {
 import { readPasswordFile } from '@quorate/cluster/config/password-file'
 import { hasClientKey } from '@quorate/cluster/wire/client-keys'
 import { protocolNamed } from '@quorate/core/protocols'
-import { firstLine, readText } from '@quorate/engines/input/text-file'
+import { firstLine } from '@quorate/engines/error-text'
+import { readText } from '@quorate/engines/input/text-file'
 import {
   type ClusterSettings,
   clientPorts,

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeId } from '@quorate/core/model'
 import { ProxiedLinks } from '@quorate/engines/chaos/proxied-links'
-import { plainReason } from '@quorate/engines/input/text-file'
+import { plainReason } from '@quorate/engines/error-text'
 import { UsageError } from '@quorate/engines/usage-error'
 import { hasOwner } from './local-cluster.ts'
 

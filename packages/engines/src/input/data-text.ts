@@ -1,8 +1,8 @@
 import { repeatedKey } from '@quorate/core/checkers/linearizability'
 import { isNode, LineCounter, parseDocument } from 'yaml'
+import { firstLine } from '../error-text.ts'
 import { UsageError } from '../usage-error.ts'
 import { withoutRows, withRows } from './number-rows.ts'
-import { firstLine } from './text-file.ts'
 
 /** A text of this length takes the YAML parser noticeably long. */
 const longText = 100_000

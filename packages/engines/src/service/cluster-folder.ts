@@ -2,7 +2,8 @@ import { existsSync, realpathSync, writeFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { wholeNumberIn } from '@quorate/core/settings'
-import { firstLine, plainReason, readText } from '../input/text-file.ts'
+import { firstLine, plainReason } from '../error-text.ts'
+import { readText } from '../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 
 /** The settings that `quorate up` saves, so that a cluster restarts the same way and clients can find it. */

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { plainReason } from '../input/text-file.ts'
+import { plainReason } from '../error-text.ts'
 import { UsageError } from '../usage-error.ts'
 
 /**

@@ -8,7 +8,7 @@ import { isLockFile } from '@quorate/cluster/storage/directory-lock'
 import { Disk } from '@quorate/cluster/storage/disk'
 import { hasRestoreMarker, withRestoreMarker } from '@quorate/cluster/storage/restore-marker'
 import type { Protocol } from '@quorate/core/model'
-import { plainReason } from '../input/text-file.ts'
+import { plainReason } from '../error-text.ts'
 import { UsageError } from '../usage-error.ts'
 import {
   type ClusterSettings,

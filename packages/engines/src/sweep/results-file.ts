@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { promisify } from 'node:util'
 import { ScenarioError, type SweepPlan } from '@quorate/core/experiments'
-import { plainReason } from '../input/text-file.ts'
+import { plainReason } from '../error-text.ts'
 import { UsageError } from '../usage-error.ts'
 import { type Result, resultFrom } from './task.ts'
 

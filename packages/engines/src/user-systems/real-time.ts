@@ -8,7 +8,7 @@ import {
   TestRun,
 } from '@quorate/core/user-systems/index'
 import { endOfProcess } from '@quorate/core/user-systems/protocol/lockstep'
-import { plainReason } from '../input/text-file.ts'
+import { plainReason } from '../error-text.ts'
 import { deferred } from '../process/deferred.ts'
 import { UsageError } from '../usage-error.ts'
 import { emptyDirectory, NodeDirectory } from './node-directory.ts'

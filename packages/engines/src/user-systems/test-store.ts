@@ -2,7 +2,7 @@ import { lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { join, relative } from 'node:path'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { type HistoryEvent, jsonText, type TestRun } from '@quorate/core/user-systems/index'
-import { plainReason } from '../input/text-file.ts'
+import { plainReason } from '../error-text.ts'
 import { UsageError } from '../usage-error.ts'
 import type { Shard } from './shard.ts'
 
