@@ -116,7 +116,7 @@ test('on lossy channels, the report does not advise messagesSurviveSender', asyn
   expect([verdict, explanation?.remarks]).toEqual(['violated', []])
 })
 
-test('a protocol without requests has no world twice, and --world keeps its numbers and names', async () => {
+test('a protocol without requests has no world twice, and --world takes a number or a name', async () => {
   const protocol = floodSet(
     'world-names',
     {},
@@ -127,5 +127,5 @@ test('a protocol without requests has no world twice, and --world keeps its numb
   const crash = 'no requests, a crash'
   expect(await namesOf()).toEqual(['no requests', crash, 'no requests, a message duplicated'])
   expect(await namesOf('3')).toEqual([crash])
-  expect(await namesOf('two requests, a crash')).toEqual([crash])
+  expect(await namesOf(crash)).toEqual([crash])
 })
