@@ -38,10 +38,7 @@ export interface Host<Message, Record, Timer extends string> {
   readonly peers: readonly NodeId[]
   /** The state machine that this node's committed commands are applied to. It is empty after every start. */
   readonly application: StateMachine
-  /**
-   * The store for snapshots, if they are not kept inside the records. Protocols access it through
-   * `snapshotsOf`.
-   */
+  /** The store for snapshots, if they are not kept inside the records. */
   readonly snapshots?: SnapshotStore
   /**
    * A cache that all nodes of one host share, so that each value is computed and stored only once. Each value is
