@@ -1,6 +1,8 @@
+import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
 import type { ProjectConfig } from 'vitest/node'
+import { hasTaggedTests, longTag } from './scripts/ci/long-tag.ts'
 import { LongRunningFirst } from './tests/setup/sequencer.ts'
 
 // Tests start hundreds of processes. With this, Node.js compiles each module only once.
@@ -26,7 +28,11 @@ const slowOptions: ProjectConfig = {
   // A search that takes 90 s alone may get only a quarter of the machine here.
   testTimeout: 15 * minuteMs,
   hookTimeout: 15 * minuteMs,
+  tags: [{ name: longTag, description: 'The test runs in the long tier, and not in CI.' }],
 }
+
+/** A project can filter by tags, although the type lists this option only for the command line. */
+const filterBy = (expression: string) => ({ tagsFilter: [expression] }) as ProjectConfig
 
 const defaults: ProjectConfig = {
   setupFiles: ['tests/setup/each-file.ts'],
@@ -82,7 +88,16 @@ function tier(name: string, files: string, options: ProjectConfig) {
   return [nodeProject(name, files, options), bookProject(`${name}-book`, files, options)]
 }
 
-/** A file's name says which tier it is in: see "Tests" in CONTRIBUTING.md. */
+const untagged = { ...slowOptions, ...filterBy(`!${longTag}`) }
+const tagged = {
+  ...slowOptions,
+  ...filterBy(longTag),
+  exclude: globSync(`${folders}/**/*.slow.test.ts`, { cwd: import.meta.dirname }).filter(
+    (file) => !hasTaggedTests(join(import.meta.dirname, file)),
+  ),
+}
+
+/** A file's name and a test's tag say which tier it is in: see "Tests" in CONTRIBUTING.md. */
 export default defineConfig({
   test: {
     globalSetup: ['tests/setup/bundle.ts', 'tests/setup/run-folder.ts'],
@@ -90,13 +105,14 @@ export default defineConfig({
     projects: [
       // These files share their processes, since loading the sources takes longer than most of them.
       ...tier('quick', '*.test.ts', { exclude: ['**/*.{slow,long}.test.ts'], isolate: false }),
-      ...tier('slow', '*.slow.test.ts', { ...slowOptions, exclude: [`${computingFolders}/**`] }),
+      ...tier('slow', '*.slow.test.ts', { ...untagged, exclude: [`${computingFolders}/**`] }),
       // Files that share a process load and optimise the code only once, which saves seconds per file.
       nodeProject('slow-core', '*.slow.test.ts', {
-        ...slowOptions,
+        ...untagged,
         include: [`${computingFolders}/**/*.slow.test.ts`],
         isolate: false,
       }),
+      ...tier('long-tagged', '*.slow.test.ts', tagged),
       ...tier('long', '*.long.test.ts', {
         testTimeout: 20 * minuteMs,
         hookTimeout: 20 * minuteMs,

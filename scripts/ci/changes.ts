@@ -1,7 +1,7 @@
 /** Chooses the stages that a change can affect, by the folders of the stages and by the layers of the packages. */
 import { spawnSync } from 'node:child_process'
 import { layersOf } from '../../lint/layers.ts'
-import { allCode, lintStage, manualStage, stageNames, stageOf, stages } from './stages.ts'
+import { allCode, manualStage, stageNames, stageOf, stages } from './stages.ts'
 import { gitPaths, isTestFile } from './test-files.ts'
 
 /** The stages that the changes since a commit can affect, each with a reason. Undefined if there is no such commit. */
@@ -40,10 +40,7 @@ const readmeBesideCode = /^(packages\/(?!cli\/)|scripts\/|deploy\/).*README\.md$
 function stagesThatUse(path: string): string[] {
   if (readmeBesideCode.test(path)) return [manualStage]
   const owner = stageOf(path)
-  if (isTestFile(path) && owner !== undefined) {
-    // No stage runs the long tests.
-    return [path.includes('.long.test.') ? lintStage : owner]
-  }
+  if (isTestFile(path) && owner !== undefined) return [owner]
   return Object.entries(stages)
     .filter(
       ([name, { owns, uses, usesAllCode }]) =>

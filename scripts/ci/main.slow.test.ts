@@ -14,9 +14,10 @@ const vitest = `node ${root}/node_modules/vitest/vitest.mjs run --reporter=${imp
 const testFile = (body: string) => `import { expect, test } from 'vitest'\n${body}`
 
 const files = {
-  '.gitignore': 'node_modules\n.ci/failed\n',
+  '.gitignore': 'node_modules\n.ci/failed*\n',
   '.ci/install-tools': `#!/bin/sh
-mkdir -p node_modules/.cache/tools && echo curl > node_modules/.cache/tools/installed.txt`,
+mkdir -p node_modules/.cache/tools && echo curl > node_modules/.cache/tools/installed.txt
+echo "installing $*"`,
   '.ci/lint-other-languages': '#!/bin/sh',
   'package.json': JSON.stringify({
     type: 'module',
@@ -24,9 +25,25 @@ mkdir -p node_modules/.cache/tools && echo curl > node_modules/.cache/tools/inst
       lint: 'true',
       hygiene: 'true',
       typecheck: `node --check ${bitcoinSource}`,
-      test: vitest,
+      test: `${vitest} --project quick`,
+      'test:slow': `${vitest} --project slow`,
+      'test:long': `${vitest} --project long`,
     },
   }),
+  'vitest.config.js': `const project = (name, files, options) => ({
+      test: {
+        name,
+        include: [files],
+        tags: [{ name: 'long' }],
+        setupFiles: ['${root}/tests/setup/each-file.ts'],
+        ...options,
+      },
+    })
+    export default { test: { projects: [
+      project('quick', '**/+([a-z]).test.js'),
+      project('slow', '**/*.slow.test.js', { tagsFilter: ['!long'] }),
+      project('long', '**/*.slow.test.js', { tagsFilter: ['long'] }),
+    ] } }`,
   'packages/bitcoin/layers.json': readFileSync(join(root, 'packages/bitcoin/layers.json'), 'utf8'),
   [bitcoinSource]: 'export const answer = 1',
   'packages/bitcoin/src/wallet/answer.test.js': testFile(`import { answer } from './answer.js'
@@ -72,7 +89,39 @@ test('a whole run calls npm test, which names no passing file, and says why it s
   expect(result).toMatchObject(ending(0, '2 passed, 0 failed, 1 skipped'))
   expect(result.stdout).toContain('Skipped 1 in page.test.js (needs Chromium)\n')
   expect(result.stdout).toContain('npm test took')
-  expect(result.stdout).not.toMatch(/noise|answer\.test|Not run/)
+  expect(result.stdout).not.toMatch(/noise|✓|Not run/)
+})
+
+test('a run names its slowest file first, and counts the processes that the file starts', () => {
+  const { write, ci } = repository()
+  const burn = 'while (process.cpuUsage().user < 3e6);'
+  write(
+    'packages/lab/src/burn.test.js',
+    testFile(`import { execFileSync } from 'node:child_process'
+      test('it computes', () => { execFileSync(process.execPath, ['--eval', '${burn}']) }, 600_000)`),
+  )
+  const [, seconds, file] = /The slowest:\n +([\d.]+) s +(\S+)/.exec(ci('lab').stdout) ?? []
+  expect(file).toBe('packages/lab/src/burn.test.js')
+  expect(Number(seconds)).toBeGreaterThanOrEqual(3)
+})
+
+test('a tagged test runs only in the long tier of its stage, which has its own tools and failures', () => {
+  const { write, ci, listed } = repository()
+  write(
+    'packages/bitcoin/src/wallet/search.slow.test.js',
+    testFile(`test('it replays', () => {})
+      test('it searches', { tags: 'long' }, () => expect(1).toBe(2))`),
+  )
+  const usual = ci('bitcoin')
+  expect(usual).toMatchObject(ending(0, '2 passed, 0 failed'))
+  expect(usual.stdout).toMatch(/^installing --only bitcoin-clients (?!.*btcd)/m)
+
+  const long = ci('long', 'bitcoin')
+  expect(long).toMatchObject(ending(1, '0 passed, 1 failed'))
+  expect(long.stdout).toMatch(/^installing --only .*btcd-judge/m)
+  expect(long.stdout).toContain('Repeat with .ci/run long --failed')
+  expect(listed('long', '--failed')).toEqual(['bitcoin'])
+  expect(listed('--failed')).toEqual(['lint'])
 })
 
 test('npm test ends with one line on the skipped tests and the command for the rest', () => {
@@ -137,7 +186,7 @@ test.for([
   [['--since', 'nowhere'], 'there is no commit "nowhere"'],
   [['--since'], "'--since <value>' argument missing"],
   [['--quick'], "Unknown option '--quick'"],
-  [['long', 'lab'], '"long" takes no other arguments'],
+  [['long', 'lab'], 'there are no long tests in lab'],
 ] as const)('%j is refused in one line', ([words, message]) => {
   const { status, stdout, stderr } = repository().ci(...words)
   expect({ status, stdout, lines: stderr.trimEnd().split('\n') }).toEqual({

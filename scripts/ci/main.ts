@@ -3,24 +3,25 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { maxOf } from '../../packages/core/src/base/long-lists.ts'
 import { stagesSince } from './changes.ts'
+import { recordTimes } from './processor-times.ts'
 import { closingLine, type Results } from './results.ts'
 import { runStages } from './run-stages.ts'
-import { lintStage, stageNames, stages } from './stages.ts'
+import { lintStage, stageNames, stageOf, stages } from './stages.ts'
+import { type Tier, testFilesOf } from './test-files.ts'
 
 const nameWidth = maxOf(stageNames.map(({ length }) => length))
 const row = (name: string, text: string) => `${name.padEnd(nameWidth)}  ${text}`.trimEnd()
 
-const usage = `Usage: .ci/run [STAGE...] [--since COMMIT] [--failed] [--list]
-       .ci/run long
+const usage = `Usage: .ci/run [long] [STAGE...] [--since COMMIT] [--failed] [--list]
 
 Without arguments, it runs all stages. A lint or type error stops the run before the tests.
 
+  long            run the long tests of the chosen stages, instead of their other tests and the linters
   --since COMMIT  the stages that the changes since COMMIT can affect, including uncommitted changes
   --failed        the stages that failed or did not finish when they last ran
   --list          print the chosen stages, and do not run them
-  long            run the long tier of tests
 
---since and --failed always include "${lintStage}". Stages and flags add up.
+Without "long", --since and --failed always include "${lintStage}". Stages and flags add up.
 
 Stages:
 ${Object.entries(stages)
@@ -30,10 +31,23 @@ ${Object.entries(stages)
 Examples:
   .ci/run --since HEAD
   .ci/run lint bitcoin
+  .ci/run long bitcoin
   .ci/run --failed --since HEAD~3 --list`
 
+const { values, positionals } = readArguments()
+const isLong = positionals.includes('long')
+const command = isLong ? '.ci/run long' : '.ci/run'
+const tiers: Tier[] = isLong ? ['test:long'] : ['test', 'test:slow']
+/** The stages that have something to run in these tiers. */
+const available = isLong ? stagesWithLongTests() : stageNames
+
 /** The stages that have not passed since they last started, one per line. */
-const failedFile = '.ci/failed'
+const failedFile = isLong ? '.ci/failed-long' : '.ci/failed'
+
+function stagesWithLongTests(): string[] {
+  const owners = new Set(testFilesOf('test:long').map(stageOf))
+  return stageNames.filter((name) => owners.has(name))
+}
 
 function readFailed(): string[] {
   return existsSync(failedFile) ? readFileSync(failedFile, 'utf8').split('\n') : []
@@ -74,6 +88,10 @@ function choose(
   const unknown = named.find((name) => !stageNames.includes(name))
   if (unknown !== undefined)
     refuse(`there is no stage "${unknown}". The stages are ${stageNames.join(', ')}.`)
+  if (named.length > 0 && !named.some((name) => available.includes(name)))
+    refuse(
+      `there are no long tests in ${named.join(', ')}. Only ${available.join(', ')} have some.`,
+    )
   const hasFlag = since.length > 0 || failed
   const reasons = new Map(
     (named.length > 0 || hasFlag ? named : stageNames).map((name) => [name, '']),
@@ -83,13 +101,14 @@ function choose(
     for (const [name, reason] of affected) reasons.set(name, reason)
   }
   if (failed) for (const name of readFailed()) reasons.set(name, 'it has not passed')
-  if (hasFlag) reasons.set(lintStage, 'it always runs')
+  if (hasFlag && !isLong) reasons.set(lintStage, 'it always runs')
   return new Map(
-    stageNames.filter((name) => reasons.has(name)).map((name) => [name, reasons.get(name) ?? '']),
+    available.filter((name) => reasons.has(name)).map((name) => [name, reasons.get(name) ?? '']),
   )
 }
 
 function printResults(results: Results, notes: readonly string[]): void {
+  for (const line of recordTimes(results.times)) console.log(line)
   for (const { text } of results.failures) console.log(`FAILED ${text}`)
   for (const note of notes) console.log(note)
   console.log(closingLine(results))
@@ -100,26 +119,25 @@ async function runAndRecord(chosen: readonly string[]): Promise<void> {
   const failedBefore = readFailed()
   // An interrupted run leaves its stages in the file.
   writeFailed([...failedBefore, ...chosen])
-  const results = await runStages(chosen, ['test', 'test:slow'])
+  const results = await runStages(chosen, tiers)
   const failed = chosen.filter((name) => results.failures.some((one) => one.stages.includes(name)))
   writeFailed([...failedBefore.filter((name) => !chosen.includes(name)), ...failed])
-  const others = stageNames.filter((name) => !chosen.includes(name))
+  const others = available.filter((name) => !chosen.includes(name))
   printResults(results, [
     ...(failed.length > 0
-      ? [`Not passed: ${failed.join(', ')}. Repeat with .ci/run --failed`]
+      ? [`Not passed: ${failed.join(', ')}. Repeat with ${command} --failed`]
       : []),
     ...(others.length > 0 ? [`Not run: ${others.join(', ')}`] : []),
   ])
 }
 
-const { values, positionals } = readArguments()
 if (values.help) {
   console.log(usage)
-} else if (positionals.includes('long')) {
-  if (process.argv.length > 3) refuse('"long" takes no other arguments.')
-  printResults(await runStages(stageNames, ['test:long']), [])
 } else {
-  const chosen = choose(positionals, values)
+  const chosen = choose(
+    positionals.filter((word) => word !== 'long'),
+    values,
+  )
   for (const [name, reason] of chosen) {
     if (values.list || reason !== '') console.log(row(name, reason))
   }

@@ -10,7 +10,8 @@ import {
   type TestModule,
   type TestSpecification,
 } from 'vitest/node'
-import type { Report } from './results.ts'
+import { longTag } from './long-tag.ts'
+import type { FileReport, Report } from './results.ts'
 import { quickTierLine, skipLines, skipsIn, type Test } from './skips.ts'
 import { tierOf } from './test-files.ts'
 
@@ -48,11 +49,7 @@ export default class SummaryReporter extends DefaultReporter {
     clearInterval(this.#progress)
     super.onTestRunEnd(...args)
     const [modules, errors] = args
-    const files = modules.map((module) => ({
-      path: module.moduleId,
-      status: module.state(),
-      tests: [...module.children.allTests()].map(testOf),
-    }))
+    const files = modules.map(fileReportOf)
     const { outputFile, testNamePattern } = this.ctx.config
     if (typeof outputFile === 'string') {
       writeFileSync(
@@ -67,6 +64,24 @@ export default class SummaryReporter extends DefaultReporter {
       .flatMap(({ path, tests }) => skipsIn(path, tests))
     const isBrief = outputFile === undefined && files.every(({ path }) => tierOf(path) === 'test')
     for (const line of isBrief ? [quickTierLine(skips)] : skipLines(skips)) this.log(line)
+    const others = files.reduce((total, { testsOfOtherTier }) => total + testsOfOtherTier, 0)
+    if (others > 0) this.log(`Skipped ${others} that run in another tier`)
+  }
+}
+
+function fileReportOf(module: TestModule): FileReport {
+  const all = [...module.children.allTests()]
+  const filter = module.project.config.tagsFilter
+  // Vitest reports the tests that a project's filter leaves out as skipped.
+  const own = all.filter(
+    ({ tags }) => filter === undefined || tags.includes(longTag) === filter.includes(longTag),
+  )
+  return {
+    path: module.moduleId,
+    status: module.state(),
+    tests: own.map(testOf),
+    testsOfOtherTier: all.length - own.length,
+    processorSeconds: module.meta().processorSeconds ?? 0,
   }
 }
 

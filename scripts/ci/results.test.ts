@@ -5,15 +5,21 @@ const root = '/checkout'
 const bitcoin = 'packages/bitcoin/src/a.test.ts'
 const lab = 'packages/lab/src/b.test.ts'
 
-const testOf = (status: string, title = 'a (needs zsh)') => ({ status, title, ancestorTitles: [] })
+const testOf = (status: string, title = 'a (needs fish)') => ({ status, title, ancestorTitles: [] })
 
 /** A run in which the lab's file passes, and Bitcoin's file ends as given. */
-function runWith(status: string, tests: ReturnType<typeof testOf>[]): TierRun {
+function runWith(
+  status: string,
+  tests: ReturnType<typeof testOf>[],
+  testsOfOtherTier = 0,
+): TierRun {
   const files = [
     { path: `${root}/${lab}`, status: 'passed', tests: [testOf('passed')] },
     { path: `${root}/${bitcoin}`, status, tests },
-  ]
+  ].map((file) => ({ ...file, testsOfOtherTier, processorSeconds: 1 }))
   return {
+    tier: 'test:slow',
+    longFiles: [],
     files: [bitcoin, lab],
     hasSucceeded: status === 'passed',
     report: { files, unhandledErrors: 0 },
@@ -77,12 +83,27 @@ test('a test that is skipped without a reason fails its stage', () => {
 })
 
 test.for([
-  ['b (needs etcdctl and curl)', ['etcd', 'curl']],
-  ['b, unless there is no redis-server', ['redis-server']],
-  ['b (skipped without Wine and node.exe: see CONTRIBUTING.md)', ['wine', 'windows-node']],
+  ['b (needs Chromium and curl)', ['chromium', 'curl']],
+  ['b, unless there is no curl', ['curl']],
+  ['b (skipped without go and rustc: see CONTRIBUTING.md)', ['go', 'rustc']],
   ['b (needs outside data, and bzip2 or python3 to unpack it)', ['outside-data']],
 ] as const)('skipping "%s" fails only if all its tools are installed', ([title, tools]) => {
   const run = runWith('passed', [testOf('skipped', title)])
   expect(outcomeOf(run, tools)).toEqual({ line: '1 passed, 1 failed', stages: ['bitcoin'] })
   expect(outcomeOf(run, [...tools.slice(1), 'python3']).stages).toEqual([])
+})
+
+test('a test fails its stage if a run of only that stage and tier would not install its tool', () => {
+  const run = runWith('passed', [testOf('passed', 'b (needs btcd-judge)')])
+  expect(outcomeOf(run, ['btcd-judge'])).toEqual({
+    line: '2 passed, 1 failed',
+    stages: ['bitcoin'],
+  })
+  expect(outcomeOf({ ...run, tier: 'test:long' }, ['btcd-judge']).stages).toEqual([])
+})
+
+test('long tests fail their stage if the long tier does not know their file', () => {
+  const run = runWith('passed', [testOf('passed')], 1)
+  expect(outcomeOf({ ...run, longFiles: [lab] }).stages).toEqual(['bitcoin'])
+  expect(outcomeOf({ ...run, longFiles: [lab, bitcoin] }).stages).toEqual([])
 })

@@ -3,16 +3,17 @@ import { spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
-import { type Results, resultsOf, sum } from './results.ts'
+import { failedRun, type Results, resultsOf, sum } from './results.ts'
 import { lintStage, packageStage, stageNames, stageOf } from './stages.ts'
 import { type Tier, testFilesOf } from './test-files.ts'
+import { toolsFor } from './tools.ts'
 
-/** What runs before the tests. The build of `hygiene` comes before the type check, which can reuse its work. */
-const checks = [
-  { stage: lintStage, command: 'npm run --silent lint' },
-  { stage: packageStage, command: 'npm run --silent hygiene' },
-  { stage: lintStage, command: 'npm run --silent typecheck' },
-  { stage: lintStage, command: '.ci/lint-other-languages' },
+/** What runs before the tests, if its stage and its tier are chosen. */
+const checks: readonly { stage: string; tier: Tier; command: string }[] = [
+  { stage: lintStage, tier: 'test', command: 'npm run --silent lint' },
+  { stage: lintStage, tier: 'test', command: 'npm run --silent typecheck' },
+  { stage: lintStage, tier: 'test', command: '.ci/lint-other-languages' },
+  { stage: packageStage, tier: 'test:long', command: 'npm run --silent hygiene' },
 ]
 
 const installCommand = '.ci/install-tools'
@@ -22,28 +23,27 @@ export async function runStages(
   chosen: readonly string[],
   tiers: readonly Tier[],
 ): Promise<Results> {
-  const needsTools = chosen.some((name) => name !== lintStage)
+  const tools = toolsFor(chosen, tiers)
   // The checks use the processors during the downloads.
   const [failedCheck, isInstalled] = await Promise.all([
-    firstFailedCheck(chosen),
-    !needsTools || succeeds(installCommand),
+    firstFailedCheck(chosen, tiers),
+    succeeds(installCommand, ['--only', ...tools]),
   ])
   const failedCommand = failedCheck ?? (isInstalled ? undefined : installCommand)
-  if (failedCommand !== undefined) {
-    const text = `${failedCommand}, so the tests did not run`
-    return { passed: 0, skipped: 0, failures: [{ stages: chosen, text }] }
-  }
-  const installed = needsTools
-    ? readFileSync(join(toolsFolder, 'installed.txt'), 'utf8').split('\n')
-    : []
+  if (failedCommand !== undefined)
+    return failedRun(chosen, `${failedCommand}, so the tests did not run`)
+  const installed = readFileSync(join(toolsFolder, 'installed.txt'), 'utf8').split('\n')
   const results: Results[] = []
   for (const tier of tiers) results.push(await runTier(tier, chosen, installed))
   return sum(results)
 }
 
-async function firstFailedCheck(chosen: readonly string[]): Promise<string | undefined> {
-  for (const { stage, command } of checks) {
-    if (chosen.includes(stage) && !(await succeeds(command))) return command
+async function firstFailedCheck(
+  chosen: readonly string[],
+  tiers: readonly Tier[],
+): Promise<string | undefined> {
+  for (const { stage, tier, command } of checks) {
+    if (chosen.includes(stage) && tiers.includes(tier) && !(await succeeds(command))) return command
   }
   return undefined
 }
@@ -54,8 +54,10 @@ async function runTier(
   chosen: readonly string[],
   installed: readonly string[],
 ): Promise<Results> {
-  const isWhole = chosen.length === stageNames.length
-  const files = testFilesOf(tier).filter((file) => isWhole || chosen.includes(stageOf(file) ?? ''))
+  const all = testFilesOf(tier)
+  const files = all.filter(
+    (file) => chosen.length === stageNames.length || chosen.includes(stageOf(file) ?? ''),
+  )
   if (files.length === 0) return sum([])
   const folder = mkdtempSync(join(tmpdir(), 'quorate-ci-'))
   try {
@@ -64,10 +66,11 @@ async function runTier(
       '--silent',
       '--',
       `--outputFile=${reportFile}`,
-      ...(isWhole ? [] : files),
+      ...(files.length === all.length ? [] : files),
     ])
     const report = existsSync(reportFile) ? JSON.parse(readFileSync(reportFile, 'utf8')) : undefined
-    return resultsOf({ files, hasSucceeded, report }, process.cwd(), installed)
+    const longFiles = testFilesOf('test:long')
+    return resultsOf({ tier, files, longFiles, hasSucceeded, report }, process.cwd(), installed)
   } finally {
     rmSync(folder, { recursive: true })
   }

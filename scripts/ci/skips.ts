@@ -22,6 +22,17 @@ const noReason = 'no reason in the title'
 
 const hasRun = ({ status }: Test) => status === 'passed' || status === 'failed'
 
+function reasonIn(title: string): string | undefined {
+  const match = reasonInTitle.exec(title)
+  return match?.[1] ?? match?.[2]
+}
+
+/** The reasons for which these tests may be skipped, whether or not they were. */
+export function reasonsIn(tests: readonly Test[]): string[] {
+  const titles = new Set(tests.flatMap(({ title, ancestorTitles }) => [...ancestorTitles, title]))
+  return [...titles].flatMap((title) => reasonIn(title) ?? [])
+}
+
 export function skipsIn(file: string, tests: readonly Test[]): Skip[] {
   // A suite's reason does not apply if some of its tests ran.
   const suitesThatRan = new Set(tests.filter(hasRun).flatMap((test) => test.ancestorTitles))
@@ -29,8 +40,7 @@ export function skipsIn(file: string, tests: readonly Test[]): Skip[] {
     .filter((test) => !hasRun(test))
     .map(({ title, ancestorTitles }) => {
       const titles = [...ancestorTitles.filter((suite) => !suitesThatRan.has(suite)), title]
-      const match = titles.map((one) => reasonInTitle.exec(one)).find(Boolean)
-      return { file, reason: match?.[1] ?? match?.[2] ?? noReason }
+      return { file, reason: titles.map(reasonIn).find(Boolean) ?? noReason }
     })
 }
 

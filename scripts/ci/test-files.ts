@@ -1,6 +1,7 @@
 /** Finds the test files in the current folder. It does not ask Vitest, so that a file which Vitest overlooks fails CI. */
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { hasTaggedTests } from './long-tag.ts'
 
 /** The npm script that runs a tier. */
 export type Tier = 'test' | 'test:slow' | 'test:long'
@@ -24,11 +25,17 @@ export function testFiles(): string[] {
   )
 }
 
+/** The tier that a file's name gives to its tests. */
 export function tierOf(testFile: string): Tier {
   if (testFile.includes('.slow.test.')) return 'test:slow'
   return testFile.includes('.long.test.') ? 'test:long' : 'test'
 }
 
+/** The files that have tests in a tier. A slow file can also have some in the long tier. */
 export function testFilesOf(tier: Tier): string[] {
-  return testFiles().filter((file) => tierOf(file) === tier)
+  return testFiles().filter(
+    (file) =>
+      tierOf(file) === tier ||
+      (tier === 'test:long' && tierOf(file) === 'test:slow' && hasTaggedTests(file)),
+  )
 }

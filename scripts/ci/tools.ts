@@ -1,34 +1,86 @@
-/** The tools that `.ci/install-tools` installs or finds, and how the title of a skipped test names each. */
-const patterns = {
-  avalanchego: /snow --install/,
+/** The outside tools and data that tests use, and the tests that need each. */
+import type { Tier } from './test-files.ts'
+
+interface InstalledTool {
+  /** How the title of a test that needs the tool names it. */
+  readonly title?: RegExp
+  /** The stages whose quick or slow tests need it. */
+  readonly ci?: readonly string[]
+  /** The stages whose long tests need it. */
+  readonly long?: readonly string[]
+}
+
+/** `.ci/install-tools` installs these. */
+const installedTools: { readonly [name: string]: InstalledTool } = {
+  avalanchego: { title: /snow --install/, long: ['protocols'] },
+  'bitcoin-clients': {
+    title: /--prefix packages\/bitcoin\/clients/,
+    ci: ['bitcoin'],
+    long: ['bitcoin', 'benchmarks'],
+  },
+  'bitcoin-python-clients': { title: /clients\/\.venv/, long: ['bitcoin'] },
+  'btcd-judge': { title: /btcd-judge/, long: ['bitcoin'] },
+  chromium: { title: /Chromium/, ci: ['bitcoin', 'lab', 'manual'], long: ['lab', 'benchmarks'] },
+  curl: { title: /\bcurl\b/, ci: ['bitcoin', 'service'], long: ['service'] },
+  electrum: { title: /install electrum/, long: ['bitcoin'] },
+  etcd: { title: /\betcd/, long: ['locks', 'cluster', 'service', 'benchmarks'] },
+  'ethereum-specification': { title: /gasper --install/, long: ['protocols'] },
+  'go-example-libraries': { long: ['user-systems'] },
+  h2spec: { title: /h2spec/, long: ['cluster'] },
+  jest: { title: /needs Jest/, ci: ['package'], long: ['package'] },
+  'kube-apiserver': { title: /kube-apiserver/, long: ['cluster'] },
+  'node-versions': { title: /Node\.js 20\.19, 22, 24/, long: ['user-systems', 'package'] },
+  'oldest-node': { title: /Node\.js 20\.19/, ci: ['package'], long: ['user-systems', 'package'] },
+  'outside-data': {
+    title: /outside data/,
+    ci: ['simulator', 'protocols', 'bitcoin'],
+    long: ['benchmarks'],
+  },
+  postgresql: { title: /PostgreSQL/, long: ['histories'] },
+  'redis-server': {
+    title: /redis-server/,
+    ci: ['run', 'user-systems'],
+    long: ['run', 'user-systems', 'locks', 'commands', 'benchmarks'],
+  },
+  spin: { title: /needs Spin/, long: ['benchmarks'] },
+  time: { long: ['benchmarks'] },
+  tsx: { title: /needs tsx/, ci: ['user-protocols'] },
+  'windows-node': { title: /node\.exe/, long: ['package'] },
+  wine: { title: /Wine/, long: ['package'] },
+  zsh: { title: /needs zsh/, ci: ['commands', 'manual'] },
+}
+
+/** `.ci/install-tools` only looks for these. */
+const foundTools = {
   bash: /needs bash/,
-  'bitcoin-clients': /--prefix packages\/bitcoin\/clients/,
-  'bitcoin-python-clients': /clients\/\.venv/,
-  'btcd-judge': /btcd-judge/,
-  chromium: /Chromium/,
-  curl: /\bcurl\b/,
-  electrum: /install electrum/,
-  etcd: /\betcd/,
-  'ethereum-specification': /gasper --install/,
   fish: /needs fish/,
   go: /\bgo\b/,
-  h2spec: /h2spec/,
-  jest: /needs Jest/,
-  'kube-apiserver': /kube-apiserver/,
-  'node-versions': /Node\.js 20 to 24/,
   openssl: /needs openssl/,
-  'outside-data': /outside data/,
-  postgresql: /PostgreSQL/,
   python3: /^(needs|without|if) python/,
-  'redis-server': /redis-server/,
   rustc: /rustc/,
-  spin: /needs Spin/,
-  tsx: /needs tsx/,
-  'windows-node': /node\.exe/,
-  wine: /Wine/,
-  zsh: /needs zsh/,
 }
 
 export function toolsNamedIn(reason: string): string[] {
-  return Object.entries(patterns).flatMap(([tool, pattern]) => (pattern.test(reason) ? [tool] : []))
+  const titles = [
+    ...Object.entries(installedTools).map(([name, { title }]) => [name, title] as const),
+    ...Object.entries(foundTools),
+  ]
+  return titles.filter(([, title]) => title?.test(reason)).map(([name]) => name)
+}
+
+/** What must be installed for the tests that these stages have in these tiers. */
+export function toolsFor(stages: readonly string[], tiers: readonly Tier[]): string[] {
+  const isNeeded = ({ ci = [], long = [] }: InstalledTool, tier: Tier) =>
+    (tier === 'test:long' ? long : ci).some((stage) => stages.includes(stage))
+  return Object.entries(installedTools)
+    .filter(([, tool]) => tiers.some((tier) => isNeeded(tool, tier)))
+    .map(([name]) => name)
+}
+
+/** The tools that tests name in these reasons, and that a run of only their stage and tier would not install. */
+export function unlistedTools(reasons: readonly string[], stage: string, tier: Tier): string[] {
+  const listed = toolsFor([stage], [tier])
+  return [...new Set(reasons.flatMap(toolsNamedIn))].filter(
+    (name) => name in installedTools && !listed.includes(name),
+  )
 }

@@ -6,9 +6,10 @@ import { type Project, root } from './project.ts'
 /** `.ci/install-tools` installs other versions of Node.js and npm here. */
 const versions = join(root, 'node_modules/.cache/versions')
 
-export const hasVersions = existsSync(versions)
 export const nodeOf = (version: string) => join(versions, `node-${version}/node`)
 export const npm12Folder = join(versions, 'node_modules/.bin')
+export const hasOldestNode = existsSync(nodeOf('20.19'))
+export const hasVersions = [nodeOf('22.16'), nodeOf('24'), npm12Folder].every(existsSync)
 
 export async function expectVersion(
   project: Project,

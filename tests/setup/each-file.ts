@@ -1,8 +1,22 @@
 import './source-resolution.ts'
 import fc from 'fast-check'
+import { afterAll } from 'vitest'
+import { uncountedProcessorSeconds } from './processor-time.ts'
+
+declare module 'vitest' {
+  interface TaskMeta {
+    processorSeconds?: number
+  }
+}
 
 /**
  * Random tests try the same cases in every run, so that what fails for one fails for all.
  * `QUORATE_TEST_SEED=2 npx vitest run` tries others; the tests must pass with any.
  */
 fc.configureGlobal({ seed: Number(process.env.QUORATE_TEST_SEED ?? 1) })
+
+// This hook is registered first, so it runs after the file's own hooks.
+// biome-ignore lint/correctness/noEmptyPattern: Vitest requires a pattern for the fixtures.
+afterAll(({}, file) => {
+  file.meta.processorSeconds = uncountedProcessorSeconds()
+})
