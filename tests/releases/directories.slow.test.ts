@@ -17,6 +17,7 @@ import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { bundled, quorate, quorateJson, start } from '../../packages/cli/src/testing/command.ts'
+import { firstOfFreePorts } from '../../packages/cli/src/testing/consecutive-ports.ts'
 import { EtcdMembers } from '../../packages/cli/src/testing/etcd-members.ts'
 import { openReplica } from './testing/open-replica.ts'
 import { copyOf, released } from './testing/released-files.ts'
@@ -310,8 +311,10 @@ test.for(released('network'))('%s has its nodes and blocks, and its keys sign', 
   const directory = copyOf(file)
   const data = ['--data', directory]
   onTestFinished(async () => void (await quorate('down', ...data)))
-  // The nodes take the ports that the folder records, or others if those are in use.
-  const started = await quorate('up', '--detach', ...data)
+  // Another test may have reserved the ports that the folder records.
+  const [first, firstPeer] = [await firstOfFreePorts(3), await firstOfFreePorts(3)]
+  const flags = ['--port', `${first}`, '--peer-port', `${firstPeer}`]
+  const started = await quorate('up', '--detach', ...data, ...flags)
   expect(started.exitCode, started.stderr).toBe(0)
   expect(await quorateJson('status', ...data)).toMatchObject({ nodes: expected.network.nodes })
   const { ports } = JSON.parse(readFileSync(join(directory, 'initial-nodes.json'), 'utf8'))

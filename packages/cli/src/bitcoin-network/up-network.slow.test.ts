@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs'
 import { writeClusterSettings } from '@quorate/engines/service/cluster-folder'
 import { expect, onTestFinished, test } from 'vitest'
 import { hasOwner } from '../service/local-cluster.ts'
+import { firstOfFreePorts } from '../testing/consecutive-ports.ts'
 import { eventually, Machine } from './testing/machine.ts'
 
 function newMachine(): Machine {
@@ -47,7 +48,9 @@ test('up can be interrupted or killed at any stage, and keeps its keys and ports
     if (signal === 'SIGINT') expect(readdirSync(machine.pathOf())).toEqual([])
   }
 
-  const first = await machine.json('up bitcoin --param targetSpacingSeconds=1 --detach')
+  // This process keeps other tests from taking these ports while the network is down.
+  const ports = `--port ${await firstOfFreePorts(3)} --peer-port ${await firstOfFreePorts(3)}`
+  const first = await machine.json(`up bitcoin --param targetSpacingSeconds=1 --detach ${ports}`)
   await machine.output("chaos --partition '0|1|2'")
   process.kill(first.pid, 'SIGKILL')
   for (const { name } of first.nodes)

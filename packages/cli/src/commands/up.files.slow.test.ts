@@ -43,9 +43,8 @@ function project(files: Record<string, string> = {}) {
   }
   const up = async (words: string) => {
     onTestFinished(async () => void (await run('down')))
-    return await succeed(
-      `up ${words} --nodes 3 --detach --no-restart --port ${await firstOfFreePorts(3)}`,
-    )
+    const ports = `--port ${await firstOfFreePorts(3)} --peer-port ${await firstOfFreePorts(3)}`
+    return await succeed(`up ${words} --nodes 3 --detach --no-restart ${ports}`)
   }
   const kill = (node: number) =>
     process.kill(Number(readFileSync(join(folder, `quorate-data/node-${node}.pid`), 'utf8')), 9)

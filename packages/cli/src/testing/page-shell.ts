@@ -32,8 +32,13 @@ export function shellBlocksOf(page: string, heading?: string): string[] {
  * @throws if a command fails
  */
 export async function runInShell(script: string): Promise<string[]> {
+  // Between two runs of `up`, nothing reserves the peer ports that it chose itself, and another test could take them.
   const prelude = `set -e
-npx() { shift; "$NODE" "$LAUNCHER" "$@"; }
+npx() {
+  shift
+  if test "$1" = up; then set -- "$@" --peer-port ${await firstOfFreePorts(5)}; fi
+  "$NODE" "$LAUNCHER" "$@"
+}
 trap 'for file in */up.pid; do test ! -f $file || npx quorate down --data $(dirname $file) >&2; done' EXIT
 `
   const env = {
