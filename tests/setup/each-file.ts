@@ -1,7 +1,7 @@
 import './source-resolution.ts'
 import fc from 'fast-check'
-import { afterAll } from 'vitest'
-import { uncountedProcessorSeconds } from './processor-time.ts'
+import { afterAll, afterEach } from 'vitest'
+import { sampleIfDue, takeProcessorSeconds } from './processor-time.ts'
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -15,8 +15,10 @@ declare module 'vitest' {
  */
 fc.configureGlobal({ seed: Number(process.env.QUORATE_TEST_SEED ?? 1) })
 
+afterEach(() => sampleIfDue())
+
 // This hook is registered first, so it runs after the file's own hooks.
 // biome-ignore lint/correctness/noEmptyPattern: Vitest requires a pattern for the fixtures.
 afterAll(({}, file) => {
-  file.meta.processorSeconds = uncountedProcessorSeconds()
+  file.meta.processorSeconds = takeProcessorSeconds()
 })

@@ -28,11 +28,8 @@ function statusOf(pid: string): ProcessStatus[] {
   return [{ pid: Number(pid), parent: Number(fields[1]), ticks }]
 }
 
-/**
- * The seconds that this process and its descendants have used. A process is not counted once it has outlived its
- * parent. Outside Linux, only this process is counted.
- */
-export function processorSeconds(): number {
+/** The seconds that this process and its descendants have used. Outside Linux, only this process is counted. */
+function processorSeconds(): number {
   if (process.platform !== 'linux') {
     const { user, system } = process.cpuUsage()
     return (user + system) / 1e6
@@ -46,11 +43,28 @@ export function processorSeconds(): number {
   return ticksOf(all.filter(({ pid }) => pid === process.pid)) / ticksPerSecond
 }
 
-let countedSeconds = 0
+const sampleIntervalMs = 1_000
+/** A test may replace the global clock. */
+const nowMs = performance.now.bind(performance)
+
+let latest = { seconds: 0, atMs: 0 }
+let uncountedSeconds = 0
+
+function sample(): void {
+  const seconds = processorSeconds()
+  uncountedSeconds += Math.max(0, seconds - latest.seconds)
+  latest = { seconds, atMs: nowMs() }
+}
+
+/** The time of a process disappears if its parent does not wait for it, as when a browser is closed. Samples keep it. */
+export function sampleIfDue(): void {
+  if (nowMs() - latest.atMs >= sampleIntervalMs) sample()
+}
 
 /** The seconds since the previous call. Several test files may share a worker, and the first one pays for its start. */
-export function uncountedProcessorSeconds(): number {
-  const before = countedSeconds
-  countedSeconds = processorSeconds()
-  return Math.max(0, countedSeconds - before)
+export function takeProcessorSeconds(): number {
+  sample()
+  const seconds = uncountedSeconds
+  uncountedSeconds = 0
+  return seconds
 }
