@@ -5,6 +5,7 @@ import { runBench } from './testing/run-bench.ts'
 
 test.runIf(commitNamed('74732a22'))(
   'a benchmark runs against an earlier commit (needs the full git history)',
+  { tags: 'long' },
   () => {
     const { status, stdout, stderr } = runBench('simulator-raft', '--tiny', '--against', '74732a22')
     expect(status, stderr).toBe(0)

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { describe, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { packBeforeAll } from './testing/pack.ts'
 import { installBeforeAll, projectWith, root } from './testing/project.ts'
 import { testNestStarter, testPnpmWorkspace, testYarnProject } from './testing/real-projects.ts'
@@ -9,6 +9,9 @@ import { runStarters } from './testing/starters.ts'
 import { testWithRunners } from './testing/test-runners.ts'
 import { usePackage } from './testing/use-package.ts'
 import { expectVersion, hasVersions, nodeOf, npm12Folder } from './testing/versions.ts'
+import { hasWindowsNode, useUnderWine } from './testing/wine.ts'
+
+const packed = packBeforeAll()
 
 test.skipIf(!existsSync(join(root, '.git')))(
   'the latest commit installs by its git URL, runs and is a library with types (needs a clone)',
@@ -18,10 +21,23 @@ test.skipIf(!existsSync(join(root, '.git')))(
   },
 )
 
-describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 12)', () => {
-  const packed = packBeforeAll()
+test.runIf(hasWindowsNode)('it runs on Node.js for Windows (needs Wine and node.exe)', async () => {
+  expect(await useUnderWine(await projectWith([packed()], { node: process.execPath }))).toEqual([
+    'ok run',
+    'ok compare',
+    'ok check',
+    'ok lab',
+    'ok store',
+    'ok up',
+    'ok replica',
+    'ok bitcoin',
+    'ok test',
+    'ok test a system',
+  ])
+})
 
-  test.for(['20.19', '22.16'])(
+describe.runIf(hasVersions)('on other versions (needs Node.js 20.19, 22, 24 and npm 12)', () => {
+  test.for(['20.19', '22.16', '24'])(
     'the starters run in a new project with Node.js %s',
     async (version) => {
       const project = await projectWith([packed()], { node: nodeOf(version) })
@@ -40,8 +56,8 @@ describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 1
     await runStarters(project)
   })
 
-  test('the package is a command and a library on the oldest Node.js', async () => {
-    await usePackage(await projectWith([packed()], { node: nodeOf('20.19') }))
+  test('the package is a command and a library on Node.js 24', async () => {
+    await usePackage(await projectWith([packed()], { node: nodeOf('24') }))
   })
 
   test.for([
@@ -64,8 +80,8 @@ describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 1
     testWithRunners(installBeforeAll(packed, { node: process.execPath }))
   })
 
-  // Our version of Vitest needs Node.js 22.
+  // Our version of Vitest needs Node.js 22, and CI runs Jest on this version.
   describe('in a test suite on the oldest Node.js', () => {
-    testWithRunners(installBeforeAll(packed, { node: nodeOf('20.19') }), ['node:test', 'Jest'])
+    testWithRunners(installBeforeAll(packed, { node: nodeOf('20.19') }), ['node:test'])
   })
 })

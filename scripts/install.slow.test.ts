@@ -3,39 +3,25 @@ import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { packBeforeAll } from './testing/pack.ts'
 import { installBeforeAll, root } from './testing/project.ts'
-import { runStarters } from './testing/starters.ts'
 import { testWithRunners } from './testing/test-runners.ts'
 import { run, usePackage } from './testing/use-package.ts'
-import { expectVersion, hasVersions, nodeOf } from './testing/versions.ts'
-import { hasWindowsNode, useUnderWine } from './testing/wine.ts'
+import { expectVersion, hasOldestNode, nodeOf } from './testing/versions.ts'
 
 const packed = packBeforeAll()
-const newProject = installBeforeAll(packed, { node: hasVersions ? nodeOf('24') : process.execPath })
 
-// `install.long.test.ts` has the other versions.
-describe.runIf(hasVersions)('on other versions (needs Node.js 20 to 24 and npm 12)', () => {
-  test('the starters run in a new project with Node.js 24', async () => {
+// `install.long.test.ts` has the other versions and platforms.
+describe.runIf(hasOldestNode)('on the oldest version (needs Node.js 20.19)', () => {
+  const newProject = installBeforeAll(packed, { node: nodeOf('20.19') })
+
+  test('the package is a command and a library', async () => {
     const project = newProject()
-    await expectVersion(project, 'node', '24')
-    await runStarters(project)
-  })
-
-  test('the package is a command and a library on Node.js 24', async () => {
-    await usePackage(newProject())
-  })
-
-  test('a new protocol is checked on the oldest Node.js', async () => {
-    const project = newProject({ node: nodeOf('20.19') })
     await expectVersion(project, 'node', '20.19')
-    await project.run('quorate', ['new', 'my-protocol'])
-    expect(await project.run('quorate', ['check', './my-protocol.ts'])).toMatchObject({
-      exitCode: 1,
-      stdout: expect.stringMatching(/agreement/i),
-    })
+    await usePackage(project)
   })
-})
 
-describe('in a test suite', () => testWithRunners(newProject))
+  // Our version of Vitest needs Node.js 22.
+  describe('in a test suite', () => testWithRunners(newProject, ['Jest']))
+})
 
 test.for(['README.md', 'docs/install.md'])('%s installs the file that npm packs', (page) => {
   const named = readFileSync(join(root, page), 'utf8').match(/quorate-[\d.]+tgz/g)
@@ -73,21 +59,6 @@ test('the packed manifest has no script that a package manager would run or warn
   expect(
     Object.keys(scripts).filter((name) => /^(pre|post)?(install|prepare)$/.test(name)),
   ).toEqual([])
-})
-
-test.runIf(hasWindowsNode)('it runs on Node.js for Windows (needs Wine and node.exe)', async () => {
-  expect(await useUnderWine(newProject())).toEqual([
-    'ok run',
-    'ok compare',
-    'ok check',
-    'ok lab',
-    'ok store',
-    'ok up',
-    'ok replica',
-    'ok bitcoin',
-    'ok test',
-    'ok test a system',
-  ])
 })
 
 test('Jest can require every entry point except that of the cluster', () => {

@@ -20,14 +20,16 @@ test.for([
 const explanationOf = async (subject: string) =>
   (await check(join(import.meta.dirname, subject), { threads: 1 })).explanation
 
-test('a message that arrives twice is among the faults', async () => {
+test('a message that arrives twice is among the faults', { tags: 'long' }, async () => {
   const explanation = await explanationOf('roles/leased-cache.ts+old-ack-counted')
   expect(explanation?.faults.map(({ text }) => text).join()).toMatch(
     /invalidated .*(again|duplicate)/,
   )
 })
 
-test('a goal that is never reached shows the fields that it reads, and where they last changed', async () => {
+test('a goal that is never reached shows the fields that it reads, and where they last changed', {
+  tags: 'long',
+}, async () => {
   const explanation = await explanationOf('roles/kafka-partition.ts+truncates-to-high-watermark')
   expect(explanation?.states).toContain('broker 1: log [], highWatermark 1')
   const shown = explanation?.steps.filter(({ isFolded }) => !isFolded)

@@ -92,17 +92,20 @@ test('a whole run calls npm test, which names no passing file, and says why it s
   expect(result.stdout).not.toMatch(/noise|✓|Not run/)
 })
 
-test('a run names its slowest file first, and counts the processes that the file starts', () => {
+test('a run lists its slowest files first, and counts the processes that a file starts', () => {
   const { write, ci } = repository()
-  const burn = 'while (process.cpuUsage().user < 3e6);'
+  const burn = 'while (process.cpuUsage().user < 1e6);'
   write(
     'packages/lab/src/burn.test.js',
     testFile(`import { execFileSync } from 'node:child_process'
       test('it computes', () => { execFileSync(process.execPath, ['--eval', '${burn}']) }, 600_000)`),
   )
-  const [, seconds, file] = /The slowest:\n +([\d.]+) s +(\S+)/.exec(ci('lab').stdout) ?? []
-  expect(file).toBe('packages/lab/src/burn.test.js')
-  expect(Number(seconds)).toBeGreaterThanOrEqual(3)
+  const rows = [...ci('lab').stdout.matchAll(/^ +([\d.]+) s +(\S+)$/gm)]
+  const seconds = new Map(rows.map(([, time, file]) => [file, Number(time)]))
+  expect(seconds.size).toBe(2)
+  expect([...seconds.values()]).toEqual([...seconds.values()].sort((left, right) => right - left))
+  // The child computes until it has used this much, however fast or busy the machine is.
+  expect(seconds.get('packages/lab/src/burn.test.js')).toBeGreaterThanOrEqual(1)
 })
 
 test('a tagged test runs only in the long tier of its stage, which has its own tools and failures', () => {

@@ -20,7 +20,11 @@ const installedTools: { readonly [name: string]: InstalledTool } = {
   },
   'bitcoin-python-clients': { title: /clients\/\.venv/, long: ['bitcoin'] },
   'btcd-judge': { title: /btcd-judge/, long: ['bitcoin'] },
-  chromium: { title: /Chromium/, ci: ['bitcoin', 'lab', 'manual'], long: ['lab', 'benchmarks'] },
+  chromium: {
+    title: /Chromium/,
+    ci: ['bitcoin', 'lab', 'manual', 'package'],
+    long: ['lab', 'package', 'benchmarks'],
+  },
   curl: { title: /\bcurl\b/, ci: ['bitcoin', 'service'], long: ['service'] },
   electrum: { title: /install electrum/, long: ['bitcoin'] },
   etcd: { title: /\betcd/, long: ['locks', 'cluster', 'service', 'benchmarks'] },
@@ -28,7 +32,7 @@ const installedTools: { readonly [name: string]: InstalledTool } = {
   'go-example-libraries': { long: ['user-systems'] },
   h2spec: { title: /h2spec/, long: ['cluster'] },
   jest: { title: /needs Jest/, ci: ['package'], long: ['package'] },
-  'kube-apiserver': { title: /kube-apiserver/, long: ['cluster'] },
+  'kube-apiserver': { title: /kube-apiserver/, long: ['cluster', 'benchmarks'] },
   'node-versions': { title: /Node\.js 20\.19, 22, 24/, long: ['user-systems', 'package'] },
   'oldest-node': { title: /Node\.js 20\.19/, ci: ['package'], long: ['user-systems', 'package'] },
   'outside-data': {

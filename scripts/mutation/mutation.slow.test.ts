@@ -45,7 +45,9 @@ test('a branch that was never executed is listed with its line', () => {
   ])
 })
 
-test('the searches kill a mutant that breaks a protocol, and a change without effect survives', async () => {
+test('the searches kill a mutant that breaks a protocol, and a change without effect survives', {
+  tags: 'long',
+}, async () => {
   const protocol = 'lamport-clocks'
   const files = sourceFilesOf('LamportClocks')
   const mutants = await mutantsOf(files)

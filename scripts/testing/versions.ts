@@ -9,7 +9,8 @@ const versions = join(root, 'node_modules/.cache/versions')
 export const nodeOf = (version: string) => join(versions, `node-${version}/node`)
 export const npm12Folder = join(versions, 'node_modules/.bin')
 export const hasOldestNode = existsSync(nodeOf('20.19'))
-export const hasVersions = [nodeOf('22.16'), nodeOf('24'), npm12Folder].every(existsSync)
+export const hasVersions =
+  hasOldestNode && [nodeOf('22.16'), nodeOf('24'), npm12Folder].every(existsSync)
 
 export async function expectVersion(
   project: Project,

@@ -11,14 +11,25 @@
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { programsOf, readProjects } from './testing/archive.ts'
 import { comparable, comparableCrash, folderPrefix } from './testing/output.ts'
 import { QuorateRuns } from './testing/quorate-runs.ts'
 import { ReferenceRuns } from './testing/reference-runs.ts'
 
+/** These are variations of projects that run in CI. */
+const longProjects = [
+  'base-url',
+  'commonjs-node16',
+  'extends-file',
+  'jsx-factory',
+  'nest-typescript-6',
+  'nest-typescript-7',
+]
+
 for (const project of readProjects()) {
-  describe(project.name, () => {
+  describe(project.name, longUnless(!longProjects.includes(project.name)), () => {
     let folder: string
     let reference: ReferenceRuns
     let quorate: QuorateRuns

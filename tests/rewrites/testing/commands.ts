@@ -43,7 +43,7 @@ export const commandCases: readonly CommandCase[] = [
     exitCode: 1,
     isCheap: true,
   },
-  { files: [input('deadlock.system.mjs')], command: oneRun, exitCode: 1, isCheap: true },
+  { files: [input('deadlock.system.mjs')], command: oneRun, exitCode: 1 },
   {
     files: [input('missing-setting.system.mjs')],
     command: oneRun,
@@ -54,7 +54,6 @@ export const commandCases: readonly CommandCase[] = [
     files: [input('missing-database.system.mjs')],
     command: oneFault,
     exitCode: 2,
-    isCheap: true,
   },
   { files: system('register', 'server'), command: oneFault, exitCode: 0 },
   { files: system('editor', 'editor', 'server', 'synchronize'), command: oneFault, exitCode: 0 },

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
 import { runJob } from '../../job.ts'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
@@ -23,17 +24,18 @@ const reportingSteps = () =>
     isWrong: 'true',
   })
 
-test.for([
-  ['before-worker-sends-data-debit', 'restarted,'],
+for (const [trigger, words, runsInCi = false] of [
+  ['before-worker-sends-data-debit', 'restarted,', true],
   ['after-worker-sends-data-debit', 'debit restarted,'],
   ['before-worker-writes-log', 'debit restarted,'],
-  ['after-worker-writes-log', 'debit restarted,logged'],
+  ['after-worker-writes-log', 'debit restarted,logged', true],
   ['after-worker-sends-data-credit', 'debit credit restarted,logged'],
-])('a kill %s leaves the ledger with: %s', async ([trigger, words]) => {
-  const fault = [`kill:it@100ms,${trigger}+100ms`]
-  const { properties } = await run(reportingSteps(), { fault, for: '2s', seed: 2 })
-  expect(properties.find(({ verdict }) => verdict === 'violated')?.detail).toBe(words)
-})
+] as const)
+  test(`a kill ${trigger} leaves the ledger with: ${words}`, longUnless(runsInCi), async () => {
+    const fault = [`kill:it@100ms,${trigger}+100ms`]
+    const { properties } = await run(reportingSteps(), { fault, for: '2s', seed: 2 })
+    expect(properties.find(({ verdict }) => verdict === 'violated')?.detail).toBe(words)
+  })
 
 test('a given point that no host reaches is inconclusive, and only a crash counts as one', async () => {
   const system = ledgerService({ worker: "setInterval(() => append('tick'), 500)" })
@@ -76,7 +78,9 @@ const hourly = () =>
     isWrong: 'words.length === 1',
   })
 
-test('a search strikes between the steps of an hourly job, and its plan repeats that', async () => {
+test('a search strikes between the steps of an hourly job, and its plan repeats that', {
+  tags: 'long',
+}, async () => {
   const [system, store] = [hourly(), temporaryFolder()]
   const notices: string[] = []
   const found = await testProgram(

@@ -43,7 +43,16 @@ describe('a server that awaits a file between its read and its write', () => {
     await fs.promises.writeFile('count', String(read + 1))
     return (count = read + 1)`
 
-  test('loses an update, and the shrunk plan keeps only the delay that this needs', async () => {
+  test('loses an update in a seed that delays its files', async () => {
+    const { verdict, store } = await run(numbers(increment), { seed: 4, store: temporaryFolder() })
+    expect(verdict).toBe('violated')
+    const page = readFileSync(join(store as string, 'report.html'), 'utf8')
+    expect(page).toMatch(/in this order: open count, (open|write) count/)
+  })
+
+  test('loses an update, and the shrunk plan keeps only the delay that this needs', {
+    tags: 'long',
+  }, async () => {
     const store = temporaryFolder()
     const system = numbers(increment)
     const found = await run(system, { testCount: 10, shrink: true, store })
@@ -65,7 +74,7 @@ describe('a server that awaits a file between its read and its write', () => {
     await expect(again()).rejects.toThrow("delays.only has 'disk:n0'")
   })
 
-  test('holds with a lock', async () => {
+  test('holds with a lock', { tags: 'long' }, async () => {
     const locked = `return (globalThis.lock = Promise.resolve(globalThis.lock).then(async () => { ${increment} }))`
     expect((await run(numbers(locked), { rate: 50, testCount: 2 })).verdict).toBe('held')
   })

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { redisFound, unlessRedis } from '../../testing/redis-server.ts'
 import { test as testProgram } from '../test.ts'
@@ -6,44 +7,48 @@ import { test as testProgram } from '../test.ts'
 afterEach(() => void vi.unstubAllEnvs())
 
 describe.runIf(redisFound && process.platform === 'linux')(`on Redis${unlessRedis}`, () => {
-  test.for([
+  for (const [name, mistake, property] of [
     ['queue', 'ack-first', 'each accepted job is paid'],
     ['tokens', 'snapshots', 'no token is given twice'],
     ['leader', 'late-step-down', 'a replaced leader steps down'],
-  ] as const)(
-    'the default search of %s finds the mistake %s, and that seed holds without it',
-    async ([name, mistake, property]) => {
-      const system = join(import.meta.dirname, `testing/${name}.system.ts`)
-      vi.stubEnv('MISTAKE', mistake)
-      const { runs, seed, replayable } = await testProgram({ system, shrink: false, threads: 1 })
-      expect([runs.at(-1)?.property, replayable]).toEqual([property, true])
-      vi.stubEnv('MISTAKE', '')
-      const fixed = await testProgram({ system, seed, runs: 1 })
-      expect(fixed.properties.filter(({ verdict }) => verdict === 'violated')).toEqual([])
-    },
-  )
+  ] as const)
+    test(
+      `the default search of ${name} finds the mistake ${mistake}, and that seed holds without it`,
+      longUnless(name === 'tokens'),
+      async () => {
+        const system = join(import.meta.dirname, `testing/${name}.system.ts`)
+        vi.stubEnv('MISTAKE', mistake)
+        const { runs, seed, replayable } = await testProgram({ system, shrink: false, threads: 1 })
+        expect([runs.at(-1)?.property, replayable]).toEqual([property, true])
+        vi.stubEnv('MISTAKE', '')
+        const fixed = await testProgram({ system, seed, runs: 1 })
+        expect(fixed.properties.filter(({ verdict }) => verdict === 'violated')).toEqual([])
+      },
+    )
 
-  test.for([
+  for (const [mistake, seed, words] of [
     ['slow-renewal', 1, 'side by side for more than 1 s without any fault'],
     ['setnx', 2, 'just before it sends PEXPIRE leader'],
-  ] as const)(
-    'a further run finds the mistake %s of an election',
-    async ([mistake, seed, words]) => {
-      vi.stubEnv('MISTAKE', mistake)
-      const system = join(import.meta.dirname, 'testing/election.system.ts')
-      const { verdict, explanation } = await testProgram({
-        system,
-        seed,
-        runs: 1,
-        faults: ['kill'],
-        shrink: false,
-      })
-      expect([verdict, JSON.stringify(explanation)]).toEqual([
-        'violated',
-        expect.stringContaining(words),
-      ])
-    },
-  )
+  ] as const)
+    test(
+      `a further run finds the mistake ${mistake} of an election`,
+      longUnless(mistake === 'slow-renewal'),
+      async () => {
+        vi.stubEnv('MISTAKE', mistake)
+        const system = join(import.meta.dirname, 'testing/election.system.ts')
+        const { verdict, explanation } = await testProgram({
+          system,
+          seed,
+          runs: 1,
+          faults: ['kill'],
+          shrink: false,
+        })
+        expect([verdict, JSON.stringify(explanation)]).toEqual([
+          'violated',
+          expect.stringContaining(words),
+        ])
+      },
+    )
 
   test('a report says what Redis came back with', async () => {
     const system = join(import.meta.dirname, 'testing/tokens.system.ts')

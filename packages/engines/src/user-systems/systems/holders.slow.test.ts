@@ -20,7 +20,9 @@ const notHeld = ({ properties }: TestResult) =>
     .map(({ name, verdict }) => `${name}: ${verdict}`)
 
 describe('a lock', () => {
-  test('a search outlasts a lease of 60 s, and its shrunk plan repeats the violation', async () => {
+  test('a search outlasts a lease of 60 s, and its shrunk plan repeats the violation', {
+    tags: 'long',
+  }, async () => {
     const given = { leaseMs: 60_000, mistake: 'no fence' } as const
     const result = await run(given, { shrink: true, store: temporaryFolder() })
     expect(notHeld(result)).toEqual(['one holder at a time: violated'])
@@ -36,7 +38,9 @@ describe('a lock', () => {
     expect(again.traceHash).toBe(result.shrunk?.traceHash)
   })
 
-  test('a holder whose action is refused after the same pause is no violation', async () => {
+  test('a holder whose action is refused after the same pause is no violation', {
+    tags: 'long',
+  }, async () => {
     const { verdict, properties } = await run({ leaseMs: 60_000 })
     expect(verdict).toBe('held')
     expect(properties[1]?.examined?.text).toMatch(/and [1-9] refused/)
@@ -98,7 +102,7 @@ describe('an unfenced lock', () => {
 describe('an election', () => {
   const isolation = { fault: ['isolate:holder@2s+10s'], for: '15s' }
 
-  test('a leader that is paused past its lease is no violation', async () => {
+  test('a leader that is paused past its lease is no violation', { tags: 'long' }, async () => {
     const result = await run({ isElection: true })
     expect(result.faults[0]).toMatch(/^pause:holder/)
     expect(result.verdict).toBe('held')

@@ -78,7 +78,9 @@ describe('a supervisor', () => {
     expect(result).toMatchObject({ verdict: 'held', endings: [] })
   })
 
-  test('blames a process that keeps crashing after the restart of another role', async () => {
+  test('blames a process that keeps crashing after the restart of another role', {
+    tags: 'long',
+  }, async () => {
     const start = `if (name === 'n0' && isRestart) createServer((socket) => socket.on('error', () => {})).listen(9_000)
       if (name === 'n1') setInterval(() => connect(9_000, 'n0', () => process.exit(1)).on('error', () => {}), 40_000)`
     const system = smallService({
@@ -105,7 +107,9 @@ describe('a supervisor', () => {
     expect(endings.map((text) => Number.parseInt(text, 10))).toEqual([2, 3, 5, 9])
   })
 
-  test('restarts a process before the test begins, but one that never starts is a setup error', async () => {
+  test('restarts a process before the test begins, but one that never starts is a setup error', {
+    tags: 'long',
+  }, async () => {
     const role = "restart: 'always'"
     const late = smallService({ role, start: 'if (!isRestart) process.exit(1)' })
     expect(await run(late)).toMatchObject({ verdict: 'held', exits: [{ exits: 1 }] })
@@ -157,7 +161,9 @@ describe('a shutdown', () => {
     expect(killed.restartsAndCrashes).toEqual(['crash n0', 'start n0'])
   })
 
-  test('of the default search is repeated only if the role has a listener', async () => {
+  test('of the default search is repeated only if the role has a listener', {
+    tags: 'long',
+  }, async () => {
     const search = {
       fault: [],
       for: '16s',

@@ -62,7 +62,7 @@ const run = (system: string, options: TestOptions = {}) =>
 const violationOf = ({ properties }: TestResult) =>
   properties.find(({ verdict }) => verdict === 'violated')
 
-test('an operation has its times', async () => {
+test('an operation has its times', { tags: 'long' }, async () => {
   const members = `properties: { times: ([{ startMs, endMs }]) => ({ message: [startMs, endMs].map(Math.floor).join() }) },`
   const result = await run(counter({ members }), { fault: ['delay:10ms@0s'], timeLimit: 1 })
   // A handshake and a request take two round trips.
@@ -77,7 +77,9 @@ describe('a power loss', () => {
     expect((await run(counter(), { fault })).verdict).toBe('held')
   })
 
-  test('has its lost writes among the faults of the report, even long before the violation', async () => {
+  test('has its lost writes among the faults of the report, even long before the violation', {
+    tags: 'long',
+  }, async () => {
     const members = `model: undefined, properties: { 'fails at the end': () => ({ message: 'no', operations: [] }) }`
     const { lostWrites, store } = await run(counter({ sync: '', members }), {
       fault: [...fault, 'pause:0@5s+100ms'],
@@ -90,7 +92,9 @@ describe('a power loss', () => {
     for (const { what } of lostWrites) expect(faults).toContain(`server’s disk: ${what}`)
   })
 
-  test('shows a missing sync, which is shrunk to a plan that fails again', async () => {
+  test('shows a missing sync, which is shrunk to a plan that fails again', {
+    tags: 'long',
+  }, async () => {
     const [system, store] = [counter({ sync: '' }), temporaryFolder()]
     const result = await run(system, { fault, store, shrink: true })
     expect(violationOf(result)?.name).toBe('replies are linearizable')
@@ -125,7 +129,7 @@ describe('a stored plan whose only write cannot succeed', () => {
   test.for([
     ['is correct', ''],
     ['would lose the write', "if (request.url === '/add') return response.end('1')"],
-  ])('is inconclusive if the server %s', async ([, handle = '']) => {
+  ])('is inconclusive if the server %s', { tags: 'long' }, async ([, handle = '']) => {
     expect((await runWithOneAdd(counter({ handle }))).verdict).toBe('inconclusive')
   })
 
@@ -222,7 +226,7 @@ test.for([
   },
 )
 
-test('a plan whose requests have a large integer is shrunk', async () => {
+test('a plan whose requests have a large integer is shrunk', { tags: 'long' }, async () => {
   const members =
     "requests: () => () => ({ type: 'add', sentAtNanos: 1.7e18 }), properties: { fails: () => ({ message: 'always' }) },"
   const result = await run(counter({ members }), { timeLimit: 1, shrink: true })
@@ -249,7 +253,9 @@ test('a request to a killed server fails for certain, if the client says so', as
   })
 })
 
-test('a request that a partition has stalled is waited for, and its reply is checked', async () => {
+test('a request that a partition has stalled is waited for, and its reply is checked', {
+  tags: 'long',
+}, async () => {
   // The client waits for TCP to connect, which next tries 63 s after the request.
   const members = `finalRequests: undefined, converges: false, requests: () => () => ({ type: 'add' }),
     client: ({ server: { port } }) => ({ add: () => call(port, '/add'), read() {} })`
@@ -262,7 +268,9 @@ test('a request that a partition has stalled is waited for, and its reply is che
   expect(properties[1]).toMatchObject({ name: 'replies are linearizable', verdict: 'violated' })
 })
 
-test('many refused requests do not make the check give up, although their outcomes are unknown', async () => {
+test('many refused requests do not make the check give up, although their outcomes are unknown', {
+  tags: 'long',
+}, async () => {
   const members = `requests: (random) => () => ({ type: 'add', id: random.below(1e9) }),
     client: ({ server: { port } }) => {
       const plain = (path) => call(port, path).catch(({ message }) => Promise.reject(new Error(message)))
@@ -293,7 +301,9 @@ test('final requests are retried for as long as a server may need', async () => 
   })
 })
 
-test('a paused server reads what has arrived meanwhile as one chunk', async () => {
+test('a paused server reads what has arrived meanwhile as one chunk', {
+  tags: 'long',
+}, async () => {
   const members = `roles: { server: { async start({ port }) {
       (await import('node:net')).createServer((socket) => socket.on('data', (chunk) => chunk.length < 10 || JSON.parse(String(chunk)))).listen(port)
     } } }, model: undefined,
@@ -333,7 +343,7 @@ test('a wrong port is named, and the faults are not blamed', async () => {
   )
 })
 
-test('a system sees the variables of each test in one process', async () => {
+test('a system sees the variables of each test in one process', { tags: 'long' }, async () => {
   onTestFinished(() => void vi.unstubAllEnvs())
   const system = counter({ members: 'clients: Number(process.env.CLIENTS ?? 2)' })
   expect((await run(system, { timeLimit: 1 })).settings.concurrency).toBe(2)
@@ -341,7 +351,7 @@ test('a system sees the variables of each test in one process', async () => {
   expect((await run(system, { timeLimit: 1 })).settings.concurrency).toBe(1)
 })
 
-test('an uncaught exception is a violation', async () => {
+test('an uncaught exception is a violation', { tags: 'long' }, async () => {
   const result = await run(counter({ handle: "throw new Error('no such route')" }))
   expect(violationOf(result)).toMatchObject({
     name: 'no process exits or hangs',
@@ -400,7 +410,7 @@ describe('the explanation of a user’s property', () => {
   })
 })
 
-test('a model that throws on a shrunk history leaves the verdict', async () => {
+test('a model that throws on a shrunk history leaves the verdict', { tags: 'long' }, async () => {
   const members = `requests() { let n = 0; return () => ({ type: n++ === 0 ? 'read' : 'add' }) },
     model: { initial: null, step: (opened, { type }) =>
       type === 'read' ? [opened ?? { count: 0 }, opened?.count ?? 0] : [{ count: opened.count + 2 }, opened.count + 2] }`
@@ -420,7 +430,9 @@ test('the explanation of an exit names the error, and shows what a restart logge
   expect(effects).toEqual(expect.arrayContaining(['logs: recovered', 'exits']))
 })
 
-test('a host that restarts while it is paused gets the data of a connection that it accepts meanwhile', async () => {
+test('a host that restarts while it is paused gets the data of a connection that it accepts meanwhile', {
+  tags: 'long',
+}, async () => {
   const folder = temporaryFolder()
   writeFileSync(
     join(folder, 'echo.cjs'),

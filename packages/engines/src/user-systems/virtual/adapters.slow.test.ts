@@ -6,6 +6,7 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Random } from '@quorate/core/model'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { SimulatedDisk } from '@quorate/core/user-systems/disk/simulated-disk'
 import type { LockstepProgram } from '@quorate/core/user-systems/index'
 import type { FileOperation, FileTree } from '@quorate/core/user-systems/protocol/files'
@@ -137,7 +138,8 @@ describe.for([
     expect((await run('listens', ['listen'])).escape).toBe('opened a socket')
   })
 
-  it('stops a node that spins, and keeps its log', async () => {
+  // `javascript-adapter.slow.test.ts` has an endless loop too, and the other adapters share their clock.
+  it('stops a node that spins, and keeps its log', longUnless(source === 'node.py'), async () => {
     expect(await transcriptOf(await programOf(command, 4000), { 5: 'spin' })).toMatchObject({
       stderr: 'entering\n',
       failure: expect.stringMatching(/^ran for 4 s without waiting/),

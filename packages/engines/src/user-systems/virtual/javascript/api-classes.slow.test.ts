@@ -44,8 +44,12 @@ test('every module and every global of this Node.js has a class', () => {
   expect(unclassedNamesOf(process.execPath)).toEqual([])
 })
 
-describe.runIf(otherNodes.length > 0)('on other versions (needs Node.js 20 to 24)', () => {
-  test('every module and every global has a class', () => {
-    expect(otherNodes.flatMap(unclassedNamesOf)).toEqual([])
-  })
-})
+describe.runIf(otherNodes.length > 0)(
+  'on other versions (needs Node.js 20.19, 22, 24)',
+  { tags: 'long' },
+  () => {
+    test('every module and every global has a class', () => {
+      expect(otherNodes.flatMap(unclassedNamesOf)).toEqual([])
+    })
+  },
+)

@@ -12,6 +12,7 @@
 // CORPUS_NODE is the path of another Node.js to use.
 
 import { readdirSync } from 'node:fs'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { afterAll, describe, expect, test } from 'vitest'
 import {
   type CaseGroup,
@@ -25,6 +26,9 @@ type Races = { readonly [name: string]: { readonly outcomes: readonly string[] }
 /** Each seed has its own strength of delays and split reads. */
 const seeds = [1, 2]
 const maxSeedsOfRace = 20
+
+/** Each of their cases starts several processes. `restarts.slow.test.ts` tests the main behaviour in CI. */
+const longSubjects = ['server-close', 'signal-listeners']
 
 const corpus = new URL('./testing/corpus/', import.meta.url)
 const runs = new CorpusRuns(process.env.CORPUS_NODE)
@@ -81,7 +85,9 @@ for (const file of readdirSync(corpus).filter((name) => name.endsWith('.mjs'))) 
   describe(subject, () => {
     for (const kind of kinds.filter((one) => one in exported)) {
       const [title, check] = checks[kind]
-      test(title, () => check({ subject, kind }, exported[kind]))
+      test(title, longUnless(!longSubjects.includes(subject)), () =>
+        check({ subject, kind }, exported[kind]),
+      )
     }
   })
 }

@@ -94,6 +94,10 @@ describe.runIf(redisFound && process.platform === 'linux')(
     })
 
     test('in each mode, after a power loss', async () => {
+      expect(await cutsOf(1)).not.toEqual([])
+    })
+
+    test('wherever a power loss cuts the file', { tags: 'long' }, async () => {
       const expected = new Set([
         'everysec loses a tail',
         'no loses a tail',
