@@ -47,9 +47,9 @@ async function metricsAt(members: EtcdMembers, name: Name): Promise<string> {
   return await (await fetch(`${members.url(name, 'metrics')}/metrics`)).text()
 }
 
-describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
+function testMembers(tool: 'etcdctl' | 'stand-in'): void {
   test('a cluster grows from 1 to 3 with what etcdctl prints, and members are replaced', async () => {
-    const members = await EtcdMembers.prepare()
+    const members = await EtcdMembers.prepare(tool)
     const expectVoters = (at: Name) =>
       expect.poll(() => listAt(members, at), eventually).toEqual(voters(members, 'a', 'b', 'c'))
     await members.start('a', '--initial-cluster-token=not-printed-by-etcdctl')
@@ -87,7 +87,7 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
   })
 
   test('initial members agree in any order, and those that lose files come back', async () => {
-    const members = await EtcdMembers.prepare()
+    const members = await EtcdMembers.prepare(tool)
     await Promise.all([
       members.start('a', members.initialCluster('c', 'a', 'b')),
       members.start('b', members.initialCluster('b', 'c', 'a')),
@@ -125,7 +125,7 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
   })
 
   test('restored and recovered directories start under their names', async () => {
-    const members = await EtcdMembers.prepare()
+    const members = await EtcdMembers.prepare(tool)
     const run = async (...words: string[]) =>
       expect(await quorateIn(members.folder, ...words)).toMatchObject({ exitCode: 0 })
     await members.start('d')
@@ -151,7 +151,7 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
   })
 
   test("kubeadm's command line works, with different CAs for peers and clients", async () => {
-    const members = await EtcdMembers.prepare()
+    const members = await EtcdMembers.prepare(tool)
     for (const folder of ['clients', 'peers'])
       await quorateIn(members.folder, 'certificates', folder)
     const peer = (name: Name) => members.url(name, 'peer', 'https')
@@ -207,7 +207,7 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
   })
 
   test('a certificate must have an allowed name, and names a user only with --client-cert-auth', async () => {
-    const members = await EtcdMembers.prepare()
+    const members = await EtcdMembers.prepare(tool)
     await quorateIn(members.folder, 'certificates', 'tls')
     const secure = members.url('b', 'client', 'https')
     const flags =
@@ -239,7 +239,7 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
   })
 
   test("the metrics of etcd's dashboard and alerts have its types, and move", async () => {
-    const members = await EtcdMembers.prepare()
+    const members = await EtcdMembers.prepare(tool)
     const all = members.initialCluster('a', 'b')
     await Promise.all([members.start('a', all), members.start('b', all)])
     const sum = (page: string, series: string) =>
@@ -280,7 +280,13 @@ describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', () => {
     await put
     await expectGrowth('etcd_server_proposals_failed_total', 1)
   })
-})
+}
+
+describe('members', () => testMembers('stand-in'))
+
+describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', { tags: 'long' }, () =>
+  testMembers('etcdctl'),
+)
 
 /** All that contrib/mixin of etcd queries, but for the commits of bbolt. */
 const monitored = {

@@ -2,6 +2,8 @@ import { execFile } from 'node:child_process'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { gunzipSync } from 'node:zlib'
+import { connect } from '@quorate/cluster'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { installedEtcdVersion, startEtcd } from '../../../cluster/src/etcd/testing/etcd-server.ts'
@@ -82,8 +84,95 @@ async function eventsBetween(url: string, first: number, last: number): Promise<
   }, 30_000)
 }
 
+/**
+ * A file of `etcdctl snapshot save` from etcd 3.6.18, after these commands and the grant of lease 7:
+ *
+ *     put app/a 1; put app/a 2; put app/a 3; put app/leased 4 --lease=7; put app/gone 5; del app/gone
+ *     put large xxx... (10,000 bytes); compact 3 --physical
+ *
+ * It also has the users and roles of the test 'imported users log in with their passwords'.
+ */
+function storedSnapshot(edit = (bytes: Buffer) => bytes): string {
+  const stored = new URL('../etcd/testing/etcd-3.6-snapshot.db.gz', import.meta.url)
+  const file = join(temporaryFolder(), 'snapshot.db')
+  writeFileSync(file, edit(gunzipSync(readFileSync(stored))))
+  return file
+}
+
+function clientOf(url: string, user?: string, password?: string) {
+  const client = connect({ endpoints: [new URL(url).host], user, password, timeoutMs: 60_000 })
+  onTestFinished(() => client.close())
+  return client
+}
+
+describe('a stored snapshot of etcd', () => {
+  test('is restored with its history, its leases and its users', async () => {
+    const { url, stdout, stderr } = await restoredNode(storedSnapshot())
+    expect(stdout).toContain('3 keys, revisions 3 to 8, 1 lease, 3 users and 1 role')
+    expect(stdout).toContain('Authentication is enabled')
+    expect(stdout).toContain("Not imported: the old cluster's 1 member and 0 alarms")
+    expect(stderr).toBe('')
+
+    const root = clientOf(url, 'root', 'secret')
+    expect(await root.list('')).toMatchObject({
+      revision: 8,
+      entries: [
+        { key: 'app/a', value: '3', createRevision: 2, modRevision: 4, version: 3 },
+        { key: 'app/leased', value: '4', createRevision: 5, modRevision: 5, version: 1 },
+        { key: 'large', value: 'x'.repeat(10_000) },
+      ],
+    })
+    expect(await root.get('app/a', { revision: 3 })).toBe('2')
+    expect(await root.get('app/gone', { revision: 6 })).toBe('5')
+    await expect(root.get('app/a', { revision: 2 })).rejects.toThrow('compacted')
+    expect(String((await root.entry('app/leased'))?.lease)).toBe('7')
+    expect(await root.put('app/a', '4')).toMatchObject({ revision: 9 })
+
+    const reader = clientOf(url, 'zoë', 'pässword')
+    expect(await reader.get('app/a')).toBe('4')
+    await expect(reader.put('app/a', '5')).rejects.toThrow('permission denied')
+    await expect(reader.get('large')).rejects.toThrow('permission denied')
+    await expect(clientOf(url, 'zoë', 'secret').get('app/a')).rejects.toThrow(
+      'authentication failed',
+    )
+    await expect(clientOf(url, 'certified', 'x').get('app/a')).rejects.toThrow(
+      /authentication failed|password/,
+    )
+    await expect(clientOf(url).get('app/a')).rejects.toThrow('needs a user and a password')
+  })
+
+  test('needs --skip-hash-check without its checksum, and can get a higher revision', async () => {
+    const file = storedSnapshot((bytes) => bytes.subarray(0, -32))
+    const folder = temporaryFolder()
+    expect(await quorateIn(folder, 'restore', file)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(/^.*--skip-hash-check\n$/),
+    })
+    expect(readdirSync(folder)).toEqual([])
+    const flags = ['--skip-hash-check', '--bump-revision=1000', '--json']
+    const { url, stdout, stderr } = await restoredNode(file, ...flags)
+    expect(stderr).toContain('lacks the writes that were only in its log')
+    expect(JSON.parse(stdout).imported).toMatchObject({ users: 3, roles: 1, authEnabled: true })
+    const root = clientOf(url, 'root', 'secret')
+    expect(await root.list('app/')).toMatchObject({ revision: 1_008, count: 2 })
+    await expect(root.get('app/a', { revision: 8 })).rejects.toThrow('compacted')
+  })
+
+  test('can be backed up after its import, and --mark-compacted then drops its history', async () => {
+    const backup = join(temporaryFolder(), 'backup')
+    const folder = temporaryFolder()
+    await quorateIn(folder, 'restore', storedSnapshot(), '--data=data', ...oneNode)
+    await quorateIn(folder, 'backup', backup, '--from=data')
+    const { url } = await restoredNode(backup, '--mark-compacted')
+    const root = clientOf(url, 'root', 'secret')
+    expect(await root.get('app/a', { revision: 8 })).toBe('3')
+    await expect(root.get('app/a', { revision: 7 })).rejects.toThrow('compacted')
+  })
+})
+
 describe.skipIf(version === undefined)(
   version ? `with etcd ${version}` : 'with etcd (needs etcd)',
+  { tags: 'long' },
   () => {
     test('an imported snapshot has the same revisions, events and leases as etcd', async () => {
       const etcd = await realEtcd()

@@ -60,38 +60,42 @@ console.log(verdict, anomalies[0].examples[0].explanation)`,
   )
 })
 
-describe.skipIf(!postgresFound)(`a history recorded from PostgreSQL${unlessPostgres}`, () => {
-  let server: PostgresServer | undefined
-  beforeAll(async () => {
-    server = await startPostgres()
-  })
-  afterAll(() => server?.stop())
+describe.skipIf(!postgresFound)(
+  `a history recorded from PostgreSQL${unlessPostgres}`,
+  { tags: 'long' },
+  () => {
+    let server: PostgresServer | undefined
+    beforeAll(async () => {
+      server = await startPostgres()
+    })
+    afterAll(() => server?.stop())
 
-  test.each([
-    [
-      'read committed',
-      'strong-read-committed',
-      ['G-single', 'G-nonadjacent', 'G2-item', 'internal'],
-    ],
-    ['repeatable read', 'strong-snapshot-isolation', ['G2-item']],
-    ['serializable', 'serializable', []],
-  ] as const)('at %s is %s, and has %j', async (level, satisfied, present) => {
-    writeFileSync(
-      join(project, 'history.jsonl'),
-      await outputOf(['record.mjs', level], server?.environment),
-    )
-    const { stdout, exitCode } = await quorateIn(
-      project,
-      'transactions',
-      'history.jsonl',
-      '--consistency-models',
-      'serializable',
-      '--json',
-    )
-    const report: TransactionReport = JSON.parse(stdout)
-    expect(report.counts).toMatchObject({ transactions: 1600, info: 0 })
-    expect(report.levels[satisfied]).toBe('held')
-    expect(report.anomalies.map(({ type }) => type)).toEqual(expect.arrayContaining([...present]))
-    expect(exitCode).toBe(present.length === 0 ? 0 : 1)
-  })
-})
+    test.each([
+      [
+        'read committed',
+        'strong-read-committed',
+        ['G-single', 'G-nonadjacent', 'G2-item', 'internal'],
+      ],
+      ['repeatable read', 'strong-snapshot-isolation', ['G2-item']],
+      ['serializable', 'serializable', []],
+    ] as const)('at %s is %s, and has %j', async (level, satisfied, present) => {
+      writeFileSync(
+        join(project, 'history.jsonl'),
+        await outputOf(['record.mjs', level], server?.environment),
+      )
+      const { stdout, exitCode } = await quorateIn(
+        project,
+        'transactions',
+        'history.jsonl',
+        '--consistency-models',
+        'serializable',
+        '--json',
+      )
+      const report: TransactionReport = JSON.parse(stdout)
+      expect(report.counts).toMatchObject({ transactions: 1600, info: 0 })
+      expect(report.levels[satisfied]).toBe('held')
+      expect(report.anomalies.map(({ type }) => type)).toEqual(expect.arrayContaining([...present]))
+      expect(exitCode).toBe(present.length === 0 ? 0 : 1)
+    })
+  },
+)

@@ -1,5 +1,4 @@
-import { spawnSync } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -20,10 +19,9 @@ function fileWith(yaml: string): string {
   return path
 }
 
-const etcdHelp = spawnSync('etcd', ['--help'], { encoding: 'utf8' })
-
-test.skipIf(etcdHelp.error)("the table has every flag in etcd's help (needs etcd)", () => {
-  const flags = `${etcdHelp.stdout}${etcdHelp.stderr}`.match(/(?<=^ {2}--)[\w-]+/gm) ?? []
+test('the table has every flag in the help of etcd 3.6.18', () => {
+  const path = new URL('testing/etcd-3.6-flags.txt', import.meta.url)
+  const flags = readFileSync(path, 'utf8').trimEnd().split('\n')
   expect(flags.length).toBeGreaterThan(50)
   expect(flags.filter((flag) => !etcdFlags.has(currentName(flag)))).toEqual([])
 })

@@ -10,6 +10,12 @@ import {
   operatorFlags,
 } from './testing/library-examples.ts'
 
+// The first test also downloads and compiles the libraries.
+test.runIf(has('go')).for(['etcd-raft', 'hashicorp-raft'])(
+  'the node around %s holds under an operator’s requests (needs go)',
+  (name) => expectToHold(`go/${name}`),
+)
+
 // Installing the library takes a download.
 test.runIf(has('python3') && process.platform !== 'win32')(
   'the node around PySyncObj holds, until a power loss takes the journal that the library never syncs (needs python3, and not Windows)',
@@ -56,6 +62,7 @@ test.runIf(has('cargo') && process.platform === 'linux')(
 
 // Each search begins at a seed that is known to fail. With another version of Go, it may have to go on from there.
 test.runIf(has('go')).for([
+  ['no-fsync', 1],
   ['send-before-persist', 20],
   ['local-reads', 1],
   ['forgotten-vote', 2],
