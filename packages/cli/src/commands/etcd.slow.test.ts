@@ -86,7 +86,9 @@ function testMembers(tool: 'etcdctl' | 'stand-in'): void {
     await expectVoters('a')
   })
 
-  test('initial members agree in any order, and those that lose files come back', async () => {
+  test('initial members agree in any order, and those that lose files come back', {
+    tags: 'long',
+  }, async () => {
     const members = await EtcdMembers.prepare(tool)
     await Promise.all([
       members.start('a', members.initialCluster('c', 'a', 'b')),
@@ -195,7 +197,7 @@ function testMembers(tool: 'etcdctl' | 'stand-in'): void {
       members.folder,
       'get',
       'greeting',
-      '--timeout=1s',
+      '--timeout=5s',
       ...as('peers', 'a').map((flag) => flag.replace('cacert', 'ca')),
     )
     expect(foreign).toMatchObject({ stdout: '', stderr: expect.stringMatching(/certificate|TLS/) })

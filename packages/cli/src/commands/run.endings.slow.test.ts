@@ -94,21 +94,26 @@ test('a run stops before it runs out of memory, with a verdict and its trace', a
 describe('an interrupted run', () => {
   const long = ['run', 'raft', '--for', '36500d', '--think-time', '100ms']
 
-  /** Lets a command run until it has begun, as its trace file shows, and interrupts it. */
-  async function interrupted(signal: NodeJS.Signals, ...flags: string[]) {
+  /** Lets a command run until it has begun, as its trace file shows, and interrupts it after a while. */
+  async function interrupted(signal: NodeJS.Signals, afterMs: number, ...flags: string[]) {
     const folder = temporaryFolder()
     const trace = join(folder, 'a.trace')
     const watcher = watch(folder)
     const { process, result } = start([...long, '--trace', trace, ...flags])
     await once(watcher, 'change')
     watcher.close()
-    await new Promise((wake) => setTimeout(wake, 400))
+    await new Promise((wake) => setTimeout(wake, afterMs))
     process.kill(signal)
     return { ...(await result), trace, folder }
   }
 
   test('prints partial results, keeps its trace, and sets the exit code', async () => {
-    const { exitCode, stdout, stderr, trace, folder } = await interrupted('SIGINT')
+    let run = await interrupted('SIGINT', 400)
+    // On a busy machine, the run may not have committed anything by then.
+    for (const afterMs of [3_000, 20_000])
+      if (!/✓ safety +state-machine safety/.test(run.stdout))
+        run = await interrupted('SIGINT', afterMs)
+    const { exitCode, stdout, stderr, trace, folder } = run
     expect([exitCode, stderr]).toEqual([130, ''])
     expect(stdout).toMatch(/\n… inconclusive: interrupted at [\d.]+\w+, before the run was over\n/)
     expect(stdout).toContain('✓ safety     state-machine safety')
@@ -119,7 +124,7 @@ describe('an interrupted run', () => {
   })
 
   test('still prints its JSON document', async () => {
-    const { exitCode, stdout } = await interrupted('SIGTERM', '--json')
+    const { exitCode, stdout } = await interrupted('SIGTERM', 400, '--json')
     expect(exitCode).toBe(130)
     expect(JSON.parse(stdout)).toMatchObject({ schema: 'quorate.run/1', verdict: 'inconclusive' })
   })
