@@ -1,20 +1,20 @@
+import { faultKinds } from '@quorate/engines/chaos/faults'
 import { expect, test } from 'vitest'
-import { chaos, testRecoveryAndBursts } from './testing/chaos-tests.ts'
+import { chaos } from './testing/chaos-tests.ts'
 
-test('Raft keeps acknowledged writes through a torn write and a crash of all nodes', async () => {
+test('Raft keeps acknowledged writes through each kind of fault', async () => {
+  // chaos.chains.slow.test.ts has kills and cuts, and up.files.slow.test.ts has pauses.
+  const kinds = faultKinds.filter((kind) => !['kill', 'cut', 'pause'].includes(kind))
   const { verdict, faults, requests, properties } = await chaos(
-    '--faults kill-all,torn-write --rounds 2',
+    `--faults ${kinds.join()} --rounds ${kinds.length} --for 30min --clients 1`,
   )
   expect(verdict).toBe('held')
-  expect(faults).toHaveLength(2)
+  expect(faults.map(({ kind }: { kind: string }) => kind).sort()).toEqual(kinds.toSorted())
   expect(requests.done).toBeGreaterThan(30)
-  expect(properties.at(-1)).toMatchObject({ name: 'equal stores', status: 'held' })
+  expect(properties).toMatchObject(
+    ['linearizable', 'nothing lost', 'recovery', 'exactly once', 'equal stores'].map((name) => ({
+      name,
+      status: 'held',
+    })),
+  )
 })
-
-test('Raft refuses an emptied member that is restarted with its old flags, and takes it back', async () => {
-  const { verdict, faults } = await chaos('--faults disk-loss --rounds 1')
-  expect(verdict).toBe('held')
-  expect(faults).toHaveLength(1)
-})
-
-testRecoveryAndBursts('raft')
