@@ -39,7 +39,9 @@ test('a repeated --faults adds its kinds', async () => {
   expect(replay).toContain('--faults crash,partition')
 })
 
-test('a run with some kinds of fault is shrunk, and repeated by its commands and by the library', async () => {
+test('a run with some kinds of fault is shrunk, and repeated by its commands and by the library', {
+  tags: 'long',
+}, async () => {
   const protocol = 'raft+two-votes-in-a-term'
   const swept = await resultOf(`sweep ${protocol} --faults partition,kill --runs 20`)
   const [{ replay }] = swept.failures
@@ -81,7 +83,9 @@ test('a test that is given aliases prints the primary names', async () => {
   })
 })
 
-test('the command that repeats a search with --nemesis partition names its resets', async () => {
+test('the command that repeats a search with --nemesis partition names its resets', {
+  tags: 'long',
+}, async () => {
   const system = join(temporaryFolder(), 'idle.system.mjs')
   writeFileSync(
     system,
@@ -108,7 +112,9 @@ test('the command that repeats a search with --nemesis partition names its reset
 describe('the shards of a search', () => {
   type Run = { readonly seed: number }
 
-  test('together have the runs of the whole search, on any number of threads', async () => {
+  test('together have the runs of the whole search, on any number of threads', {
+    tags: 'long',
+  }, async () => {
     const search = `${ids} --budget 1h --seeds 11-17`
     const whole = await resultOf(`${search} --threads 1`)
     const runs: Run[] = []
@@ -133,6 +139,10 @@ describe('the shards of a search', () => {
 
   test('print a command that repeats the failing seed without the shard', async () => {
     const found = await resultOf(`${ids} --budget 1h --seed 13 --shard=2/3 no-directory-sync`)
+    expect(found).toMatchObject({
+      shard: { index: 2, count: 3 },
+      store: expect.stringMatching('-shard-2-of-3$'),
+    })
     expect(found.replay).toMatch(`--budget 1h no-directory-sync --seed ${found.seed} --runs 1`)
     const again = await resultOf(found.replay.replace('quorate ', ''))
     expect(again).toMatchObject({ exitCode: 1, traceHash: found.traceHash })

@@ -58,8 +58,9 @@ describe('a job returns what its command prints with --json', () => {
       `sweep paxos --runs 3 --threads 1 --results ${join(temporaryFolder(), 'results')}`,
     ))
 
-  test('compare', () =>
-    expectSame(compareSmall(), 'compare raft --nodes 3 --network zones --clients 4'))
+  test('compare', { tags: 'long' }, () =>
+    expectSame(compareSmall(), 'compare raft --nodes 3 --network zones --clients 4'),
+  )
 
   test('test', () => {
     const bin = wrongEchoNode()
@@ -84,7 +85,9 @@ describe('assertHeld', () => {
     )
   })
 
-  test('gives the shrunk requests of a test, and a command that repeats it', async () => {
+  test('gives the shrunk requests of a test, and a command that repeats it', {
+    tags: 'long',
+  }, async () => {
     const result = await testProgram({
       bin: wrongEchoNode(),
       workload: 'echo',
@@ -189,7 +192,7 @@ test('a deployment that cannot exist is refused with the exported ScenarioError'
   await expect(compare({ ...small, clientsIn: 'Atlantis' })).rejects.toThrow(ScenarioError)
 })
 
-test('an option that is undefined keeps its default', async () => {
+test('an option that is undefined keeps its default', { tags: 'long' }, async () => {
   const [given, omitted] = [
     await compare({ ...small, seed: undefined } as never),
     await compareSmall(),
@@ -197,7 +200,7 @@ test('an option that is undefined keeps its default', async () => {
   expect(given.protocols).toEqual(omitted.protocols)
 })
 
-test('a job reads the file of its network', async () => {
+test('a job reads the file of its network', { tags: 'long' }, async () => {
   const network = join(temporaryFolder(), 'Round-Trips.csv')
   writeFileSync(network, 'from,to,rtt\nOslo,Lima,20\n')
   const scenario = { protocol: 'raft', nodes: 3, for: '1s' }

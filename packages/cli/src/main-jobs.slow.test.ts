@@ -17,8 +17,12 @@ describe('from the sources', () => {
     expect(await (await fetch(address)).text()).toContain('consensus')
   })
 
-  testFirstJobs(quorateOfClone)
+  // In CI, from-sources.slow.test.ts starts the hosts of a system.
+  testFirstJobs(quorateOfClone, { tags: 'long' })
+  testOtherJobs(quorateOfClone)
+})
+
+describe('further jobs from the sources', { tags: 'long' }, () => {
   testCurrency(quorateOfClone)
   testDesignJobs(quorateOfClone)
-  testOtherJobs(quorateOfClone)
 })

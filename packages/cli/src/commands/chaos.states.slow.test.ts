@@ -64,7 +64,9 @@ test('chaos reports nodes whose states differ after the same block', async () =>
   expect(exitCode).toBe(1)
 })
 
-test('chaos reports a state that a restart has changed, even on a single node', async () => {
+test('chaos reports a state that a restart has changed, even on a single node', {
+  tags: 'long',
+}, async () => {
   const { verdict, properties } = await project('process.pid').json(
     'chaos ./chain.mjs --nodes 1 --faults kill --rounds 3 --data out',
   )

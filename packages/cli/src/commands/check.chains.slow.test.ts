@@ -1,5 +1,6 @@
 import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
@@ -11,18 +12,28 @@ function check(file: string, ...flags: string[]) {
   return quorateIn(folder, 'check', `./${file}`, '--threads', '1', ...flags)
 }
 
-test.each([
+for (const [file, verdict] of [
   ['aura.ts', /violated: .*finalised block/],
   ['clique.ts', /violated: .*chain growth/],
-])('the deep search finds the bug of %s in derived worlds', async (file, verdict) => {
-  const { exitCode, stdout } = await check(file, '--search', 'deep')
-  expect([exitCode, stdout]).toEqual([1, expect.stringMatching(verdict)])
-})
+] as const) {
+  test(
+    `the deep search finds the bug of ${file} in derived worlds`,
+    longUnless(file === 'aura.ts'),
+    async () => {
+      const { exitCode, stdout } = await check(file, '--search', 'deep')
+      expect([exitCode, stdout]).toEqual([1, expect.stringMatching(verdict)])
+    },
+  )
+}
 
-test.each(['clique.ts --param fixed=1', 'proof-of-work.ts'])('%s holds', async (words) => {
-  const [file, ...flags] = words.split(' ')
-  expect((await check(file as string, ...flags, '--steps', '300000')).exitCode).toBe(0)
-})
+test.each(['clique.ts --param fixed=1', 'proof-of-work.ts'])(
+  '%s holds',
+  { tags: 'long' },
+  async (words) => {
+    const [file, ...flags] = words.split(' ')
+    expect((await check(file as string, ...flags, '--steps', '300000')).exitCode).toBe(0)
+  },
+)
 
 test('the headlines say that a chain has refused every transaction, and why', async () => {
   const folder = temporaryFolder()

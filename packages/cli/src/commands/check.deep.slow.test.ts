@@ -52,7 +52,9 @@ test('a verdict comes with its evidence, and only the deep search has five nodes
   expect(deepSearch.worlds).toContain('5 nodes, crashes')
 })
 
-test('a condition that is never reached makes the verdict inconclusive', async () => {
+test('a condition that is never reached makes the verdict inconclusive', {
+  tags: 'long',
+}, async () => {
   const { exitCode, stdout } = await checkAnnouncer(9, '--steps', '20000')
   expect(exitCode).toBe(3)
   expect(stdout).toContain("no state satisfies '9 nodes have decided'")
@@ -64,7 +66,9 @@ test('a node that decides twice violates integrity, also in a world given by fla
   expect([exitCode, stdout]).toEqual([1, expect.stringContaining('‘integrity’: node 0 decided')])
 })
 
-test('a finding does not depend on the number of threads, and replays with a lane for each copy of the twin', async () => {
+test('a finding does not depend on the number of threads, and replays with a lane for each copy of the twin', {
+  tags: 'long',
+}, async () => {
   const folder = temporaryFolder()
   copyFileSync(join(repository, 'bench/bugs/tuning/dbft.ts'), join(folder, 'dbft.ts'))
   const found = async (threads: string) => {

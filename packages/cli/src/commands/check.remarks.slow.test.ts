@@ -54,6 +54,7 @@ test('each mistaken property gets a remark, and the verdict stays', async () => 
     { property: 'result', replied: (_, { result }) => result.plate < 0 && 'it is negative' },
     { property: 'output', output: (_, { output }) => output.value.plate < 0 ? 'it is negative' : undefined },
     { property: 'event', replied: (_, { time }) => time < 0 && 'it is early' },
+    { property: 'correct', replied: (_, { result }) => result.pieces > 0 && 'it is broken' },
     { property: 'choice', replied: (_, { result }) => result.plates > 0 ? void 0 : (result.plates < 0 ? false : undefined) },
   ],
   goals: [
@@ -77,11 +78,11 @@ test('each mistaken property gets a remark, and the verdict stays', async () => 
     event: saying('reads time,'),
     true: saying("The goal 'true' was never false"),
     implied: saying("every simulated state that satisfied 'whenever'"),
-    linearizability: saying('the model never ran (stack.mjs: 38)'),
+    linearizability: saying('the model never ran (stack.mjs: 39)'),
   })
 })
 
-test('specifications that work get no remark', async () => {
+test('specifications that work get no remark', { tags: 'long' }, async () => {
   const remarks = await remarksOn(`monitors: [
     { property: 'and', replied: (_, { result }) => result.plates < 0 && 'it is negative' },
     { property: 'conditional', replied: (_, { result }) => (result.plates < 0 ? 'it is negative' : false) },
@@ -99,7 +100,7 @@ test('specifications that work get no remark', async () => {
   expect(remarks).toEqual({})
 })
 
-test('the text qualifies the verdict and the property', async () => {
+test('the text qualifies the verdict and the property', { tags: 'long' }, async () => {
   const { exitCode, stdout } = await check(`result: undefined,
     monitors: [{ property: 'height', replied: (_, { result: { plates } }) => plates < 0 && 'it is negative' }],`)
   const text = stdout.replace(/\s+/g, ' ')

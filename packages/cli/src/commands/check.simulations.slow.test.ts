@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 import { folderWithLog, withBrokenRestore } from './testing/edited-log.ts'
@@ -7,20 +8,26 @@ import { folderWithLog, withBrokenRestore } from './testing/edited-log.ts'
 const repository = join(import.meta.dirname, '../../../..')
 const mistakes = './bench/bugs/everyday-mistakes.ts'
 
-test.each([
+for (const [mistake, property] of [
   ['second-write-dropped', 'linearizability'],
   ['result-of-another-client', 'linearizability'],
   ['gap-in-the-log', 'prefix order'],
   ['lease-read-at-any-node', 'linearizability'],
-])('%s is found before any long trial, and reported in few lines', async (mistake, property) => {
-  const words = ['check', `${mistakes}+${mistake}`, '--steps', '2000000', '--threads', '1']
-  const { exitCode, stdout } = await quorateIn(repository, ...words)
-  expect([exitCode, stdout]).toEqual([
-    1,
-    expect.stringContaining(`breaks the property ‘${property}’`),
-  ])
-  expect(stdout.split('\n').length).toBeLessThan(90)
-})
+] as const) {
+  test(
+    `${mistake} is found before any long trial, and reported in few lines`,
+    longUnless(mistake === 'result-of-another-client'),
+    async () => {
+      const words = ['check', `${mistakes}+${mistake}`, '--steps', '2000000', '--threads', '1']
+      const { exitCode, stdout } = await quorateIn(repository, ...words)
+      expect([exitCode, stdout]).toEqual([
+        1,
+        expect.stringContaining(`breaks the property ‘${property}’`),
+      ])
+      expect(stdout.split('\n').length).toBeLessThan(90)
+    },
+  )
+}
 
 test('a failed simulation names its small counts, is drawn, and replays', async () => {
   const folder = folderWithLog('application.snapshot()', 'application.snapshots()')
@@ -36,7 +43,7 @@ test('a failed simulation names its small counts, is drawn, and replays', async 
   expect([replayed.exitCode, replayed.stdout]).toEqual([1, expect.stringContaining('snapshots')])
 })
 
-test('followers that stop committing are found', async () => {
+test('followers that stop committing are found', { tags: 'long' }, async () => {
   const folder = folderWithLog('Math.min(leaderCommit, index)', 'Math.min(leaderCommit, index, 1)')
   const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json', '--threads=1')
   expect([exitCode, JSON.parse(stdout).because]).toEqual([
@@ -45,7 +52,9 @@ test('followers that stop committing are found', async () => {
   ])
 })
 
-test("the user's --param stays, and the verdict says that lines never ran", async () => {
+test("the user's --param stays, and the verdict says that lines never ran", {
+  tags: 'long',
+}, async () => {
   const folder = withBrokenRestore()
   // Only the random searches draw small counts, and the default worlds would take most of the time.
   const world = "{ name: 'small', nodes: 3, commands: [{ write: 'a' }], bounds: { timeouts: 1 } }"
@@ -60,7 +69,7 @@ test("the user's --param stays, and the verdict says that lines never ran", asyn
   expect(stdout).toMatch(/^Simulations/m)
 })
 
-test('the simulations check only the --property that is named', async () => {
+test('the simulations check only the --property that is named', { tags: 'long' }, async () => {
   // These limits shorten only the other searches.
   const limits = ['--steps', '1000', '--states', '1000']
   const words = ['check', `${mistakes}+gap-in-the-log`, ...limits, '--json', '--property']
@@ -99,7 +108,7 @@ export default defineProtocol({ name: 'mute', family: 'crash', shape: 'decision'
   expect([exitCode, stdout]).toEqual([3, expect.not.stringContaining('safety alone')])
 })
 
-test('a named world or search gets no simulations', async () => {
+test('a named world or search gets no simulations', { tags: 'long' }, async () => {
   const file = `${mistakes}+second-write-dropped`
   for (const flags of ['--timeouts 1 --nodes 2', '--search deep --steps 1000']) {
     const { stdout } = await quorateIn(repository, 'check', file, '--json', ...flags.split(' '))
@@ -107,7 +116,7 @@ test('a named world or search gets no simulations', async () => {
   }
 })
 
-test.each([
+for (const [name, from, to, cause] of [
   [
     'messages that cause each other',
     'if (last <= after) return []',
@@ -120,19 +129,35 @@ test.each([
     'Math.floor((electionMicros / 2000) * (',
     'it decided nothing',
   ],
-])('%s make the check inconclusive at once', async (_, from, to, cause) => {
-  const folder = folderWithLog(from, to)
-  const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', '--json', '--threads=1')
-  const { because, deepSearch } = JSON.parse(stdout)
-  expect([exitCode, deepSearch]).toEqual([3, undefined])
-  expect(because).toMatch(
-    new RegExp(`^a simulation was given up, since ${cause}.*quorate run ./log.ts`),
+] as const) {
+  test(
+    `${name} make the check inconclusive at once`,
+    longUnless(name.startsWith('messages')),
+    async () => {
+      const folder = folderWithLog(from, to)
+      const { exitCode, stdout } = await quorateIn(
+        folder,
+        'check',
+        './log.ts',
+        '--json',
+        '--threads=1',
+      )
+      const { because, deepSearch } = JSON.parse(stdout)
+      expect([exitCode, deepSearch]).toEqual([3, undefined])
+      expect(because).toMatch(
+        new RegExp(`^a simulation was given up, since ${cause}.*quorate run ./log.ts`),
+      )
+    },
   )
-})
+}
 
-test.each(['check', 'run'])('%s names a method that never returns', async (command) => {
-  const folder = folderWithLog('if (last <= after) return []', 'while (last > after) {}')
-  const { exitCode, stderr } = await quorateIn(folder, command, './log.ts')
-  const message = /did not return.*stopped in entriesBetween \(log\.ts:\d+\), called from/
-  expect([exitCode, stderr]).toEqual([2, expect.stringMatching(message)])
-})
+test.each(['check', 'run'])(
+  '%s names a method that never returns',
+  { tags: 'long' },
+  async (command) => {
+    const folder = folderWithLog('if (last <= after) return []', 'while (last > after) {}')
+    const { exitCode, stderr } = await quorateIn(folder, command, './log.ts')
+    const message = /did not return.*stopped in entriesBetween \(log\.ts:\d+\), called from/
+    expect([exitCode, stderr]).toEqual([2, expect.stringMatching(message)])
+  },
+)

@@ -33,7 +33,9 @@ describe('quorate check', () => {
     }
   })
 
-  test('goes on with a deep search, and reports what it has reached', async () => {
+  test('goes on with a deep search, and reports what it has reached', {
+    tags: 'long',
+  }, async () => {
     const words = ['check', 'ben-or', '--steps', '50000']
     const { exitCode, stdout } = await quorate(...words)
     expect(exitCode).toBe(0)
@@ -103,7 +105,9 @@ describe('quorate check', () => {
     expect(wrong.stderr).toContain("--command has the unknown field 'too'")
   })
 
-  test('skips a world whose opening the protocol does not follow, and samples a large one', async () => {
+  test('skips a world whose opening the protocol does not follow, and samples a large one', {
+    tags: 'long',
+  }, async () => {
     const folder = temporaryFolder()
     await quorateIn(folder, 'new', 'edited')
     const file = join(folder, 'edited.ts')

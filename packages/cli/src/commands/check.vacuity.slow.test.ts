@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
@@ -67,14 +68,20 @@ test('a goal that no search has decided is not held', async () => {
   ])
 })
 
-test.each(['--nodes 4 --twin 3:1', '--world ./silent.json'])(
-  'liveness does not rely on a Byzantine node: %s',
-  async (world) => {
-    expect(await check(`${world} --liveness --param answers=2`)).toMatchObject({ exitCode: 0 })
-    const { exitCode, stdout } = await check(`${world} --liveness --param answers=3`)
-    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('changes anything after this')])
-  },
-)
+for (const world of ['--nodes 4 --twin 3:1', '--world ./silent.json']) {
+  test(
+    `liveness does not rely on a Byzantine node: ${world}`,
+    longUnless(world.includes('--twin')),
+    async () => {
+      expect(await check(`${world} --liveness --param answers=2`)).toMatchObject({ exitCode: 0 })
+      const { exitCode, stdout } = await check(`${world} --liveness --param answers=3`)
+      expect([exitCode, stdout]).toEqual([
+        1,
+        expect.stringContaining('changes anything after this'),
+      ])
+    },
+  )
+}
 
 test('a liveness counterexample shows its loop beyond the bounds', async () => {
   const { exitCode, stdout } = await check(
@@ -84,7 +91,7 @@ test('a liveness counterexample shows its loop beyond the bounds', async () => {
   expect(stdout).toMatch(/repeat for ever.*times out \(tick\)/s)
 })
 
-test('a fair run that hits its step limit is inconclusive', async () => {
+test('a fair run that hits its step limit is inconclusive', { tags: 'long' }, async () => {
   const { exitCode, stdout } = await check(
     '--liveness --timeouts 0 --param answers=3 --param period=99',
   )

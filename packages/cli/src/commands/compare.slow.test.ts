@@ -76,7 +76,8 @@ test('--place chooses the regions, for a protocol that is named by its system', 
     '1',
   ]
   const { stdout, stderr } = await quorate('compare', 'etcd', ...args, '--json')
-  const { placement, placements, protocols } = JSON.parse(stdout)
+  const { schema, placement, placements, protocols } = JSON.parse(stdout)
+  expect(schema).toBe('quorate.compare/1')
   expect(stderr).toContain('etcd uses raft')
   expect([protocols[0].protocol, placement.toSorted()]).toEqual([
     'raft',
@@ -89,7 +90,7 @@ test('--place chooses the regions, for a protocol that is named by its system', 
   })
 })
 
-test('quorate compare --json prints one document', async () => {
+test('quorate compare --json prints one document', { tags: 'long' }, async () => {
   const document = await twoLogsAsJson()
   expect(Object.keys(document)[0]).toBe('schema')
   expect(document.schema).toBe('quorate.compare/1')
@@ -109,7 +110,7 @@ test('quorate compare --csv has the figures of --json', async () => {
   expect(Number(cell('latencyP50Ms:Tokyo'))).toBeCloseTo(latencyByRegionMs.Tokyo.p50)
 })
 
-test('the manual’s placement runs as printed', async () => {
+test('the manual’s placement runs as printed', { tags: 'long' }, async () => {
   const page = readFileSync(join(root, 'docs/design/compare.md'), 'utf8')
   const [, command = '', shown = ''] =
     /```sh\nnpx quorate (compare raft --place .*)\n```\s+```text\n([^`]+)```/.exec(page) ?? []
@@ -118,7 +119,9 @@ test('the manual’s placement runs as printed', async () => {
   for (const part of shown.split(/^\.\.\.\n/m)) expect(stdout).toContain(part)
 })
 
-test('the book’s table of trade-offs has the figures of its command', async () => {
+test('the book’s table of trade-offs has the figures of its command', {
+  tags: 'long',
+}, async () => {
   const chapter = readFileSync(join(root, 'docs/book/trade-offs.md'), 'utf8')
   const [, command = ''] = /`quorate (compare .*)`/.exec(chapter) ?? []
   const { stdout } = await quorate(...command.split(' '))
@@ -163,7 +166,9 @@ test('a scenario file gives the deployment, and flags override it', async () => 
   expect(throughput.perSecond / (1_250_000 / 4_000)).toBeCloseTo(1, 1)
 })
 
-test('the reports name the best leader and every assumption, and keep names as text', async () => {
+test('the reports name the best leader and every assumption, and keep names as text', {
+  tags: 'long',
+}, async () => {
   const folder = ownDeployment()
   const { stdout } = await quorateIn(
     folder,
@@ -199,6 +204,7 @@ const hasTaskset = spawnSync('taskset', ['--version']).status === 0
 
 test.runIf(hasTaskset)(
   'the result does not depend on the number of processors (needs taskset)',
+  { tags: 'long' },
   async () => {
     const [cpu = '0'] =
       /(?<=Cpus_allowed_list:\s*)\d+/.exec(readFileSync('/proc/self/status', 'utf8')) ?? []
@@ -258,7 +264,9 @@ test('a rejected command writes no page', async () => {
   expect(existsSync(file)).toBe(false)
 })
 
-test('a copy of a chain keeps its real settings, and a chain without clients has no gaps', async () => {
+test('a copy of a chain keeps its real settings, and a chain without clients has no gaps', {
+  tags: 'long',
+}, async () => {
   const copy = join(temporaryFolder(), 'copy.ts')
   writeFileSync(
     copy,

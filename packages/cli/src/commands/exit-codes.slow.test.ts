@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { launcher, quorate, start, temporaryFolder } from '../testing/command.ts'
 
@@ -43,15 +44,17 @@ const commands = [
 ] as const
 
 describe('a reader that has gone does not change the exit code', () => {
-  test.each(commands)('of %s', async (command, exitCode) => {
-    const folder = folderWithHistories()
-    const running = start(command.split(' '), {}, folder)
-    running.process.stdout?.destroy()
-    const result = await running.result
-    expect(result.exitCode).toBe(exitCode)
-    expect(result.stderr).not.toContain('EPIPE')
-    expect(existsSync(join(folder, 'run.trace'))).toBe(command.includes('--trace'))
-  })
+  for (const [command, exitCode] of commands) {
+    test(`of ${command}`, longUnless(exitCode === 1), async () => {
+      const folder = folderWithHistories()
+      const running = start(command.split(' '), {}, folder)
+      running.process.stdout?.destroy()
+      const result = await running.result
+      expect(result.exitCode).toBe(exitCode)
+      expect(result.stderr).not.toContain('EPIPE')
+      expect(existsSync(join(folder, 'run.trace'))).toBe(command.includes('--trace'))
+    })
+  }
 
   test('and a long listing stops', async () => {
     const trace = join(temporaryFolder(), 'run.trace')
@@ -76,13 +79,15 @@ describe.runIf(existsSync('/dev/full'))(
         encoding: 'utf8',
       })
 
-    test.each(commands)('on a full disk: %s', (command) => {
-      const { status, stderr } = inShell(
-        `"$NODE" "$LAUNCHER" ${command} > /dev/full`,
-        folderWithHistories(),
-      )
-      expect([status, stderr]).toEqual([2, expect.stringContaining('cannot write the result')])
-    })
+    for (const [command] of commands) {
+      test(`on a full disk: ${command}`, longUnless(command.includes('--json')), () => {
+        const { status, stderr } = inShell(
+          `"$NODE" "$LAUNCHER" ${command} > /dev/full`,
+          folderWithHistories(),
+        )
+        expect([status, stderr]).toEqual([2, expect.stringContaining('cannot write the result')])
+      })
+    }
 
     test('if only its beginning fits', () => {
       const script = 'ulimit -f 1; "$NODE" "$LAUNCHER" list --json > list.json'
@@ -108,21 +113,26 @@ test.each([
   expect(result.exitCode).toBe(exitCode)
 })
 
+/** Each has the signal that it gets in CI, where all commands and all signals occur, but not every pair. */
+const endlessCommands = [
+  ['run raft --for 100h', 'SIGHUP'],
+  ['check pbft --world 9', 'SIGTERM'],
+  ['sweep raft --chaos --runs 100000 --threads 1', 'SIGTERM'],
+  ['compare mysticeti --nodes 40', 'SIGINT'],
+] as const
+
 describe.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('%s is no success', (signal) => {
-  test.each([
-    'run raft --for 100h',
-    'check pbft --world 9',
-    'sweep raft --chaos --runs 100000 --threads 1',
-    'compare mysticeti --nodes 40',
-  ])('for %s', async (command) => {
-    const running = start(command.split(' '))
-    // Usually the work has begun by then. If it has not, the signal must still end the command.
-    await sleep(1_500)
-    running.process.kill(signal)
-    const { exitCode, stderr } = await running.result
-    // A command that does not handle the signal is killed by it, and has no exit code.
-    expect([130, null], stderr).toContain(exitCode)
-  })
+  for (const [command, signalInCi] of endlessCommands) {
+    test(`for ${command}`, longUnless(signal === signalInCi), async () => {
+      const running = start(command.split(' '))
+      // Usually the work has begun by then. If it has not, the signal must still end the command.
+      await sleep(1_500)
+      running.process.kill(signal)
+      const { exitCode, stderr } = await running.result
+      // A command that does not handle the signal is killed by it, and has no exit code.
+      expect([130, null], stderr).toContain(exitCode)
+    })
+  }
 })
 
 test.each([

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import type { IncentivesReport } from '@quorate/engines'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
@@ -18,14 +19,23 @@ function folderWith(members: string): string {
   return folder
 }
 
-test('the report is the same in any number of threads, and its run and page show the attack', async () => {
+const selfishMining = ['incentives', './chain.ts', '--policy', policy, ...smallBudget, '--json']
+
+test('the report is the same in any number of threads', { tags: 'long' }, async () => {
   const folder = folderWith('')
-  const words = ['incentives', './chain.ts', '--policy', policy, ...smallBudget, '--json']
-  const one = await quorateIn(folder, ...words, '--threads', '1')
-  const two = await quorateIn(folder, ...words, '--threads', '2', '--html', 'page.html')
-  const report: IncentivesReport = JSON.parse(one.stdout)
-  expect(one.exitCode).toBe(0)
-  expect({ ...JSON.parse(two.stdout), wallSeconds: 0 }).toEqual({ ...report, wallSeconds: 0 })
+  const reportIn = async (threads: string) => {
+    const { stdout } = await quorateIn(folder, ...selfishMining, '--threads', threads)
+    return { ...JSON.parse(stdout), wallSeconds: 0 }
+  }
+  expect(await reportIn('2')).toEqual(await reportIn('1'))
+})
+
+test('the run and the page of a report show the attack', async () => {
+  const folder = folderWith('')
+  const flags = ['--threads', '1', '--html', 'page.html']
+  const { exitCode, stdout } = await quorateIn(folder, ...selfishMining, ...flags)
+  const report: IncentivesReport = JSON.parse(stdout)
+  expect(exitCode).toBe(0)
   // A small budget ends the search a little above Eyal and Sirer's threshold.
   const share = expect.toSatisfy((found) => found > 1 / 3 && found < 1 / 3 + 0.015)
   expect(report.thresholds).toEqual({ share, income: null })
@@ -52,7 +62,7 @@ const retargeting = (periodMs: string) => `difficulty(parent) {
   return parent.difficulty * Math.min(4, Math.max(1 / 4, speed))
 }, valid: (block) => block.timeMs > block.parent.timeMs`
 
-test.each([
+for (const [name, members, flags, expected] of [
   [
     'a limit on reorgs',
     `head: (current, added) =>
@@ -73,15 +83,21 @@ test.each([
     '--seed 1',
     { failure: 'fast', hashShare: 0, message: expect.stringContaining('rule difficulty') },
   ],
-])('%s is a violation, which the printed run shows', async (_, members, flags, expected) => {
-  const folder = folderWith(members)
-  const words = ['incentives', './chain.ts', ...flags.split(' '), ...smallBudget, '--json']
-  const { exitCode, stdout } = await quorateIn(folder, ...words, '--threads', '1')
-  const { violation }: IncentivesReport = JSON.parse(stdout)
-  expect([exitCode, violation]).toMatchObject([1, expected])
-  const shown = await runPrinted(folder, `${violation?.command} --no-shrink`)
-  expect(shown.stdout).toMatch(new RegExp(`^× violated: (.* ‘)?${violation?.property}`, 'm'))
-})
+] as const) {
+  test(
+    `${name} is a violation, which the printed run shows`,
+    longUnless(expected.failure === 'fast'),
+    async () => {
+      const folder = folderWith(members)
+      const words = ['incentives', './chain.ts', ...flags.split(' '), ...smallBudget, '--json']
+      const { exitCode, stdout } = await quorateIn(folder, ...words, '--threads', '1')
+      const { violation }: IncentivesReport = JSON.parse(stdout)
+      expect([exitCode, violation]).toMatchObject([1, expected])
+      const shown = await runPrinted(folder, `${violation?.command} --no-shrink`)
+      expect(shown.stdout).toMatch(new RegExp(`^× violated: (.* ‘)?${violation?.property}`, 'm'))
+    },
+  )
+}
 
 test('a rule that reads the whole chain many times ends within the budget, without an answer', async () => {
   const folder = folderWith(`difficulty(parent) {
@@ -119,25 +135,31 @@ test.each([
 describe('the example chains', () => {
   const names = readdirSync(examples).flatMap((file) => /^(.*)\.ts$/.exec(file)?.[1] ?? [])
 
-  test.each(names)('%s is short, and new writes a copy that runs', async (name) => {
-    const folder = temporaryFolder()
-    await quorateIn(
-      folder,
-      'new',
-      'mine',
-      ...(name === 'heaviest' ? ['--chain'] : ['--example', name]),
+  for (const name of names) {
+    test(
+      `${name} is short, and new writes a copy that runs`,
+      longUnless(['heaviest', 'coin'].includes(name)),
+      async () => {
+        const folder = temporaryFolder()
+        await quorateIn(
+          folder,
+          'new',
+          'mine',
+          ...(name === 'heaviest' ? ['--chain'] : ['--example', name]),
+        )
+        const text = readFileSync(join(folder, 'mine.ts'), 'utf8')
+        expect(text).toContain("name: 'mine'")
+        // The coin also has a state, its transactions and an invariant.
+        expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(name === 'coin' ? 60 : 40)
+        expect((await quorateIn(folder, 'run', './mine.ts', '--chaos')).stdout).toContain('✓ held')
+      },
     )
-    const text = readFileSync(join(folder, 'mine.ts'), 'utf8')
-    expect(text).toContain("name: 'mine'")
-    // The coin also has a state, its transactions and an invariant.
-    expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(name === 'coin' ? 60 : 40)
-    expect((await quorateIn(folder, 'run', './mine.ts', '--chaos')).stdout).toContain('✓ held')
-  })
+  }
 
   test.each([
     ['clique', 'chain growth'],
     ['aura', 'finalised blocks agree'],
-  ])('plain check finds the flaw of %s', async (name, property) => {
+  ])('plain check finds the flaw of %s', { tags: 'long' }, async (name, property) => {
     const { exitCode, stdout } = await quorateIn(
       temporaryFolder(),
       'check',
@@ -148,7 +170,7 @@ describe('the example chains', () => {
     expect(stdout).toContain(`breaks the property ‘${property}’`)
   })
 
-  test('compare invents no finality for them', async () => {
+  test('compare invents no finality for them', { tags: 'long' }, async () => {
     const { exitCode, stdout } = await quorateIn(
       examples,
       'compare',

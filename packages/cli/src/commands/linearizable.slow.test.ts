@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { gzipSync } from 'node:zlib'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import {
   quorate,
@@ -389,21 +390,24 @@ describe('a custom model', () => {
     )
   })
 
-  test.each([
+  for (const [how, piece] of [
     ['little by little', "'x'.repeat(2 ** 18)"],
     ['in large pieces', "'\u263a'.repeat(2 ** 26)"],
-  ])(
-    'that allocates without bound is stopped without crashing the command, %s',
-    async (_, piece) => {
-      const code = `export default { initial: 0, step() { const all = []; for (;;) all.push([...${piece}]) } }`
-      const flags = ['--model', file(code, 'model.ts'), '--limit-memory', '1MB']
-      const { exitCode, stdout, stderr } = await quorate('linearizable', file(history), ...flags)
-      expect([exitCode, stderr]).toEqual([3, ''])
-      expect(stdout).toMatch(
-        /inconclusive: the model takes more than the \d+ MB of memory allowed\n/,
-      )
-    },
-  )
+  ] as const) {
+    test(
+      `that allocates without bound is stopped without crashing the command, ${how}`,
+      longUnless(how === 'in large pieces'),
+      async () => {
+        const code = `export default { initial: 0, step() { const all = []; for (;;) all.push([...${piece}]) } }`
+        const flags = ['--model', file(code, 'model.ts'), '--limit-memory', '1MB']
+        const { exitCode, stdout, stderr } = await quorate('linearizable', file(history), ...flags)
+        expect([exitCode, stderr]).toEqual([3, ''])
+        expect(stdout).toMatch(
+          /inconclusive: the model takes more than the \d+ MB of memory allowed\n/,
+        )
+      },
+    )
+  }
 
   test('that exits the process is rejected', async () => {
     const model = file('process.exit(0)', 'model.ts')

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
@@ -12,6 +13,8 @@ const languages = [
 for (const { language, isInstalled } of languages) {
   test.skipIf(!isInstalled)(
     `a new node in ${language} passes echo in virtual and in real time, and loses an element in a partition (needs ${language})`,
+    // main-jobs.slow.test.ts runs the node in JavaScript.
+    longUnless(language !== 'js'),
     async () => {
       const folder = temporaryFolder()
       const { stdout } = await quorateIn(folder, 'new', 'my-node', '--node', language)
@@ -48,9 +51,19 @@ test('a node is not written in an unknown language, or over an existing file', a
   })
 })
 
+test.for(['register', 'broadcast'])(
+  'a copy of the example %s holds in a simulation',
+  async (example) => {
+    const folder = temporaryFolder()
+    await quorateIn(folder, 'new', 'mine', '--example', example)
+    expect((await quorateIn(folder, 'run', './mine.ts')).stdout).toContain('\n✓ held')
+  },
+)
+
 // lease-lock-tutorial.slow.test.ts checks the third example.
 test.for(['register', 'broadcast'])(
   'a copy of the example %s holds, with a world that is explored in full',
+  { tags: 'long' },
   async (example) => {
     const folder = temporaryFolder()
     await quorateIn(folder, 'new', 'mine', '--example', example)

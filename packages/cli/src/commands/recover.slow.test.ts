@@ -1,4 +1,5 @@
 // Each test provokes an error, does what its message says, and ends with a cluster that has the data.
+
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, Supervisor } from '@quorate/cluster'
@@ -128,7 +129,9 @@ test('after two of three disks are lost, the messages lead to quorate recover an
   expect((await client.lock('job')).token).toBeGreaterThan(token + 1e9)
 })
 
-test('a damaged node whose peers are down waits for them, and is then repaired', async () => {
+test('a damaged node whose peers are down waits for them, and is then repaired', {
+  tags: 'long',
+}, async () => {
   const { data, run, runAll, stop, expectHealthy, damage } = await machines('raft', 3)
   await stop(0, 1, 2)
   damage(2, 'snapshot')
@@ -208,6 +211,7 @@ test('a single node with a damaged snapshot is recovered from its log, or else r
 
 test.each(['damaged', 'lost'])(
   'Multi-Paxos with a %s directory is restored from the other nodes',
+  { tags: 'long' },
   async (how) => {
     const { folder, endpoint, data, run, exitOf, stop, expectHealthy, damage } = await machines(
       'multi-paxos',
@@ -241,7 +245,9 @@ test.each(['damaged', 'lost'])(
   },
 )
 
-test('a node that was removed while it was down and damaged is told to join anew', async () => {
+test('a node that was removed while it was down and damaged is told to join anew', {
+  tags: 'long',
+}, async () => {
   const { peer, data, run, stop, client, expectHealthy, damage } = await machines('raft', 3)
   await stop(2)
   damage(2, 'snapshot')

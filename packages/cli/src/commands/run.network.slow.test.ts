@@ -67,7 +67,9 @@ test('a sweep over network files names each file, and the regions of its nodes',
   expect(readFileSync(join(folder, 'p.html'), 'utf8')).toContain('1 in &lt;b&gt;Lima')
 })
 
-test('a sweep varies the regions, the request size and the bandwidth', async () => {
+test('a sweep varies the regions, the request size and the bandwidth', {
+  tags: 'long',
+}, async () => {
   const vary = ['regions=Oslo=2,Pune=1;Pune=3', 'request-size=1kB,2kB', 'bandwidth=1Gbit,5MB/s']
   const flags = [
     ...vary.flatMap((text) => ['--vary', text]),

@@ -172,7 +172,9 @@ describe('an interrupted sweep', () => {
   const short = ['--for', '5s', '--clients', '2', '--think-time', '50ms']
   const long = [...sweep, 'raft', ...short, '--vary', 'nodes=3,5', '--runs', '60', '--json']
 
-  test('resumes after kill -9, and gives the same report as an uninterrupted sweep', async () => {
+  test('resumes after kill -9, and gives the same report as an uninterrupted sweep', {
+    tags: 'long',
+  }, async () => {
     const folder = temporaryFolder()
     const [whole, killed] = [join(folder, 'whole'), join(folder, 'killed')]
     const { stdout } = await quorate(...long, '--results', whole)

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, start, temporaryFolder, withoutProgress } from '../testing/command.ts'
 
@@ -137,7 +138,7 @@ test('replay is not promised if a second run of the seed differs', async () => {
 })
 
 describe.for(['virtual', 'real'])('in %s time, one message names a node that', (time) => {
-  test.for([
+  for (const [name = '', handler = '', message = ''] of [
     ['hangs', '', 'node 0 has printed no message since a request at 0.'],
     ['exits', 'process.exit(3)', 'node 0 exited with code 3'],
     ['prints a log line', "console.log('hello')", 'node 0 printed a line that is not JSON: hello'],
@@ -151,16 +152,18 @@ describe.for(['virtual', 'real'])('in %s time, one message names a node that', (
       "send(src, { type: 'echo_ok' })",
       'ended with timeout: the node sent {"type":"echo_ok"}, but a reply needs "in_reply_to":1',
     ],
-  ])('%s', async ([, handler = '', message = '']) => {
-    const folder = folderWith({ 'node.js': nodeWith(`if (src !== self) { ${handler} }`) })
-    const { exitCode, stdout } = await testIn(
-      folder,
-      `${echo} --bin node.js${time === 'real' ? ' --real-time' : ''}`,
-    )
-    expect([exitCode, stdout]).toEqual([1, expect.stringContaining(message)])
-    expect(stdout).toContain('│ <i>ready')
-    expect(stdout).not.toContain('\x1b')
-  })
+  ]) {
+    test(name, longUnless(time === 'virtual' || ['hangs', 'exits'].includes(name)), async () => {
+      const folder = folderWith({ 'node.js': nodeWith(`if (src !== self) { ${handler} }`) })
+      const { exitCode, stdout } = await testIn(
+        folder,
+        `${echo} --bin node.js${time === 'real' ? ' --real-time' : ''}`,
+      )
+      expect([exitCode, stdout]).toEqual([1, expect.stringContaining(message)])
+      expect(stdout).toContain('│ <i>ready')
+      expect(stdout).not.toContain('\x1b')
+    })
+  }
 })
 
 test('a node that does not answer init is told what it may have forgotten', async () => {
@@ -237,7 +240,9 @@ test.for([
   ])
 })
 
-test('a report numbers Maelstrom’s nodes as their ids do, also if those begin with n1', async () => {
+test('a report numbers Maelstrom’s nodes as their ids do, also if those begin with n1', {
+  tags: 'long',
+}, async () => {
   const folder = folderWith({
     'node.js': nodeWith(`if (self === 'n5') throw new Error('of n5'); reply({ echo: body.echo })`),
   })

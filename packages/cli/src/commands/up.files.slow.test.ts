@@ -8,6 +8,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, onTestFinished, test } from 'vitest'
 import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
 import { firstOfFreePorts } from '../testing/consecutive-ports.ts'
@@ -128,7 +129,9 @@ export default defineProtocol({ ...protocolNamed('raft'), name: 'mine' })`,
   )
 })
 
-test("chaos passes the reference's log, and catches a follower that answers reads", async () => {
+test("chaos passes the reference's log, and catches a follower that answers reads", {
+  tags: 'long',
+}, async () => {
   const stale = `class extends FixedLeader {
     propose(command, request) {
       if (command.kind === 'write') return super.propose(command, request)
@@ -146,33 +149,39 @@ test("chaos passes the reference's log, and catches a follower that answers read
   expect((await chaos('./v.ts+stale')).properties[0]).toMatchObject({ verdict: 'violated' })
 })
 
-test.each([
+for (const words of [
   'nakamoto --param targetSpacingSeconds=1',
   './clique.ts --param periodMs=500 --param fixed=1',
-])('the nodes of %s agree again after kill -9', async (words) => {
-  const { succeed, refuse, up, kill } = project()
-  expect(await up(words)).toContain('Expect a block about every')
-  const agreedHeight = async () => {
-    const { agree, nodes } = JSON.parse(await succeed('status --json'))
-    return agree ? (nodes[0].chain.head?.height ?? 0) : 0
-  }
-  await expect.poll(agreedHeight, eventually).toBeGreaterThan(0)
-  kill(2)
-  await expect.poll(agreedHeight, eventually).toBeGreaterThan(2)
-  await succeed('down')
-  await up(words)
-  await expect
-    .poll(() => succeed('status'), eventually)
-    .toMatch(/\b[0-9a-f]{12} .*\nAll nodes agree on the head/)
-  await expect.poll(agreedHeight, eventually).toBeGreaterThan(3)
-  await Promise.all(['put a 1', 'backup saved'].map((one) => refuse(one, 'is a chain')))
-  if (words.startsWith('nakamoto')) {
-    await refuse('submit a', 'takes only payments')
-    for (const line of ['submit a', 'get alice']) await refuse(line, 'use quorate up bitcoin')
-    const page = await fetch(`http://127.0.0.1:${await portOf(0, succeed)}/`)
-    expect(await page.text()).toContain('use quorate up bitcoin')
-  }
-})
+]) {
+  test(
+    `the nodes of ${words} agree again after kill -9`,
+    longUnless(words.startsWith('nakamoto')),
+    async () => {
+      const { succeed, refuse, up, kill } = project()
+      expect(await up(words)).toContain('Expect a block about every')
+      const agreedHeight = async () => {
+        const { agree, nodes } = JSON.parse(await succeed('status --json'))
+        return agree ? (nodes[0].chain.head?.height ?? 0) : 0
+      }
+      await expect.poll(agreedHeight, eventually).toBeGreaterThan(0)
+      kill(2)
+      await expect.poll(agreedHeight, eventually).toBeGreaterThan(2)
+      await succeed('down')
+      await up(words)
+      await expect
+        .poll(() => succeed('status'), eventually)
+        .toMatch(/\b[0-9a-f]{12} .*\nAll nodes agree on the head/)
+      await expect.poll(agreedHeight, eventually).toBeGreaterThan(3)
+      await Promise.all(['put a 1', 'backup saved'].map((one) => refuse(one, 'is a chain')))
+      if (words.startsWith('nakamoto')) {
+        await refuse('submit a', 'takes only payments')
+        for (const line of ['submit a', 'get alice']) await refuse(line, 'use quorate up bitcoin')
+        const page = await fetch(`http://127.0.0.1:${await portOf(0, succeed)}/`)
+        expect(await page.text()).toContain('use quorate up bitcoin')
+      }
+    },
+  )
+}
 
 test('a node warns of a peer with other parameters', async () => {
   const { folder } = project()

@@ -115,7 +115,7 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, () => {
     }
   })
 
-  test('resumes after the collecting command is killed', async () => {
+  test('resumes after the collecting command is killed', { tags: 'long' }, async () => {
     const server = await RedisServer.started()
     const file = join(temporaryFolder(), 'results')
     const long = [...swept, '--seeds', '1-5000'].filter((word) => !/^(--runs|60)$/.test(word))
@@ -135,7 +135,9 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, () => {
     expect(await clientOf(server).hlen(queuesKey)).toBe(0)
   })
 
-  test('runs a protocol from a file, and never an earlier version of it', async () => {
+  test('runs a protocol from a file, and never an earlier version of it', {
+    tags: 'long',
+  }, async () => {
     const server = await RedisServer.started('se%cret')
     const folder = temporaryFolder()
     await quorateIn(folder, 'new', 'mine')
@@ -204,7 +206,9 @@ describe.skipIf(!redisFound)(`a check over workers${unlessRedis}`, () => {
   const isBusy = async (client: Redis) => (await client.keys('*:active')).length > 0
   const isEmpty = async (client: Redis) => (await client.dbsize()) === 0
 
-  test('finds the same counterexample as threads, even if a worker is killed', async () => {
+  test('finds the same counterexample as threads, even if a worker is killed', {
+    tags: 'long',
+  }, async () => {
     const server = await RedisServer.started()
     const client = clientOf(server)
     const words = [...deepSearch(dbft), '--steps', '5000000', '--seed', '2']

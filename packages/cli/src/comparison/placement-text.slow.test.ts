@@ -38,7 +38,7 @@ test('the advice says where the leader must stay, and the page agrees with it', 
   ).toHaveLength(3)
 })
 
-test('three zones are not called three regions', async () => {
+test('three zones are not called three regions', { tags: 'long' }, async () => {
   const network = {
     regions: ['az1', 'az2', 'az3'],
     roundTripMs: [
@@ -60,7 +60,9 @@ test('three zones are not called three regions', async () => {
   expect(zoned.text).toContain('survives the loss of any one node or zone.')
 })
 
-test('local reads do not hide the writes, and the page says what is not modelled', async () => {
+test('local reads do not hide the writes, and the page says what is not modelled', {
+  tags: 'long',
+}, async () => {
   const { comparison, text } = await reportOf({
     protocols: ['consul'],
     regions: 'Frankfurt=1,London=1,Madrid=1',
@@ -112,7 +114,7 @@ test('a system’s name sets its pause and its reads, and the report says so', a
   expect(comparisonPage(comparison, '')).toContain(defaults)
 })
 
-test('in one region, the advice leads to a placement across zones', async () => {
+test('in one region, the advice leads to a placement across zones', { tags: 'long' }, async () => {
   const options = { network: threeZones, zones: 'home=az1+az2+az3', clients: [1] }
   const given = await reportOf({ ...options, protocols: ['vault'], regions: 'az1=2,az3=1' })
   expect(given.text).toContain('Raft needs 3 regions, but the network has 1 region.')

@@ -18,7 +18,7 @@ const waitFor = (condition: string) =>
 const agreeAt = (height: number) =>
   waitFor(`agree && nodes.every((one) => one.chain?.head.height >= ${height})`)
 
-test('the starter runs, and its nodes agree again after kill -9', async () => {
+test('the starter runs, and its nodes agree again after kill -9', { tags: 'long' }, async () => {
   const [create, run, up = '', kill = ''] = blocksOf('sh', mining)
   const printed = await runInShell(`${create}cat my-chain.ts
 ${run}${up}${kill.replace('sleep 10', agreeAt(12))}`)
@@ -37,7 +37,7 @@ test('the coin holds with applied payments, and its invariant catches the mistak
   for (const line of linesOf(making)) expect(printed).toContain(line)
 })
 
-test('incentives prints what the tutorial says', async () => {
+test('incentives prints what the tutorial says', { tags: 'long' }, async () => {
   const [search, searchAgain] = blocksOf('sh', attacks)
   const [rule = ''] = blocksOf('ts', attacks)
   const changed = coin.replace(/^ {2}head: .*\n/m, rule)
@@ -55,7 +55,9 @@ const withoutChance = (text: string) =>
       figure.replace(/[\d,]+/, 'N'),
     )
 
-test('both payments of one coin become final, and one vanishes after the partition', async () => {
+test('both payments of one coin become final, and one vanishes after the partition', {
+  tags: 'long',
+}, async () => {
   const commands = blocksOf('sh', spending)
     .join('')
     .replace('intervalMs=1000', 'intervalMs=200')

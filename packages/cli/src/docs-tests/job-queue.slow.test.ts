@@ -186,7 +186,9 @@ async function replaceAll(instances: Instances, load: Load): Promise<void> {
   }
 }
 
-test('the job queue loses no job through a crash, a canary, an upgrade, new machines and a restore', async () => {
+test('the job queue loses no job through a crash, a canary, an upgrade, new machines and a restore', {
+  tags: 'long',
+}, async () => {
   const instances = new Instances(await freePorts(18))
   await Promise.all(first.map((n) => instances.start(n, first, 1)))
   const load = new Load(instances)

@@ -26,7 +26,7 @@ function expectPrinted(stdout: string, block: string) {
   for (const part of block.split(/\.\.\.\n/)) expect(stdout).toContain(part)
 }
 
-test('the first lock satisfies its model', async () => {
+test('the first lock satisfies its model', { tags: 'long' }, async () => {
   expect((await runOn(modelled, firstCheck)).stdout).toMatch(/^✓ held.*✓ linearizability/s)
 })
 
@@ -34,7 +34,7 @@ test('the monitor finds the counterexample that the page shows', async () => {
   expectPrinted((await runOn(monitored, secondCheck)).stdout, counterexample)
 })
 
-test('the finished lock is the example, and holds', async () => {
+test('the finished lock is the example, and holds', { tags: 'long' }, async () => {
   expect(textOf('examples/protocols/lease-lock.ts').replace(/^(\/\/.*\n)+/, '')).toBe(finished)
   expectPrinted((await runOn(finished, thirdCheck)).stdout, verdict)
 })

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { Supervisor } from '@quorate/cluster'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { installBundle } from '../testing/install-bundle.ts'
 
@@ -56,24 +57,35 @@ test('each program has fewer than twenty lines', () => {
   expect(programs.map(({ code }) => code.split('\n').length < 20)).toEqual([true, true, true, true])
 })
 
-test.each([
+for (const [program, protocol, nodes, printed] of [
   ['client.mjs', 'raft', 1, ['put config/colour blue', 'put config/colour green']],
   ['signed.mjs', 'tendermint', 4, ['retreat']],
   ['signed.mjs', 'hotstuff', 4, ['retreat']],
-])('%s runs against %s, and exits', async (program, protocol, nodes, printed) => {
-  const cluster = await Supervisor.start({
-    protocol,
-    nodes,
-    program: new URL('packages/cli/bundle-under-test/node-process.js', root),
-  })
-  onTestFinished(() => cluster.stop())
-  const lines: string[] = []
-  const { closed } = run([program, cluster.keysDirectory ?? [], cluster.endpoints].flat(), lines)
-  expect(await closed).toEqual([0, null])
-  expect(lines).toEqual(printed)
-})
+] as const) {
+  test(
+    `${program} runs against ${protocol}, and exits`,
+    longUnless(protocol !== 'hotstuff'),
+    async () => {
+      const cluster = await Supervisor.start({
+        protocol,
+        nodes,
+        program: new URL('packages/cli/bundle-under-test/node-process.js', root),
+      })
+      onTestFinished(() => cluster.stop())
+      const lines: string[] = []
+      const { closed } = run(
+        [program, cluster.keysDirectory ?? [], cluster.endpoints].flat(),
+        lines,
+      )
+      expect(await closed).toEqual([0, null])
+      expect(lines).toEqual(printed)
+    },
+  )
+}
 
-test('the job fails over with a higher token when its instance is killed', async () => {
+test('the job fails over with a higher token when its instance is killed', {
+  tags: 'long',
+}, async () => {
   const { lines, start } = await threeOf('job.mjs')
   const instances = start()
   const latest = () => lines.at(-1)?.match(/\d+/g)?.map(Number) ?? []
@@ -84,7 +96,7 @@ test('the job fails over with a higher token when its instance is killed', async
   expect(latest()[1]).toBeGreaterThan(token)
 })
 
-test('the counter continues after all instances are killed', async () => {
+test('the counter continues after all instances are killed', { tags: 'long' }, async () => {
   const { lines, start } = await threeOf('counter.mjs')
   const instances = start()
   await expect.poll(() => lines.length, pollOptions).toBeGreaterThan(2)

@@ -34,7 +34,18 @@ async function starter() {
   return { run, read, replace, fence }
 }
 
-test('the starter pays an invoice twice, as the page shows', async () => {
+test('a pause of the holder makes the starter pay an invoice twice', async () => {
+  const { run } = await starter()
+  const flags = '--fault pause:holder@0s,acting+13s --for 15s --rate 2 --no-shrink'.split(' ')
+  const { exitCode, stdout } = await run(testCommand, ...flags)
+  expect(exitCode).toBe(1)
+  expect(stdout).toContain('breaks the property ‘one holder at a time’')
+  expect(stdout).toMatch(/locks receives LeaseGrant from client.*Range reply from locks: billing/s)
+  expect(stdout).toMatch(/× act\(\) → accepted.*ledger receives POST \/payments\/1/s)
+  expect(stdout).toContain("Quorate's own store, not etcd's code")
+})
+
+test('the starter pays an invoice twice, as the page shows', { tags: 'long' }, async () => {
   const { run, read } = await starter()
   expect(read('billing.system.ts')).toContain(roles)
   expect(read('worker.ts')).toContain(job)
@@ -45,7 +56,9 @@ test('the starter pays an invoice twice, as the page shows', async () => {
   expect(stdout).toContain("Quorate's own store, not etcd's code")
 })
 
-test('that seed holds with the fencing token, and the starter overwrites no file', async () => {
+test('that seed holds with the fencing token, and the starter overwrites no file', {
+  tags: 'long',
+}, async () => {
   const { run, fence } = await starter()
   fence()
   expect((await run(testCommand, '--runs', '1')).stdout).toMatch(/^✓ held.*[1-9] refused/s)
@@ -57,6 +70,7 @@ test('that seed holds with the fencing token, and the starter overwrites no file
 
 test.runIf(redisFound)(
   `a restart makes Redis give a token twice, but not etcd or a Redis that syncs${unlessRedis}`,
+  { tags: 'long' },
   async () => {
     const { run, replace, fence } = await starter()
     const restart = ['--fault', 'kill:n0@1s+1s', '--for', '8s', '--rate', '3', '--no-shrink']

@@ -26,7 +26,9 @@ async function starter() {
   return { run, pathOf: (name: string) => join(folder, name) }
 }
 
-test('the page shows the starter’s file, whose test finds and shrinks the flaw', async () => {
+test('the page shows the starter’s file, whose test finds and shrinks the flaw', {
+  tags: 'long',
+}, async () => {
   const { run, pathOf } = await starter()
   const system = readFileSync(pathOf('store.system.ts'), 'utf8')
   for (const block of blocksOf('ts', page).slice(2, 6)) expect(system).toContain(block)
@@ -50,7 +52,7 @@ test('the printed operations alone are not linearizable, but are without the mar
   expect([hasOrder(operations, register), hasOrder(others, register)]).toEqual([false, true])
 })
 
-test('that seed holds after the fix', async () => {
+test('that seed holds after the fix', { tags: 'long' }, async () => {
   const { run, pathOf } = await starter()
   const server = pathOf('store-server.ts')
   writeFileSync(server, readFileSync(server, 'utf8').replace(flaw, fix))

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 import { newExercise, solvedExercise } from './testing/solved-exercise.ts'
@@ -26,22 +27,26 @@ describe.each([
     expect(exitCode).toBe(1)
   })
 
-  test('passes the stages with the solution, but not a full check that is inconclusive', async () => {
-    const folder = solvedExercise(name)
-    shorten(join(folder, 'stages.ts'))
-    shorten(join(folder, 'checks/searches.ts'))
-    const { stdout, exitCode } = await quorateIn(folder, 'check', '.')
-    expect(stdout).toContain(
-      `Passed ${stageCount - 1} of ${stageCount} stages. Stage ${stageCount} is inconclusive.`,
-    )
-    expect(stdout).not.toContain('too large')
-    expect(exitCode).toBe(3)
-  })
+  test(
+    'passes the stages with the solution, but not a full check that is inconclusive',
+    longUnless(name === 'paxos'),
+    async () => {
+      const folder = solvedExercise(name)
+      shorten(join(folder, 'stages.ts'))
+      shorten(join(folder, 'checks/searches.ts'))
+      const { stdout, exitCode } = await quorateIn(folder, 'check', '.')
+      expect(stdout).toContain(
+        `Passed ${stageCount - 1} of ${stageCount} stages. Stage ${stageCount} is inconclusive.`,
+      )
+      expect(stdout).not.toContain('too large')
+      expect(exitCode).toBe(3)
+    },
+  )
 })
 
 test('an endless loop fails the stage, with its method and the run up to it', async () => {
   const folder = solvedExercise('raft', [['this.votes.add(from)', 'while (true) {}']])
-  const { stdout, exitCode } = await quorateIn(folder, 'check', '.')
+  const { stdout, exitCode } = await quorateIn(folder, 'check', '.', '--call-limit', '500ms')
   expect(stdout).toMatch(/did not return.*onRequestVoteReply\s+\(node\.ts:\d+\)/s)
   expect(stdout).toMatch(/node 0: candidate.*node 0 receives requestVoteReply from node 1/s)
   expect(exitCode).toBe(1)

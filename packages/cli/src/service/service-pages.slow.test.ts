@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
 import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
 
-test('the page on the store runs as printed: a value survives a leader crash, and is restored from a backup', async () => {
+test('the page on the store runs as printed: a value survives a leader crash, and is restored from a backup', {
+  tags: 'long',
+}, async () => {
   const lines = await runInShell(`${shellBlocksOf('docs/run/store.md').join('')}
 npx quorate backup store.backup
 npx quorate down

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
-import { expect, test } from 'vitest'
+import { expect, type TestOptions, test } from 'vitest'
 import { breakPace } from './broken-pace.ts'
 import { type quorateIn, type Result, temporaryFolder } from './command.ts'
 import { firstOfFreePorts } from './consecutive-ports.ts'
@@ -20,15 +20,18 @@ function expectEnding({ exitCode, stdout, stderr }: Result, code: number, text: 
   expect(stdout).toContain(text)
 }
 
-/** The jobs that `npm test` runs. */
-export function testFirstJobs(command: Command): void {
+/**
+ * The jobs that `npm test` runs.
+ * @param ofSystem the options of the test of a system, which takes longer than the others together
+ */
+export function testFirstJobs(command: Command, ofSystem: TestOptions = {}): void {
   test('check finds the flaw of a new protocol', async () => {
     const quorate = inNewFolder(command)
     await quorate('new my-protocol')
     expectEnding(await quorate('check ./my-protocol.ts'), 1, '‘agreement’')
   })
 
-  test('test finds the stale read of a new store', async () => {
+  test('test finds the stale read of a new store', ofSystem, async () => {
     const quorate = inNewFolder(command)
     await quorate('new store --system')
     const line = 'test ./store.system.ts --seed 8 --runs 1 --for 10s --no-shrink'

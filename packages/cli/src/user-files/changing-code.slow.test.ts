@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { type Files, folderWith } from '@quorate/engines/testing/folder-with'
 import { expect, test } from 'vitest'
 import { launcher, quorateIn, temporaryFolder } from '../testing/command.ts'
@@ -56,10 +57,11 @@ test('jobs that run at once keep their protocols, although these have one name',
   expect(lines[5]).toContain('it is broken')
 })
 
-test.each<[string, Files]>([
-  ['p.mjs', { 'p.mjs': correct }],
-  ['node_modules/rules/index.mjs', inPackage],
+const edits: ['ci' | 'long', string, Files][] = [
+  ['long', 'p.mjs', { 'p.mjs': correct }],
+  ['long', 'node_modules/rules/index.mjs', inPackage],
   [
+    'ci',
     'flag.ts',
     {
       'p.mjs': protocolWith("const { isBroken } = await import('./flag' + '.ts')"),
@@ -67,6 +69,7 @@ test.each<[string, Files]>([
     },
   ],
   [
+    'long',
     'flag.json',
     {
       'p.mjs': protocolWith("import isBroken from './flag.json' with { type: 'json' }"),
@@ -74,6 +77,7 @@ test.each<[string, Files]>([
     },
   ],
   [
+    'ci',
     'inner.cjs',
     {
       'p.mjs': protocolWith("import isBroken from './outer.cjs'"),
@@ -82,6 +86,7 @@ test.each<[string, Files]>([
     },
   ],
   [
+    'long',
     'required.json',
     {
       'p.mjs': protocolWith(
@@ -90,15 +95,22 @@ test.each<[string, Files]>([
       'required.json': 'false',
     },
   ],
-])('the next job sees an edit of %s, and so do its threads', async (path, files) => {
-  const program = `
+]
+for (const [tier, path, files] of edits) {
+  test(
+    `the next job sees an edit of ${path}, and so do its threads`,
+    longUnless(tier === 'ci'),
+    async () => {
+      const program = `
     await show(check('./p.mjs', quick))
     edit('${path}')
     await show(check('./p.mjs', quick))
     await show(run({ protocol: './p.mjs' }))
     await show(sweep({ scenario: { protocol: './p.mjs' }, seeds: '1-1' }, { threads: 1 }))`
-  expect(await printedBy(files, program)).toEqual(['held', 'violated', 'violated', 'violated'])
-})
+      expect(await printedBy(files, program)).toEqual(['held', 'violated', 'violated', 'violated'])
+    },
+  )
+}
 
 test('a job sees an edit of a file that the program has imported itself', async () => {
   const files = {
@@ -109,7 +121,9 @@ test('a job sees an edit of a file that the program has imported itself', async 
   expect(await printedBy(files, program)).toEqual(['violated'])
 })
 
-test('a path means the file that it leads to when the job is called', async () => {
+test('a path means the file that it leads to when the job is called', {
+  tags: 'long',
+}, async () => {
   const files = {
     'a/p.mjs': protocolWith('const isBroken = false', '..'),
     'b/p.mjs': protocolWith('const isBroken = true', '..'),
@@ -139,22 +153,28 @@ test('a change that Node.js would not load is refused', async () => {
   expect(line).toContain('package.json changed after Node.js read it: restart the program')
 })
 
-test.each([
+for (const job of [
   "sweep({ scenario: { protocol: './p.mjs' }, seeds: '1-3' }, { onNotice })",
   "check('./p.mjs', { steps: 5000, onNotice })",
   "compare({ protocols: ['./p.mjs'] }, { onNotice })",
-])('an edit before a thread starts is refused: %s', async (job) => {
-  // The warning about the unknown key comes just after the file is loaded.
-  const files = {
-    'p.mjs': correct.replace('make(isBroken', "$&, { author: 'me' }"),
-    'make.mjs': make.replace('paxos', 'raft').replace('propose:', 'write:'),
-  }
-  expect(
-    await printedBy(files, `const onNotice = () => edit('p.mjs'); await show(${job})`),
-  ).toEqual([
-    'UsageError: ./p.mjs or a file that it imports changed while it was in use: start again',
-  ])
-})
+]) {
+  test(
+    `an edit before a thread starts is refused: ${job}`,
+    longUnless(!job.startsWith('check')),
+    async () => {
+      // The warning about the unknown key comes just after the file is loaded.
+      const files = {
+        'p.mjs': correct.replace('make(isBroken', "$&, { author: 'me' }"),
+        'make.mjs': make.replace('paxos', 'raft').replace('propose:', 'write:'),
+      }
+      expect(
+        await printedBy(files, `const onNotice = () => edit('p.mjs'); await show(${job})`),
+      ).toEqual([
+        'UsageError: ./p.mjs or a file that it imports changed while it was in use: start again',
+      ])
+    },
+  )
+}
 
 test('an edit behind a required ES module is refused', async () => {
   const files = {
@@ -178,7 +198,7 @@ test('a file may run a job while it loads', async () => {
   expect(await printedBy(files, "await show(check('./outer.mjs', quick))")).toEqual(['violated'])
 })
 
-test('the next test sees an edit of its workload', async () => {
+test('the next test sees an edit of its workload', { tags: 'long' }, async () => {
   const folder = temporaryFolder()
   await quorateIn(folder, 'new', 'node', '--node', 'js')
   const files = {
@@ -206,7 +226,7 @@ test('a sweep resumes only while the packages that its protocol imports are the 
   })
 })
 
-test('a command warns once of an unknown key', async () => {
+test('a command warns once of an unknown key', { tags: 'long' }, async () => {
   const folder = projectWith({ 'p.mjs': correct.replace('make(isBroken', "$&, { titel: 'Mine' }") })
   const { exitCode, stderr } = await quorateIn(folder, 'sweep', './p.mjs', '--runs', '2')
   expect(stderr.match(/.*unknown key.*/g)).toEqual([

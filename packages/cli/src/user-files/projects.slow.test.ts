@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { type Files, folderWith } from '@quorate/engines/testing/folder-with'
 import { expect, test } from 'vitest'
 import { bundled, quorateIn } from '../testing/command.ts'
@@ -48,23 +49,26 @@ const layouts: [string, Files][] = [
   ['CommonJS', { 'tsconfig.json': tsconfig({ module: 'commonjs', experimentalDecorators: true }) }],
 ]
 
-test.for(layouts)(
-  'in a project of %s, coverage names the lines of the source',
-  async ([, files]) => {
-    const folder = folderWith({ ...files, 'p.ts': protocol, 'lib/rules.ts': rules })
-    const { stdout } = await quorateIn(
-      folder,
-      'sweep',
-      './p.ts',
-      '--runs',
-      '2',
-      '--threads',
-      '1',
-      '--json',
-    )
-    expect(JSON.parse(stdout).linesNeverRun).toEqual({ 'p.ts': [], 'lib/rules.ts': [10] })
-  },
-)
+for (const [layout, files] of layouts) {
+  test(
+    `in a project of ${layout}, coverage names the lines of the source`,
+    longUnless(layout === 'CommonJS'),
+    async () => {
+      const folder = folderWith({ ...files, 'p.ts': protocol, 'lib/rules.ts': rules })
+      const { stdout } = await quorateIn(
+        folder,
+        'sweep',
+        './p.ts',
+        '--runs',
+        '2',
+        '--threads',
+        '1',
+        '--json',
+      )
+      expect(JSON.parse(stdout).linesNeverRun).toEqual({ 'p.ts': [], 'lib/rules.ts': [10] })
+    },
+  )
+}
 
 test.for(layouts)(
   'in a project of %s, an error names the line of the source',
@@ -75,22 +79,31 @@ test.for(layouts)(
   },
 )
 
-test.for(layouts)('in a project of %s, a later job sees each edit', async ([, files]) => {
-  const broken = rules.replace('return false', 'return true')
-  const folder = folderWith({
-    ...files,
-    'p.ts': protocol,
-    'lib/rules.ts': rules,
-    'other/rules.ts': broken,
-  })
-  const exitCodeAfter = async (name: string, from: string, to: string) => {
-    writeFileSync(join(folder, name), readFileSync(join(folder, name), 'utf8').replace(from, to))
-    return (await quorateIn(folder, 'run', './p.ts', '--no-shrink')).exitCode
-  }
-  expect(await exitCodeAfter('p.ts', '', '')).toBe(0)
-  expect(await exitCodeAfter('tsconfig.json', './lib/', './other/')).toBe(1)
-  expect(await exitCodeAfter('other/rules.ts', 'return true', 'return false')).toBe(0)
-})
+for (const [layout, files] of layouts) {
+  test(
+    `in a project of ${layout}, a later job sees each edit`,
+    longUnless(layout === 'CommonJS'),
+    async () => {
+      const broken = rules.replace('return false', 'return true')
+      const folder = folderWith({
+        ...files,
+        'p.ts': protocol,
+        'lib/rules.ts': rules,
+        'other/rules.ts': broken,
+      })
+      const exitCodeAfter = async (name: string, from: string, to: string) => {
+        writeFileSync(
+          join(folder, name),
+          readFileSync(join(folder, name), 'utf8').replace(from, to),
+        )
+        return (await quorateIn(folder, 'run', './p.ts', '--no-shrink')).exitCode
+      }
+      expect(await exitCodeAfter('p.ts', '', '')).toBe(0)
+      expect(await exitCodeAfter('tsconfig.json', './lib/', './other/')).toBe(1)
+      expect(await exitCodeAfter('other/rules.ts', 'return true', 'return false')).toBe(0)
+    },
+  )
+}
 
 /** `.ci/install-tools` installs it. */
 const tsx = new URL(

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../testing/command.ts'
 
@@ -28,7 +29,7 @@ function protocolWith(mistake: Edit, ...others: readonly Edit[]) {
   }
 }
 
-test('run warns of a call that a seed cannot repeat', async () => {
+test('run warns of a call that a seed cannot repeat', { tags: 'long' }, async () => {
   const { quorate, location } = protocolWith(inReceive('Math.random()'))
   expect((await quorate('run')).stderr).toContain(`${location.slice(3)} calls Math.random()`)
 })
@@ -42,28 +43,37 @@ test('run warns of such a call in an imported file too', async () => {
 })
 
 describe('an error in a step is reported as a violation, with its cause and line', () => {
-  test.each<[string, Edit]>([
-    ["Cannot read properties of undefined (reading 'x')", inReceive('this.nothing.x')],
-    ['send(7, ask): there is no node 7 (the nodes are 0 to 2)', ['send(0,', 'send(7,']],
+  const mistakes: ['ci' | 'long', string, Edit][] = [
+    ['long', "Cannot read properties of undefined (reading 'x')", inReceive('this.nothing.x')],
+    ['long', 'send(7, ask): there is no node 7 (the nodes are 0 to 2)', ['send(0,', 'send(7,']],
     // This message waits for the disk, and leaves in a later event.
-    ['send(-1, chosen): there is no node -1 (the nodes are 0 to 2)', ['send(from,', 'send(-1,']],
-    ["message.value is 'a', but its type is bytes", ['this.chosen ?? value', "'a' as never"]],
     [
+      'ci',
+      'send(-1, chosen): there is no node -1 (the nodes are 0 to 2)',
+      ['send(from,', 'send(-1,'],
+    ],
+    ['ci', "message.value is 'a', but its type is bytes", ['this.chosen ?? value', "'a' as never"]],
+    [
+      'long',
       'outcome.result is undefined, but its type is bytes',
       ['result: this.chosen', 'result: this.x'],
     ],
     [
+      'ci',
       "setTimer('again', NaN): the delay must be a number of microseconds",
       inReceive("this.host.setTimer('again', undefined * 1000)"),
     ],
-  ])('%s', async (cause, mistake) => {
-    const { quorate, location } = protocolWith(mistake, withTimer)
-    for (const command of ['run', 'check']) {
-      const { exitCode, stdout } = await quorate(command, '--json')
-      expect(JSON.parse(stdout).because).toContain(`${cause}, ${location}`)
-      expect(exitCode).toBe(1)
-    }
-  })
+  ]
+  for (const [tier, cause, mistake] of mistakes) {
+    test(cause, longUnless(tier === 'ci'), async () => {
+      const { quorate, location } = protocolWith(mistake, withTimer)
+      for (const command of ['run', 'check']) {
+        const { exitCode, stdout } = await quorate(command, '--json')
+        expect(JSON.parse(stdout).because).toContain(`${cause}, ${location}`)
+        expect(exitCode).toBe(1)
+      }
+    })
+  }
 
   test('a timer that never lets time advance', async () => {
     const again = "this.host.setTimer('again', 0)"
@@ -135,7 +145,7 @@ describe('an error outside a step prints one line and exits with code 2', () => 
     // The deep search trusts the protocol, and only its replay of a violation runs a step twice.
     ['is not deterministic', inReceive('throw new Error(String(Math.random()))')],
     ['the deep search takes at most', ['', ''], '--nodes', '40'],
-  ])('in a thread of the deep search: %s', async (cause, mistake, ...flags) => {
+  ])('in a thread of the deep search: %s', { tags: 'long' }, async (cause, mistake, ...flags) => {
     const search = ['--search', 'deep', '--steps', '50000', ...flags]
     const { exitCode, stderr } = await protocolWith(mistake).quorate('check', ...search)
     expect(stderr).toMatch(/^quorate: .*\n$/)

@@ -31,7 +31,9 @@ describe('the tutorial for protocol authors', () => {
     })
   })
 
-  test('ends with a protocol that passes model checking and chaos runs', async () => {
+  test('ends with a protocol that passes model checking and chaos runs', {
+    tags: 'long',
+  }, async () => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'first-come.ts'), mended)
     expect(await quorateIn(folder, 'check', './first-come.ts', ...shortSearch)).toMatchObject({
@@ -46,7 +48,7 @@ describe('the log protocol of the reference for authors', () => {
   const url = new URL('../../../../docs/reference/protocol-definition.md', import.meta.url)
   const [, source = ''] = /```ts\n(.*?)```/s.exec(readFileSync(url, 'utf8')) ?? []
 
-  test('passes model checking and chaos runs', async () => {
+  test('passes model checking and chaos runs', { tags: 'long' }, async () => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'log.ts'), source)
     expect(await quorateIn(folder, 'check', './log.ts', ...shortSearch)).toMatchObject({

@@ -56,7 +56,9 @@ test('each kind of command starts its server, and so does a start function', asy
   await expectHeld(folder, './all.system.mjs --for 1s --fault pause:0@100ms+10ms')
 })
 
-test('a search starts a server in plain JavaScript from its threads', async () => {
+test('a search starts a server in plain JavaScript from its threads', {
+  tags: 'long',
+}, async () => {
   const folder = temporaryFolder()
   writeFileSync(join(folder, 'server.mjs'), program)
   const system = systemWith(`server: { command: () => ['./server.mjs'] }`)
@@ -82,13 +84,14 @@ async function expectServiceHolds(service: string, call: string): Promise<void> 
   await expectHeld(folder, './service.system.mjs --for 1s --fault pause:0@100ms+10ms')
 }
 
-test('the service etcd answers', async () => {
+test('the service etcd answers', { tags: 'long' }, async () => {
   const url = "'http://' + name + ':' + port + '/version'"
   await expectServiceHolds('etcd', `return (await fetch(${url})).ok`)
 })
 
 test.runIf(redisFound && process.platform === 'linux')(
   `the service redis answers${unlessRedis}`,
+  { tags: 'long' },
   async () => {
     await expectServiceHolds(
       'redis',
@@ -111,5 +114,6 @@ test.for(['echo.mjs', 'echo.mjs --real-time'])('--bin %s starts its node', async
 
 test.runIf(spawnSync('python3', ['--version']).status === 0)(
   '--bin starts a node in Python (needs python3)',
+  { tags: 'long' },
   () => expectEchoHolds('python', 'echo.py'),
 )

@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import type { Files } from '@quorate/engines/testing/folder-with'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
@@ -15,7 +16,7 @@ import {
 } from './testing/small-programs.ts'
 
 describe('a node that held with release 0.5', () => {
-  test('needs the side effects of an import of a type', async () => {
+  test('needs the side effects of an import of a type', { tags: 'long' }, async () => {
     const main = `import { type Echo } from './echo.ts'\n${serve}export type Request = Echo\nserve()`
     expect(await testNode({ 'main.ts': main }, 'main.ts')).toMatchObject({ exitCode: 0 })
   })
@@ -40,8 +41,9 @@ describe('a node that Node.js runs by itself', () => {
   const withImports = (store: object, options = {}) =>
     project({ type: 'module', imports: { '#store': store } }, options)
 
-  test.for<[string, string, Files, ...string[]]>([
+  const nodes: ['ci' | 'long', string, string, Files, ...string[]][] = [
     [
+      'ci',
       'follows --conditions',
       fromStore,
       {
@@ -51,6 +53,7 @@ describe('a node that Node.js runs by itself', () => {
       '--conditions=production',
     ],
     [
+      'long',
       'does not follow customConditions',
       fromStore,
       {
@@ -59,6 +62,7 @@ describe('a node that Node.js runs by itself', () => {
       },
     ],
     [
+      'ci',
       'has the condition require',
       `import './echo.ts'; import { suffix } from './store.cts'\n${echoes('echo + suffix')}`,
       {
@@ -68,11 +72,13 @@ describe('a node that Node.js runs by itself', () => {
       },
     ],
     [
+      'ci',
       'has native class fields',
       `class A { suffix? = '!' }\nclass B extends A { suffix?: string }\n${echoes("echo + (new B().suffix ?? '')")}`,
       project({ type: 'module' }, { module: 'nodenext', target: 'es2020', noEmit: true }),
     ],
     [
+      'ci',
       'sees the updates of a module that tries an optional require',
       `import { last, set } from './state.ts'; await 0\n${echoes('(set(echo), last)')}`,
       {
@@ -82,6 +88,7 @@ describe('a node that Node.js runs by itself', () => {
       },
     ],
     [
+      'long',
       'imports a package with top-level await',
       `import { suffix } from 'later'\n${echoes('echo + suffix')}`,
       {
@@ -91,51 +98,65 @@ describe('a node that Node.js runs by itself', () => {
       },
     ],
     [
+      'long',
       'has a constant called exports',
       `const exports = ''\n${echoes('echo + exports')}`,
       project({}, { module: 'commonjs' }),
     ],
     [
+      'long',
       'runs the import of a type beside an enum',
       `import { type Echo } from './echo.ts'\n${serve}enum Kind { Echo }\nserve()`,
       {},
       '--experimental-transform-types',
     ],
-  ])('%s', async ([, main, files, ...options]) => {
-    const result = await testNode(
-      { ...files, 'main.ts': main },
-      'node',
-      '--',
-      ...options,
-      'main.ts',
-    )
-    expect(result).toMatchObject({ exitCode: 0 })
-  })
+  ]
+  for (const [tier, name, main, files, ...options] of nodes) {
+    test(name, longUnless(tier === 'ci'), async () => {
+      const result = await testNode(
+        { ...files, 'main.ts': main },
+        'node',
+        '--',
+        ...options,
+        'main.ts',
+      )
+      expect(result).toMatchObject({ exitCode: 0 })
+    })
+  }
 })
 
-test.for([
+for (const bin of [
   'tsx -- main.ts',
   'node -- --import tsx main.ts',
   'node -- -r ./echo main.ts',
   'main.ts --real-time',
-])('--bin %s runs a node with a decorator', async (bin) => {
-  const main = `${serve}const handler = (method: any, { name }: any) => void (handlers[name] = method)
+]) {
+  test(
+    `--bin ${bin} runs a node with a decorator`,
+    longUnless(/--import|--real-time/.test(bin)),
+    async () => {
+      const main = `${serve}const handler = (method: any, { name }: any) => void (handlers[name] = method)
       class Node { @handler echo({ echo }: any) { return { echo } } }
       serve()`
-  const { exitCode, stdout } = await testNode({ 'main.ts': main }, ...bin.split(' '))
-  expect(stdout).toContain(bin.includes('real') ? 'in real time' : 'in virtual time')
-  expect(exitCode).toBe(0)
-})
+      const { exitCode, stdout } = await testNode({ 'main.ts': main }, ...bin.split(' '))
+      expect(stdout).toContain(bin.includes('real') ? 'in real time' : 'in virtual time')
+      expect(exitCode).toBe(0)
+    },
+  )
+}
 
-test.for<[string, Files]>([
-  ['--import ./setup.ts server.ts', { 'setup.ts': `${setAnswer} as number` }],
+// The commands in CI have each launcher, and each option that names a file.
+const commands: ['ci' | 'long', string, Files][] = [
+  ['long', '--import ./setup.ts server.ts', { 'setup.ts': `${setAnswer} as number` }],
   [
+    'ci',
     '--import=./second.mjs -r ./first.cjs server.ts',
     { 'first.cjs': 'globalThis.answer = 6', 'second.mjs': 'globalThis.answer *= 7' },
   ],
-  ['node --require=./setup server.ts', { 'setup.js': setAnswer }],
-  ['tsx -r setup/config server.ts', { 'node_modules/setup/config.js': setAnswer }],
+  ['long', 'node --require=./setup server.ts', { 'setup.js': setAnswer }],
+  ['long', 'tsx -r setup/config server.ts', { 'node_modules/setup/config.js': setAnswer }],
   [
+    'long',
     '--import=setup server.ts',
     {
       'node_modules/setup/package.json': '{ "exports": { "import": "./setup.mjs" } }',
@@ -143,10 +164,12 @@ test.for<[string, Files]>([
     },
   ],
   [
+    'ci',
     '--env-file=.env --import=./setup.mjs server.ts',
     { '.env': 'ANSWER=42', 'setup.mjs': 'globalThis.answer = process.env.ANSWER' },
   ],
   [
+    'ci',
     'npx tsx --tsconfig other.json --import=./setup.ts server.ts',
     {
       'other.json': '{ "compilerOptions": { "paths": { "answer": ["./answer.ts"] } } }',
@@ -155,10 +178,12 @@ test.for<[string, Files]>([
     },
   ],
   [
+    'ci',
     'ANSWER=42 tsx watch main',
     { 'main.ts': "import './server'; globalThis.answer = process.env.ANSWER" },
   ],
   [
+    'long',
     'node --watch .',
     {
       'package.json': '{ "main": "main.mjs" }',
@@ -166,6 +191,7 @@ test.for<[string, Files]>([
     },
   ],
   [
+    'ci',
     'ts-node --transpileOnly -O {"useDefineForClassFields":false} server.ts',
     {
       'tsconfig.json': JSON.stringify({
@@ -180,6 +206,7 @@ test.for<[string, Files]>([
     },
   ],
   [
+    'long',
     'TSX_TSCONFIG_PATH=other.json tsx main.ts',
     {
       'package.json': '{ "type": "module", "answer": 42 }',
@@ -192,12 +219,21 @@ test.for<[string, Files]>([
         await import(new URL('./server.js', import.meta.url).href)`,
     },
   ],
-])('the command %s finds its files from the folder of the system', async ([command, files]) => {
-  const result = await quorateIn(systemWith(command.split(' '), files), ...withoutFaults)
-  expect(result).toMatchObject({ exitCode: 0 })
-})
+]
+for (const [tier, command, files] of commands) {
+  test(
+    `the command ${command} finds its files from the folder of the system`,
+    longUnless(tier === 'ci'),
+    async () => {
+      const result = await quorateIn(systemWith(command.split(' '), files), ...withoutFaults)
+      expect(result).toMatchObject({ exitCode: 0 })
+    },
+  )
+}
 
-test('each file is compiled once, outside the hosts, even if a host computes its name', async () => {
+test('each file is compiled once, outside the hosts, even if a host computes its name', {
+  tags: 'long',
+}, async () => {
   const folder = systemWith(['main.ts'], {
     'main.ts': `await import('./plugins/' + 'answer')
       console.log('has started the compiler:', (process as any).moduleLoadList.includes('NativeModule child_process'))
@@ -218,7 +254,9 @@ test('each file is compiled once, outside the hosts, even if a host computes its
   expect(cached.filter((name) => name.endsWith('.json'))).toHaveLength(2)
 })
 
-test('default imports and import() of a URL work in a project without esModuleInterop', async () => {
+test('default imports and import() of a URL work in a project without esModuleInterop', {
+  tags: 'long',
+}, async () => {
   const folder = systemWith(['main.ts'], {
     'tsconfig.json': '{ "compilerOptions": { "module": "commonjs", "esModuleInterop": false } }',
     'main.ts': `import url from 'node:url'

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { build } from 'rolldown'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { quorateJson, temporaryFolder } from '../testing/command.ts'
@@ -93,6 +94,23 @@ const samples: readonly Sample[] = [
   },
 ]
 
+/**
+ * The checkers have tests of their own on small histories. So CI runs the correct nodes of the workloads that no other
+ * test of the command runs, and two bugs.
+ */
+const workloadsInCi = [
+  'g-counter',
+  'pn-counter',
+  'lin-kv',
+  'txn-list-append',
+  'txn-rw-register',
+  'kafka',
+]
+const bugsInCi: Readonly<Record<string, string>> = {
+  'lin-kv': 'fail-on-timeout',
+  'txn-list-append': 'cached-read',
+}
+
 async function outcomeOf(bin: string, flags: string) {
   const words = `${flags} --no-shrink`.split(' ')
   const result = await quorateJson('test', '--bin', bin, '--store', temporaryFolder(), ...words)
@@ -118,23 +136,29 @@ describe.each(samples)('$workload', ({ workload, flags, bugs }) => {
     return () => rmSync(folder, { recursive: true, force: true })
   })
 
-  test('the correct node passes', async () => {
+  test('the correct node passes', longUnless(workloadsInCi.includes(workload)), async () => {
     expect(await outcomeOf(bin, `-w ${workload} ${flags}`)).toEqual({
       time: 'virtual',
       verdict: 'held',
     })
   })
 
-  test.each(Object.entries(bugs))('the bug %s violates "%s"', async (bug, violated) => {
-    expect(await outcomeOf(bin, `${bug} -w ${workload} ${flags}`)).toEqual({
-      time: 'virtual',
-      verdict: 'violated',
-      violated,
-    })
-  })
+  for (const [bug, violated] of Object.entries(bugs)) {
+    test(
+      `the bug ${bug} violates "${violated}"`,
+      longUnless(bugsInCi[workload] === bug),
+      async () => {
+        expect(await outcomeOf(bin, `${bug} -w ${workload} ${flags}`)).toEqual({
+          time: 'virtual',
+          verdict: 'violated',
+          violated,
+        })
+      },
+    )
+  }
 })
 
-test('the example of a Raft node is linearizable under partitions', async () => {
+test('the example of a Raft node is linearizable under partitions', { tags: 'long' }, async () => {
   const root = new URL('../../../../', import.meta.url)
   const source = readFileSync(new URL('examples/raft-node/raft-node.mjs', root), 'utf8')
   const project = temporaryFolder()

@@ -44,7 +44,9 @@ test('a search stops at the first seed that fails, and its commands repeat the f
   }
 })
 
-test('a file defines a workload, and an assertion that no seed reaches leaves no verdict', async () => {
+test('a file defines a workload, and an assertion that no seed reaches leaves no verdict', {
+  tags: 'long',
+}, async () => {
   const folder = temporaryFolder()
   const page = readFileSync(join(root, 'docs/reference/programs.md'), 'utf8')
   writeFileSync(join(folder, 'bank.ts'), /```ts\n(.*?)```/s.exec(page)?.[1] ?? '')
@@ -114,6 +116,7 @@ test.for([
 
 test.runIf(process.platform === 'linux')(
   'Ctrl-C ends a search, and leaves no process and no temporary file (needs Linux)',
+  { tags: 'long' },
   async () => {
     const temporary = temporaryFolder()
     const marker = `search-${process.pid}`
@@ -134,7 +137,9 @@ test.runIf(process.platform === 'linux')(
   },
 )
 
-test('a search does not blame a correct echo node for faults that nobody asked for', async () => {
+test('a search does not blame a correct echo node for faults that nobody asked for', {
+  tags: 'long',
+}, async () => {
   const folder = temporaryFolder()
   await quorateIn(folder, 'new', 'node', '--node', 'js')
   const [bin = ''] = readdirSync(folder)

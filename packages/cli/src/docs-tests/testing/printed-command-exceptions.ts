@@ -1,7 +1,7 @@
 /** The expected outcome of a documented command, and where it is tested. */
 interface Expected {
   readonly exitCode: number
-  /** Run by the long tests, because it takes more than half a second of CPU time. */
+  /** Run by a test of its own, because it takes more than half a second of CPU time. */
   readonly isLong: boolean
   /** Not run, because it needs servers or the reader's own files. Other tests cover it. */
   readonly isElsewhere: boolean
@@ -17,7 +17,7 @@ const elsewhere = [
   /^compare raft --place 5 --clients-in Frankfurt=2,Dallas,Tokyo$/,
   // compare.long.test.ts runs such commands with their files.
   /^compare .*(round-trips\.csv|deployment\.yaml)/,
-  // tutorial-page.slow.test.ts runs these in a shell.
+  // tutorial-page.long.test.ts runs these in a shell.
   /^test .*--bin (node|broadcast)\.py/,
   // server-tutorial.slow.test.ts runs this.
   /^test \.\/store\.system\.ts/,
@@ -28,7 +28,7 @@ const elsewhere = [
   // chain-tutorial.slow.test.ts runs these in a shell.
   /my-chain/,
   /^(down|get|status|submit|chaos --heal)\b/,
-  // network-page.slow.test.ts runs this in a shell.
+  // network-page.long.test.ts runs this in a shell.
   /^chaos --partition alice/,
   // lease-lock-tutorial.slow.test.ts runs these.
   /lease-lock\.ts/,
