@@ -12,7 +12,7 @@ import {
 } from '@quorate/core/experiments'
 import type { TraceEvent } from '@quorate/core/simulator'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateJson, temporaryFolder, unsupervisedFolder } from '../testing/command.ts'
+import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
 
 const scenario: Scenario = {
   protocol: 'raft',
@@ -30,7 +30,7 @@ function eventsOf(trace: RecordedRun): TraceEvent[] {
 function recorded(run: Scenario = scenario, said: Scenario = run): string {
   const experiment = new Experiment(planOf(run), { recordTrace: true })
   while (!experiment.advance(1e9));
-  const path = join(unsupervisedFolder(), 'run.trace')
+  const path = join(temporaryFolder(), 'run.trace')
   writeFileSync(path, encodeTraceFile(said, experiment.world.trace, true))
   return path
 }
@@ -196,7 +196,7 @@ describe('quorate replay', () => {
   test('draws events of a failing run, with the verdict for the drawn events', {
     tags: 'long',
   }, async () => {
-    const path = join(unsupervisedFolder(), 'bad.trace')
+    const path = join(temporaryFolder(), 'bad.trace')
     const { seed } = hunt('raft+read-without-quorum', 50).found as RunReport
     const flags = ['--chaos', '--seed', String(seed), '--no-shrink', '--trace', path]
     const run = await quorateJson('run', 'raft+read-without-quorum', ...flags)

@@ -3,18 +3,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { campaignScenario, hunt, type RunReport, type Scenario } from '@quorate/core/experiments'
 import { describe, expect, test } from 'vitest'
-import {
-  launcher,
-  quorate,
-  quorateJson,
-  start,
-  temporaryFolder,
-  unsupervisedFolder,
-} from '../testing/command.ts'
+import { launcher, quorate, quorateJson, start, temporaryFolder } from '../testing/command.ts'
 import { refusal, short } from '../testing/short-run.ts'
 
 function written(name: string, content: string): string {
-  const path = join(unsupervisedFolder(), name)
+  const path = join(temporaryFolder(), name)
   writeFileSync(path, content)
   return path
 }

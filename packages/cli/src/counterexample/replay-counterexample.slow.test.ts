@@ -4,7 +4,7 @@ import { hunt, type RunReport } from '@quorate/core/experiments'
 import { encodeCounterexample, explore, worldOptions } from '@quorate/core/model-checker'
 import { variantNamed } from '@quorate/core/protocols'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateJson, temporaryFolder, unsupervisedFolder } from '../testing/command.ts'
+import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
 
 const name = 'raft+two-votes-in-a-term'
 const { protocol, node } = variantNamed(name)
@@ -23,7 +23,7 @@ const found = encodeCounterexample({
 })
 
 function written(content: string | Buffer = found, file = 'found.json'): string {
-  const path = join(unsupervisedFolder(), file)
+  const path = join(temporaryFolder(), file)
   writeFileSync(path, content)
   return path
 }
@@ -161,7 +161,7 @@ describe('quorate replay of a counterexample', () => {
 
 describe('quorate replay --diagram', () => {
   test('draws the cause of a recorded violation, a range of events, or a causal past', async () => {
-    const trace = join(unsupervisedFolder(), 'run.trace')
+    const trace = join(temporaryFolder(), 'run.trace')
     const { seed } = hunt('raft+read-without-quorum', 50).found as RunReport
     const flags = ['--chaos', '--seed', String(seed), '--no-shrink', '--trace', trace]
     const run = await quorateJson('run', 'raft+read-without-quorum', ...flags)

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 import { brokenCommands } from './testing/page-commands.ts'
 import { expectedOf } from './testing/printed-command-exceptions.ts'
 import { printedCommands } from './testing/printed-commands.ts'
@@ -11,14 +10,6 @@ const folder = mkdtempSync(join(tmpdir(), 'quorate-pages-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 const commands = printedCommands(folder)
-
-test('the quick commands in the README and the guide exit as documented', async () => {
-  const quick = printedCommands(temporaryFolder()).filter(({ words }) => {
-    const { isLong, isElsewhere } = expectedOf(words.join(' '))
-    return !isLong && !isElsewhere
-  })
-  expect(await brokenCommands(quick)).toEqual([])
-})
 
 /** A command that several pages print runs only once. */
 const distinct = new Map(commands.map((command) => [command.words.join(' '), command]))

@@ -1,11 +1,8 @@
 import { type ChildProcess, execFile } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { temporaryFolder } from '@quorate/engines/testing/temporary-folder'
 import { runInReusedProcess } from './reused-process.ts'
 
-export { temporaryFolder }
+export { temporaryFolder } from '@quorate/engines/testing/temporary-folder'
 
 /** The bundled entry point, as installed. It starts twice as fast as the sources: see `tests/setup/bundle.ts`. */
 export const launcher = fileURLToPath(new URL('../../bundle-under-test/main.js', import.meta.url))
@@ -18,17 +15,6 @@ export const bundled = (name: string) => new URL(`../../bundle-under-test/${name
 
 /** Flags for a test that checks a shrunk run. On a busy machine, the default time limit would cut the shrinking short. */
 export const shrinkToEnd = ['--shrink-seconds', '3600'] as const
-
-/**
- * A temporary folder for traces, scenarios and other files without a user's code. A command that is given a file runs
- * in a new, supervised process, which costs more than a short command does. `needsSupervisor` makes an exception for
- * paths with `/dev/fd/`, so commands with files from this folder share their process.
- */
-export function unsupervisedFolder(): string {
-  const folder = join(temporaryFolder(), 'dev/fd')
-  mkdirSync(folder, { recursive: true })
-  return folder
-}
 
 export interface Result {
   readonly exitCode: number | null

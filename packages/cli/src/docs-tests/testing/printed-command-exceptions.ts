@@ -1,7 +1,7 @@
 /** The expected outcome of a documented command, and where it is tested. */
 interface Expected {
   readonly exitCode: number
-  /** Run by a test of its own, because it takes more than half a second of CPU time. */
+  /** Run by the long tests, because it takes more than half a second of CPU time. */
   readonly isLong: boolean
   /** Not run, because it needs servers or the reader's own files. Other tests cover it. */
   readonly isElsewhere: boolean
