@@ -30,32 +30,28 @@ const targetSpacingSeconds = 2
 const stranger = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
 const until = (isDone: () => unknown) => vi.waitUntil(isDone, { timeout: 60_000 })
 
-describe.runIf(isInstalled)('btcd (needs btcd-judge)', () => {
+test('two nodes agree after payments, two reorgs and three retargets', async () => {
+  const { alice, bob } = await payThroughReorgs()
+  expect(alice.balances()).toContainEqual(
+    expect.objectContaining({ address: stranger, confirmed: 123 * satoshisPerCoin }),
+  )
+  expect(alice.status().tip.id).toBe(bob.status().tip.id)
+})
+
+test('a node refuses a forged witness and a wrong difficulty', async () => {
+  const { bob, blocks } = await mineInvalidBlocks()
+  expect(blocks.map((block) => bob.node.submitBlock(block)?.core)).toEqual([
+    expect.stringContaining('script-verify-flag-failed'),
+    'bad-diffbits',
+    'bad-diffbits',
+    undefined,
+  ])
+  expect(bob.status().tip.id).toBe(blocks.at(-1)?.header.id)
+})
+
+describe.runIf(isInstalled)('btcd (needs btcd-judge)', { tags: 'long' }, () => {
   test('reaches the same head and balances after payments, two reorgs and three retargets', async () => {
-    const { alice, bob, mineTo } = await startNodes()
-    await payWithMinerThread(alice, bob)
-    await mineTo(alice, 40, 6)
-    const takenBack = await payAndTakeBack(alice, bob)
-    await mineTo(bob, 70, 12)
-
-    // The two branches cross a retarget, and bob's payment is only in the shorter branch.
-    alice.setOnline(false)
-    const minedTwice = bob.pay(stranger, 123 * satoshisPerCoin).id
-    mineBlocks(bob, 2)
-    const lostBranch = [bob.node.tip.id, bob.node.tip.header.previous]
-    mineBlocks(alice, 3)
-    alice.setOnline(true)
-    await agreed(alice, bob)
-    await mineTo(bob, 110, 1)
-    expect(alice.payment(minedTwice)?.state).toBe('confirmed')
-
-    const targetAt = (height: number) =>
-      Number(decodeCompact(bob.node.blockAt(height)!.header.bits).value)
-    const factorAt = (height: number) => targetAt(height) / targetAt(height - 1)
-    expect(factorAt(36)).toBeGreaterThan(1)
-    expect(factorAt(72)).toBeCloseTo(4)
-    expect(factorAt(108)).toBeCloseTo(0.5, 1)
-
+    const { alice, bob, takenBack, lostBranch } = await payThroughReorgs()
     for (const node of [alice, bob]) {
       const { verdicts, head, balances, disconnected } = judge(node)
       expect(verdicts.filter((verdict) => verdict !== 'head' && verdict !== 'side')).toEqual([])
@@ -69,29 +65,7 @@ describe.runIf(isInstalled)('btcd (needs btcd-judge)', () => {
   })
 
   test('refuses a forged witness and a wrong difficulty, as the node does', async () => {
-    const { alice, bob, mineTo } = await startNodes()
-    await mineTo(alice, 35, 4)
-    alice.setOnline(false)
-    alice.pay(stranger, satoshisPerCoin)
-    mineBlocks(alice, 1)
-    const { header, transactions } = alice.node.machine.bodyOf(alice.node.tip)!
-    const [coinbase, payment] = transactions as [Transaction, Transaction]
-    // The thief redirects the coins, and keeps the witness of the real payment.
-    const theft = new Transaction({
-      ...payment,
-      outputs: payment.outputs.map(({ value }) => ({
-        value,
-        lockingScript: payment.outputs[0]!.lockingScript,
-      })),
-    })
-    const blocks = [
-      mineBlock(header, coinbase, theft),
-      mineBlock({ ...header, bits: bob.node.tip.header.bits }, coinbase, payment),
-      mineBlock({ ...header, bits: header.bits + 1 }, coinbase, payment),
-      // This block shows that nothing else is wrong with the other blocks.
-      mineBlock(header, coinbase, payment),
-    ]
-
+    const { bob, blocks } = await mineInvalidBlocks()
     const { verdicts, head } = judge(bob, blocks)
     expect(verdicts.slice(-blocks.length)).toEqual([
       expect.stringMatching(/^ErrScriptValidation: /),
@@ -99,15 +73,65 @@ describe.runIf(isInstalled)('btcd (needs btcd-judge)', () => {
       expect.stringMatching(/^ErrUnexpectedDifficulty: /),
       'head',
     ])
-    expect(blocks.map((block) => bob.node.submitBlock(block)?.core)).toEqual([
-      expect.stringContaining('script-verify-flag-failed'),
-      'bad-diffbits',
-      'bad-diffbits',
-      undefined,
-    ])
+    for (const block of blocks) bob.node.submitBlock(block)
     expect(bob.status().tip.id).toBe(head)
   })
 })
+
+/** Builds a chain of 110 blocks on two nodes, and checks its retargets. */
+async function payThroughReorgs() {
+  const { alice, bob, mineTo } = await startNodes()
+  await payWithMinerThread(alice, bob)
+  await mineTo(alice, 40, 6)
+  const takenBack = await payAndTakeBack(alice, bob)
+  await mineTo(bob, 70, 12)
+
+  // The two branches cross a retarget, and bob's payment is only in the shorter branch.
+  alice.setOnline(false)
+  const minedTwice = bob.pay(stranger, 123 * satoshisPerCoin).id
+  mineBlocks(bob, 2)
+  const lostBranch = [bob.node.tip.id, bob.node.tip.header.previous]
+  mineBlocks(alice, 3)
+  alice.setOnline(true)
+  await agreed(alice, bob)
+  await mineTo(bob, 110, 1)
+  expect(alice.payment(minedTwice)?.state).toBe('confirmed')
+
+  const targetAt = (height: number) =>
+    Number(decodeCompact(bob.node.blockAt(height)!.header.bits).value)
+  const factorAt = (height: number) => targetAt(height) / targetAt(height - 1)
+  expect(factorAt(36)).toBeGreaterThan(1)
+  expect(factorAt(72)).toBeCloseTo(4)
+  expect(factorAt(108)).toBeCloseTo(0.5, 1)
+  return { alice, bob, takenBack, lostBranch }
+}
+
+/** Returns three invalid blocks and a valid one, each of which would extend bob's chain. */
+async function mineInvalidBlocks() {
+  const { alice, bob, mineTo } = await startNodes()
+  await mineTo(alice, 35, 4)
+  alice.setOnline(false)
+  alice.pay(stranger, satoshisPerCoin)
+  mineBlocks(alice, 1)
+  const { header, transactions } = alice.node.machine.bodyOf(alice.node.tip)!
+  const [coinbase, payment] = transactions as [Transaction, Transaction]
+  // The thief redirects the coins, and keeps the witness of the real payment.
+  const theft = new Transaction({
+    ...payment,
+    outputs: payment.outputs.map(({ value }) => ({
+      value,
+      lockingScript: payment.outputs[0]!.lockingScript,
+    })),
+  })
+  const blocks = [
+    mineBlock(header, coinbase, theft),
+    mineBlock({ ...header, bits: bob.node.tip.header.bits }, coinbase, payment),
+    mineBlock({ ...header, bits: header.bits + 1 }, coinbase, payment),
+    // This block shows that nothing else is wrong with the other blocks.
+    mineBlock(header, coinbase, payment),
+  ]
+  return { bob, blocks }
+}
 
 /** Gives btcd all blocks of a node in the order of their arrival, and then the further blocks. */
 function judge({ node }: NetworkNode, further: readonly Block[] = []): Report {

@@ -1,10 +1,16 @@
 import { expect, test } from 'vitest'
 import { freePorts } from '../runtime/free-ports.ts'
-import { etcdctl, lacksEtcdctl, testClients } from './testing/client-tests.ts'
+import { etcdctl, lacksEtcdctl, testEtcd3, testEtcdctl } from './testing/client-tests.ts'
 import { eventually } from './testing/eventually.ts'
 import { protocols, startService } from './testing/service-cluster.ts'
 
-testClients([...protocols.map((protocol) => ({ protocol, nodes: 3 })), { flags: ['--node-http2'] }])
+const setups = [
+  ...protocols.map((protocol) => ({ protocol, nodes: 3 })),
+  { flags: ['--node-http2'] },
+]
+
+testEtcd3(setups)
+testEtcdctl([{ nodes: 1 }, ...setups])
 
 test.skipIf(lacksEtcdctl)(
   'etcdctl changes members and moves the leader (needs etcdctl)',

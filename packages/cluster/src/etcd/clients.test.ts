@@ -1,3 +1,3 @@
-import { testClients } from './testing/client-tests.ts'
+import { testEtcd3 } from './testing/client-tests.ts'
 
-testClients([{ nodes: 1 }])
+testEtcd3([{ nodes: 1 }])

@@ -1,3 +1,6 @@
+import { readFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { scaled } from '@quorate/core/testing/scaled'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { gatewayRoutes } from '../server/http/gateway-routes.ts'
@@ -12,6 +15,8 @@ import { type RandomCall, RandomCalls } from './testing/random-calls.ts'
 import { protocols, startService } from './testing/service-cluster.ts'
 
 // The same calls go to etcd and to a node of ours. docs/reference/etcd.md lists the known differences.
+// CI has no etcd, so it compares with the answers in testing/etcd-answers. The long tier checks them against etcd, and
+// writes them again if Vitest is given `--update`.
 
 const seed = Number(process.env.QUORATE_TEST_SEED ?? 1)
 
@@ -81,30 +86,177 @@ function comparable(json: Json): Json {
   return copy
 }
 
-async function startBoth(protocol: (typeof protocols)[number], nodes: number) {
+/** Compares a node of ours with etcd, or with etcd's stored answers. */
+interface Comparison {
+  readonly ours: Side
+  /** The servers that are running. */
+  readonly sides: readonly Side[]
+  /** Expects etcd's answer from our node, and returns it. */
+  readonly same: (what: unknown, ask: (side: Side) => Promise<Json>) => Promise<Json>
+  /** Waits until our node's watches have received the same events as etcd's. */
+  readonly sameEvents: () => Promise<void>
+  readonly beforeCompaction: () => Promise<void>
+}
+
+/** An answer as one line of a file, in which the long value of `RandomCalls` is abbreviated. */
+const lineOf = (answer: Json) =>
+  JSON.stringify(answer).replaceAll(base64('long'.repeat(600)), '(long)')
+
+async function startOurs(protocol: (typeof protocols)[number], nodes: number) {
+  const cluster = await startService({ protocol, nodes })
+  const methods = cluster.node(0).clientSide.etcd?.methods as Methods
+  // A follower, if there is one.
+  return { methods, ours: new Side(cluster.urlOf((await cluster.leader()) + 1), methods) }
+}
+
+async function withEtcd(
+  protocol: (typeof protocols)[number],
+  nodes: number,
+): Promise<Comparison & { readonly lines: readonly string[] }> {
   const real = await startEtcd(1, [
     '--heartbeat-interval=10',
     '--election-timeout=50',
     '--bcrypt-cost=4',
   ])
   onTestFinished(real.stop)
-  const cluster = await startService({ protocol, nodes })
-  const methods = cluster.node(0).clientSide.etcd?.methods as Methods
+  const { ours, methods } = await startOurs(protocol, nodes)
   const etcd = new Side(real.urls[0] as string, methods)
-  // A follower, if there is one.
-  const ours = new Side(cluster.urlOf((await cluster.leader()) + 1), methods)
-  const same = async (what: unknown, ask: (side: Side) => Promise<Json>) => {
-    const [found, expected] = await Promise.all([ask(ours), ask(etcd)])
-    expect(found, JSON.stringify(what)).toEqual(expected)
-    return found
+  const lines: string[] = []
+  return {
+    ours,
+    sides: [etcd, ours],
+    lines,
+    async same(what, ask) {
+      const [found, expected] = await Promise.all([ask(ours), ask(etcd)])
+      expect(found, JSON.stringify(what)).toEqual(expected)
+      lines.push(lineOf(expected))
+      return found
+    },
+    async sameEvents() {
+      await eventually(() => expect(ours.watched).toEqual(etcd.watched))
+      lines.push(lineOf(etcd.watched))
+    },
+    // etcd syncs its unsynced watchers every 100 ms, and a compaction must not overtake them.
+    beforeCompaction: () => sleep(250),
   }
-  const sameCall = (call: RandomCall, transport: 'grpc' | 'json' = 'json', user?: string) =>
-    same([call, user], (side) => side.call(call, transport, user))
-  return { etcd, ours, same, sameCall }
 }
+
+async function withStoredAnswers(file: string): Promise<Comparison> {
+  const { ours } = await startOurs('raft', 1)
+  const lines = readFileSync(file, 'utf8').split('\n')
+  const nextAnswer = () => JSON.parse(lines.shift() as string)
+  return {
+    ours,
+    sides: [ours],
+    async same(what, ask) {
+      const found = await ask(ours)
+      expect(JSON.parse(lineOf(found)), JSON.stringify(what)).toEqual(nextAnswer())
+      return found
+    },
+    async sameEvents() {
+      const expected = nextAnswer()
+      await eventually(() => expect(JSON.parse(lineOf(ours.watched))).toEqual(expected))
+    },
+    beforeCompaction: () => Promise.resolve(),
+  }
+}
+
+const sameCallOf =
+  ({ same }: Comparison) =>
+  (call: RandomCall, transport: 'grpc' | 'json' = 'json', user?: string) =>
+    same([call, user], (side) => side.call(call, transport, user))
+
+async function compareStore(comparison: Comparison, draw: RandomCalls, steps: number) {
+  const { ours, sides, same, sameEvents, beforeCompaction } = comparison
+  const sameCall = sameCallOf(comparison)
+  const open: string[] = []
+  let compacted = 0
+  let events = 0
+  const compareWatches = async () => {
+    await ours.tellWatches({ progress_request: {} })
+    await sameEvents()
+    events += Object.values(ours.watched).flat().length
+    for (const told of sides.flatMap(({ watched }) => Object.values(watched))) told.length = 0
+  }
+  const changeWatches = async () => {
+    const request = draw.watch()
+    const start = request.start_revision ?? Number.POSITIVE_INFINITY
+    const created = await same(request, (side) => side.tellWatches({ create_request: request }))
+    if (!created.canceled && start >= compacted) open.push(created.watch_id ?? '0')
+    await compareWatches()
+    const cancel = open.length > 6 && { cancel_request: { watch_id: open.shift() } }
+    if (cancel) await same(cancel, (side) => side.tellWatches(cancel))
+  }
+  for (let step = 0; step < steps; step += 1) {
+    if (step % 30 === 0) await changeWatches()
+    const call = draw.ofStore()
+    const compacts = call[0] === 'kv/compaction'
+    if (compacts) await Promise.all([compareWatches(), beforeCompaction()])
+    const { header } = await sameCall(call, draw.one('grpc', 'json'))
+    draw.revision = Number(header?.revision ?? draw.revision)
+    if (compacts && header) compacted = (call[1] as Json).revision
+  }
+  await compareWatches()
+  expect(events).toBeGreaterThan(0)
+}
+
+async function comparePermissions(comparison: Comparison, draw: RandomCalls, steps: number) {
+  const { sides } = comparison
+  const sameCall = sameCallOf(comparison)
+  const users = ['root', 'reader', 'writer']
+  await sameCall(['auth/enable', {}])
+  for (const name of users) await sameCall(['auth/user/add', { name, password: name }])
+  await sameCall(['auth/enable', {}])
+  await sameCall(['auth/authenticate', { name: 'root', password: 'root' }])
+  await sameCall(['auth/user/grant', { user: 'root', role: 'root' }])
+  await sameCall(['auth/enable', {}])
+  await sameCall(['auth/authenticate', { name: 'root', password: 'wrong' }])
+  for (const { url, tokens } of sides) {
+    for (const name of users)
+      tokens.set(name, (await post(url, 'auth/authenticate', { name, password: name })).token)
+    tokens.set('forger', 'abc.1')
+  }
+  for (let step = 0; step < steps; step += 1) {
+    await sameCall(draw.ofAccounts(), draw.one('grpc', 'json'), draw.one('root', 'root', ...users))
+    await sameCall(
+      draw.ofUser(),
+      draw.one('grpc', 'json'),
+      draw.one('reader', 'writer', ...users, '', 'forger'),
+    )
+  }
+}
+
+async function compareLocks(comparison: Comparison) {
+  const sameCall = sameCallOf(comparison)
+  const [name, value] = ['job', 'me'].map(base64)
+  await sameCall(['lease/grant', { ID: 255, TTL: 3_600 }])
+  const { key } = await sameCall(['lock/lock', { name, lease: 255 }])
+  await sameCall(['lock/lock', { name, lease: 255 }], 'grpc')
+  await sameCall(['lock/unlock', { key }], 'grpc')
+  await sameCall(['election/leader', { name }])
+  const { leader } = await sameCall(['election/campaign', { name, value, lease: 255 }], 'grpc')
+  for (const step of ['leader', 'proclaim', 'leader', 'resign', 'proclaim', 'resign']) {
+    await sameCall([`election/${step}`, { name, leader, value: name }], 'grpc')
+  }
+  await sameCall(['election/resign', {}])
+}
+
+const storedRuns = Object.entries<(comparison: Comparison) => Promise<void>>({
+  store: (comparison) => compareStore(comparison, new RandomCalls(0), 500),
+  permissions: (comparison) => comparePermissions(comparison, new RandomCalls(0), 150),
+  locks: compareLocks,
+})
+
+const answersOf = (name: string) =>
+  fileURLToPath(new URL(`testing/etcd-answers/${name}.jsonl`, import.meta.url))
+
+test.for(storedRuns)('a node gives the stored answers of etcd 3.6: %s', async ([name, compare]) => {
+  await compare(await withStoredAnswers(answersOf(name)))
+})
 
 describe.skipIf(!installedEtcdVersion()?.startsWith('3.6.'))(
   'compared with etcd 3.6 (needs that version of etcd)',
+  { tags: 'long' },
   () => {
     test.each([
       ['raft', 1],
@@ -113,90 +265,19 @@ describe.skipIf(!installedEtcdVersion()?.startsWith('3.6.'))(
     ] as const)(
       'random calls to %s in a cluster of %i get the same responses and events',
       async (protocol, nodes) => {
-        const { etcd, ours, same, sameCall } = await startBoth(protocol, nodes)
         const draw = new RandomCalls(2 * seed + protocols.indexOf(protocol))
-        const open: string[] = []
-        let compacted = 0
-        let events = 0
-        const compareWatches = async () => {
-          await ours.tellWatches({ progress_request: {} })
-          await eventually(() => expect(ours.watched).toEqual(etcd.watched))
-          events += Object.values(ours.watched).flatMap((told) => told.splice(0)).length
-          for (const told of Object.values(etcd.watched)) told.length = 0
-        }
-        const changeWatches = async () => {
-          const request = draw.watch()
-          const start = request.start_revision ?? Number.POSITIVE_INFINITY
-          const created = await same(request, (side) =>
-            side.tellWatches({ create_request: request }),
-          )
-          if (!created.canceled && start >= compacted) open.push(created.watch_id ?? '0')
-          await compareWatches()
-          const cancel = open.length > 6 && { cancel_request: { watch_id: open.shift() } }
-          if (cancel) await same(cancel, (side) => side.tellWatches(cancel))
-        }
-        for (let step = 0; step < scaled(300); step += 1) {
-          if (step % 30 === 0) await changeWatches()
-          const call = draw.ofStore()
-          const compacts = call[0] === 'kv/compaction'
-          // etcd syncs its unsynced watchers every 100 ms, and a compaction must not overtake them.
-          if (compacts)
-            await Promise.all([
-              compareWatches(),
-              new Promise((resolve) => setTimeout(resolve, 250)),
-            ])
-          const { header } = await sameCall(call, draw.one('grpc', 'json'))
-          draw.revision = Number(header?.revision ?? draw.revision)
-          if (compacts && header) compacted = (call[1] as Json).revision
-        }
-        await compareWatches()
-        expect(events).toBeGreaterThan(0)
+        await compareStore(await withEtcd(protocol, nodes), draw, scaled(300))
       },
     )
 
     test('random changes to users and roles give the same permissions', async () => {
-      const { etcd, ours, sameCall } = await startBoth('raft', 1)
-      const draw = new RandomCalls(seed)
-      const users = ['root', 'reader', 'writer']
-      await sameCall(['auth/enable', {}])
-      for (const name of users) await sameCall(['auth/user/add', { name, password: name }])
-      await sameCall(['auth/enable', {}])
-      await sameCall(['auth/authenticate', { name: 'root', password: 'root' }])
-      await sameCall(['auth/user/grant', { user: 'root', role: 'root' }])
-      await sameCall(['auth/enable', {}])
-      await sameCall(['auth/authenticate', { name: 'root', password: 'wrong' }])
-      for (const { url, tokens } of [etcd, ours]) {
-        for (const name of users)
-          tokens.set(name, (await post(url, 'auth/authenticate', { name, password: name })).token)
-        tokens.set('forger', 'abc.1')
-      }
-      for (let step = 0; step < scaled(50); step += 1) {
-        await sameCall(
-          draw.ofAccounts(),
-          draw.one('grpc', 'json'),
-          draw.one('root', 'root', ...users),
-        )
-        await sameCall(
-          draw.ofUser(),
-          draw.one('grpc', 'json'),
-          draw.one('reader', 'writer', ...users, '', 'forger'),
-        )
-      }
+      await comparePermissions(await withEtcd('raft', 1), new RandomCalls(seed), scaled(50))
     })
 
-    test('locks and elections produce the same keys and responses', async () => {
-      const { sameCall } = await startBoth('raft', 1)
-      const [name, value] = ['job', 'me'].map(base64)
-      await sameCall(['lease/grant', { ID: 255, TTL: 3_600 }])
-      const { key } = await sameCall(['lock/lock', { name, lease: 255 }])
-      await sameCall(['lock/lock', { name, lease: 255 }], 'grpc')
-      await sameCall(['lock/unlock', { key }], 'grpc')
-      await sameCall(['election/leader', { name }])
-      const { leader } = await sameCall(['election/campaign', { name, value, lease: 255 }], 'grpc')
-      for (const step of ['leader', 'proclaim', 'leader', 'resign', 'proclaim', 'resign']) {
-        await sameCall([`election/${step}`, { name, leader, value: name }], 'grpc')
-      }
-      await sameCall(['election/resign', {}])
+    test.for(storedRuns)('both servers give the stored answers: %s', async ([name, compare]) => {
+      const comparison = await withEtcd('raft', 1)
+      await compare(comparison)
+      await expect(`${comparison.lines.join('\n')}\n`).toMatchFileSnapshot(answersOf(name))
     })
   },
 )

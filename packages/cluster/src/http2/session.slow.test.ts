@@ -11,7 +11,15 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
 import { rawClient } from '../testing/single-node.ts'
 import type { AcceptExchange, Fields, Http2Session } from './exchange.ts'
-import { ConnectionError, errorCodes, frameAt, headBytes, preface, uint32s } from './frames.ts'
+import {
+  ConnectionError,
+  errorCodes,
+  type Frame,
+  frameAt,
+  headBytes,
+  preface,
+  uint32s,
+} from './frames.ts'
 import { RequestDecoder } from './hpack.ts'
 import { nodeSession } from './node-session.ts'
 import { requestFields } from './request-fields.ts'
@@ -69,20 +77,28 @@ function frame(
 /** `POST /`, encoded with the static table. */
 const postBlock = Buffer.of(0x83, 0x86, 0x84)
 
+function framesIn(bytes: Buffer): Frame[] {
+  const frames: Frame[] = []
+  for (let start = 0, found = frameAt(bytes, 0); found; found = frameAt(bytes, start)) {
+    frames.push(found)
+    start += headBytes + found.payload.length
+  }
+  return frames
+}
+
+/** All frames that the server sends on a connection that has sent these bytes. */
+async function answersTo(port: number, sent: readonly Buffer[]): Promise<Frame[]> {
+  return framesIn(await buffer(rawClient(port).socket.end(Buffer.concat(sent))))
+}
+
 /** The code with which the server ends a connection that has sent these frames; undefined for none. */
 async function verdictOn(
   port: number,
   frames: readonly Buffer[],
   first = frame(frameTypes.settings, 0, 0),
 ): Promise<number | undefined> {
-  const { socket } = rawClient(port)
-  const bytes = await buffer(socket.end(Buffer.concat([preface, first, ...frames])))
-  for (let start = 0; ; ) {
-    const found = frameAt(bytes, start)
-    if (found === undefined || found.type === frameTypes.goAway)
-      return found?.payload.readUInt32BE(4)
-    start += headBytes + found.payload.length
-  }
+  const answers = await answersTo(port, [preface, first, ...frames])
+  return answers.find(({ type }) => type === frameTypes.goAway)?.payload.readUInt32BE(4)
 }
 
 describe.each([
@@ -123,6 +139,173 @@ test('the first frame must be SETTINGS', async () => {
   expect(await verdictOn(port, [])).toBeUndefined()
 })
 
+// These cases follow those of h2spec, which CI does not have. The codes are the numbers of RFC 9113, section 7.
+describe('the rules of RFC 9113', () => {
+  const { data, headers, priority, reset, settings, pushPromise, ping } = frameTypes
+  const { goAway, windowUpdate, continuation } = frameTypes
+  const { endHeaders, endStream, acknowledge, padded } = flags
+  const codes = { protocol: 1, flowControl: 3, streamClosed: 5, frameSize: 6, compression: 9 }
+  type Case = [name: string, code: keyof typeof codes, ...frames: Buffer[]]
+
+  const zeros = (length: number) => Buffer.alloc(length)
+  const literal = (name: string, value: string) =>
+    Buffer.from(
+      `\0${String.fromCharCode(name.length)}${name}${String.fromCharCode(value.length)}${value}`,
+    )
+  const headersOf = (frameFlags: number, ...parts: Buffer[]) =>
+    frame(headers, endHeaders | frameFlags, 1, Buffer.concat(parts))
+  const postWith = (name: string, value: string) => headersOf(0, postBlock, literal(name, value))
+  const setting = (id: number, value: number) =>
+    frame(settings, 0, 0, uint32s(id, value).subarray(2))
+  const increment = (stream: number, bytes: number) =>
+    frame(windowUpdate, 0, stream, uint32s(bytes))
+  const dependencyOn = (stream: number) => Buffer.concat([uint32s(stream), zeros(1)])
+  const open = headersOf(0, postBlock)
+  const complete = headersOf(endStream, postBlock)
+  const unfinished = frame(headers, 0, 1, postBlock)
+  const cancel = frame(reset, 0, 1, uint32s(8))
+  const start = [preface, frame(settings, 0, 0)]
+
+  /** The errors among the server's answers. */
+  const errorsIn = (answers: readonly Frame[]) =>
+    answers
+      .filter(({ type }) => type === goAway || type === reset)
+      .map(({ stream, payload }) => ({ stream, code: payload.readUInt32BE(stream === 0 ? 4 : 0) }))
+
+  test.for<Case>([
+    ['a frame above the size limit', 'frameSize', open, frame(data, 0, 1, zeros(16_385))],
+    ['a short PRIORITY', 'frameSize', frame(priority, 0, 1, zeros(4))],
+    ['a short RST_STREAM', 'frameSize', open, frame(reset, 0, 1, zeros(3))],
+    ['a short PING', 'frameSize', frame(ping, 0, 0, zeros(6))],
+    ['a short WINDOW_UPDATE', 'frameSize', frame(windowUpdate, 0, 0, zeros(3))],
+    ['a short setting', 'frameSize', frame(settings, 0, 0, zeros(3))],
+    ['an acknowledgement with settings', 'frameSize', frame(settings, acknowledge, 0, zeros(6))],
+    ['DATA on stream 0', 'protocol', frame(data, 0, 0)],
+    ['PRIORITY on stream 0', 'protocol', frame(priority, 0, 0, dependencyOn(1))],
+    ['SETTINGS on a stream', 'protocol', frame(settings, 0, 1)],
+    ['PING on a stream', 'protocol', frame(ping, 0, 1, zeros(8))],
+    ['GOAWAY on a stream', 'protocol', frame(goAway, 0, 1, zeros(8))],
+    ['DATA on an idle stream', 'protocol', frame(data, 0, 1)],
+    ['RST_STREAM on an idle stream', 'protocol', cancel],
+    ['WINDOW_UPDATE on an idle stream', 'protocol', increment(1, 1)],
+    ['an even stream id', 'protocol', frame(headers, endHeaders, 2, postBlock)],
+    ['a decreasing stream id', 'protocol', frame(headers, endHeaders, 3, postBlock), open],
+    ['HEADERS on a closed stream', 'streamClosed', open, cancel, open],
+    ['padding that exceeds its frame', 'protocol', open, frame(data, padded, 1, Buffer.of(2, 0))],
+    ['PRIORITY that depends on itself', 'protocol', frame(priority, 0, 1, dependencyOn(1))],
+    [
+      'HEADERS that depend on themselves',
+      'protocol',
+      headersOf(flags.priority, dependencyOn(1), postBlock),
+    ],
+    ['PUSH_PROMISE', 'protocol', open, frame(pushPromise, endHeaders, 1, uint32s(2))],
+    ['CONTINUATION after complete headers', 'protocol', open, frame(continuation, endHeaders, 1)],
+    ['CONTINUATION on another stream', 'protocol', unfinished, frame(continuation, endHeaders, 3)],
+    ['DATA within headers', 'protocol', unfinished, frame(data, 0, 1)],
+    ['SETTINGS_ENABLE_PUSH of 2', 'protocol', setting(2, 2)],
+    ['too small a SETTINGS_MAX_FRAME_SIZE', 'protocol', setting(5, 16_383)],
+    ['too large a SETTINGS_MAX_FRAME_SIZE', 'protocol', setting(5, 2 ** 24)],
+    ['too large an initial window', 'flowControl', setting(4, 2 ** 31)],
+    ['a window increment of 0', 'protocol', increment(0, 0)],
+    ['too large a connection window', 'flowControl', increment(0, 2 ** 31 - 65_535)],
+    ['the header index 0', 'compression', headersOf(0, postBlock, Buffer.of(0x80))],
+    ['a header index beyond the table', 'compression', headersOf(0, postBlock, Buffer.of(0xc6))],
+    ['a table size after a header', 'compression', headersOf(0, postBlock, Buffer.of(0x21))],
+    ['too large a table size', 'compression', headersOf(0, Buffer.of(0x3f, 0xe2, 0x1f), postBlock)],
+    ['Huffman padding of zeros', 'compression', headersOf(0, postBlock, Buffer.of(1, 0x81, 0x18))],
+    [
+      'a whole byte of Huffman padding',
+      'compression',
+      headersOf(0, postBlock, Buffer.of(1, 0x82, 0x1f, 0xff)),
+    ],
+  ])('a connection error: %s', async ([, code, ...frames]) => {
+    const answers = await answersTo((await startEcho()).port, [...start, ...frames])
+    expect(errorsIn(answers)).toEqual([{ stream: 0, code: codes[code] }])
+  })
+
+  test.for<Case>([
+    ['DATA after the request', 'streamClosed', complete, frame(data, 0, 1)],
+    ['HEADERS after the request', 'streamClosed', complete, headersOf(endStream)],
+    ['DATA after RST_STREAM', 'streamClosed', open, cancel, frame(data, 0, 1)],
+    ['too large a stream window', 'flowControl', open, increment(1, 2 ** 31 - 65_535)],
+    ['trailers that do not end the stream', 'protocol', open, headersOf(0, literal('a', 'b'))],
+    ['a pseudo-header in trailers', 'protocol', open, headersOf(endStream, Buffer.of(0x83))],
+    ['a header in upper case', 'protocol', postWith('A', 'b')],
+    ['a line feed in a value', 'protocol', postWith('a', 'b\n')],
+    ['a pseudo-header of responses', 'protocol', postWith(':status', '200')],
+    ['a repeated pseudo-header', 'protocol', postWith(':path', '/')],
+    ['a pseudo-header after a header', 'protocol', headersOf(0, literal('a', 'b'), postBlock)],
+    ['no :method', 'protocol', headersOf(0, Buffer.of(0x86, 0x84))],
+    ['no :scheme', 'protocol', headersOf(0, Buffer.of(0x83, 0x84))],
+    ['an empty :path', 'protocol', headersOf(0, Buffer.of(0x83, 0x86), literal(':path', ''))],
+    ['a header of HTTP/1', 'protocol', postWith('connection', 'keep-alive')],
+    ['a TE other than trailers', 'protocol', postWith('te', 'gzip')],
+    [
+      'a wrong content-length',
+      'protocol',
+      postWith('content-length', '1'),
+      frame(data, endStream, 1, zeros(2)),
+    ],
+  ])('a stream error: %s', async ([, code, ...frames]) => {
+    const answers = await answersTo((await startEcho()).port, [...start, ...frames])
+    expect(errorsIn(answers)).toEqual([{ stream: 1, code: codes[code] }])
+  })
+
+  test('a wrong preface is a connection error', async () => {
+    const answers = await answersTo((await startEcho()).port, [zeros(preface.length)])
+    expect(errorsIn(answers)).toEqual([{ stream: 0, code: codes.protocol }])
+  })
+
+  test('SETTINGS and PING are acknowledged, and unknown frames and settings are ignored', async () => {
+    const answers = await answersTo((await startEcho()).port, [
+      ...start,
+      frame(22, 0, 0, zeros(8)),
+      setting(255, 1),
+      frame(ping, acknowledge, 0, Buffer.from('answered')),
+      frame(ping, 0, 0, Buffer.from('question')),
+    ])
+    expect(errorsIn(answers)).toEqual([])
+    const acknowledgements = answers.filter((answer) => answer.flags & acknowledge)
+    expect(acknowledgements.map(({ type, payload }) => [type, String(payload)])).toEqual([
+      [settings, ''],
+      [settings, ''],
+      [ping, 'question'],
+    ])
+  })
+
+  test('a request with padding, a priority and trailers is answered as far as the window allows', async () => {
+    const { socket } = rawClient((await startEcho()).port)
+    let bytes = zeros(0)
+    socket.on('data', (chunk: Buffer) => {
+      bytes = Buffer.concat([bytes, chunk])
+    })
+    const expectBody = (expected: string) =>
+      eventually(() => {
+        const parts = framesIn(bytes).filter(({ type }) => type === data)
+        expect(parts.map(({ payload }) => payload).join('')).toBe(expected)
+      })
+    const paddedHeaders = Buffer.concat([Buffer.of(2), dependencyOn(0), postBlock, zeros(2)])
+    socket.write(
+      Buffer.concat([
+        ...start,
+        setting(4, 1),
+        frame(headers, padded | flags.priority, 1, paddedHeaders),
+        frame(continuation, endHeaders, 1, literal('content-length', '5')),
+        frame(data, padded, 1, Buffer.from('\x02world\0\0')),
+        headersOf(endStream, literal('a', 'b')),
+      ]),
+    )
+    await expectBody('h')
+    socket.write(setting(4, 3))
+    await expectBody('hel')
+    // The smaller initial window makes the stream's window negative.
+    socket.write(Buffer.concat([setting(4, 1), increment(1, 4)]))
+    await expectBody('hello')
+    socket.write(increment(1, 100))
+    await expectBody('hello world')
+  })
+})
+
 test('a pseudo-header may not contain NUL, CR or LF', () => {
   const withPath = (path: string) =>
     requestFields([
@@ -150,12 +333,9 @@ test('a later GOAWAY never names a higher stream', async () => {
   const pong = frame(frameTypes.ping, flags.acknowledge, 0, Buffer.from('draining'))
   socket.write(Buffer.concat([pong, open(3), open(4)]))
   await once(socket, 'end')
-  const bytes = Buffer.concat(chunks)
-  const named: number[] = []
-  for (let start = 0, found = frameAt(bytes, 0); found; found = frameAt(bytes, start)) {
-    if (found.type === frameTypes.goAway) named.push(found.payload.readUInt32BE(0))
-    start += headBytes + found.payload.length
-  }
+  const named = framesIn(Buffer.concat(chunks))
+    .filter(({ type }) => type === frameTypes.goAway)
+    .map(({ payload }) => payload.readUInt32BE(0))
   expect(named).toEqual([2 ** 31 - 1, 1, 1])
 })
 
@@ -251,6 +431,7 @@ const mustRunH2spec = Boolean(process.env.CI) && isInstalled('go')
 
 test.runIf(mustRunH2spec || isInstalled('h2spec'))(
   'it passes the conformance suite (needs h2spec)',
+  { tags: 'long' },
   async () => {
     expect(isInstalled('h2spec'), 'h2spec is installed, as by .ci/install-tools').toBe(true)
     const { port } = await startEcho()

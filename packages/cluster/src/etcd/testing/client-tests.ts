@@ -43,8 +43,8 @@ const queued = (url: string, name: string, count: number) =>
 
 export const lacksEtcdctl = spawnSync('etcdctl', ['version']).error !== undefined
 
-/** Registers the tests of etcd's own clients, as they are published, against each of these clusters. */
-export function testClients(setups: readonly ServiceOptions[]): void {
+/** Registers the tests of npm's etcd3, as it is published, against each of these clusters. */
+export function testEtcd3(setups: readonly ServiceOptions[]): void {
   describe.each(setups)('etcd3 with %j', (setup) => {
     test('writes, watches, locks and holds an election', async () => {
       const { urlOf } = await startService(setup)
@@ -90,7 +90,10 @@ export function testClients(setups: readonly ServiceOptions[]): void {
       await expect(guest.get('a').string()).rejects.toThrow(EtcdPermissionDeniedError)
     })
   })
+}
 
+/** Registers the test of etcdctl against each of these clusters. */
+export function testEtcdctl(setups: readonly ServiceOptions[]): void {
   describe.skipIf(lacksEtcdctl)('etcdctl (needs etcdctl)', () => {
     test.each(setups)('writes, watches, locks and holds an election with %j', async (setup) => {
       const { url, urlOf } = await startService(setup)
