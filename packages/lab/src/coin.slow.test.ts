@@ -41,7 +41,7 @@ describe.skipIf(!chromiumFound)(`the coin in a browser${unlessFound}`, () => {
     )
   })
 
-  test('the list of transactions explains a repeat and a nonce', async () => {
+  test('the list of transactions explains a repeat and a nonce', { tags: 'long' }, async () => {
     const user = await lab.open('#protocol=paxos', 'mouse', {
       viewport: { width: 1366, height: 800 },
     })

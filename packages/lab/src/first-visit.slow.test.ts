@@ -111,7 +111,9 @@ describe.skipIf(!chromiumFound)(`a first visit${unlessFound}`, () => {
     expect(await user.traceHash()).toBe(hashHere(user.fragment))
   })
 
-  test('the first suggestion waits for the simulator, and then plays the election', async () => {
+  test('the first suggestion waits for the simulator, and then plays the election', {
+    tags: 'long',
+  }, async () => {
     const user = new Visitor(await lab.newPage({ reducedMotion: 'no-preference' }), 'mouse')
     const release = await hold(user, /worker-/)
     await user.page.goto(lab.site.url)
@@ -170,7 +172,9 @@ describe.skipIf(!chromiumFound)(`a first visit${unlessFound}`, () => {
     expect(await user.read('.loading')).toBe('')
   })
 
-  test('a comparison says that it is loading, and its runs appear without moving anything', async () => {
+  test('a comparison says that it is loading, and its runs appear without moving anything', {
+    tags: 'long',
+  }, async () => {
     const user = new Visitor(await lab.newPage(laptop), 'mouse')
     const releaseScreen = await hold(user, /compare-screen.*\.js$/)
     const releaseWorkers = await hold(user, /worker-/)
@@ -192,7 +196,9 @@ describe.skipIf(!chromiumFound)(`a first visit${unlessFound}`, () => {
     expect(await user.read('main')).not.toMatch(/simulating/i)
   })
 
-  test('the labels of the space-time diagram are whole, and do not overlap', async () => {
+  test('the labels of the space-time diagram are whole, and do not overlap', {
+    tags: 'long',
+  }, async () => {
     const user = await open('#at=1.176s')
     expect(await user.read('.mark-label')).toContain('swap')
     const spoiled = await user.page.locator('.mark-label').evaluateAll((labels) =>
@@ -217,7 +223,9 @@ describe.skipIf(!chromiumFound)(`a first visit${unlessFound}`, () => {
     await user.sees('nextIndex')
   })
 
-  test('while a protocol loads, the previous one is not shown under its name', async () => {
+  test('while a protocol loads, the previous one is not shown under its name', {
+    tags: 'long',
+  }, async () => {
     const user = await open('#protocol=byzantine-generals')
     const shown = await user.page
       .getByLabel('Protocol')

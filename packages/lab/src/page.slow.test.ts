@@ -19,17 +19,29 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
 
   describe('by keyboard', () => testInteractions(lab, 'keyboard'))
 
-  test.for(longAddresses)('the address %s shows the start of its run', async (address) => {
-    const page = await newPage()
-    await page.goto(lab.site.siteUrl + address)
-    await page.locator('.node').first().waitFor()
-    expect(page.url()).toContain('lab.html')
-    expect((await page.getByRole('alert').allInnerTexts()).join('')).toBe('')
-  })
+  test.for(longAddresses)(
+    'the address %s shows the start of its run',
+    { tags: 'long' },
+    async (address) => {
+      const page = await newPage()
+      await page.goto(lab.site.siteUrl + address)
+      await page.locator('.node').first().waitFor()
+      expect(page.url()).toContain('lab.html')
+      expect((await page.getByRole('alert').allInnerTexts()).join('')).toBe('')
+    },
+  )
 
-  testAddresses(lab, shortAddresses)
+  // The other tests of this file open Raft and comparisons, so CI opens only the other kinds of address.
+  const isOfRaft = (address: string) => address.includes('=raft')
+  testAddresses(
+    lab,
+    shortAddresses.filter((address) => !isOfRaft(address)),
+  )
+  describe('with Raft', { tags: 'long' }, () => testAddresses(lab, shortAddresses.filter(isOfRaft)))
 
-  test('the clock stays with the picture during a long jump, and a short run is offered', async () => {
+  test('the clock stays with the picture during a long jump, and a short run is offered', {
+    tags: 'long',
+  }, async () => {
     const page = await newPage()
     await page.goto(`${lab.site.url}#protocol=mysticeti`)
     await page.locator('.node').first().waitFor()
@@ -63,7 +75,9 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     expect(await user.traceHash()).toBe(traceFile(given).hash)
   })
 
-  test('the form places the nodes in regions, and another network drops them', async () => {
+  test('the form places the nodes in regions, and another network drops them', {
+    tags: 'long',
+  }, async () => {
     const user = await open('#protocol=raft&network=wan&for=2s')
     await user.press('All settings')
     await user.page.getByRole('dialog').getByLabel('regions').fill('Tokyo=2,Dallas=2')
@@ -156,7 +170,9 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     expect(await (await saved(user)).read('.unplaced')).toBe('× read → "<img src=x>"')
   })
 
-  test('embedded on a phone, it has large targets, and leaves its host’s history alone', async () => {
+  test('embedded on a phone, it has large targets, and leaves its host’s history alone', {
+    tags: 'long',
+  }, async () => {
     const user = await open(`?embed=1${twoLeaders}`, 'mouse', { ...phone, colorScheme: 'dark' })
     const entries = await user.page.evaluate(() => history.length)
     await user.press('heal the network')
@@ -190,7 +206,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     'chaos',
     'workload=store',
   ])('a run with %s has the trace hash of Node.js', async (setting) => {
-    const address = `#protocol=raft&for=2s&${setting}`
+    const address = `#protocol=raft&for=2s&think-time=200ms&${setting}`
     const user = await open(address)
     expect(await user.traceHash()).toBe(hashHere(address))
   })

@@ -65,24 +65,35 @@ describe.skipIf(!chromiumFound)(`the book in a browser${unlessFound}`, () => {
     await page.setViewportSize(phone)
   }
 
-  test.for(
-    ['index', ...chapterNames.map((name) => `book/${name}`)].map((path, index) => ({
-      path,
-      index,
-    })),
-  )(
-    'every figure of $path loads on a phone and can be operated, and axe finds nothing',
+  async function operateFigures(page: Page): Promise<void> {
+    for (const question of await page.locator('.question').all())
+      await question.getByRole('button', { name: 'Just show me' }).click()
+    for (const figure of await page.locator('.live-figure').all()) {
+      await load(figure)
+      const [name, stage] = [await figure.getAttribute('data-figure'), figure.locator('.stage')]
+      expect(await stage.textContent(), `${name}`).not.toMatch(/cannot run|could not be loaded/)
+      expect(await operate(figure), `${name}`).toEqual([])
+    }
+  }
+
+  const paths = ['index', ...chapterNames.map((name) => `book/${name}`)]
+
+  // One tab loads all pages, because a new tab and axe each cost about as much as a chapter's figures.
+  test('every figure of every page loads on a phone and can be operated', async () => {
+    const { page } = await open('book/index.html')
+    for (const path of paths) {
+      await page.goto(`${site.siteUrl}${path}.html`)
+      await operateFigures(page)
+    }
+  })
+
+  test.for(paths.map((path, index) => ({ path, index })))(
+    '$path has an early figure, and axe finds nothing after its figures were operated',
+    { tags: 'long' },
     async ({ path, index }) => {
       const user = await open(`${path}.html`, { colorScheme: index % 2 === 0 ? 'light' : 'dark' })
       if (path !== 'index') await expectEarlyFigure(user.page)
-      for (const question of await user.page.locator('.question').all())
-        await question.getByRole('button', { name: 'Just show me' }).click()
-      for (const figure of await user.page.locator('.live-figure').all()) {
-        await load(figure)
-        const [name, stage] = [await figure.getAttribute('data-figure'), figure.locator('.stage')]
-        expect(await stage.textContent(), `${name}`).not.toMatch(/cannot run|could not be loaded/)
-        expect(await operate(figure), `${name}`).toEqual([])
-      }
+      await operateFigures(user.page)
       expect(await user.barriers()).toEqual([])
     },
   )
@@ -224,7 +235,9 @@ describe.skipIf(!chromiumFound)(`the book in a browser${unlessFound}`, () => {
     await user.sees('the chain is valid')
   })
 
-  test('the threshold is searched only on screen, once for each rule, and moves with the rule', async () => {
+  test('the threshold is searched only on screen, once for each rule, and moves with the rule', {
+    tags: 'long',
+  }, async () => {
     const { page } = await open('book/incentives.html')
     let searches = 0
     page.on('worker', (worker) => {

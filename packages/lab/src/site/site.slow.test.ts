@@ -182,10 +182,14 @@ describe.skipIf(!chromiumFound)(`the site in a subfolder, in a browser${unlessFo
     'manual/',
     'manual/design/check.html',
     'manual/reference/api/quorate.diagram.html',
-  ])("axe finds nothing on '%s', on a desktop and on a phone in the dark", async (path) => {
-    for (const options of [{}, phone]) {
-      const user = await open(path, options)
-      expect(await user.barriers()).toEqual([])
-    }
-  })
+  ])(
+    "axe finds nothing on '%s', on a desktop and on a phone in the dark",
+    { tags: 'long' },
+    async (path) => {
+      for (const options of [{}, phone]) {
+        const user = await open(path, options)
+        expect(await user.barriers()).toEqual([])
+      }
+    },
+  )
 })

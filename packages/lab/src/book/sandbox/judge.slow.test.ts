@@ -1,5 +1,6 @@
 import { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
 import { Pbft } from '@quorate/core/protocols/pbft/pbft'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { afterEach, expect, test, vi } from 'vitest'
 import { Bank } from './network/bank.ts'
 import { pageSeed } from './network/networks.ts'
@@ -11,23 +12,28 @@ import { randomActions } from './testing/random-actions.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
-test('in 200 random runs under each protocol, the balances, the verdicts and every sentence are true', () => {
-  const reader = new Reader()
-  for (let seed = 1; seed <= 200; seed += 1) {
-    const actions = randomActions(seed, 5 + (seed % 26))
-    expect(mistakesIn(actions, seed % 2 === 1 ? pageSeed : seed, reader)).toEqual([])
-  }
-  for (const codes of [
-    'f0 f1 f2 f3 f4',
-    'x c6 h',
-    'f1 f2 c6 n1',
-    'f4 a1 c6 n4',
-    'x b3 w h',
-    'c6 w f3 f4',
-  ])
-    expect(mistakesIn(actionsOf(codes), pageSeed, reader)).toEqual([])
-  expect(claims.filter((claim) => !reader.seen.has(claim))).toEqual([])
-})
+for (const runs of [40, 200])
+  test(
+    `in ${runs} random runs under each protocol, the balances, the verdicts and every sentence are true`,
+    longUnless(runs === 40),
+    () => {
+      const reader = new Reader()
+      for (let seed = 1; seed <= runs; seed += 1) {
+        const actions = randomActions(seed, 5 + (seed % 26))
+        expect(mistakesIn(actions, seed % 2 === 1 ? pageSeed : seed, reader)).toEqual([])
+      }
+      for (const codes of [
+        'f0 f1 f2 f3 f4',
+        'x c6 h',
+        'f1 f2 c6 n1',
+        'f4 a1 c6 n4',
+        'x b3 w h',
+        'c6 w f3 f4',
+      ])
+        expect(mistakesIn(actionsOf(codes), pageSeed, reader)).toEqual([])
+      expect(claims.filter((claim) => !reader.seen.has(claim))).toEqual([])
+    },
+  )
 
 test.for([
   [

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { chromiumFound, unlessFound } from '../../testing/chromium.ts'
 import { labInBrowser } from '../../testing/lab-in-browser.ts'
@@ -36,9 +37,8 @@ async function copiedLink(user: Visitor): Promise<string> {
 describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => {
   const lab = labInBrowser()
 
-  test.for(['mouse', 'keyboard', 'touch'] as const)(
-    'each challenge can be solved by %s',
-    async (way) => {
+  for (const way of ['mouse', 'keyboard', 'touch'] as const)
+    test(`each challenge can be solved by ${way}`, longUnless(way === 'touch'), async () => {
       const user = await lab.open('sandbox.html', way, way === 'touch' ? phone : {})
       const expectSolved = async (answer: string) => {
         await user.sees('It worked.')
@@ -68,31 +68,33 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
       await user.press('Nakamoto consensus', 'radio')
       await user.press('Let time pass')
       await expectSolved('quorate up bitcoin')
-    },
-  )
+    })
 
   // judge.slow.test.ts checks the balances of more and longer runs, without a browser.
-  test.for(protocolNames)(
-    'under %s, the screen has the balances of a plain replay in 48 runs',
-    async (protocol) => {
-      const user = await lab.open('sandbox.html')
-      await user.find('Cut the network').waitFor()
-      for (let seed = 1; seed <= 48; seed += 1) {
-        const actions = randomActions(seed, 3 + (seed % 8))
-        const run = new JudgedRun(protocol, pageSeed)
-        for (const action of actions) run.act(action)
-        const expected = allNodes.map((id) => {
-          if (!run.running.has(id)) return ''
-          const { Sam, A, B } = run.replay.ledgerOf(run.node(id)).balances
-          return `Sam$${Sam}Ann$${A}Ben$${B}`
-        })
-        const fragment = fragmentOf({ challenge: 2, protocol, actions })
-        expect(await user.page.evaluate(balancesAt, fragment), fragment).toEqual(expected)
-      }
-    },
-  )
+  const replays = [['nakamoto', 6] as const, ...protocolNames.map((name) => [name, 48] as const)]
+  for (const [protocol, runs] of replays)
+    test(
+      `under ${protocol}, the screen has the balances of a plain replay in ${runs} runs`,
+      longUnless(runs === 6),
+      async () => {
+        const user = await lab.open('sandbox.html')
+        await user.find('Cut the network').waitFor()
+        for (let seed = 1; seed <= runs; seed += 1) {
+          const actions = randomActions(seed, 3 + (seed % 8))
+          const run = new JudgedRun(protocol, pageSeed)
+          for (const action of actions) run.act(action)
+          const expected = allNodes.map((id) => {
+            if (!run.running.has(id)) return ''
+            const { Sam, A, B } = run.replay.ledgerOf(run.node(id)).balances
+            return `Sam$${Sam}Ann$${A}Ben$${B}`
+          })
+          const fragment = fragmentOf({ challenge: 2, protocol, actions })
+          expect(await user.page.evaluate(balancesAt, fragment), fragment).toEqual(expected)
+        }
+      },
+    )
 
-  test('on a phone, each hint and its control come into view', async () => {
+  test('on a phone, each hint and its control come into view', { tags: 'long' }, async () => {
     const user = await lab.open('sandbox.html', 'touch', phone)
     const suggested = user.page.locator('.sandbox :is(.is-primary, .is-suggested input)')
     for (let presses = 0; presses < 15; presses += 1) {
@@ -110,20 +112,22 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
     await user.page.waitForURL(/install.html$/)
   })
 
-  test.for(['index.html#figure-scene-strangers', 'sandbox.html'])(
-    '%s keeps the run through a jump within the page and a reload',
-    async (address) => {
-      const user = await lab.open(address)
-      await user.press('Cut the network')
-      await user.page.evaluate(balancesAt, '#figure-scene-chain')
-      await user.page.reload()
-      await user.page.locator('#figure-scene-strangers').scrollIntoViewIfNeeded()
-      await user.sees('The network is cut')
-      expect(await user.read('.sandbox-hint')).toContain('Pay Ann')
-    },
-  )
+  for (const address of ['index.html#figure-scene-strangers', 'sandbox.html'])
+    test(
+      `${address} keeps the run through a jump within the page and a reload`,
+      longUnless(address !== 'sandbox.html'),
+      async () => {
+        const user = await lab.open(address)
+        await user.press('Cut the network')
+        await user.page.evaluate(balancesAt, '#figure-scene-chain')
+        await user.page.reload()
+        await user.page.locator('#figure-scene-strangers').scrollIntoViewIfNeeded()
+        await user.sees('The network is cut')
+        expect(await user.read('.sandbox-hint')).toContain('Pay Ann')
+      },
+    )
 
-  test('on a phone, the suggestion to cheat comes into view', async () => {
+  test('on a phone, the suggestion to cheat comes into view', { tags: 'long' }, async () => {
     const user = await lab.open('sandbox.html', 'touch', phone)
     for (const name of ['Cut the network', 'Heal the network', 'Pay Ann']) await user.press(name)
     const { y, height } = (await user.find('Let Sam cheat').boundingBox())!
@@ -153,7 +157,9 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
     expect(await user.read('.sandbox-hint')).toContain('Pay Ann')
   })
 
-  test('in full screen, the controls that appear later can be reached', async () => {
+  test('in full screen, the controls that appear later can be reached', {
+    tags: 'long',
+  }, async () => {
     const user = await lab.open('sandbox.html')
     for (const name of ['Cut the network', 'Full screen']) await user.press(name)
     await user.find('Leave full screen').waitFor()
@@ -214,6 +220,7 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
 
   test.for(['reduce', 'no-preference'] as const)(
     'new blocks respect the motion setting %s',
+    { tags: 'long' },
     async (reducedMotion) => {
       const user = await lab.open(`sandbox.html${doubleSpend}`, 'mouse', { reducedMotion })
       await user.sees('Ben: undone')
