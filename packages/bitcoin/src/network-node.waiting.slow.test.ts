@@ -1,4 +1,5 @@
 /** Payments that a reorg has removed from the chain, and that exceed the mempool's limit of 25 ancestors. */
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
 import {
   agreed,
@@ -77,22 +78,24 @@ test('the change of a second wallet is not taken for a payee', async () => {
   expect(bob.payment(sweep.txid)?.to.address).toBe(address)
 })
 
-test('more than a thousand waiting payments keep their coins', async () => {
-  const [alice] = await startNetwork({ names: ['alice', 'bob'] })
-  const carol = await joinNetwork(alice)
-  alice.pay(carol.address, 45 * coin)
-  mineBlocks(alice, 1)
-  await agreed(alice, carol)
-  carol.setOnline(false)
-  for (let i = 1; i <= 1_050; i += 1) {
-    carol.pay(someone, coin / 100)
-    // These blocks reward nobody here, so each payment spends the change of the one before.
-    const transactions = Array.from(carol.node.machine.pool.values(), (one) => one.transaction)
-    if (i % 25 === 0) carol.node.submitBlock(carol.node.makeBlock({ transactions }))
-  }
-  await loseTo(alice, carol)
-  expect(() => carol.pay(someone, coin)).toThrow('payments that wait for room in the mempool')
-  expect(await carol.rpc('getbalance')).toBe(0)
-  expect(carol.ownPayments().filter((one) => one.waitsForMempool)).toHaveLength(1_025)
-  expect(await (await fetch(carol.url)).text()).not.toContain('take-back?id=')
-})
+// The larger count exceeds the 1,000 undone payments of others that a node remembers.
+for (const count of [50, 1_050])
+  test(`${count - 25} waiting payments keep their coins`, longUnless(count === 50), async () => {
+    const [alice] = await startNetwork({ names: ['alice', 'bob'] })
+    const carol = await joinNetwork(alice)
+    alice.pay(carol.address, 45 * coin)
+    mineBlocks(alice, 1)
+    await agreed(alice, carol)
+    carol.setOnline(false)
+    for (let i = 1; i <= count; i += 1) {
+      carol.pay(someone, coin / 100)
+      // These blocks reward nobody here, so each payment spends the change of the one before.
+      const transactions = Array.from(carol.node.machine.pool.values(), (one) => one.transaction)
+      if (i % 25 === 0) carol.node.submitBlock(carol.node.makeBlock({ transactions }))
+    }
+    await loseTo(alice, carol)
+    expect(() => carol.pay(someone, coin)).toThrow('payments that wait for room in the mempool')
+    expect(await carol.rpc('getbalance')).toBe(0)
+    expect(carol.ownPayments().filter((one) => one.waitsForMempool)).toHaveLength(count - 25)
+    expect(await (await fetch(carol.url)).text()).not.toContain('take-back?id=')
+  })

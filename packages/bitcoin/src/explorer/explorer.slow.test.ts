@@ -74,7 +74,9 @@ describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
     await eventually(() => page.getByRole('alert').textContent()).toContain('does not answer')
   })
 
-  test('has no accessibility violations and does not scroll sideways, on a desktop and a phone', async () => {
+  test('has no accessibility violations and does not scroll sideways, on a desktop and a phone', {
+    tags: 'long',
+  }, async () => {
     const regtest = await start()
     const payment = await regtest.faucet(someone, coin)
     await regtest.reorg(1)

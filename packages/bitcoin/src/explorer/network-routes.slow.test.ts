@@ -1,3 +1,4 @@
+import { longUnless } from '@quorate/core/testing/long-tier'
 import type { Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
 import { NetworkClient } from '../network/network-client.ts'
@@ -88,6 +89,28 @@ test('says that the payee of a bumped payment is still paid, and finds short has
   expect(await read('/search?q=0123456789ab')).toContain('Search for all 64 digits.')
 })
 
+test('every page escapes names, and tells a namesake from the owner', async () => {
+  const [alice] = await startPair()
+  const stranger = await joinNetwork(alice, { name: '<img src=x>' })
+  const namesake = await joinNetwork(alice, { name: 'alice' })
+  for (const miner of [namesake, stranger]) {
+    await agreed(alice, stranger, namesake)
+    mineBlocks(miner, 1)
+  }
+  await agreed(alice, stranger)
+  const { id } = alice.pay(stranger.address, coin)
+  const { height } = alice.status().tip
+  const read = async (path: string) => await (await fetch(alice.url + path)).text()
+  const textOf = (document: string) => document.replace(/<[^>]*>/g, '').replace(/\s+/g, ' ')
+  expect(textOf(await read('/'))).toContain(`alice …${namesake.address.slice(-6)}`)
+  for (const path of ['/', `/tx/${id}`, `/search?q=${height}`, `/address/${stranger.address}`]) {
+    const document = await read(path)
+    expect(document).not.toContain('<img')
+    expect(textOf(document)).toContain(`&lt;img src=x&gt; …${stranger.address.slice(-6)}`)
+    expect(textOf(document)).not.toMatch(/regtest|BTC|Mine a block|cost nothing/)
+  }
+})
+
 describe.skipIf(missing !== '')(`a node’s page in a browser${missing}`, () => {
   const open = suiteBrowser()
   const text = (page: Page, selector: string) =>
@@ -134,45 +157,53 @@ describe.skipIf(missing !== '')(`a node’s page in a browser${missing}`, () => 
     await eventually(() => alice.status().hashesPerSecond).toBe(10_000)
   })
 
-  test('carries out a majority attack, and tells payer and payee that the payment is undone', async () => {
-    const [alice, bob] = await startPair()
-    const { id } = alice.pay(bob.address, 5 * coin)
-    await confirm(alice, bob, 12)
-    const [attacker, victim] = [await open(alice.url), await open(bob.url)]
-    await text(victim, payments).toMatch(/5 coins from alice.*12 confirmations/)
-    expect(await button(victim, 'Take this payment back').count()).toBe(0)
-    await button(attacker, 'Take this payment back').click()
-    await button(attacker, 'Give up').click()
-    await text(attacker, '#race').toBe('')
+  // axe takes about half of this test's time, so CI runs the test without it.
+  for (const usesAxe of [false, true])
+    test(
+      `carries out a majority attack, and tells payer and payee that the payment is undone${usesAxe ? ', accessibly' : ''}`,
+      longUnless(!usesAxe),
+      async () => {
+        const [alice, bob] = await startPair()
+        const { id } = alice.pay(bob.address, 5 * coin)
+        await confirm(alice, bob, 12)
+        const [attacker, victim] = [await open(alice.url), await open(bob.url)]
+        await text(victim, payments).toMatch(/5 coins from alice.*12 confirmations/)
+        expect(await button(victim, 'Take this payment back').count()).toBe(0)
+        await button(attacker, 'Take this payment back').click()
+        await button(attacker, 'Give up').click()
+        await text(attacker, '#race').toBe('')
 
-    await button(attacker, 'Go offline').dblclick({ delay: 100 })
-    await button(attacker, 'Take this payment back').click()
-    await text(attacker, '#race').toContain('has 0 blocks')
-    mineBlocks(alice, 1)
-    await text(attacker, '#race').toMatch(/is behind.*has 1 block, and the other branch has 12/)
-    await text(attacker, '.tree .competing').toContain('you')
-    await expectAccessible(attacker)
-    mineBlocks(alice, 14)
-    await text(attacker, '#race').toMatch(/is ahead.*go online/)
-    await text(victim, '#undone').toBe('')
+        await button(attacker, 'Go offline').dblclick({ delay: 100 })
+        await button(attacker, 'Take this payment back').click()
+        await text(attacker, '#race').toContain('has 0 blocks')
+        mineBlocks(alice, 1)
+        await text(attacker, '#race').toMatch(/is behind.*has 1 block, and the other branch has 12/)
+        await text(attacker, '.tree .competing').toContain('you')
+        if (usesAxe) await expectAccessible(attacker)
+        mineBlocks(alice, 14)
+        await text(attacker, '#race').toMatch(/is ahead.*go online/)
+        await text(victim, '#undone').toBe('')
 
-    await button(attacker, 'Go online').click()
-    await text(victim, '#undone').toContain(
-      `A payment of 5 coins to you from alice …${alice.address.slice(-6)} was undone.`,
+        await button(attacker, 'Go online').click()
+        await text(victim, '#undone').toContain(
+          `A payment of 5 coins to you from alice …${alice.address.slice(-6)} was undone.`,
+        )
+        await text(attacker, '#race').toContain('Your attack has succeeded')
+        await text(attacker, '#undone').toMatch(/Your payment of 5 coins to bob \S+ was undone\./)
+        await text(victim, '.tree .stale').toMatch(/you the payment\| 7 blocks\|/)
+        if (usesAxe) await expectAccessible(victim)
+        await button(victim, 'Dismiss').click()
+        await text(victim, '#undone').toBe('')
+        await text(victim, payments).toContain('undone')
+        await text(victim, '.tree .collapsed').toBe(' 7 blocks| 7 blocks')
+        await victim.goto(`${bob.url}/tx/${id}`)
+        await text(victim, 'h1').toBe('The payment was undone.')
+      },
     )
-    await text(attacker, '#race').toContain('Your attack has succeeded')
-    await text(attacker, '#undone').toMatch(/Your payment of 5 coins to bob \S+ was undone\./)
-    await text(victim, '.tree .stale').toMatch(/you the payment\| 7 blocks\|/)
-    await expectAccessible(victim)
-    await button(victim, 'Dismiss').click()
-    await text(victim, '#undone').toBe('')
-    await text(victim, payments).toContain('undone')
-    await text(victim, '.tree .collapsed').toBe(' 7 blocks| 7 blocks')
-    await victim.goto(`${bob.url}/tx/${id}`)
-    await text(victim, 'h1').toBe('The payment was undone.')
-  })
 
-  test('shows names as text on every page, and does not take a namesake for the owner', async () => {
+  test('shows names as text on every page, and does not take a namesake for the owner', {
+    tags: 'long',
+  }, async () => {
     const [alice] = await startPair()
     const hostile = '"><img src=x onerror=alert(1)>WW'
     const stranger = await joinNetwork(alice, { name: hostile })

@@ -5,6 +5,7 @@ import { EtcdStore } from '@quorate/core/machines/etcd'
 import { type Outcome, type Protocol, parameterValues } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import { Raft } from '@quorate/core/protocols/raft/raft'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
 import { ProcessHost } from '../host/process-host.ts'
 import { mulberry32, PowerCutDisk } from '../testing/power-cut-disk.ts'
@@ -96,42 +97,47 @@ test('a power cut at any operation, amid snapshots and checkpoints, loses nothin
   }
 })
 
-test('a power cut at any operation of the migration from format 2 loses nothing, and the migration goes on', async () => {
-  const old = temporaryDirectory()
-  await createLog(
-    { disk: new Disk(), directory: old, owner: { protocol: 'raft', node: 0 } },
-    undefined,
-    { records: [] },
+for (const stride of [3, 1])
+  test(
+    `a power cut at ${stride === 1 ? 'any' : 'every third'} operation of the migration from format 2 loses nothing, and the migration goes on`,
+    longUnless(stride === 3),
+    async () => {
+      const old = temporaryDirectory()
+      await createLog(
+        { disk: new Disk(), directory: old, owner: { protocol: 'raft', node: 0 } },
+        undefined,
+        { records: [] },
+      )
+      const before = await putUntilCut(old, new Disk(), { isDone: (_, keys) => keys === 10 })
+      const unlabelled = (directory: string) =>
+        readdirSync(directory).filter(
+          (name) => /-\d+$/.test(name) && !readableLabel(join(directory, name)),
+        )
+      expect(unlabelled(old).map((name) => name.split('-')[0])).toEqual(
+        expect.arrayContaining(['checkpoint', 'log', 'snapshot']),
+      )
+      for (let cutAfter = 0; cutAfter < 70; cutAfter += stride) {
+        const directory = temporaryDirectory()
+        cpSync(old, directory, { recursive: true })
+        const migrateUntil = (isDone: () => boolean) => (host: ProcessHost) => {
+          void host.addLabels()
+          return isDone()
+        }
+        const disk = Object.assign(new PowerCutDisk(directory), { cutAfter })
+        const during = await putUntilCut(directory, disk, {
+          client: 2,
+          isDone: migrateUntil(() => false),
+        })
+        await disk.cutPower(mulberry32(cutAfter))
+        const isMigrated = () => unlabelled(directory).length === 0
+        const after = await putUntilCut(directory, new Disk(), {
+          client: 3,
+          isDone: migrateUntil(isMigrated),
+        })
+        await expectKeys(directory, [...before, ...during, ...after], `cut after ${cutAfter}`)
+      }
+    },
   )
-  const before = await putUntilCut(old, new Disk(), { isDone: (_, keys) => keys === 10 })
-  const unlabelled = (directory: string) =>
-    readdirSync(directory).filter(
-      (name) => /-\d+$/.test(name) && !readableLabel(join(directory, name)),
-    )
-  expect(unlabelled(old).map((name) => name.split('-')[0])).toEqual(
-    expect.arrayContaining(['checkpoint', 'log', 'snapshot']),
-  )
-  for (let cutAfter = 0; cutAfter < 70; cutAfter += 1) {
-    const directory = temporaryDirectory()
-    cpSync(old, directory, { recursive: true })
-    const migrateUntil = (isDone: () => boolean) => (host: ProcessHost) => {
-      void host.addLabels()
-      return isDone()
-    }
-    const disk = Object.assign(new PowerCutDisk(directory), { cutAfter })
-    const during = await putUntilCut(directory, disk, {
-      client: 2,
-      isDone: migrateUntil(() => false),
-    })
-    await disk.cutPower(mulberry32(cutAfter))
-    const isMigrated = () => unlabelled(directory).length === 0
-    const after = await putUntilCut(directory, new Disk(), {
-      client: 3,
-      isDone: migrateUntil(isMigrated),
-    })
-    await expectKeys(directory, [...before, ...during, ...after], `cut after ${cutAfter}`)
-  }
-})
 
 test('a migration that a power cut interrupts gives the same node at the next start', async () => {
   const states = new Set<string>()

@@ -1,4 +1,6 @@
 import { testDivergence, testRollingUpgrade } from './testing/upgrade-tests.ts'
 
-testRollingUpgrade('multi-paxos')
-testDivergence('multi-paxos')
+for (const protocol of ['raft', 'multi-paxos']) {
+  testRollingUpgrade(protocol)
+  testDivergence(protocol)
+}

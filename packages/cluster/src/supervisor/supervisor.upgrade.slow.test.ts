@@ -1,5 +1,6 @@
 import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
 import { memberPath } from '../members/member-identity.ts'
@@ -10,45 +11,47 @@ import { released } from '../storage/testing/released-directory.ts'
 import { hasCommit, previousRelease } from '../testing/earlier-release.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { MixedCluster } from './testing/mixed-cluster.ts'
-import { bothWays, testDivergence, testRollingUpgrade } from './testing/upgrade-tests.ts'
+import { bothWays, testRollingUpgrade } from './testing/upgrade-tests.ts'
 
-testRollingUpgrade('raft')
-testDivergence('raft')
+testRollingUpgrade('raft', { changesLeaders: false })
 
-test.runIf(hasCommit(previousRelease)).for(bothWays)(
-  'a cluster of %s nodes takes in one %s node, which understands its refusals (needs the git history)',
-  async ([members, joiner]) => {
-    const ports = await freePorts(6)
-    let flagsOfJoiner: string[] = []
-    const cluster = await MixedCluster.start({
-      protocol: 'raft',
-      builds: [members, members, joiner],
-      peerPorts: ports.slice(0, 3),
-      clientPorts: ports.slice(3),
-      flags: (node) => (node === 2 ? flagsOfJoiner : []),
-    })
-    const { supervisor, client } = cluster
-    await cluster.expectEqualHashes()
-    await supervisor.stopNode(2)
-    // There is no member 9. The node replaces the one at its own address only if it understands that refusal.
-    flagsOfJoiner = ['--join', `127.0.0.1:${ports[0]}`, '--replace', '9']
-    await eventually(() => {
-      rmSync(supervisor.directoryOf(2), { recursive: true, force: true })
-      return supervisor.startNode(2)
-    })
-    await eventually(async () => expect(await cluster.voters()).toBe(3))
-    await cluster.restartAs(2, members)
-    // Without node 1, a write needs the vote of the node that has joined.
-    await supervisor.stopNode(1)
-    await client.put('joined', joiner)
-    expect(await client.get('joined')).toBe(joiner)
-  },
-)
+for (const [members, joiner] of bothWays)
+  test.runIf(hasCommit(previousRelease))(
+    `a cluster of ${members} nodes takes in one ${joiner} node, which understands its refusals (needs the git history)`,
+    longUnless(joiner === 'new'),
+    async () => {
+      const ports = await freePorts(6)
+      let flagsOfJoiner: string[] = []
+      const cluster = await MixedCluster.start({
+        protocol: 'raft',
+        builds: [members, members, joiner],
+        peerPorts: ports.slice(0, 3),
+        clientPorts: ports.slice(3),
+        flags: (node) => (node === 2 ? flagsOfJoiner : []),
+      })
+      const { supervisor, client } = cluster
+      await cluster.expectEqualHashes()
+      await supervisor.stopNode(2)
+      // There is no member 9. The node replaces the one at its own address only if it understands that refusal.
+      flagsOfJoiner = ['--join', `127.0.0.1:${ports[0]}`, '--replace', '9']
+      await eventually(() => {
+        rmSync(supervisor.directoryOf(2), { recursive: true, force: true })
+        return supervisor.startNode(2)
+      })
+      await eventually(async () => expect(await cluster.voters()).toBe(3))
+      await cluster.restartAs(2, members)
+      // Without node 1, a write needs the vote of the node that has joined.
+      await supervisor.stopNode(1)
+      await client.put('joined', joiner)
+      expect(await client.get('joined')).toBe(joiner)
+    },
+  )
 
 const release07 = 'f4c2959b'
 
 test.runIf(hasCommit(release07))(
   'a node refuses peers of 0.7 in one line, and an upgrade that goes on regardless loses nothing (needs the git history)',
+  { tags: 'long' },
   async () => {
     const builds = ['old', 'old', 'old'] as const
     const cluster = await MixedCluster.start({ protocol: 'raft', builds, commit: release07 })

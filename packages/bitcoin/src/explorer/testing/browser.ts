@@ -3,7 +3,10 @@ import axe from 'axe-core'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
 
-const executablePath = process.env.CHROMIUM ?? '/usr/bin/chromium'
+/** The headless shell has the same engine, but builds no browser window for each page. */
+const headlessShell = '/usr/bin/chromium-headless-shell'
+const executablePath =
+  process.env.CHROMIUM ?? (existsSync(headlessShell) ? headlessShell : '/usr/bin/chromium')
 
 /** The suffix for a suite's name if its tests are skipped. */
 export const missing = existsSync(executablePath) ? '' : ` (needs Chromium at ${executablePath})`

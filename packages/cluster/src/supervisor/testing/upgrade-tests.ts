@@ -44,9 +44,10 @@ async function startLoad(client: Client) {
   }
 }
 
-export function testRollingUpgrade(protocol: string): void {
+/** @param changesLeaders whether each release first leads the other, and sends it a snapshot */
+export function testRollingUpgrade(protocol: string, { changesLeaders = true } = {}): void {
   test.runIf(hasCommit(previousRelease))(
-    `${protocol} applies each write once through a rolling upgrade from 0.8 and back, whichever release leads (needs the git history)`,
+    `${protocol} applies each write once through a rolling upgrade from 0.8 and back${changesLeaders ? ', whichever release leads' : ''} (needs the git history)`,
     async () => {
       const cluster = await MixedCluster.start({
         protocol,
@@ -75,7 +76,7 @@ export function testRollingUpgrade(protocol: string): void {
       const putThrough = async (endpoint: string) =>
         expect((await fetch(`http://${endpoint}/kv/http`, { method: 'PUT' })).status).toBe(200)
 
-      for (const [leading, following] of bothWays) {
+      for (const [leading, following] of changesLeaders ? bothWays : []) {
         for (const node of [1, 2]) await runAs(node, leading)
         await supervisor.stopNode(0)
         await untilCompacted([1, 2])
