@@ -2,6 +2,7 @@
 import type { TestResult } from '@quorate/engines'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
+import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
 import { bundleSystem, type SystemVariant } from './testing/bundle-system.ts'
 import type { Case } from './testing/facts.ts'
 import {
@@ -26,21 +27,26 @@ async function testSystem(flags: readonly string[], variant?: SystemVariant): Pr
 const namesWith = (verdict: string, { properties }: TestResult) =>
   properties.filter((one) => one.verdict === verdict).map(({ name }) => name)
 
-test('replicas keep their promises through upgrades and restores', async () => {
-  const flags = ['--seed=31', '--runs=3', '--for=12s', '--threads=1']
-  const result = await testSystem([...searchFlags, ...flags])
-  expect(namesWith('violated', result)).toEqual([])
-  expect(namesWith('held', result)).toEqual(
-    expect.arrayContaining([
-      'the replicas keep one ledger',
-      'acknowledged history is not rewritten',
-      'no healthy replica stops',
-      'all replicas answer after the remedies',
-      'sometimes: the machine switches to version 2',
-      'sometimes: a command is deferred behind a walk',
-    ]),
+for (const size of ['--runs=1 --for=6s', '--runs=3 --for=12s'])
+  test(
+    `replicas keep their promises through upgrades and restores: ${size}`,
+    longUnless(size.includes('--runs=1')),
+    async () => {
+      const flags = ['--seed=31', ...size.split(' '), '--threads=1']
+      const result = await testSystem([...searchFlags, ...flags])
+      expect(namesWith('violated', result)).toEqual([])
+      expect(namesWith('held', result)).toEqual(
+        expect.arrayContaining([
+          'the replicas keep one ledger',
+          'acknowledged history is not rewritten',
+          'no healthy replica stops',
+          'all replicas answer after the remedies',
+          'sometimes: the machine switches to version 2',
+          'sometimes: a command is deferred behind a walk',
+        ]),
+      )
+    },
   )
-})
 
 test('a release that computes another result is stopped', async () => {
   const flaw = { flaw: 'other result', changesReplay: true, isFixedPartly: false } as const
@@ -112,7 +118,8 @@ describe.for(scenarios)('$name', ({ bug, requests, property, safeguard }) => {
       snapshotEntriesChoices: [1_000],
     })
 
-  test(`violates '${property}' with the bug`, async () => {
+  // This tests the search's checks rather than the product.
+  test(`violates '${property}' with the bug`, { tags: 'long' }, async () => {
     expect(namesWith('violated', await runWith(bug))).toEqual([property])
   })
 

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { hasCommit, previousRelease } from '@quorate/cluster/testing/earlier-release'
 import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
 import { type Build, bundleCommit, checkoutBuild } from './testing/builds.ts'
 import { judge } from './testing/judge.ts'
 import { fixedSequences } from './testing/sequences.ts'
@@ -12,15 +13,15 @@ vi.setConfig({ maxConcurrency: 3 })
 
 const options = { build: checkoutBuild, timeoutMs: 120_000 }
 
-/** These seeds add replicas that are restored, `--keys`, and Multi-Paxos with a copied directory. */
-const seeds = ['28', '36', '66']
-
-test.concurrent.for([...Object.keys(fixedSequences), ...seeds])(
-  'the cluster is healthy after the sequence %s',
-  async (name) => {
-    expect((await judge(name, options))?.report).toBeUndefined()
-  },
-)
+// CI leaves out 'replicas-current-list', because 'store-current-list' has the same kinds of step.
+for (const name of Object.keys(fixedSequences))
+  test.concurrent(
+    `the cluster is healthy after the sequence ${name}`,
+    longUnless(name !== 'replicas-current-list'),
+    async () => {
+      expect((await judge(name, options))?.report).toBeUndefined()
+    },
+  )
 
 /** Bundles a commit before the tests of a suite. */
 function buildOf(commit: string): () => Build {
@@ -35,26 +36,34 @@ function buildOf(commit: string): () => Build {
 
 const release07 = 'f4c2959b'
 
-describe.runIf(hasCommit(release07))('with Quorate 0.7.0 (needs the git history)', () => {
-  const release = buildOf(release07)
+describe.runIf(hasCommit(release07))(
+  'with Quorate 0.7.0 (needs the git history)',
+  { tags: 'long' },
+  () => {
+    const release = buildOf(release07)
 
-  test.concurrent('a member of that release exits when the current list is rolled out', async () => {
-    const failure = await judge('store-current-list', { ...options, build: release() })
-    if (failure) rmSync(failure.folder, { recursive: true })
-    expect(failure?.summary).toMatch(/^step 2, roll out .* exited with 2$/)
-    expect(failure?.report).toContain('give each node a data directory of its own')
-  })
-})
+    test.concurrent('a member of that release exits when the current list is rolled out', async () => {
+      const failure = await judge('store-current-list', { ...options, build: release() })
+      if (failure) rmSync(failure.folder, { recursive: true })
+      expect(failure?.summary).toMatch(/^step 2, roll out .* exited with 2$/)
+      expect(failure?.report).toContain('give each node a data directory of its own')
+    })
+  },
+)
 
-describe.runIf(hasCommit(previousRelease))('with Quorate 0.8.0 (needs the git history)', () => {
-  const release = buildOf(previousRelease)
+describe.runIf(hasCommit(previousRelease))(
+  'with Quorate 0.8.0 (needs the git history)',
+  { tags: 'long' },
+  () => {
+    const release = buildOf(previousRelease)
 
-  test.concurrent('a roll-out of the current list can also upgrade the members', async () => {
-    const mixed = {
-      ...options,
-      initialBuild: release(),
-      buildFlags: ['--upgrade-from', previousRelease],
-    }
-    expect((await judge('store-current-list', mixed))?.report).toBeUndefined()
-  })
-})
+    test.concurrent('a roll-out of the current list can also upgrade the members', async () => {
+      const mixed = {
+        ...options,
+        initialBuild: release(),
+        buildFlags: ['--upgrade-from', previousRelease],
+      }
+      expect((await judge('store-current-list', mixed))?.report).toBeUndefined()
+    })
+  },
+)

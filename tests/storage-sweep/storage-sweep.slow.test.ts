@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { temporaryFolder } from '../../packages/cli/src/testing/command.ts'
+import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
 import { whyNoPrefix } from './testing/history.ts'
 
 const inTesting = (name: string) => new URL(`testing/${name}`, import.meta.url)
@@ -43,7 +44,7 @@ test('a short sweep finds nothing', async () => {
   expect(hasFindings).toBe(false)
 })
 
-test.for([
+const bugs = [
   [
     'recovery ranks a damaged log last',
     'raft-3',
@@ -57,9 +58,17 @@ test.for([
     'log-N',
     'intact data is kept',
   ],
-] as const)('the sweep finds the bug: %s', async ([bug, cluster, file, property]) => {
-  const flags = `--cases 5000 --cluster ${cluster} --file ${file} --until ${property.split(' ')[0]}`
-  const { hasFindings, report } = await runSweep(flags, bug)
-  expect(report).toContain(`\n${property}: `)
-  expect(hasFindings).toBe(true)
-})
+] as const
+
+// One bug is enough to show in CI that the sweep can fail.
+for (const [bug, cluster, file, property] of bugs)
+  test(
+    `the sweep finds the bug: ${bug}`,
+    longUnless(bug === 'any whole file is accepted'),
+    async () => {
+      const flags = `--cases 5000 --cluster ${cluster} --file ${file} --until ${property.split(' ')[0]}`
+      const { hasFindings, report } = await runSweep(flags, bug)
+      expect(report).toContain(`\n${property}: `)
+      expect(hasFindings).toBe(true)
+    },
+  )
