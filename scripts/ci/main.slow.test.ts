@@ -115,9 +115,9 @@ test('a tagged test runs only in the long tier of its stage, which has its own t
     testFile(`test('it replays', () => {})
       test('it searches', { tags: 'long' }, () => expect(1).toBe(2))`),
   )
-  const usual = ci('bitcoin')
-  expect(usual).toMatchObject(ending(0, '2 passed, 0 failed'))
-  expect(usual.stdout).toMatch(/^installing --only bitcoin-clients (?!.*btcd)/m)
+  const inCi = ci('bitcoin')
+  expect(inCi).toMatchObject(ending(0, '2 passed, 0 failed'))
+  expect(inCi.stdout).toMatch(/^installing --only bitcoin-clients (?!.*btcd)/m)
 
   const long = ci('long', 'bitcoin')
   expect(long).toMatchObject(ending(1, '0 passed, 1 failed'))
@@ -125,6 +125,14 @@ test('a tagged test runs only in the long tier of its stage, which has its own t
   expect(long.stdout).toContain('Repeat with .ci/run long --failed')
   expect(listed('long', '--failed')).toEqual(['bitcoin'])
   expect(listed('--failed')).toEqual(['lint'])
+})
+
+test('a stage that has only long tests does not pass without them', () => {
+  const { write, ci, listed } = repository()
+  write('tests/locks/real.long.test.js', '')
+  expect(ci('locks')).toMatchObject({ status: 2, stderr: expect.stringContaining('long locks') })
+  expect(listed()).not.toContain('locks')
+  expect(listed('long')).toEqual(['locks'])
 })
 
 test('npm test ends with one line on the skipped tests and the command for the rest', () => {

@@ -38,14 +38,18 @@ const { values, positionals } = readArguments()
 const isLong = positionals.includes('long')
 const command = isLong ? '.ci/run long' : '.ci/run'
 const tiers: Tier[] = isLong ? ['test:long'] : ['test', 'test:slow']
-/** The stages that have something to run in these tiers. */
-const available = isLong ? stagesWithLongTests() : stageNames
+const withLongTests = stagesWithTests('test:long')
+const withOtherTests = stagesWithTests('test', 'test:slow')
+/** The stages that have something to run. Some have no long tests, and some have only those. */
+const available = isLong
+  ? withLongTests
+  : stageNames.filter((name) => withOtherTests.includes(name) || !withLongTests.includes(name))
 
 /** The stages that have not passed since they last started, one per line. */
 const failedFile = isLong ? '.ci/failed-long' : '.ci/failed'
 
-function stagesWithLongTests(): string[] {
-  const owners = new Set(testFilesOf('test:long').map(stageOf))
+function stagesWithTests(...inTiers: Tier[]): string[] {
+  const owners = new Set(inTiers.flatMap(testFilesOf).map(stageOf))
   return stageNames.filter((name) => owners.has(name))
 }
 
@@ -90,7 +94,9 @@ function choose(
     refuse(`there is no stage "${unknown}". The stages are ${stageNames.join(', ')}.`)
   if (named.length > 0 && !named.some((name) => available.includes(name)))
     refuse(
-      `there are no long tests in ${named.join(', ')}. Only ${available.join(', ')} have some.`,
+      isLong
+        ? `there are no long tests in ${named.join(', ')}. See .ci/run long --list.`
+        : `all tests of ${named.join(', ')} are long. Run .ci/run long ${named.join(' ')}.`,
     )
   const hasFlag = since.length > 0 || failed
   const reasons = new Map(

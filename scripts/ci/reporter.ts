@@ -15,6 +15,13 @@ import type { FileReport, Report } from './results.ts'
 import { quickTierLine, skipLines, skipsIn, type Test } from './skips.ts'
 import { tierOf } from './test-files.ts'
 
+declare module 'vitest' {
+  interface TaskMeta {
+    /** `tests/setup/each-file.ts` measures it. */
+    processorSeconds?: number
+  }
+}
+
 /** A terminal has Vitest's own live summary. A log gets a line at this interval. */
 const progressIntervalMs = 60_000
 

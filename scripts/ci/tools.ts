@@ -23,9 +23,9 @@ const installedTools: { readonly [name: string]: InstalledTool } = {
   chromium: {
     title: /Chromium/,
     ci: ['bitcoin', 'lab', 'manual', 'package'],
-    long: ['lab', 'package', 'benchmarks'],
+    long: ['bitcoin', 'lab', 'manual', 'package', 'benchmarks'],
   },
-  curl: { title: /\bcurl\b/, ci: ['bitcoin', 'service'], long: ['service'] },
+  curl: { title: /\bcurl\b/, ci: ['bitcoin'], long: ['service'] },
   electrum: { title: /install electrum/, long: ['bitcoin'] },
   etcd: { title: /\betcd/, long: ['locks', 'cluster', 'service', 'benchmarks'] },
   'ethereum-specification': { title: /gasper --install/, long: ['protocols'] },

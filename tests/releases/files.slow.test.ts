@@ -7,7 +7,6 @@ import {
   quorateJson,
   withoutProgress,
 } from '../../packages/cli/src/testing/command.ts'
-import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
 import { copyOf, projectOf, released } from './testing/released-files.ts'
 
 const scenario = '0.1.0/scenario.yaml'
@@ -73,23 +72,21 @@ test.for(released('programs/{asert,broadcast,coin,lease-lock,my-chain,my-protoco
   },
 )
 
-/** CI replays another plan of the same release, with the same fields, and a plan of the same system. */
-const longPlans = ['0.7.0/programs/billing/plan.json', '0.8.0/programs/plan.json']
-
-for (const file of released('programs/{plan,shutdown-plan}.json'))
-  test(`${file} still shows its stale read`, longUnless(!longPlans.includes(file)), async () => {
+test.for(released('programs/{plan,shutdown-plan}.json'))(
+  '%s still shows its stale read',
+  async (file) => {
     const words = ['test', 'register.system.ts', '--plan', basename(file), '--no-shrink', '--json']
     const { exitCode, stdout, stderr } = await quorateIn(copyOf(dirname(file)), ...words)
     expect(exitCode, stderr).toBe(1)
     expect(JSON.parse(stdout).properties).toContainEqual(
       expect.objectContaining({ name: expect.stringMatching(/lineariz/), verdict: 'violated' }),
     )
-  })
+  },
+)
 
-for (const file of released('programs/billing/plan.json'))
-  test(`${file} still shows two holders`, longUnless(!longPlans.includes(file)), async () => {
-    const words = ['test', 'billing.system.ts', '--plan', 'plan.json', '--no-shrink']
-    const { exitCode, stdout, stderr } = await quorateIn(projectOf(dirname(file)), ...words)
-    expect(exitCode, stderr).toBe(1)
-    expect(stdout).toContain('‘one holder at a time’')
-  })
+test.for(released('programs/billing/plan.json'))('%s still shows two holders', async (file) => {
+  const words = ['test', 'billing.system.ts', '--plan', 'plan.json', '--no-shrink']
+  const { exitCode, stdout, stderr } = await quorateIn(projectOf(dirname(file)), ...words)
+  expect(exitCode, stderr).toBe(1)
+  expect(stdout).toContain('‘one holder at a time’')
+})

@@ -47,7 +47,7 @@ async function metricsAt(members: EtcdMembers, name: Name): Promise<string> {
   return await (await fetch(`${members.url(name, 'metrics')}/metrics`)).text()
 }
 
-function testMembers(tool: 'etcdctl' | 'stand-in'): void {
+function testMembers(tool: 'etcdctl' | 'substitute'): void {
   test('a cluster grows from 1 to 3 with what etcdctl prints, and members are replaced', async () => {
     const members = await EtcdMembers.prepare(tool)
     const expectVoters = (at: Name) =>
@@ -284,7 +284,7 @@ function testMembers(tool: 'etcdctl' | 'stand-in'): void {
   })
 }
 
-describe('members', () => testMembers('stand-in'))
+describe('members', () => testMembers('substitute'))
 
 describe.skipIf(lacksEtcdctl)('members (needs etcdctl)', { tags: 'long' }, () =>
   testMembers('etcdctl'),

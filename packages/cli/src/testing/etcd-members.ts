@@ -3,7 +3,7 @@ import { promisify } from 'node:util'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { onTestFinished } from 'vitest'
 import { type Running, start, temporaryFolder } from './command.ts'
-import { etcdctlStandIn } from './etcdctl-stand-in.ts'
+import { etcdctlSubstitute } from './etcdctl-substitute.ts'
 
 export const lacksEtcdctl = spawnSync('etcdctl', ['version']).error !== undefined
 
@@ -16,7 +16,7 @@ export const longTimeoutFlags = ['--dial-timeout=60s', '--command-timeout=60s']
 const names = ['a', 'b', 'c', 'd'] as const
 export type Name = (typeof names)[number]
 
-type Client = 'etcdctl' | 'stand-in'
+type Client = 'etcdctl' | 'substitute'
 
 /** Processes of `quorate etcd` in a temporary folder. Each name has a port for clients, peers and metrics. */
 export class EtcdMembers {
@@ -25,7 +25,7 @@ export class EtcdMembers {
   readonly #client: Client
   readonly #running = new Map<Name, Running>()
 
-  static async prepare(client: Client = 'stand-in'): Promise<EtcdMembers> {
+  static async prepare(client: Client = 'substitute'): Promise<EtcdMembers> {
     return new EtcdMembers(await freePorts(3 * names.length), client)
   }
 
@@ -77,7 +77,8 @@ export class EtcdMembers {
   async etcdctl(name: Name, ...words: readonly string[]): Promise<string> {
     const hasEndpoints = words.some((word) => word.startsWith('--endpoints'))
     const endpoints = hasEndpoints ? [] : [`--endpoints=${this.url(name, 'client')}`]
-    if (this.#client === 'stand-in') return etcdctlStandIn(this.folder, [...endpoints, ...words])
+    if (this.#client === 'substitute')
+      return etcdctlSubstitute(this.folder, [...endpoints, ...words])
     const options = { env: { PATH: process.env.PATH }, cwd: this.folder }
     const args = [...endpoints, ...longTimeoutFlags, ...words]
     return (await promisify(execFile)('etcdctl', args, options)).stdout

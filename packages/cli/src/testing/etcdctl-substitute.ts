@@ -7,7 +7,7 @@ import { quorateIn } from './command.ts'
  * @returns the part of etcdctl's output that the tests read
  * @throws if the command fails
  */
-export async function etcdctlStandIn(folder: string, args: readonly string[]): Promise<string> {
+export async function etcdctlSubstitute(folder: string, args: readonly string[]): Promise<string> {
   const flags = args.filter((word) => word.startsWith('--'))
   const [command, ...operands] = args.filter((word) => !word.startsWith('--'))
   const flag = (name: string) => flags.find((one) => one.startsWith(`--${name}=`))?.split('=')[1]
@@ -51,7 +51,7 @@ export async function etcdctlStandIn(folder: string, args: readonly string[]): P
       await call('auth/enable')
       break
     default:
-      throw new Error(`the stand-in for etcdctl has no command ${command} ${verb}`)
+      throw new Error(`the substitute for etcdctl has no command ${command} ${verb}`)
   }
   return ''
 }
