@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { gasperMutants } from '../../packages/core/src/protocols/gasper/checks/gasper.mutants.ts'
 import { ForkChoice } from '../../packages/core/src/protocols/gasper/fork-choice.ts'
 import type { Block } from '../../packages/core/src/protocols/gasper/gasper.messages.ts'
-import { firstDifference } from './gasper-replay.ts'
+import { firstDifference, type Recording } from './gasper-replay.ts'
 import { isInstalled, recordingsOf } from './gasper-specification.ts'
 
 const hint = isInstalled() ? '' : ' (skipped: run `npm run oracle -- gasper --install`)'
@@ -27,11 +29,21 @@ function withoutDuties(Node: typeof ForkChoice): typeof ForkChoice {
   }
 }
 
-describe.runIf(isInstalled())(`Ethereum’s executable specification${hint}`, () => {
-  const recordings = () => [...recordingsOf(cases).values()].flat()
+/** The recordings of the cases, in their order, as gzipped JSON. CI replays them, since it does not install the specification. */
+const storedFile = new URL('testing/gasper-recordings.json.gz', import.meta.url)
+const stored: Recording[] = JSON.parse(gunzipSync(readFileSync(storedFile)).toString())
 
+test.runIf(isInstalled())(
+  `Ethereum’s executable specification gives the stored recordings${hint}`,
+  { tags: 'long' },
+  () => {
+    expect([...recordingsOf(cases).values()].flat()).toEqual(stored)
+  },
+)
+
+describe('the stored behaviour of Ethereum’s executable specification', () => {
   test('agrees with the store after every call', () => {
-    expect(recordings().map((one) => firstDifference(one))).toEqual(cases.map(() => undefined))
+    expect(stored.map((one) => firstDifference(one))).toEqual(cases.map(() => undefined))
   })
 
   test('disagrees with each planted bug of the fork choice', () => {
@@ -40,9 +52,7 @@ describe.runIf(isInstalled())(`Ethereum’s executable specification${hint}`, ()
       // The recordings have no forged signatures.
       .filter(({ name }) => name !== 'attestation-signature-unchecked')
       .filter(({ node }) =>
-        recordings().every(
-          (one) => firstDifference(one, withoutDuties(node as never)) === undefined,
-        ),
+        stored.every((one) => firstDifference(one, withoutDuties(node as never)) === undefined),
       )
     expect(unnoticed.map(({ name }) => name)).toEqual([])
   })

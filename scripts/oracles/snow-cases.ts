@@ -102,16 +102,36 @@ function ourRule(
   }
 }
 
-/** Compares the cases of these many seeds. `Node` may be a planted bug. */
-export function compareWithAvalanchego(count: number, Node = Snowball) {
-  const cases = Array.from({ length: count }, (_, seed) => randomCase(new Random(seed + 1)))
-  const input = cases.map((one) => JSON.stringify(one)).join('\n')
-  const lines = execFileSync(driver, { input, encoding: 'utf8', maxBuffer: 2 ** 30 })
+const casesOf = (count: number) =>
+  Array.from({ length: count }, (_, seed) => randomCase(new Random(seed + 1)))
+
+/** Our outcome after each step of the cases of these many seeds. Like the driver, it ends a case at its decision. */
+export function ourOutcomes(count: number): Outcome[][] {
+  return casesOf(count).map((one) => {
+    const take = ourRule(one, Snowball)
+    const outcomes: Outcome[] = []
+    for (const step of one.steps) if (!outcomes.at(-1)?.finalised) outcomes.push(take(step))
+    return outcomes
+  })
+}
+
+/** Avalanchego's outcome after each step of the cases of these many seeds. */
+export function outcomesOfAvalanchego(count: number): Outcome[][] {
+  const input = casesOf(count)
+    .map((one) => JSON.stringify(one))
+    .join('\n')
+  return execFileSync(driver, { input, encoding: 'utf8', maxBuffer: 2 ** 30 })
     .trim()
     .split('\n')
+    .map((line) => JSON.parse(line))
+}
+
+/** Compares the cases of these many seeds. `Node` may be a planted bug. */
+export function compareWithAvalanchego(count: number, Node = Snowball) {
+  const outcomes = outcomesOfAvalanchego(count)
   const result = { steps: 0, finalised: 0, differences: [] as string[] }
-  for (const [index, one] of cases.entries()) {
-    const theirs = JSON.parse(lines[index] ?? '') as Outcome[]
+  for (const [index, one] of casesOf(count).entries()) {
+    const theirs = outcomes[index] as Outcome[]
     const take = ourRule(one, Node)
     const differing = theirs.findIndex(
       (outcome, i) => JSON.stringify(take(one.steps[i] as Step)) !== JSON.stringify(outcome),
