@@ -58,7 +58,6 @@ test('parts that hold separately do not prove a level whose sessions join them',
 
 test.each(transactionModels)(
   'with any limit, two histories of %s on disjoint keys never contradict a search of all executions',
-  { timeout: runs * 3000 },
   (kind) => {
     const random = new Random(fc.readConfigureGlobal().seed ?? 1)
     for (let run = 0; run < runs; run++) {

@@ -67,7 +67,6 @@ describe.each(transactionModels)('random histories of %s', (kind) => {
     ['replicas', (random: Random) => replicatedHistory(random, kind)],
   ])(
     'that were read from %s get the verdict of a search of all executions, at every level',
-    { timeout: runs * 1000 },
     (_, generate) => {
       const random = new Random(fc.readConfigureGlobal().seed ?? 1)
       const patterns = new Set<string>()
