@@ -1,34 +1,56 @@
-import { expect, test } from 'vitest'
+import { expect, type TestOptions, test } from 'vitest'
 import type { AnyNode, CheckWorld, Protocol } from '../../model/index.ts'
 import { DeepSearch, sampleSettings } from '../deep/deep-search.ts'
 import { explore, worldOptions } from '../index.ts'
 import { exploreWorld, shortestCounterexample, type WorldCounts } from './small-worlds.ts'
 
+/** CI explores a world in full only up to this number of transitions. */
+const maxTransitionsInCi = 50_000
+const stepsOfShortSample = 3_000
+
 /**
  * Tests that a protocol's worlds hold in every order of events, and that no world is missing here. The
  * counts are exact. If you change what a node remembers or sends, they change too: update them once you are sure that the change is intended. Large worlds are sampled, as `quorate check` does.
  *
- * @param worlds the worlds to explore, with their counts; leave out those that take too long for a test
+ * @param costly the options of the tests that take too long for CI, which takes a short sample of their worlds
+ *   instead. The test file passes the tag, because the long tier looks for it there.
  */
 export function testWorlds<N extends AnyNode>(
   protocol: Protocol<N>,
   counts: readonly [name: string, counts: WorldCounts][],
-  worlds: readonly CheckWorld[] = protocol.worlds ?? [],
+  costly: TestOptions = {},
 ): void {
-  test.for(counts)('%s', ([name, expected]) => {
-    expect(exploreWorld(protocol, name)).toEqual(expected)
-  })
+  const { worlds = [] } = protocol
+  const costlyNames = counts
+    .filter(([, { generatedStates }]) => generatedStates > maxTransitionsInCi)
+    .map(([name]) => name)
+
+  for (const [name, expected] of counts)
+    test(name, costlyNames.includes(name) ? costly : {}, () => {
+      expect(exploreWorld(protocol, name)).toEqual(expected)
+    })
 
   test('the list covers all of its worlds', () => {
     const small = worlds.filter(({ large }) => !large)
     expect(small.map(({ name }) => name)).toEqual(counts.map(([name]) => name))
   })
 
-  test.for(worlds.filter(({ large }) => large))('a sample of: $name', (world) => {
-    const sample = new DeepSearch(worldOptions(protocol, world), sampleSettings)
+  function violationInSample(world: CheckWorld, steps = sampleSettings.steps) {
+    const sample = new DeepSearch(worldOptions(protocol, world), { ...sampleSettings, steps })
     sample.advance(Number.POSITIVE_INFINITY)
-    expect(sample.result().violation).toBeUndefined()
+    return sample.result().violation
+  }
+
+  test.for(worlds.filter(({ large }) => large))('a sample of: $name', costly, (world) => {
+    expect(violationInSample(world)).toBeUndefined()
   })
+
+  test.for(worlds.filter(({ name, large }) => large || costlyNames.includes(name)))(
+    'a short sample of: $name',
+    (world) => {
+      expect(violationInSample(world, stepsOfShortSample)).toBeUndefined()
+    },
+  )
 }
 
 /** Tests which property each of these planted bugs breaks first, and in how few steps. */

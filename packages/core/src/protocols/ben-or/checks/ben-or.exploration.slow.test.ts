@@ -28,7 +28,7 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('Ben-Or, every interleaving', () => {
-  testWorlds(benOr, counts)
+  testWorlds(benOr, counts, { tags: 'long' })
 })
 
 describe('a planted bug of Ben-Or is found by a shortest counterexample', () => {

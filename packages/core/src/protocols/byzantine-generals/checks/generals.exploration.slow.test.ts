@@ -41,7 +41,7 @@ const signedCounts = [
 ] satisfies [string, WorldCounts][]
 
 describe('oral messages, for every traitor behaviour and interleaving', () => {
-  testWorlds(byzantineGenerals, oralCounts)
+  testWorlds(byzantineGenerals, oralCounts, { tags: 'long' })
 
   test('three generals cannot tolerate one traitor', () => {
     const [, , world] = oralWorlds
@@ -64,18 +64,21 @@ describe('oral messages, for every traitor behaviour and interleaving', () => {
 })
 
 describe('signed messages, for every traitor behaviour and interleaving', () => {
-  testWorlds(signedGenerals, signedCounts)
+  testWorlds(signedGenerals, signedCounts, { tags: 'long' })
 })
 
 describe('a planted bug of oral messages is found by a shortest counterexample', () => {
   testShortestCounterexamples(byzantineGenerals, [
     ['one-round-fewer', 'IC1', 9],
     ['commander-believed', 'IC1', 19],
-    ['tie-to-own-value', 'IC1', 28],
     ['own-value-left-out', 'IC1', 19],
     ['sender-unchecked', 'IC2', 18],
     ['one-attack-suffices', 'IC2', 18],
   ])
+
+  describe('in a large search', { tags: 'long' }, () => {
+    testShortestCounterexamples(byzantineGenerals, [['tie-to-own-value', 'IC1', 28]])
+  })
 })
 
 describe('a planted bug of signed messages is found by a shortest counterexample', () => {

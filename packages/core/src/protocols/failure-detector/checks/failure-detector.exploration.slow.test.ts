@@ -41,11 +41,11 @@ const perfectCounts = [
 ] satisfies [string, WorldCounts][]
 
 describe('◊P eventually suspects exactly the crashed processes, in every interleaving', () => {
-  testWorlds(failureDetector, counts)
+  testWorlds(failureDetector, counts, { tags: 'long' })
 })
 
 describe('P is accurate if messages are timely, in every interleaving', () => {
-  testWorlds(perfectFailureDetector, perfectCounts)
+  testWorlds(perfectFailureDetector, perfectCounts, { tags: 'long' })
 
   test.for([
     ['bound-forgotten', 11],

@@ -27,7 +27,7 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('HotStuff, every interleaving', () => {
-  testWorlds(hotstuff, counts)
+  testWorlds(hotstuff, counts, { tags: 'long' })
 })
 
 // Not included: bugs in locks, in the three-chain rule and in vote durability, which need several views of four

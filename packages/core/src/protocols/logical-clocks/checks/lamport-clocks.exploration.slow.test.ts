@@ -18,7 +18,7 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('Lamport clocks, every interleaving', () => {
-  testWorlds(lamportClocks, counts)
+  testWorlds(lamportClocks, counts, { tags: 'long' })
 })
 
 describe('a planted bug of Lamport clocks is found by a shortest counterexample', () => {

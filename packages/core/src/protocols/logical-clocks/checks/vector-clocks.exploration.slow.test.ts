@@ -18,7 +18,7 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('Vector clocks, every interleaving', () => {
-  testWorlds(vectorClocks, counts)
+  testWorlds(vectorClocks, counts, { tags: 'long' })
 })
 
 // Not included: timestamps that are copied or wrongly compared. No single state shows those bugs; they need the

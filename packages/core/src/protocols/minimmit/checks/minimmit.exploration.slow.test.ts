@@ -6,20 +6,24 @@ import {
 import { minimmit } from '../minimmit.protocol.ts'
 
 describe('Minimmit, every interleaving', () => {
-  testWorlds(minimmit, [
+  testWorlds(
+    minimmit,
     [
-      'three nodes, a request, a timeout',
-      { uniqueStates: 7_832, generatedStates: 14_502, depth: 13 },
+      [
+        'three nodes, a request, a timeout',
+        { uniqueStates: 7_832, generatedStates: 14_502, depth: 13 },
+      ],
+      [
+        'six nodes, of which one has committed, and a timeout',
+        { uniqueStates: 241, generatedStates: 646, depth: 7 },
+      ],
+      [
+        'two nodes, a request, a crash, asynchronous disks',
+        { uniqueStates: 33_681, generatedStates: 53_848, depth: 21 },
+      ],
     ],
-    [
-      'six nodes, of which one has committed, and a timeout',
-      { uniqueStates: 241, generatedStates: 646, depth: 7 },
-    ],
-    [
-      'two nodes, a request, a crash, asynchronous disks',
-      { uniqueStates: 33_681, generatedStates: 53_848, depth: 21 },
-    ],
-  ])
+    { tags: 'long' },
+  )
 })
 
 describe('a planted bug of Minimmit is found by a shortest counterexample', () => {

@@ -68,7 +68,7 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('Multi-Paxos, every interleaving', () => {
-  testWorlds(multiPaxos, counts)
+  testWorlds(multiPaxos, counts, { tags: 'long' })
 
   testInsertionOrder(multiPaxos, 'two nodes, two leaders, a write, a crash')
 })
@@ -77,7 +77,6 @@ describe('a planted bug of Multi-Paxos is found by a shortest counterexample', (
   testShortestCounterexamples(multiPaxos, [
     ['promise-not-persisted', 'promises kept', 5],
     ['accept-below-promise', 'promises kept', 7],
-    ['promises-ignored', 'chosen values stay', 10],
     ['half-is-enough', 'promises kept', 1],
     ['ballots-shared', 'assertion', 5],
     ['accepted-before-written', 'what is counted is written', 10],
@@ -86,6 +85,10 @@ describe('a planted bug of Multi-Paxos is found by a shortest counterexample', (
     ['snapshot-loses-sessions', 'replicated state agrees', 10],
     ['retry-run-again', 'exactly once', 8],
   ])
+
+  describe('in a large search', { tags: 'long' }, () => {
+    testShortestCounterexamples(multiPaxos, [['promises-ignored', 'chosen values stay', 10]])
+  })
 
   const deposed = 'a write at a new leader that the old one does not hear, and a read at any node'
   test.for([

@@ -18,7 +18,7 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('Nakamoto, every interleaving', () => {
-  testWorlds(nakamoto, counts)
+  testWorlds(nakamoto, counts, { tags: 'long' })
 })
 
 // Not included: bugs that need payments, more blocks than the world has, clock skew, or an attack.

@@ -33,7 +33,7 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('Paxos eventually decides exactly one value, in every interleaving', () => {
-  testWorlds(paxos, counts)
+  testWorlds(paxos, counts, { tags: 'long' })
 
   testInsertionOrder(paxos, 'one proposer, a crash, a message lost')
 })
@@ -43,11 +43,14 @@ describe('a planted bug of Paxos is found by a shortest counterexample', () => {
     ['promise-not-persisted', 'promises kept', 5],
     ['accept-below-promise', 'promises kept', 5],
     ['own-value', 'chosen values stay', 7],
-    ['lowest-ballot', 'chosen values stay', 10],
     ['half-is-enough', 'quorum on disk', 1],
     ['one-is-enough', 'quorum on disk', 1],
     ['ballots-shared', 'one value a ballot', 6],
     ['acceptances-across-ballots', 'quorum on disk', 7],
     ['told-before-written', 'acceptances kept', 6],
   ])
+
+  describe('in a large search', { tags: 'long' }, () => {
+    testShortestCounterexamples(paxos, [['lowest-ballot', 'chosen values stay', 10]])
+  })
 })

@@ -90,7 +90,7 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('PBFT in every interleaving', () => {
-  testWorlds(pbft, counts)
+  testWorlds(pbft, counts, { tags: 'long' })
 
   testInsertionOrder(pbft, 'two replicas, two requests and a view change')
 })

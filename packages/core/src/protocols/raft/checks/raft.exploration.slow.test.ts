@@ -155,11 +155,11 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('Raft with three servers, every interleaving', () => {
-  testWorlds(raft, counts)
+  testWorlds(raft, counts, { tags: 'long' })
 
   testInsertionOrder(raft, 'an election, a write, a crash')
 
-  test('the state count matches a naive search', () => {
+  test('the state count matches a naive search', { tags: 'long' }, () => {
     const { uniqueStates, generatedStates, depth } = naiveModelCheck({
       nodeClass: raft.node,
       nodes: 3,
@@ -185,13 +185,7 @@ describe('a planted bug of Raft is found by a shortest counterexample', () => {
   testShortestCounterexamples(raft, [
     // Each candidate needs a timeout, a pre-vote request and reply, and a vote request and reply.
     ['two-votes-in-a-term', 'election safety', 2 * 5],
-    // In addition to the ten events of two elections: a crash, a restart, and the timeout that ends the
-    // restarted server's leader stickiness.
-    ['vote-not-persisted', 'election safety', 2 * 5 + 3],
-    ['stale-log-elected', 'leader completeness', 14],
-    ['truncate-on-matching-append', 'assertion', 12],
     ['accepted-before-written', 'what is counted is written', 10],
-    ['commit-beyond-append', 'committed prefixes agree', 14],
     ['unwritten-entries-counted', 'what is counted is written', 8],
     ['recovered-log-committed', 'quorum on disk', 7],
     ['retry-run-again', 'exactly once', 11],
@@ -205,6 +199,17 @@ describe('a planted bug of Raft is found by a shortest counterexample', () => {
     // The leader is elected again, and the old reply arrives.
     ['earlier-terms-counted', 'what is counted is written', 1],
   ])
+
+  describe('in a large search', { tags: 'long' }, () => {
+    testShortestCounterexamples(raft, [
+      // In addition to the ten events of two elections: a crash, a restart, and the timeout that ends the
+      // restarted server's leader stickiness.
+      ['vote-not-persisted', 'election safety', 2 * 5 + 3],
+      ['stale-log-elected', 'leader completeness', 14],
+      ['truncate-on-matching-append', 'assertion', 12],
+      ['commit-beyond-append', 'committed prefixes agree', 14],
+    ])
+  })
 
   test.for([
     ['read-without-quorum', 'a write at a new leader, and a read at any server', 'linearizability'],
@@ -242,7 +247,9 @@ describe('a planted bug of Raft is found by a shortest counterexample', () => {
     expect(propertyBrokenBy(raft, bug, world)).toBe(property)
   })
 
-  test('changing one voter at a time is safe only after a commit in the leader’s own term (§4.1)', () => {
+  test('changing one voter at a time is safe only after a commit in the leader’s own term (§4.1)', {
+    tags: 'long',
+  }, () => {
     class SingleServerChanges extends Raft {
       override transitionTo(voters: readonly number[], learners: readonly number[]) {
         const joint = super.transitionTo(voters, learners)
@@ -265,7 +272,7 @@ describe('a planted bug of Raft is found by a shortest counterexample', () => {
     expect(brokenBy(ChangesBeforeCommitting)).toContain('electable logs are complete')
   })
 
-  test('a vote that is not on disk when a crash comes, step by step', () => {
+  test('a vote that is not on disk when a crash comes, step by step', { tags: 'long' }, () => {
     const mutant = raft.mutants.find(({ name }) => name === 'vote-not-persisted')
     if (!mutant?.world) throw new Error('no such planted bug')
     const { violation } = explore(worldOptions(raft, mutant.world, mutant.node))

@@ -11,20 +11,24 @@ import { snowman } from '../snowman.protocol.ts'
 import { snowballWorlds } from './snow.worlds.ts'
 
 describe('Snowball, every interleaving', () => {
-  testWorlds(snowball, [
+  testWorlds(
+    snowball,
     [
-      'three nodes that agree, a timeout',
-      { uniqueStates: 1_285, generatedStates: 2_933, depth: 9 },
+      [
+        'three nodes that agree, a timeout',
+        { uniqueStates: 1_285, generatedStates: 2_933, depth: 9 },
+      ],
+      [
+        'two nodes that agree, a crash, disks that take their time',
+        { uniqueStates: 7_573, generatedStates: 17_619, depth: 15 },
+      ],
+      [
+        'two nodes that disagree, three polls each',
+        { uniqueStates: 171_977, generatedStates: 383_627, depth: 14 },
+      ],
     ],
-    [
-      'two nodes that agree, a crash, disks that take their time',
-      { uniqueStates: 7_573, generatedStates: 17_619, depth: 15 },
-    ],
-    [
-      'two nodes that disagree, three polls each',
-      { uniqueStates: 171_977, generatedStates: 383_627, depth: 14 },
-    ],
-  ])
+    { tags: 'long' },
+  )
   testInsertionOrder(snowball, 'two nodes that agree, a crash, disks that take their time')
 
   test('some samples make correct nodes disagree, so agreement can only be likely', () => {
