@@ -4,6 +4,7 @@ import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-st
 import { rulesOf } from '@quorate/core/user-chains/incentives/study'
 import { paymentsAnswer } from '@quorate/engines/user-chains/payments-report'
 import { expect, test } from 'vitest'
+import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
 import { longestChainRaces } from './testing/longest-race.ts'
 import { loadSubject } from './testing/subject.ts'
 import { subjects } from './testing/subjects.ts'
@@ -15,14 +16,19 @@ async function paymentsOf(period: number, budgetFactor: number) {
   return studyPayments(rulesOf(subject.rules, settings), 1, scope)
 }
 
-test.each([100, 2_016])('the long races agree with the judge at a period of %d', async (period) => {
-  const judged = longestChainRaces(period).filter((blocks) => blocks !== undefined)
-  expect(judged).toHaveLength(100)
-  const payments = await paymentsOf(period, period / 10_000)
-  const { races = 0, wins, undoneBlocks = 0 } = payments.longRaces?.win ?? {}
-  expect(races).toBeGreaterThan(2)
-  expect(wins).toBe(races)
-  expect(undoneBlocks / Math.max(...judged)).toBeGreaterThan(0.6)
-  expect(undoneBlocks / Math.max(...judged)).toBeLessThan(1.2)
-  expect(paymentsAnswer(payments)).toMatch(/^Yes, at every depth .* 10% of the hash power won /)
-})
+for (const period of [100, 2_016])
+  test(
+    `the long races agree with the judge at a period of ${period}`,
+    longUnless(period === 100),
+    async () => {
+      const judged = longestChainRaces(period).filter((blocks) => blocks !== undefined)
+      expect(judged).toHaveLength(100)
+      const payments = await paymentsOf(period, period / 10_000)
+      const { races = 0, wins, undoneBlocks = 0 } = payments.longRaces?.win ?? {}
+      expect(races).toBeGreaterThan(2)
+      expect(wins).toBe(races)
+      expect(undoneBlocks / Math.max(...judged)).toBeGreaterThan(0.6)
+      expect(undoneBlocks / Math.max(...judged)).toBeLessThan(1.2)
+      expect(paymentsAnswer(payments)).toMatch(/^Yes, at every depth .* 10% of the hash power won /)
+    },
+  )

@@ -7,6 +7,7 @@ import { rulesOf, Study } from '@quorate/core/user-chains/incentives/study'
 import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
 import { paceAnswer } from '@quorate/engines/user-chains/pace-report'
 import { expect, test } from 'vitest'
+import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
 import { loadSubject } from './testing/subject.ts'
 import { subjects } from './testing/subjects.ts'
 
@@ -16,17 +17,22 @@ async function paceOf(name: keyof typeof subjects, seed = 1) {
   return { chain, settings, ...studyPace(rulesOf(chain, settings), seed) }
 }
 
-test.each([
+for (const [name, failures] of [
   ['lwma-2018', ['fast', 'slow']],
   ['lwma', []],
-] as const)('the attacks on the pace of %s cause the failures %j', async (name, failures) => {
-  const { chain, settings, settling } = await paceOf(name)
-  const calibration = settling && calibrate(chain, settings, settling)
-  if (!calibration) throw new Error('honest mining was not measured')
-  const study = new Study(chain, settings, calibration, new Budget(budgets.paceAttacks))
-  expect(attackPace(study).isCutShort).toBe(false)
-  expect([...new Set(study.violations.map(({ failure }) => failure))]).toEqual(failures)
-})
+] as const)
+  test(
+    `the attacks on the pace of ${name} cause the failures ${JSON.stringify(failures)}`,
+    longUnless(name === 'lwma-2018'),
+    async () => {
+      const { chain, settings, settling } = await paceOf(name)
+      const calibration = settling && calibrate(chain, settings, settling)
+      if (!calibration) throw new Error('honest mining was not measured')
+      const study = new Study(chain, settings, calibration, new Budget(budgets.paceAttacks))
+      expect(attackPace(study).isCutShort).toBe(false)
+      expect([...new Set(study.violations.map(({ failure }) => failure))]).toEqual(failures)
+    },
+  )
 
 test('a window that grows with a young chain recovers within its full length', async () => {
   const { pace } = await paceOf('growing')
@@ -37,10 +43,15 @@ test('a window that grows with a young chain recovers within its full length', a
   expect(paceAnswer(pace)).toMatch(/^With honest miners, blocks come every 120 s/)
 })
 
-test.each([1, 2])('the emergency adjustment swings widely at seed %d', async (seed) => {
-  const { pace } = await paceOf('eda', seed)
-  const { swing, steadyLoss } = pace.hopping ?? {}
-  expect((swing?.max ?? 0) / (swing?.min ?? 1)).toBeGreaterThan(4)
-  expect(steadyLoss?.value).toBeCloseTo(0.32, 1)
-  expect(paceAnswer(pace)).toMatch(/swings the difficulty .* costs the steady miners \d\d%\.$/)
-})
+for (const seed of [1, 2])
+  test(
+    `the emergency adjustment swings widely at seed ${seed}`,
+    longUnless(seed === 2),
+    async () => {
+      const { pace } = await paceOf('eda', seed)
+      const { swing, steadyLoss } = pace.hopping ?? {}
+      expect((swing?.max ?? 0) / (swing?.min ?? 1)).toBeGreaterThan(4)
+      expect(steadyLoss?.value).toBeCloseTo(0.32, 1)
+      expect(paceAnswer(pace)).toMatch(/swings the difficulty .* costs the steady miners \d\d%\.$/)
+    },
+  )

@@ -5,7 +5,7 @@ import { expectVerdict } from './testing/textbook-case.ts'
 
 for (const [name, table] of Object.entries({ 'textbook cases': cases, 'further pairs': pairs })) {
   describe(`a cheap check agrees with the ${name}`, () => {
-    for (const one of table)
+    for (const one of table.filter(({ cheap }) => cheap))
       test(`${one.file}: ${one.theorem}`, () => expectVerdict(one, { ...one.cheap, threads: 1 }))
   })
 }

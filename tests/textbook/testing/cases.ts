@@ -92,21 +92,18 @@ export const cases: readonly TextbookCase[] = [
     theorem: 'Phase king reaches agreement in f + 1 phases if n > 4f.',
     verdict: 'held',
     mayBeInconclusive: true,
-    cheap: sampled,
   },
   {
     file: 'phase-king/4f-nodes.ts',
     theorem: 'Phase king fails with n = 4f.',
     verdict: 'violated',
     property: 'same decision',
-    cheap: fewSteps,
   },
   {
     file: 'phase-king/f-phases.ts',
     theorem: 'Phase king fails with f phases.',
     verdict: 'violated',
     property: 'same decision',
-    cheap: fewSteps,
   },
   {
     file: 'dolev-strong/dolev-strong.ts',
@@ -132,7 +129,6 @@ export const cases: readonly TextbookCase[] = [
     theorem: 'Two rounds do not tolerate two Byzantine nodes.',
     verdict: 'violated',
     property: 'same decision',
-    cheap: deepSearch,
   },
   {
     file: 'dolev-strong/any-length.ts',
@@ -212,7 +208,6 @@ export const cases: readonly TextbookCase[] = [
     file: 'paxos/flexible.ts',
     theorem: 'Paxos is safe if q1 + q2 > n.',
     verdict: 'held',
-    cheap: sampled,
   },
   {
     file: 'paxos/flexible-short.ts',
@@ -225,14 +220,12 @@ export const cases: readonly TextbookCase[] = [
     file: 'paxos/fast.ts',
     theorem: 'Fast Paxos is safe if any two fast quorums and a classic quorum intersect.',
     verdict: 'held',
-    cheap: sampled,
   },
   {
     file: 'paxos/fast-short.ts',
     theorem: 'Fast Paxos is unsafe if any majority is a fast quorum.',
     verdict: 'violated',
     property: 'same decision',
-    cheap: deepSearch,
   },
   {
     file: 'token-ring/token-ring.ts',
@@ -245,7 +238,6 @@ export const cases: readonly TextbookCase[] = [
     theorem: 'A ring of four machines need not stabilise with K = 2.',
     verdict: 'violated',
     property: 'one token',
-    cheap: untilViolation,
   },
   {
     file: 'token-ring/bad-start.ts',
@@ -311,7 +303,6 @@ export const cases: readonly TextbookCase[] = [
     theorem: 'A new epoch must reset the sequence numbers of every partition.',
     verdict: 'violated',
     property: 'exactly once',
-    cheap: deepSearch,
   },
   {
     file: 'idempotent-producer/bumps-on-gap.ts',

@@ -1,4 +1,4 @@
-import { modelChecker, sampled, type TextbookCase, untilViolation } from './textbook-case.ts'
+import { modelChecker, type TextbookCase, untilViolation } from './textbook-case.ts'
 
 /** Each pair is an algorithm at the bound of its theorem, and the same algorithm just past that bound. */
 export const pairs: readonly TextbookCase[] = [
@@ -28,7 +28,6 @@ export const pairs: readonly TextbookCase[] = [
     theorem: 'Uniform consensus cannot always decide in f + 1 rounds.',
     verdict: 'violated',
     property: 'same decision',
-    cheap: untilViolation,
   },
   // Fischer, in Lamport 1987; Lynch, section 24.2.
   {
@@ -71,7 +70,6 @@ export const pairs: readonly TextbookCase[] = [
     theorem: 'Binary-value broadcast need not terminate with n = 3t.',
     verdict: 'violated',
     property: 'all deliver a value',
-    cheap: untilViolation,
   },
   // Hadzilacos 1987.
   {
@@ -86,7 +84,6 @@ export const pairs: readonly TextbookCase[] = [
     theorem: 'Broadcast is not reliable if the number of crashes equals the connectivity.',
     verdict: 'violated',
     property: 'all deliver',
-    cheap: untilViolation,
   },
   // Mohan, Lindsay and Obermarck 1986.
   {
@@ -121,7 +118,6 @@ export const pairs: readonly TextbookCase[] = [
     file: 'lamport-mutex/lamport-mutex.ts',
     theorem: "Lamport's algorithm gives mutual exclusion on FIFO channels.",
     verdict: 'held',
-    cheap: sampled,
   },
   {
     file: 'lamport-mutex/unordered.ts',
@@ -135,13 +131,11 @@ export const pairs: readonly TextbookCase[] = [
     file: 'masking-quorums/masking-quorums.ts',
     theorem: 'Masking quorums give a safe register if n > 4f.',
     verdict: 'held',
-    cheap: sampled,
   },
   {
     file: 'masking-quorums/4f-servers.ts',
     theorem: 'No masking quorum system exists with n = 4f.',
     verdict: 'violated',
     property: 'a read returns the last write',
-    cheap: untilViolation,
   },
 ]
