@@ -69,7 +69,7 @@ describe('the faults of a log', () => {
 })
 
 describe('the faults of a chain', () => {
-  test('show that one crash delays the finality of Snowman', () => {
+  test('show that one crash delays the finality of Snowman', { tags: 'long' }, () => {
     const { leaderCrash, offline } = figuresOf('snowman', finalAfter(3_700))
     expect(leaderCrash.verdict).toBe('held')
     // Without a fault, every slot of two seconds makes something final.

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { Random } from '../base/random.ts'
+import { longUnless } from '../testing/long-tier.ts'
 import { checkComparison } from './check-comparison.ts'
 import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
 import { place } from './place.ts'
@@ -51,21 +52,22 @@ function bruteForceMs({ roundTripMs, weights }: ReturnType<typeof tableOf>, size
 }
 
 describe('the placement of Raft agrees with a brute force', () => {
-  test.each([
+  for (const [size, regions] of [
     [3, 6],
     [4, 7],
     [5, 8],
     [7, 6],
-  ])('in simulation, for %i nodes among %i regions', (size, regions) => {
-    const table = tableOf(regions, new Random(size))
-    const [best, ...others] = place(table.settings, size).placements
-    expect(Math.abs((best?.meanLatencyMs as number) / bruteForceMs(table, size) - 1)).toBeLessThan(
-      0.02,
-    )
-    for (const { meanLatencyMs } of others)
-      expect(meanLatencyMs).toBeGreaterThan(0.98 * (best?.meanLatencyMs as number))
-    expect(best?.worstCase.meanLatencyMs).toBeGreaterThan(best?.meanLatencyMs as number)
-  })
+  ] as const)
+    test(`in simulation, for ${size} nodes among ${regions} regions`, longUnless(size < 5), () => {
+      const table = tableOf(regions, new Random(size))
+      const [best, ...others] = place(table.settings, size).placements
+      expect(
+        Math.abs((best?.meanLatencyMs as number) / bruteForceMs(table, size) - 1),
+      ).toBeLessThan(0.02)
+      for (const { meanLatencyMs } of others)
+        expect(meanLatencyMs).toBeGreaterThan(0.98 * (best?.meanLatencyMs as number))
+      expect(best?.worstCase.meanLatencyMs).toBeGreaterThan(best?.meanLatencyMs as number)
+    })
 
   test.each([1, 2, 3])('in the local search, where there are too many to try: seed %i', (seed) => {
     const table = tableOf(20, new Random(seed))

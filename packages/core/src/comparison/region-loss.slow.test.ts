@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { longUnless } from '../testing/long-tier.ts'
 import { compared } from './comparison.ts'
 import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
 import { figuresOf } from './testing/throughput-tests.ts'
@@ -43,7 +44,9 @@ test('without the leader’s region, there is an election, and then the quorum i
   )
 })
 
-test('a rotating leader is slower for as long as a region is down, and the typed order changes nothing', () => {
+test('a rotating leader is slower for as long as a region is down, and the typed order changes nothing', {
+  tags: 'long',
+}, () => {
   const column = columnOf('hotstuff', {
     regions: 'Frankfurt=1,Washington=1,Tokyo=1,Paris, France=1',
   })
@@ -64,21 +67,23 @@ test('the clients’ weights move the leader', () => {
   expect(Object.keys(column.latencyByRegionMs)).toEqual(['Paris, France', 'Tokyo'])
 })
 
-test.each([20, 60, 120])(
-  'an election timeout of %i ms decides the gap, and the clients’ retries do not',
-  (timeoutMs) => {
-    const parameters = { heartbeatMs: 5, electionTimeoutMs: timeoutMs, electionSpreadMs: 20 }
-    const { leaderCrash, faultTimeouts } = columnOf('raft', {
-      network: 'lan',
-      nodes: 3,
-      parameters,
-    })
-    expect(1_000 * leaderCrash.secondsWithoutProgress - timeoutMs).toSatisfy(
-      (moreMs: number) => moreMs > -5 && moreMs < 30,
-    )
-    expect(faultTimeouts).toMatchObject({ parameters, clientRetryMs: 5 })
-  },
-)
+for (const timeoutMs of [20, 60, 120])
+  test(
+    `an election timeout of ${timeoutMs} ms decides the gap, and the clients’ retries do not`,
+    longUnless(timeoutMs === 20),
+    () => {
+      const parameters = { heartbeatMs: 5, electionTimeoutMs: timeoutMs, electionSpreadMs: 20 }
+      const { leaderCrash, faultTimeouts } = columnOf('raft', {
+        network: 'lan',
+        nodes: 3,
+        parameters,
+      })
+      expect(1_000 * leaderCrash.secondsWithoutProgress - timeoutMs).toSatisfy(
+        (moreMs: number) => moreMs > -5 && moreMs < 30,
+      )
+      expect(faultTimeouts).toMatchObject({ parameters, clientRetryMs: 5 })
+    },
+  )
 
 test('more cores verify more signatures, and a rate beyond the throughput overloads', () => {
   const [one, four] = [1, 4].map((cores) =>

@@ -17,6 +17,8 @@ const logs = [
 
 describe('a run at a smaller scale agrees with the full run within 5%', () => {
   testScaledRuns([
+    ['raft', 2048, 500, { bandwidth: '50Mbit' }],
+    ['hotstuff', 1024, 1_000, { bandwidth: '20Mbit' }],
     ...logs.map((name) => [name, 8192, 800, {}] as const),
     // With 8,192 clients Raft is at three quarters of its maximum.
     ['raft', 32_768, 800, {}],

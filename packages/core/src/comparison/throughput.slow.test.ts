@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest'
+import { longUnless } from '../testing/long-tier.ts'
 import { figuresOf, testScaledRuns } from './testing/throughput-tests.ts'
 
 describe('the throughput and its limit', () => {
-  test.each([
+  // Another test below covers the limit by a window.
+  for (const [protocol, changed, limit, perSecond] of [
     // 12.5 MB per second, for three copies of 512 bytes and an entry's header.
     ['raft', { bandwidth: '100Mbit' }, 'uplink', 12_500_000 / (3 * 520)],
     // 5 µs to handle a request, and 80 µs to verify its signature.
@@ -27,13 +29,18 @@ describe('the throughput and its limit', () => {
     ],
     // Eight clients, each of which waits for two round trips.
     ['raft', { network: { regions: ['one'], roundTripMs: [[100]] }, clients: [8] }, 'clients', 40],
-  ] as const)('of %s with %j: %s', (protocol, changed, limit, perSecond) => {
-    const { throughput, verdict } = figuresOf(protocol, changed)
-    expect(verdict).toBe('held')
-    expect(throughput.limit).toBe(limit)
-    expect(throughput.perSecond / perSecond).toBeGreaterThan(0.92)
-    expect(throughput.perSecond / perSecond).toBeLessThan(1.02)
-  })
+  ] as const)
+    test(
+      `of ${protocol} with ${JSON.stringify(changed)}: ${limit}`,
+      longUnless(limit !== 'window'),
+      () => {
+        const { throughput, verdict } = figuresOf(protocol, changed)
+        expect(verdict).toBe('held')
+        expect(throughput.limit).toBe(limit)
+        expect(throughput.perSecond / perSecond).toBeGreaterThan(0.92)
+        expect(throughput.perSecond / perSecond).toBeLessThan(1.02)
+      },
+    )
 
   test('does not count requests that only a quorum keeps up with', () => {
     const settings = {
@@ -75,8 +82,6 @@ describe('the throughput and its limit', () => {
 
 describe('a run at a smaller scale agrees with the full run within 5%', () => {
   testScaledRuns([
-    ['raft', 2048, 500, { bandwidth: '50Mbit' }],
-    ['hotstuff', 1024, 1_000, { bandwidth: '20Mbit' }],
     ['pbft', 1024, 90, { network: 'zones' }],
     ['pbft', 8, 1_200, { requestSize: '128kB', bandwidth: '20Mbit' }],
   ])

@@ -3,6 +3,7 @@ import { catalogue } from '../protocols/catalogue.ts'
 import { scaled } from '../testing/scaled.ts'
 import { catalogued } from './testing/catalogued.ts'
 import { protocolConformance } from './testing/protocol-conformance.ts'
+import { runTests } from './testing/protocol-runs.ts'
 
 const seeds = Array.from({ length: scaled(2) }, (_, i) => i + 1)
 const effort = {
@@ -13,8 +14,16 @@ const effort = {
   hostileInputs: scaled(30_000),
 }
 
+/** One run of each protocol reaches nearly all the code that two runs reach. */
+const smallEffort = { seeds: [1], encodedSeeds: [1], watchedEvents: 100, hostileInputs: 6_000 }
+
 for (const protocol of catalogue) {
   describe(protocol.title, () => {
-    for (const { name, run } of protocolConformance(catalogued(protocol), effort)) it(name, run)
+    for (const { name, run } of protocolConformance(catalogued(protocol), smallEffort))
+      it(name, run)
+  })
+
+  describe(`${protocol.title}, in more runs`, { tags: 'long' }, () => {
+    for (const { name, run } of runTests(catalogued(protocol), effort)) it(name, run)
   })
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { longUnless } from '../testing/long-tier.ts'
 import { scaled } from '../testing/scaled.ts'
 import { campaignRun, campaignScenario, campaignVariants } from './campaign.ts'
 import { checkHunt } from './testing/check-hunt.ts'
@@ -14,14 +15,22 @@ test('a seed always generates the same scenario, and different seeds generate di
   }
 })
 
-test.each(honest)('%s holds under chaos, which stays within its assumptions', (variant) => {
-  for (let seed = 1; seed <= scaled(10); seed++) {
-    const { verdict, because, replay, metrics, outside } = campaignRun(variant, seed)
-    expect(verdict, `${because}: ${replay}`).toBe('held')
-    expect(outside, replay).toBeUndefined()
-    expect(metrics.events).toBeGreaterThan(20)
-  }
-})
+for (const [first, last] of [
+  [1, 4],
+  [5, scaled(10)],
+] as const)
+  test.each(honest)(
+    `%s holds under chaos, which stays within its assumptions: seeds ${first} to ${last}`,
+    longUnless(first === 1),
+    (variant) => {
+      for (let seed = first; seed <= last; seed++) {
+        const { verdict, because, replay, metrics, outside } = campaignRun(variant, seed)
+        expect(verdict, `${because}: ${replay}`).toBe('held')
+        expect(outside, replay).toBeUndefined()
+        expect(metrics.events).toBeGreaterThan(20)
+      }
+    },
+  )
 
 // One bug per protocol. `planted-bugs.long.test.ts` tests all of them.
 // Mysticeti's first bug needs a very long run, which `mysticeti.mutants.slow.test.ts` makes already.

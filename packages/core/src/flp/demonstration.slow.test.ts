@@ -144,7 +144,7 @@ test('the same seed gives the same report', () => {
   expect(shown(options)).toEqual(shown(options))
 })
 
-test('DLS is also kept from deciding, and decides if delays are bounded', () => {
+test('DLS is also kept from deciding, and decides if delays are bounded', { tags: 'long' }, () => {
   const report = shown({ protocol: 'dls', steps: 30 })
   expect(report).toMatchObject({ verdict: 'held', nodes: 4, bounded: { verdict: 'held' } })
   const proposals = report.initial[report.start ?? 0]?.proposals ?? []

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { Random } from '../base/random.ts'
 import type { AnyNode, NodeId } from '../model/index.ts'
+import { longUnless } from '../testing/long-tier.ts'
 import { defineProtocol } from '../user-protocols/define-protocol.ts'
 import { Rounds } from './deep/rounds.ts'
 import { Runner } from './deep/runner.ts'
@@ -71,38 +72,48 @@ function randomSystem(seed: number) {
   return { options, naive: { ...common, ...bounds, ...system } }
 }
 
-test('with random roles and channels, the counts match those of a naive search', () => {
-  let compared = 0
-  for (let seed = 1; seed <= 200; seed += 1) {
-    const { options, naive } = randomSystem(seed)
-    const counted = explore({ ...options, bounds: { ...options.bounds, states: maxStates } })
-    if (!counted.complete) continue
-    const { uniqueStates, generatedStates, depth } = naiveModelCheck(naive)
-    expect(counted, `seed ${seed}`).toMatchObject({ uniqueStates, generatedStates, depth })
-    const depthFirst = new DepthFirst(options)
-    while (depthFirst.advance(Number.POSITIVE_INFINITY));
-    expect(depthFirst.result().uniqueStates, `seed ${seed}, depth-first`).toBe(uniqueStates)
-    compared += 1
-  }
-  expect(compared).toBeGreaterThan(80)
-})
-
-test('the runs of the deep search, whole or shrunk, are paths of the model checker', () => {
-  const kinds = new Set<string>()
-  for (let seed = 1; seed <= 100; seed += 1) {
-    const { options, naive } = randomSystem(seed)
-    const random = new Random(seed)
-    const runner = new Runner(settingOf(options))
-    const rounds = new Rounds(runner, random, 1, () => {})
-    for (const style of strategyOf(runner.setting, 0, random).styles) {
-      const run = runner.initial.copy()
-      rounds.continue(run, 12, style, () => {})
-      const half = shrunk(runner, run, ({ depth }) => 2 * depth >= run.depth)
-      for (const path of [pathOf(runner, run), pathOf(runner, half)]) {
-        expect(() => replay(options, path), `seed ${seed}`).not.toThrow()
-        if (naive.isOrdered) for (const { kind } of path) kinds.add(kind)
+for (const seeds of [60, 200])
+  test(
+    `with ${seeds} random systems of roles and channels, the counts match those of a naive search`,
+    longUnless(seeds === 60),
+    () => {
+      let compared = 0
+      for (let seed = 1; seed <= seeds; seed += 1) {
+        const { options, naive } = randomSystem(seed)
+        const counted = explore({ ...options, bounds: { ...options.bounds, states: maxStates } })
+        if (!counted.complete) continue
+        const { uniqueStates, generatedStates, depth } = naiveModelCheck(naive)
+        expect(counted, `seed ${seed}`).toMatchObject({ uniqueStates, generatedStates, depth })
+        const depthFirst = new DepthFirst(options)
+        while (depthFirst.advance(Number.POSITIVE_INFINITY));
+        expect(depthFirst.result().uniqueStates, `seed ${seed}, depth-first`).toBe(uniqueStates)
+        compared += 1
       }
-    }
-  }
-  expect([...kinds]).toEqual(expect.arrayContaining(['lose', 'duplicate', 'crash', 'restart']))
-})
+      expect(compared).toBeGreaterThan(0.4 * seeds)
+    },
+  )
+
+for (const seeds of [30, 100])
+  test(
+    `in ${seeds} random systems, the runs of the deep search, whole or shrunk, are paths of the model checker`,
+    longUnless(seeds === 30),
+    () => {
+      const kinds = new Set<string>()
+      for (let seed = 1; seed <= seeds; seed += 1) {
+        const { options, naive } = randomSystem(seed)
+        const random = new Random(seed)
+        const runner = new Runner(settingOf(options))
+        const rounds = new Rounds(runner, random, 1, () => {})
+        for (const style of strategyOf(runner.setting, 0, random).styles) {
+          const run = runner.initial.copy()
+          rounds.continue(run, 12, style, () => {})
+          const half = shrunk(runner, run, ({ depth }) => 2 * depth >= run.depth)
+          for (const path of [pathOf(runner, run), pathOf(runner, half)]) {
+            expect(() => replay(options, path), `seed ${seed}`).not.toThrow()
+            if (naive.isOrdered) for (const { kind } of path) kinds.add(kind)
+          }
+        }
+      }
+      expect([...kinds]).toEqual(expect.arrayContaining(['lose', 'duplicate', 'crash', 'restart']))
+    },
+  )

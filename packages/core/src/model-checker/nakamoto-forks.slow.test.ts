@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { Invariant, NodeId } from '../model/index.ts'
 import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
 import type { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
+import { longUnless } from '../testing/long-tier.ts'
 import { type ExploreOptions, explore, replay } from './index.ts'
 import { naiveModelCheck } from './testing/naive-model-checker.ts'
 
@@ -45,7 +46,7 @@ const world = {
 } satisfies Partial<ExploreOptions<Nakamoto>>
 
 describe('Nakamoto: two blocks, found by any miners at any moments, every order of delivery', () => {
-  test.for([
+  for (const [name, options, counts] of [
     [
       'two nodes',
       { nodes: 2, bounds: { blocks: 2 } },
@@ -66,16 +67,18 @@ describe('Nakamoto: two blocks, found by any miners at any moments, every order 
       { nodes: 3, bounds: { blocks: 2 } },
       { uniqueStates: 34_645, generatedStates: 86_446, depth: 20 },
     ],
-  ] satisfies [string, Partial<ExploreOptions<Nakamoto>> & { nodes: number }, object][])(
-    '%s: once all is delivered, no chain has more work than another',
-    ([, options, counts]) => {
-      expect(explore({ ...world, ...options })).toMatchObject({
-        verdict: 'held',
-        complete: true,
-        ...counts,
-      })
-    },
-  )
+  ] satisfies [string, Partial<ExploreOptions<Nakamoto>> & { nodes: number }, object][])
+    test(
+      `${name}: once all is delivered, no chain has more work than another`,
+      longUnless(name !== 'three nodes'),
+      () => {
+        expect(explore({ ...world, ...options })).toMatchObject({
+          verdict: 'held',
+          complete: true,
+          ...counts,
+        })
+      },
+    )
 
   test('a fork may persist: no node switches to a block with equal work', () => {
     const options = { ...world, nodes: 2, bounds: { blocks: 2 }, settled: [sameTip] }

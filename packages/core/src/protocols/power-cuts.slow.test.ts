@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from '../experiments/index.ts'
+import { longUnless } from '../testing/long-tier.ts'
 
 /** All nodes lose power after this many milliseconds, and again a little later. A disk write takes 5 ms. */
 function cutAfter(protocol: string, nodes: number, ms: number) {
@@ -18,12 +19,15 @@ function cutAfter(protocol: string, nodes: number, ms: number) {
 }
 
 // In a small cluster every write matters, and a single node has no peer to recover from.
-test.each(
-  ['pbft', 'tendermint', 'hotstuff'].flatMap((protocol) =>
-    [1, 2, 3, 4].map((nodes) => [protocol, nodes] as const),
-  ),
-)('%s recovers with %d nodes after a power cut between any two writes', (protocol, nodes) => {
-  for (let ms = 1; ms <= 30; ms += 1) {
-    expect(cutAfter(protocol, nodes, ms)).toEqual({ ms, verdict: 'held', because: undefined })
-  }
-})
+for (const [protocol, nodes] of ['pbft', 'tendermint', 'hotstuff'].flatMap((protocol) =>
+  [1, 2, 3, 4].map((nodes) => [protocol, nodes] as const),
+))
+  test(
+    `${protocol} recovers with ${nodes} nodes after a power cut between any two writes`,
+    longUnless(nodes <= 2),
+    () => {
+      for (let ms = 1; ms <= 30; ms += 1) {
+        expect(cutAfter(protocol, nodes, ms)).toEqual({ ms, verdict: 'held', because: undefined })
+      }
+    },
+  )

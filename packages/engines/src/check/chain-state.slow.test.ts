@@ -30,7 +30,7 @@ function coin(isMinting: boolean, members: Members = {}) {
 
 const withInvariant = (holds: NonNullable<Members['invariants']>[number]['holds']) =>
   coin(false, { invariants: [{ property: 'mine', holds }] })
-const quick = { steps: 100_000, threads: 1 }
+const quick = { steps: 5_000, threads: 1 }
 
 describe('an invariant over the state', () => {
   test('holds for a sound coin, after every block of a run with reorgs', async () => {

@@ -1,4 +1,5 @@
 import { defineProtocol, encode, int, machine, natural, type RequestId, union } from '@quorate/core'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 
@@ -112,40 +113,42 @@ test('in lockstep, a message resets a timer from the time of its arrival', async
   expect(report.verdict, report.because).toBe('held')
 })
 
-test.for(['refuses', 'drops'])(
-  'a server without timers that %s early requests does not stall',
-  async (how) => {
-    class RateLimiter extends machine({
-      ...none,
-      state: { untilMicros: int },
-      command: union({ take: {} }),
-      timers: [],
-    }) {
-      start() {}
-      propose(_: unknown, request: RequestId) {
-        if (this.host.now() < this.untilMicros) {
-          if (how === 'drops') return
-          return this.host.reply(request, { kind: 'refused', reason: 'busy', leader: undefined })
+for (const how of ['refuses', 'drops'])
+  test(
+    `a server without timers that ${how} early requests does not stall`,
+    longUnless(how === 'drops'),
+    async () => {
+      class RateLimiter extends machine({
+        ...none,
+        state: { untilMicros: int },
+        command: union({ take: {} }),
+        timers: [],
+      }) {
+        start() {}
+        propose(_: unknown, request: RequestId) {
+          if (this.host.now() < this.untilMicros) {
+            if (how === 'drops') return
+            return this.host.reply(request, { kind: 'refused', reason: 'busy', leader: undefined })
+          }
+          this.untilMicros = this.host.now() + 5_000
+          this.host.reply(request, { kind: 'done', result: encode(natural, 0) })
         }
-        this.untilMicros = this.host.now() + 5_000
-        this.host.reply(request, { kind: 'done', result: encode(natural, 0) })
+        timeout() {}
+        receive() {}
+        apply() {}
       }
-      timeout() {}
-      receive() {}
-      apply() {}
-    }
-    const protocol = defineProtocol({
-      ...common(),
-      node: RateLimiter,
-      roles: { server: {} },
-      clocks: { largestJumpMicros: 0, largestDriftPpm: 0 },
-      result: natural,
-      model: { initial: 0, step: () => [0, 0] },
-    })
-    const report = await check(protocol, { ...options, steps: 30_000 })
-    expect(report.verdict, report.because).toBe('held')
-  },
-)
+      const protocol = defineProtocol({
+        ...common(),
+        node: RateLimiter,
+        roles: { server: {} },
+        clocks: { largestJumpMicros: 0, largestDriftPpm: 0 },
+        result: natural,
+        model: { initial: 0, step: () => [0, 0] },
+      })
+      const report = await check(protocol, { ...options, steps: 30_000 })
+      expect(report.verdict, report.because).toBe('held')
+    },
+  )
 
 test('a stall is found although the node has read its clock before', async () => {
   class Silent extends machine({

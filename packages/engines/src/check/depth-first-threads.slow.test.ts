@@ -3,6 +3,7 @@ import {
   type ExploredSubject,
   optionsOfSubject,
 } from '@quorate/core/model-checker/counterexample/counterexample-replay'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { exploreInThreads } from './depth-first-threads.ts'
 
@@ -28,18 +29,20 @@ const subjects: [string, ExploredSubject][] = [
 ]
 
 describe('a multi-threaded search', () => {
-  test.for(subjects)(
-    '%s: finds as many states as a single-threaded search',
-    async ([, subject]) => {
-      const { verdict, complete, uniqueStates, generatedStates } = explore(
-        optionsOfSubject(subject),
-      )
-      // The table is so small that it has to grow many times.
-      const found = await exploreInThreads(subject, { threads: 2, initialSlots: 512 })
-      expect(found).toMatchObject({ verdict, complete, uniqueStates, generatedStates })
-      expect(found.certainty.kind).toBe('hashed')
-    },
-  )
+  for (const [name, subject] of subjects)
+    test(
+      `${name}: finds as many states as a single-threaded search`,
+      longUnless(name !== 'Paxos: two proposers' && name !== 'Raft: an election, a loss'),
+      async () => {
+        const { verdict, complete, uniqueStates, generatedStates } = explore(
+          optionsOfSubject(subject),
+        )
+        // The table is so small that it has to grow many times.
+        const found = await exploreInThreads(subject, { threads: 2, initialSlots: 512 })
+        expect(found).toMatchObject({ verdict, complete, uniqueStates, generatedStates })
+        expect(found.certainty.kind).toBe('hashed')
+      },
+    )
 
   test('also works with one thread', async () => {
     const subject = { protocol: 'raft', world: election }

@@ -1,21 +1,27 @@
 import { variantNamed } from '@quorate/core/protocols'
+import { longUnless } from '@quorate/core/testing/long-tier'
 import { defineProtocol } from '@quorate/core/user-protocols'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 
-test.for([
+for (const [name, verdict] of [
   ['signed-generals', 'held'],
   ['signed-generals+nothing-passed-on', 'violated'],
   ['perfect-failure-detector', 'held'],
   ['perfect-failure-detector+suspected-until-heard', 'violated'],
-])('without its own worlds, %s is %s', async ([name = '', verdict]) => {
-  const { protocol, node } = variantNamed(name)
-  const { worlds: _, ...declaration } = protocol
-  const bare = defineProtocol({
-    ...declaration,
-    name: `bare-${name.replace('+', '-')}`,
-    node,
-    mutants: [],
-  })
-  expect((await check(bare, { steps: 300_000 })).verdict).toBe(verdict)
-})
+] as const)
+  test(
+    `without its own worlds, ${name} is ${verdict}`,
+    longUnless(name !== 'perfect-failure-detector'),
+    async () => {
+      const { protocol, node } = variantNamed(name)
+      const { worlds: _, ...declaration } = protocol
+      const bare = defineProtocol({
+        ...declaration,
+        name: `bare-${name.replace('+', '-')}`,
+        node,
+        mutants: [],
+      })
+      expect((await check(bare, { steps: 300_000 })).verdict).toBe(verdict)
+    },
+  )

@@ -1,4 +1,6 @@
 // For random declarations, every engine must try all of the declared system model, and nothing outside it.
+
+import { longUnless } from '@quorate/core/testing/long-tier'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { allowedChannelFaults } from './testing/declared-model.ts'
@@ -43,7 +45,13 @@ describe('the members of defineProtocol', () => {
   })
 })
 
-describe.for(declarations)('$name', ({ declaration }) => {
+/** With the default seed, this is the only declaration in which the user sets a parameter. */
+const withUserSettings = 'random declaration 3'
+
+describe.for(declarations)('$name', ({ name, declaration }) => {
+  // CI checks that each engine tries every value of the system model. It runs each costlier test with a few declarations.
+  const inCiWith = (...names: string[]) => longUnless(names.includes(name))
+  const coverage = inCiWith(...Object.keys(fixedDeclarations), withUserSettings)
   const context = JSON.stringify(declaration)
   const reorders = allowedChannelFaults(declaration).reorder
 
@@ -56,38 +64,57 @@ describe.for(declarations)('$name', ({ declaration }) => {
     return result
   }
 
-  test('the simulations try all of it, and nothing else', async () => {
+  test('the simulations try all of it, and nothing else', coverage, async () => {
     expect(await expectNoDeparture(observeSimulations), context).toEqual([])
   })
 
-  test('the model checker tries every size, and stays within the declaration', async () => {
-    expect(await expectNoDeparture(observeModelChecker), context).toEqual([])
-  })
+  test(
+    'the model checker tries every size, and stays within the declaration',
+    coverage,
+    async () => {
+      expect(await expectNoDeparture(observeModelChecker), context).toEqual([])
+    },
+  )
 
-  test('the deep search tries all of it, and nothing else', async () => {
+  test('the deep search tries all of it, and nothing else', coverage, async () => {
     expect(await expectNoDeparture(observeDeepSearch), context).toEqual([])
   })
 
-  test.for([
-    ['the simulations refute', wrongVerdictsOfSimulations],
-    ['the model checker refutes', wrongVerdictsOfModelChecker],
-    ['the deep search refutes', wrongVerdictsOfDeepSearch],
-  ] as const)('%s exactly the claims that it makes false', async ([, wrongVerdicts]) => {
-    expect(await expectNoDeparture(wrongVerdicts), context).toEqual([])
-  })
+  for (const [engine, wrongVerdicts, options] of [
+    [
+      'the simulations refute',
+      wrongVerdictsOfSimulations,
+      inCiWith('synchronous, reliable', 'short outages'),
+    ],
+    [
+      'the model checker refutes',
+      wrongVerdictsOfModelChecker,
+      inCiWith('synchronous, reliable', 'roles on ordered channels', 'short outages'),
+    ],
+    ['the deep search refutes', wrongVerdictsOfDeepSearch, coverage],
+  ] as const)
+    test(`${engine} exactly the claims that it makes false`, options, async () => {
+      expect(await expectNoDeparture(wrongVerdicts), context).toEqual([])
+    })
+
+  const shrinking = inCiWith('reliable channels', 'synchronous, lossy', 'messages that survive')
 
   // Without reordering, a declaration may allow no fault that leads to one of the planted violations.
-  test('shrunk simulations stay within it', async () => {
+  test('shrunk simulations stay within it', shrinking, async () => {
     const count = await expectNoDeparture(observeShrunkRuns)
     expect(count, context).toBeGreaterThanOrEqual(reorders ? 1 : 0)
   })
 
-  test('counterexamples stay within it', async () => {
+  test('counterexamples stay within it', shrinking, async () => {
     const count = await expectNoDeparture(observeCounterexamples)
     expect(count, context).toBeGreaterThanOrEqual(reorders ? 1 : 0)
   })
 
-  test("the run that a check reports keeps the user's settings", async () => {
-    expect(await expectNoDeparture(observeReportedRun), context).toBeDefined()
-  })
+  test(
+    "the run that a check reports keeps the user's settings",
+    inCiWith('nothing declared', withUserSettings),
+    async () => {
+      expect(await expectNoDeparture(observeReportedRun), context).toBeDefined()
+    },
+  )
 })

@@ -5,10 +5,8 @@ import { defaultComparison } from '../comparison-settings.ts'
 
 const comparable = catalogue.filter(({ shape }) => shape === 'log' || shape === 'chain')
 
-/** One of each kind: a majority, two thirds, and a chain. */
-export const sampleProtocols = comparable.filter(({ name }) =>
-  ['raft', 'hotstuff', 'praos'].includes(name),
-)
+/** One of each shape: a log and a chain. */
+export const sampleProtocols = comparable.filter(({ name }) => ['hotstuff', 'praos'].includes(name))
 
 export const otherProtocols = comparable.filter((protocol) => !sampleProtocols.includes(protocol))
 

@@ -8,6 +8,7 @@ import type { AnyNode, LogPosition } from '../../model/index.ts'
 import type { MultiPaxos } from '../../protocols/multi-paxos/multi-paxos.ts'
 import { Raft } from '../../protocols/raft/raft.ts'
 import type { SimulatedNode } from '../../simulator/node/simulated-node.ts'
+import { longUnless } from '../../testing/long-tier.ts'
 import { scaled } from '../../testing/scaled.ts'
 import { campaignScenario } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
@@ -93,13 +94,15 @@ function run(protocol: string, seed: number) {
   return { alarms, replies, violation: world.violation }
 }
 
-test.each(['raft', 'multi-paxos'])(
-  'on %s, crashes and delays are never mistaken for lost entries',
-  (protocol) => {
-    const seeds = [...rareSeeds, ...Array.from({ length: scaled(60) }, (_, index) => index + 1)]
-    const runs = seeds.map((seed) => run(protocol, seed))
-    expect(runs.flatMap(({ alarms }) => alarms)).toEqual([])
-    expect(runs.flatMap(({ violation }) => violation ?? [])).toEqual([])
-    expect(runs.reduce((sum, { replies }) => sum + replies, 0)).toBeGreaterThan(1_000)
-  },
-)
+for (const count of [10, scaled(60)])
+  test.each(['raft', 'multi-paxos'])(
+    `on %s, crashes and delays are never mistaken for lost entries, in the rare runs and ${count} others`,
+    longUnless(count === 10),
+    (protocol) => {
+      const seeds = [...rareSeeds, ...Array.from({ length: count }, (_, index) => index + 1)]
+      const runs = seeds.map((seed) => run(protocol, seed))
+      expect(runs.flatMap(({ alarms }) => alarms)).toEqual([])
+      expect(runs.flatMap(({ violation }) => violation ?? [])).toEqual([])
+      expect(runs.reduce((sum, { replies }) => sum + replies, 0)).toBeGreaterThan(1_000)
+    },
+  )

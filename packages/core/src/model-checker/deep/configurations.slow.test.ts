@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { AnyNodeClass, Protocol } from '../../model/index.ts'
+import { longUnless } from '../../testing/long-tier.ts'
 import { worldOptions } from '../setup/world-options.ts'
 import { reconfiguration } from '../testing/reconfiguration.ts'
 import { DeepSearch } from './deep-search.ts'
@@ -21,10 +22,15 @@ function violatedSize(node: AnyNodeClass, maxSteps: number): number | undefined 
   return undefined
 }
 
-test.for(protocol.mutants)('the deep search finds $name without a world', ({ node }) => {
-  expect(violatedSize(node, 19_000_000)).toBeGreaterThanOrEqual(4)
-})
+for (const { name, node } of protocol.mutants)
+  test(
+    `the deep search finds ${name} without a world`,
+    longUnless(name === 'keeps-configuration-term'),
+    () => {
+      expect(violatedSize(node, 19_000_000)).toBeGreaterThanOrEqual(4)
+    },
+  )
 
-test('it finds nothing in the correct protocol', () => {
+test('it finds nothing in the correct protocol', { tags: 'long' }, () => {
   expect(violatedSize(protocol.node, 2_000_000)).toBeUndefined()
 })

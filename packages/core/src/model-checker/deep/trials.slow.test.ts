@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { CheckWorld, Protocol } from '../../model/index.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
+import { longUnless } from '../../testing/long-tier.ts'
 import { worldFrom } from '../../worlds/world-shape.ts'
 import { worldOptions } from '../index.ts'
 import { settingOf } from '../setup/setting.ts'
@@ -96,16 +97,20 @@ test('a chosen property is searched in the worlds that have it, and liveness is 
   ).toEqual(new Set(['true false']))
 })
 
-test.for(['minimmit', 'multi-paxos'])(
-  'the bounds of %s grow with the budget, and all its worlds are valid',
-  (name) => {
-    const protocol = named(name)
-    const trials = passes(protocol, 8)
-    for (const { world } of trials) settingOf(worldOptions(protocol, worldFrom(world)))
-    const timeoutsPerNode = ({ world }: Trial) => Number(world.bounds?.timeouts) / world.nodes
-    expect([trials[0], trials.at(-1)].map((one) => timeoutsPerNode(one as Trial))).toEqual([10, 20])
-  },
-)
+for (const name of ['minimmit', 'multi-paxos'])
+  test(
+    `the bounds of ${name} grow with the budget, and all its worlds are valid`,
+    longUnless(name === 'multi-paxos'),
+    () => {
+      const protocol = named(name)
+      const trials = passes(protocol, 8)
+      for (const { world } of trials) settingOf(worldOptions(protocol, worldFrom(world)))
+      const timeoutsPerNode = ({ world }: Trial) => Number(world.bounds?.timeouts) / world.nodes
+      expect([trials[0], trials.at(-1)].map((one) => timeoutsPerNode(one as Trial))).toEqual([
+        10, 20,
+      ])
+    },
+  )
 
 test('a synchronous protocol is searched in lockstep, with no more traitors than its parameters allow', () => {
   const protocol = named('signed-generals')

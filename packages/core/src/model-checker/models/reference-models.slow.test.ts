@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { AnyNodeClass, NodeId } from '../../model/index.ts'
+import { longUnless } from '../../testing/long-tier.ts'
 import { describeStep, type ExploreOptions, explore, replay } from '../index.ts'
 import { naiveModelCheck } from '../testing/naive-model-checker.ts'
 import { AbdRegister } from './abd-register.ts'
@@ -31,20 +32,25 @@ function violationOf(options: ExploreOptions) {
 }
 
 describe('the state counts match the published ones', () => {
-  test.for([
+  for (const [name, parameters, uniqueStates] of [
     ['single-copy-register', {}, 93],
     ['abd-register', {}, 544],
     ['two-phase-commit', { managers: 3 }, 288],
     ['two-phase-commit', { managers: 5 }, 8_832],
     ['paxos-register', { clients: 2 }, 16_668],
     ['paxos-register', { clients: 3 }, 1_194_428],
-  ] as const)('%s with %o: %i', ([name, parameters, uniqueStates]) => {
-    const model = modelOf(name)
-    expect(model.expectedStates(parameters)).toBe(uniqueStates)
-    const result = explore(model.options(parameters))
-    expect(result).toMatchObject({ verdict: 'held', complete: true, uniqueStates })
-    for (const { depth } of result.sometimes) expect(depth).toBeGreaterThan(0)
-  })
+  ] as const)
+    test(
+      `${name} with ${JSON.stringify(parameters)}: ${uniqueStates}`,
+      longUnless(uniqueStates < 100_000),
+      () => {
+        const model = modelOf(name)
+        expect(model.expectedStates(parameters)).toBe(uniqueStates)
+        const result = explore(model.options(parameters))
+        expect(result).toMatchObject({ verdict: 'held', complete: true, uniqueStates })
+        for (const { depth } of result.sometimes) expect(depth).toBeGreaterThan(0)
+      },
+    )
 
   test('the shortest path to a value chosen by Paxos has eight deliveries', () => {
     const { sometimes } = explore(modelOf('paxos-register').options({ clients: 2 }))

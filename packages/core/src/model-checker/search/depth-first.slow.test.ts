@@ -192,7 +192,7 @@ describe('fingerprints', () => {
     })
   })
 
-  test('of too few bits miss as many states as the formula predicts', () => {
+  test('of too few bits miss as many states as the formula predicts', { tags: 'long' }, () => {
     const options = inWorld('paxos', 'one proposer, a crash, a message lost')
     const { uniqueStates } = explore(options)
     const bits = 22

@@ -65,7 +65,7 @@ describe('in every message order, Ben-Or', () => {
     expect(result.complete).toBe(true)
   })
 
-  test('never lets two nodes decide differently, whatever the coins show', () => {
+  test('never lets two nodes decide differently, whatever the coins show', { tags: 'long' }, () => {
     // Until all three nodes have gone through the first round, and one goes through the second.
     const roundsOf = (nodes: ReadonlyMap<number, BenOr>): number =>
       [...nodes.values()].reduce((sum, { round }) => sum + round, 0)

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { Random } from '../../base/random.ts'
 import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
+import { longUnless } from '../../testing/long-tier.ts'
 import { scaled } from '../../testing/scaled.ts'
 import { hotStuffAttacks } from './checks/hotstuff.attacks.ts'
 import type { HotStuff } from './hotstuff.ts'
@@ -111,20 +112,20 @@ describe('after twenty power cuts of all nodes', () => {
   const parameters = { checkpointBlocks: 10, maxRequestsPerBlock: 2 }
   const seeds = scaled(1)
 
-  test.each([4, 5, 7, 10])('nothing is lost among %d nodes', (nodes) => {
-    for (let seed = 1; seed <= seeds; seed += 1) {
-      const scenario: Scenario = { protocol: 'hotstuff', nodes, parameters }
-      const { report, byTheLastCut, inTheEnd } = runWithCuts(scenario, seed)
-      const { verdict, because } = report
-      expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
-      expect(byTheLastCut).toBeGreaterThan(50)
-      expect(Math.min(...inTheEnd)).toBeGreaterThan(byTheLastCut)
-    }
-  })
+  for (const nodes of [4, 5, 7, 10])
+    test(`nothing is lost among ${nodes} nodes`, longUnless(nodes === 4), () => {
+      for (let seed = 1; seed <= seeds; seed += 1) {
+        const scenario: Scenario = { protocol: 'hotstuff', nodes, parameters }
+        const { report, byTheLastCut, inTheEnd } = runWithCuts(scenario, seed)
+        const { verdict, because } = report
+        expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
+        expect(byTheLastCut).toBeGreaterThan(50)
+        expect(Math.min(...inTheEnd)).toBeGreaterThan(byTheLastCut)
+      }
+    })
 
-  test.each(hotStuffAttacks.map(({ name }) => name))(
-    'nothing is lost if one of them %s',
-    (name) => {
+  for (const { name } of hotStuffAttacks)
+    test(`nothing is lost if one of them ${name}`, longUnless(name === 'equivocates'), () => {
       for (let seed = 1; seed <= seeds; seed += 1) {
         const scenario: Scenario = { protocol: 'hotstuff', byzantine: [`0=${name}`], parameters }
         const { report, byTheLastCut, inTheEnd } = runWithCuts(scenario, seed)
@@ -132,8 +133,7 @@ describe('after twenty power cuts of all nodes', () => {
         expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
         expect(Math.min(...inTheEnd)).toBeGreaterThan(byTheLastCut)
       }
-    },
-  )
+    })
 
   test.each(['vote-not-persisted', 'lock-not-persisted'])('%s is detected', (mutant) => {
     const protocol = `hotstuff+${mutant}`

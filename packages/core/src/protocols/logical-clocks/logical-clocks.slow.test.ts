@@ -79,7 +79,7 @@ function everyOrder<N extends AnyNode>(protocol: Protocol<N>, nodeClass: Protoco
 }
 
 describe('in every interleaving of two processes', () => {
-  test('no process receives a timestamp that is not on disk', () => {
+  test('no process receives a timestamp that is not on disk', { tags: 'long' }, () => {
     expect(everyOrder(lamportClocks, LamportClocks)).toMatchObject({
       verdict: 'held',
       complete: true,

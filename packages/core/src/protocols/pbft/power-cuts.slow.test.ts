@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
+import { longUnless } from '../../testing/long-tier.ts'
 import { pbftCheckers } from './checks/pbft.invariants.ts'
 import { pbftMutants } from './checks/pbft.mutants.ts'
 import type { PbftMessage } from './pbft.messages.ts'
@@ -135,17 +136,22 @@ describe('a simultaneous crash of all replicas, at any step, loses nothing that 
     for (const phase of phases) expect(seen).toContain(phase)
   })
 
-  test.each([
+  for (const [name, what] of [
     ['acceptance-not-persisted', 'the normal case'],
     ['prepared-not-persisted', 'a view change'],
-  ])('data loss is detected with %s in %s', (name, what) => {
-    const mutant = pbftMutants.find((known) => known.name === name)
-    let broken = false
-    for (const { replicas, fall } of cuts(what, 80, mutant?.node as unknown as typeof Pbft)) {
-      fall()
-      broken = replicas.violation !== undefined
-      if (broken) break
-    }
-    expect(broken).toBe(true)
-  })
+  ] as const)
+    test(
+      `data loss is detected with ${name} in ${what}`,
+      longUnless(name === 'prepared-not-persisted'),
+      () => {
+        const mutant = pbftMutants.find((known) => known.name === name)
+        let broken = false
+        for (const { replicas, fall } of cuts(what, 80, mutant?.node as unknown as typeof Pbft)) {
+          fall()
+          broken = replicas.violation !== undefined
+          if (broken) break
+        }
+        expect(broken).toBe(true)
+      },
+    )
 })

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { bitcoin } from '../../simulator/network/profiles.ts'
+import { longUnless } from '../../testing/long-tier.ts'
 import { chainGrowth } from './backbone.ts'
 import { measureChainShare } from './chain-share-measurement.ts'
 import { forkProbability } from './forks.ts'
@@ -52,16 +53,26 @@ describe('a world of miners', () => {
 })
 
 describe('selfish mining, measured', () => {
-  test.each([
+  for (const [hashShare, gamma] of [
     [0.4, 0],
     [0.4, 0.5],
     [0.2, 0.75],
-  ])('earns the revenue that the formula predicts for α = %d, γ = %d', (hashShare, gamma) => {
-    const { share, standardError } = measureChainShare('selfish-mining', hashShare, gamma, 'quick')
-    const exact = eyalSirerRevenue(hashShare, gamma)
-    expect(Math.abs(share - exact)).toBeLessThan(4 * standardError)
-    expect(standardError / exact).toBeLessThan(0.06)
-  })
+  ] as const)
+    test(
+      `earns the revenue that the formula predicts for α = ${hashShare}, γ = ${gamma}`,
+      longUnless(gamma === 0.5),
+      () => {
+        const { share, standardError } = measureChainShare(
+          'selfish-mining',
+          hashShare,
+          gamma,
+          'quick',
+        )
+        const exact = eyalSirerRevenue(hashShare, gamma)
+        expect(Math.abs(share - exact)).toBeLessThan(4 * standardError)
+        expect(standardError / exact).toBeLessThan(0.06)
+      },
+    )
 })
 
 test('larger blocks spread more slowly', () => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { longUnless } from '../../testing/long-tier.ts'
 import type { Block } from '../block.ts'
 import { budgets } from '../budget.ts'
 import type { ChainRules } from '../declaration.ts'
@@ -36,7 +37,9 @@ function violationsOf(rules: ChainRules, operations: number = budgets.paceAttack
   }))
 }
 
-test('a majority warps time if one period does not begin where the last one ended', () => {
+test('a majority warps time if one period does not begin where the last one ended', {
+  tags: 'long',
+}, () => {
   expect(violationsOf({ difficulty: retarget(1), valid: afterMedian })).toContainEqual({
     failure: 'fast',
     hashShare: 0.6,
@@ -58,17 +61,24 @@ const afterLastPeriod: typeof afterMedian = (block, view) =>
 const timeWarpsOf = (rules: ChainRules, operations: number) =>
   violationsOf(rules, operations).filter(({ failure }) => failure !== 'slow')
 
-test.each<[string, ChainRules]>([
+const guardedChains: [string, ChainRules][] = [
   ['periods that touch', { difficulty: retarget(0), valid: afterMedian }],
   ['the first rule of BIP 54', { difficulty: retarget(1), valid: afterLastPeriod }],
-])('only a time warp over several periods works against %s', (_, rules) => {
-  const explanation = expect.stringContaining('(a time warp over 3 periods)')
-  expect(timeWarpsOf(rules, 5e6)).toEqual(
-    [0.9, 0.6].map((hashShare) => ({ failure: 'fast', hashShare, explanation })),
-  )
-})
+]
 
-test('no time warp works against both rules of BIP 54', () => {
+for (const [what, rules] of guardedChains)
+  test(
+    `only a time warp over several periods works against ${what}`,
+    longUnless(what === 'periods that touch'),
+    () => {
+      const explanation = expect.stringContaining('(a time warp over 3 periods)')
+      expect(timeWarpsOf(rules, 5e6)).toEqual(
+        [0.9, 0.6].map((hashShare) => ({ failure: 'fast', hashShare, explanation })),
+      )
+    },
+  )
+
+test('no time warp works against both rules of BIP 54', { tags: 'long' }, () => {
   const valid: typeof afterMedian = (block, view) =>
     afterLastPeriod(block, view) &&
     ((block.height + 1) % period !== 0 || block.timeMs >= block.ancestor(period - 1).timeMs)

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { optimalSelfishMining } from '../../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
 import { eyalSirerThreshold } from '../../reproduction/nakamoto/selfish-mining.ts'
+import { longUnless } from '../../testing/long-tier.ts'
 import type { ChainRules } from '../declaration.ts'
 import { type Strategy, selfishMining, withChoices } from '../strategy.ts'
 import { strategyText } from '../strategy-text.ts'
@@ -22,43 +23,51 @@ function bestOf(study: Study, hashShare: number, metric: Metric, given?: Strateg
     )[0] as Measurement
 }
 
-test.each([0, 0.5])(
-  "Eyal and Sirer's threshold at γ = %f lies between a loss and a gain",
-  (gamma) => {
-    const study = quickStudyOf({}, gamma)
-    const { hashShare = 1, losesAt = 0 } =
-      thresholdOf(study, [selfishMining], 'share', study.budget) ?? {}
-    expect(hashShare).toBeGreaterThan(eyalSirerThreshold(gamma))
-    expect(hashShare).toBeLessThan(eyalSirerThreshold(gamma) + 0.015)
-    expect(losesAt).toBeLessThan(eyalSirerThreshold(gamma))
-    expect(losesAt).toBeGreaterThan(eyalSirerThreshold(gamma) - 0.03)
-  },
-)
+for (const gamma of [0, 0.5])
+  test(
+    `Eyal and Sirer's threshold at γ = ${gamma} lies between a loss and a gain`,
+    longUnless(gamma === 0.5),
+    () => {
+      const study = quickStudyOf({}, gamma)
+      const { hashShare = 1, losesAt = 0 } =
+        thresholdOf(study, [selfishMining], 'share', study.budget) ?? {}
+      expect(hashShare).toBeGreaterThan(eyalSirerThreshold(gamma))
+      expect(hashShare).toBeLessThan(eyalSirerThreshold(gamma) + 0.015)
+      expect(losesAt).toBeLessThan(eyalSirerThreshold(gamma))
+      expect(losesAt).toBeGreaterThan(eyalSirerThreshold(gamma) - 0.03)
+    },
+  )
 
-test.each([
+for (const [hashShare, gamma] of [
   [0.35, 0],
   [0.35, 0.5],
   [0.4, 0.25],
   [0.4, 0.75],
-])(
-  'the best revenue with %f at γ = %f is close to the optimum, and not above it',
-  (hashShare, gamma) => {
-    const optimum = optimalSelfishMining({
-      hashShare,
-      gamma,
-      truncation: 60,
-      ties: 'first seen',
-    }).revenue
-    const { value, margin } = bestOf(quickStudyOf({}, gamma), hashShare, 'share').revenue
-    expect(value).toBeGreaterThan(optimum - 0.015)
-    expect(value).toBeLessThan(optimum + 2 * margin)
-  },
-)
+] as const)
+  test(
+    `the best revenue with ${hashShare} at γ = ${gamma} is close to the optimum, and not above it`,
+    longUnless(gamma === 0.5),
+    () => {
+      const optimum = optimalSelfishMining({
+        hashShare,
+        gamma,
+        truncation: 60,
+        ties: 'first seen',
+      }).revenue
+      const { value, margin } = bestOf(quickStudyOf({}, gamma), hashShare, 'share').revenue
+      expect(value).toBeGreaterThan(optimum - 0.015)
+      expect(value).toBeLessThan(optimum + 2 * margin)
+    },
+  )
 
-test('just below the threshold, none of 20 seeds claims a profit', () => {
+test('just below the threshold, none of 20 seeds claims a profit', { tags: 'long' }, () => {
   const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
   const claims = seeds.filter((seed) => bestOf(quickStudyOf({}, 0.5, seed), 0.245, 'share').pays)
   expect(claims).toEqual([])
+})
+
+test('just below the threshold, the best strategy is not said to pay', () => {
+  expect(bestOf(quickStudyOf({}, 0.5), 0.245, 'share').pays).toBe(false)
 })
 
 test('at a constant difficulty, no strategy raises the income', () => {
@@ -98,7 +107,7 @@ test.each([
   expect(strategyText(strategy)).toContain(explanation)
 })
 
-test('a strategy that neither gains nor loses is not said to pay', () => {
+test('a strategy that neither gains nor loses is not said to pay', { tags: 'long' }, () => {
   // It wins every tie, so it keeps exactly the blocks that it finds.
   const rules = tieBreak((current, added) => added.timeMs > current.timeMs)
   const strategy = withChoices(selfishMining, { attackTimestamps: 2 })

@@ -1,18 +1,22 @@
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from '../../../experiments/index.ts'
 import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
+import { longUnless } from '../../../testing/long-tier.ts'
 import type { Mysticeti } from '../mysticeti.ts'
 import { mysticetiMutants, roundJumpingAttack } from './mysticeti.mutants.ts'
 
-test.each(mysticetiMutants.map((mutant) => [mutant.name, mutant] as const))(
-  'a campaign finds %s, in a run that holds without it',
-  (name, mutant) => {
-    const { found } = huntFromKnownSeed(`mysticeti+${name}`, 300)
-    expect(mutant.breaks).toContain(found?.because?.split(':')[0])
-    const scenario = { ...found?.scenario, protocol: 'mysticeti' }
-    expect(new Experiment(planOf(scenario)).complete().report(0).verdict).toBe('held')
-  },
-)
+// The search for round jumping needs a very long run. The two tests below stage that attack.
+for (const [name, mutant] of mysticetiMutants.map((one) => [one.name, one] as const))
+  test(
+    `a campaign finds ${name}, in a run that holds without it`,
+    longUnless(name !== 'jumps-rounds'),
+    () => {
+      const { found } = huntFromKnownSeed(`mysticeti+${name}`, 300)
+      expect(mutant.breaks).toContain(found?.because?.split(':')[0])
+      const scenario = { ...found?.scenario, protocol: 'mysticeti' }
+      expect(new Experiment(planOf(scenario)).complete().report(0).verdict).toBe('held')
+    },
+  )
 
 function attacked(protocol: string) {
   const parameters = { leaderTimeoutMs: 150, fetchTimeoutMs: 1_000 }

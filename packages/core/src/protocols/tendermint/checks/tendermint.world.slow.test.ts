@@ -7,7 +7,7 @@ function runOf(scenario: Scenario) {
 }
 
 describe('under chaos and with Byzantine validators, Tendermint', () => {
-  test('keeps every property, and makes progress once the faults end', () => {
+  test('keeps every property, and makes progress once the faults end', { tags: 'long' }, () => {
     // `campaign.slow.test.ts` runs the first ten seeds.
     for (let seed = 11; seed <= 10 + scaled(6); seed += 1) {
       const { verdict, because } = runOf(campaignScenario('tendermint', seed))
