@@ -97,7 +97,8 @@ function testOf(test: TestCase): Test {
   for (let suite = test.parent; suite.type === 'suite'; suite = suite.parent) {
     ancestorTitles.unshift(suite.name)
   }
-  const { state, errors } = test.result()
-  const error = errors?.[0]?.message?.split('\n')[0]
-  return { status: state, title: test.name, ancestorTitles, error }
+  const result = test.result()
+  const error = result.errors?.[0]?.message?.split('\n')[0]
+  const note = result.state === 'skipped' ? result.note : undefined
+  return { status: result.state, title: test.name, ancestorTitles, error, note }
 }

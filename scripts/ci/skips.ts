@@ -8,6 +8,8 @@ export interface Test {
   readonly ancestorTitles: readonly string[]
   /** The first line of a failed test's error. */
   readonly error?: string | undefined
+  /** The reason with which a running test has skipped itself. */
+  readonly note?: string | undefined
 }
 
 export interface Skip {
@@ -38,9 +40,9 @@ export function skipsIn(file: string, tests: readonly Test[]): Skip[] {
   const suitesThatRan = new Set(tests.filter(hasRun).flatMap((test) => test.ancestorTitles))
   return tests
     .filter((test) => !hasRun(test))
-    .map(({ title, ancestorTitles }) => {
+    .map(({ title, ancestorTitles, note }) => {
       const titles = [...ancestorTitles.filter((suite) => !suitesThatRan.has(suite)), title]
-      return { file, reason: titles.map(reasonIn).find(Boolean) ?? noReason }
+      return { file, reason: titles.map(reasonIn).find(Boolean) ?? note ?? noReason }
     })
 }
 

@@ -37,9 +37,9 @@ function processorSeconds(): number {
   const all = readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .flatMap(statusOf)
-  const children = Map.groupBy(all, ({ parent }) => parent)
-  const ticksOf = (processes: readonly ProcessStatus[] = []): number =>
-    processes.reduce((total, { pid, ticks }) => total + ticks + ticksOf(children.get(pid)), 0)
+  const childrenOf = (pid: number) => all.filter(({ parent }) => parent === pid)
+  const ticksOf = (processes: readonly ProcessStatus[]): number =>
+    processes.reduce((total, { pid, ticks }) => total + ticks + ticksOf(childrenOf(pid)), 0)
   return ticksOf(all.filter(({ pid }) => pid === process.pid)) / ticksPerSecond
 }
 
