@@ -5,12 +5,15 @@ import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from '
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryFolder } from '../../packages/engines/src/testing/temporary-folder.ts'
+import { longTag } from './long-tag.ts'
 import { stageNames } from './stages.ts'
 
 const root = join(import.meta.dirname, '../..')
 const bitcoinSource = 'packages/bitcoin/src/wallet/answer.js'
 
 const vitest = `node ${root}/node_modules/vitest/vitest.mjs run --reporter=${import.meta.dirname}/reporter.ts`
+/** Written out, this text would make the long tier load this file. */
+const longOptions = `{ tags: '${longTag}' }`
 const testFile = (body: string) => `import { expect, test } from 'vitest'\n${body}`
 
 const files = {
@@ -113,7 +116,7 @@ test('a tagged test runs only in the long tier of its stage, which has its own t
   write(
     'packages/bitcoin/src/wallet/search.slow.test.js',
     testFile(`test('it replays', () => {})
-      test('it searches', { tags: 'long' }, () => expect(1).toBe(2))`),
+      test('it searches', ${longOptions}, () => expect(1).toBe(2))`),
   )
   const inCi = ci('bitcoin')
   expect(inCi).toMatchObject(ending(0, '2 passed, 0 failed'))
