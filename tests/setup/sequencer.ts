@@ -1,8 +1,7 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
-/** Short files that run for minutes. */
-const longRunning =
-  /\/(install|system-model|conformance\/(protocols|declared-model))\.slow\.test\.ts$/
+/** Short files that run for a long time. */
+const longRunning = /\/(install|storage-sweep|chaos|system-model)\.slow\.test\.ts$/
 
 /** In a fresh clone, Vitest starts large files first. A long test that starts late leaves a core idle at the end. */
 export class LongRunningFirst extends BaseSequencer {

@@ -335,7 +335,7 @@ test('a search finds a server that has no listener for the errors of its sockets
   expect(result).toMatchObject({ exceptions: [{ text: 'Error: read ECONNRESET' }] })
 })
 
-test('a wrong port is named, and the faults are not blamed', async () => {
+test('a wrong port is named, and the faults are not blamed', { tags: 'long' }, async () => {
   const members =
     "client: () => ({ add: () => call(3000, '/add'), read: () => call(3000, '/read') })"
   await expect(run(counter({ members }), { fault: ['pause:0@2s+1s'] })).rejects.toThrow(

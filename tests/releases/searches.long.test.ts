@@ -3,7 +3,6 @@
 
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
-import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
 import { projectOf } from './testing/released-files.ts'
 
 const noRetries = 'test -w broadcast --bin no-retries.mjs --node-count 3 --nemesis partition'
@@ -67,22 +66,9 @@ const searches: [release: string, line: string, programs: string | undefined, bu
   ],
 ]
 
-/** CI runs cheaper searches of the same kinds. */
-const longLines = [
-  'test ./register.system.ts --no-shrink',
-  'check ./aura.ts',
-  `${noErrorHandler} --seed 7 --test-count 4 --no-shrink`,
-  `${threeServers} --time-limit 10 --seed 6 --test-count 1`,
-]
-
-for (const [release, line, programs, bug] of searches)
-  test(
-    `a search of ${release} still finds its bug: ${line}`,
-    longUnless(!longLines.includes(line)),
-    async () => {
-      const folder = programs === undefined ? temporaryFolder() : projectOf(programs)
-      const { exitCode, stdout, stderr } = await quorateIn(folder, ...line.split(' '))
-      expect(exitCode, stdout + stderr).toBe(1)
-      expect(stdout).toContain(bug)
-    },
-  )
+test.for(searches)('a search of %s still finds its bug: %s', async ([, line, programs, bug]) => {
+  const folder = programs === undefined ? temporaryFolder() : projectOf(programs)
+  const { exitCode, stdout, stderr } = await quorateIn(folder, ...line.split(' '))
+  expect(exitCode, stdout + stderr).toBe(1)
+  expect(stdout).toContain(bug)
+})
