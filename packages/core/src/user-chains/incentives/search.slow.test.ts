@@ -23,20 +23,18 @@ function bestOf(study: Study, hashShare: number, metric: Metric, given?: Strateg
     )[0] as Measurement
 }
 
-for (const gamma of [0, 0.5])
-  test(
-    `Eyal and Sirer's threshold at γ = ${gamma} lies between a loss and a gain`,
-    longUnless(gamma === 0.5),
-    () => {
-      const study = quickStudyOf({}, gamma)
-      const { hashShare = 1, losesAt = 0 } =
-        thresholdOf(study, [selfishMining], 'share', study.budget) ?? {}
-      expect(hashShare).toBeGreaterThan(eyalSirerThreshold(gamma))
-      expect(hashShare).toBeLessThan(eyalSirerThreshold(gamma) + 0.015)
-      expect(losesAt).toBeLessThan(eyalSirerThreshold(gamma))
-      expect(losesAt).toBeGreaterThan(eyalSirerThreshold(gamma) - 0.03)
-    },
-  )
+test.each([0, 0.5])(
+  "Eyal and Sirer's threshold at γ = %f lies between a loss and a gain",
+  (gamma) => {
+    const study = quickStudyOf({}, gamma)
+    const { hashShare = 1, losesAt = 0 } =
+      thresholdOf(study, [selfishMining], 'share', study.budget) ?? {}
+    expect(hashShare).toBeGreaterThan(eyalSirerThreshold(gamma))
+    expect(hashShare).toBeLessThan(eyalSirerThreshold(gamma) + 0.015)
+    expect(losesAt).toBeLessThan(eyalSirerThreshold(gamma))
+    expect(losesAt).toBeGreaterThan(eyalSirerThreshold(gamma) - 0.03)
+  },
+)
 
 for (const [hashShare, gamma] of [
   [0.35, 0],
