@@ -34,6 +34,29 @@ function folderWith(files: { readonly [name: string]: string }): string {
 const testIn = (folder: string, words: string) => quorateIn(folder, 'test', ...words.split(' '))
 const echo = '-w echo --node-count 1 --time-limit 0.3 --rate 20 --no-shrink'
 
+test('a node that supports an operator’s requests gets each of them', async () => {
+  const declaration = "console.error('[quorate] supports snapshot transfer members')\n"
+  const node = nodeWith(`if (body.type === 'echo') {
+      if (self === 'n0' && !seen.has('led')) { seen.add('led'); console.error('[quorate] leader 1') }
+      return reply({ echo: body.echo })
+    }
+    if (body.type === 'lead') return console.error('[quorate] leader 2')
+    console.error('[quorate] sometimes true ' + [self, 'gets', body.type, body.node ?? 'alone'].join(' '))
+    if (body.type === 'transfer') send(body.node, { type: 'lead' })
+    reply()`)
+  const folder = folderWith({ 'node.js': declaration + node })
+  const faults = '--fault snapshot:2@1s --fault transfer:1@2s --fault remove:2@3s+1s'
+  const flags = `-w echo --bin node.js --node-count 3 --time-limit 6 --rate 20 ${faults} --json`
+  const { verdict, sometimes } = JSON.parse((await testIn(folder, flags)).stdout)
+  expect(verdict).toBe('held')
+  expect(sometimes).toEqual({
+    'n2 gets snapshot alone': true,
+    'n0 gets transfer n1': true,
+    'n1 gets remove_member n2': true,
+    'n1 gets add_member n2': true,
+  })
+})
+
 test('a failure is found by a sweep, shrunk, stored, and run again from its seed and from its plan', async () => {
   const folder = folderWith({ 'node.js': lossyBroadcast })
   const flags =

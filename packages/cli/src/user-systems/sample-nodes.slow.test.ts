@@ -99,6 +99,7 @@ const samples: readonly Sample[] = [
  * test of the command runs, and two bugs.
  */
 const workloadsInCi = [
+  'broadcast',
   'g-counter',
   'pn-counter',
   'lin-kv',
