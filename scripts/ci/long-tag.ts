@@ -8,5 +8,5 @@ export const longTag = 'long'
  * CI fails if it meets a tagged test in a file that this does not recognise, since no tier would run that test.
  */
 export function hasTaggedTests(slowFile: string): boolean {
-  return /\btags: 'long'|\blongUnless\(/.test(readFileSync(slowFile, 'utf8'))
+  return /\btags: \[?['"]long['"]|\blongUnless\(/.test(readFileSync(slowFile, 'utf8'))
 }

@@ -12,8 +12,8 @@ const root = join(import.meta.dirname, '../..')
 const bitcoinSource = 'packages/bitcoin/src/wallet/answer.js'
 
 const vitest = `node ${root}/node_modules/vitest/vitest.mjs run --reporter=${import.meta.dirname}/reporter.ts`
-/** Written out, this text would make the long tier load this file. */
-const longOptions = `{ tags: '${longTag}' }`
+/** A literal tag here would make the long tier load this file. */
+const longOptions = `{ tags: ['${longTag}'] }`
 const testFile = (body: string) => `import { expect, test } from 'vitest'\n${body}`
 
 const files = {
@@ -95,21 +95,24 @@ test('a whole run calls npm test, which names no passing file, and says why it s
   expect(result.stdout).not.toMatch(/noise|✓|Not run/)
 })
 
-test('a run lists its slowest files first, and counts the processes that a file starts', () => {
-  const { write, ci } = repository()
-  const burn = 'while (process.cpuUsage().user < 1e6);'
-  write(
-    'packages/lab/src/burn.test.js',
-    testFile(`import { execFileSync } from 'node:child_process'
+test.runIf(process.platform === 'linux')(
+  'a run lists its slowest files first, and counts the processes that a file starts (needs Linux)',
+  () => {
+    const { write, ci } = repository()
+    const burn = 'while (process.cpuUsage().user < 1e6);'
+    write(
+      'packages/lab/src/burn.test.js',
+      testFile(`import { execFileSync } from 'node:child_process'
       test('it computes', () => { execFileSync(process.execPath, ['--eval', '${burn}']) }, 600_000)`),
-  )
-  const rows = [...ci('lab').stdout.matchAll(/^ +([\d.]+) s +(\S+)$/gm)]
-  const seconds = new Map(rows.map(([, time, file]) => [file, Number(time)]))
-  expect(seconds.size).toBe(2)
-  expect([...seconds.values()]).toEqual([...seconds.values()].sort((left, right) => right - left))
-  // The child computes until it has used this much, however fast or busy the machine is.
-  expect(seconds.get('packages/lab/src/burn.test.js')).toBeGreaterThanOrEqual(1)
-})
+    )
+    const rows = [...ci('lab').stdout.matchAll(/^ +([\d.]+) s +(\S+)$/gm)]
+    const seconds = new Map(rows.map(([, time, file]) => [file, Number(time)]))
+    expect(seconds.size).toBe(2)
+    expect([...seconds.values()]).toEqual([...seconds.values()].sort((left, right) => right - left))
+    // The child computes until it has used this much, however fast or busy the machine is.
+    expect(seconds.get('packages/lab/src/burn.test.js')).toBeGreaterThanOrEqual(1)
+  },
+)
 
 test('a tagged test runs only in the long tier of its stage, which has its own tools and failures', () => {
   const { write, ci, listed } = repository()
@@ -133,9 +136,26 @@ test('a tagged test runs only in the long tier of its stage, which has its own t
 test('a stage that has only long tests does not pass without them', () => {
   const { write, ci, listed } = repository()
   write('tests/locks/real.long.test.js', '')
-  expect(ci('locks')).toMatchObject({ status: 2, stderr: expect.stringContaining('long locks') })
+  expect(ci('locks', 'lab')).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('long locks'),
+  })
   expect(listed()).not.toContain('locks')
   expect(listed('long')).toEqual(['locks'])
+  expect(ci('long', '--failed')).toMatchObject({
+    status: 0,
+    stdout: '',
+    stderr: 'No stage is chosen.\n',
+  })
+})
+
+test('a failed build fails the long tier of the package, whose tests still run', () => {
+  const { write, ci } = repository()
+  write('package.json', files['package.json'].replace('"hygiene":"true"', '"hygiene":"false"'))
+  write('scripts/install.slow.test.js', testFile(`test('it installs', ${longOptions}, () => {})`))
+  const result = ci('long')
+  expect(result).toMatchObject(ending(1, '1 passed, 1 failed'))
+  expect(result.stdout).toContain('Not passed: package.')
 })
 
 test('npm test ends with one line on the skipped tests and the command for the rest', () => {

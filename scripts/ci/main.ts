@@ -48,6 +48,8 @@ const available = isLong
 /** The stages that have not passed since they last started, one per line. */
 const failedFile = isLong ? '.ci/failed-long' : '.ci/failed'
 
+const timesFile = `node_modules/.cache/processor-times${isLong ? '-long' : ''}.txt`
+
 function stagesWithTests(...inTiers: Tier[]): string[] {
   const owners = new Set(inTiers.flatMap(testFilesOf).map(stageOf))
   return stageNames.filter((name) => owners.has(name))
@@ -92,11 +94,12 @@ function choose(
   const unknown = named.find((name) => !stageNames.includes(name))
   if (unknown !== undefined)
     refuse(`there is no stage "${unknown}". The stages are ${stageNames.join(', ')}.`)
-  if (named.length > 0 && !named.some((name) => available.includes(name)))
+  const empty = named.find((name) => !available.includes(name))
+  if (empty !== undefined)
     refuse(
       isLong
-        ? `there are no long tests in ${named.join(', ')}. See .ci/run long --list.`
-        : `all tests of ${named.join(', ')} are long. Run .ci/run long ${named.join(' ')}.`,
+        ? `there are no long tests in ${empty}. See .ci/run long --list.`
+        : `all tests of ${empty} are long. Run .ci/run long ${empty}.`,
     )
   const hasFlag = since.length > 0 || failed
   const reasons = new Map(
@@ -114,7 +117,7 @@ function choose(
 }
 
 function printResults(results: Results, notes: readonly string[]): void {
-  for (const line of recordTimes(results.times)) console.log(line)
+  for (const line of recordTimes(results.times, timesFile)) console.log(line)
   for (const { text } of results.failures) console.log(`FAILED ${text}`)
   for (const note of notes) console.log(note)
   console.log(closingLine(results))
@@ -147,5 +150,6 @@ if (values.help) {
   for (const [name, reason] of chosen) {
     if (values.list || reason !== '') console.log(row(name, reason))
   }
-  if (!values.list) await runAndRecord([...chosen.keys()])
+  if (chosen.size === 0) console.error('No stage is chosen.')
+  else if (!values.list) await runAndRecord([...chosen.keys()])
 }

@@ -7,11 +7,10 @@ export interface FileTime {
   readonly processorSeconds: number
 }
 
-const recordFile = 'node_modules/.cache/processor-times.txt'
 const printedFiles = 20
 
 /** Writes the times of all files to a record, slowest first, and returns the lines that CI prints. */
-export function recordTimes(times: readonly FileTime[]): string[] {
+export function recordTimes(times: readonly FileTime[], recordFile: string): string[] {
   if (times.length === 0) return []
   const rows = times
     .toSorted((left, right) => right.processorSeconds - left.processorSeconds)

@@ -72,7 +72,8 @@ export default class SummaryReporter extends DefaultReporter {
     const isBrief = outputFile === undefined && files.every(({ path }) => tierOf(path) === 'test')
     for (const line of isBrief ? [quickTierLine(skips)] : skipLines(skips)) this.log(line)
     const others = files.reduce((total, { testsOfOtherTier }) => total + testsOfOtherTier, 0)
-    if (others > 0) this.log(`Skipped ${others} that run in another tier`)
+    if (others > 0)
+      this.log(`Skipped ${others} of these files' tests, which belong to another tier`)
   }
 }
 

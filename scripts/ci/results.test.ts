@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { closingLine, resultsOf, sum, type TierRun } from './results.ts'
+import type { Test } from './skips.ts'
 
 const root = '/checkout'
 const bitcoin = 'packages/bitcoin/src/a.test.ts'
@@ -8,11 +9,7 @@ const lab = 'packages/lab/src/b.test.ts'
 const testOf = (status: string, title = 'a (needs fish)') => ({ status, title, ancestorTitles: [] })
 
 /** A run in which the lab's file passes, and Bitcoin's file ends as given. */
-function runWith(
-  status: string,
-  tests: ReturnType<typeof testOf>[],
-  testsOfOtherTier = 0,
-): TierRun {
+function runWith(status: string, tests: Test[], testsOfOtherTier = 0): TierRun {
   const files = [
     { path: `${root}/${lab}`, status: 'passed', tests: [testOf('passed')] },
     { path: `${root}/${bitcoin}`, status, tests },
@@ -106,4 +103,11 @@ test('long tests fail their stage if the long tier does not know their file', ()
   const run = runWith('passed', [testOf('passed')], 1)
   expect(outcomeOf({ ...run, longFiles: [lab] }).stages).toEqual(['bitcoin'])
   expect(outcomeOf({ ...run, longFiles: [lab, bitcoin] }).stages).toEqual([])
+})
+
+test('only a long test may skip itself with a reason of its own', () => {
+  const skipping = (note: string) => runWith('passed', [{ ...testOf('skipped', 'b'), note }])
+  expect(outcomeOf(skipping('flaky')).stages).toEqual(['bitcoin'])
+  expect(outcomeOf({ ...skipping('no bug was found'), tier: 'test:long' }).stages).toEqual([])
+  expect(outcomeOf({ ...skipping('needs Spin'), tier: 'test:long' }).stages).toEqual(['bitcoin'])
 })

@@ -10,7 +10,7 @@ export interface FileReport {
   readonly path: string
   readonly status: string
   readonly tests: readonly Test[]
-  /** How many more tests the file has, which their tag or its absence puts into another tier. */
+  /** The number of the file's tests that run in another tier. */
   readonly testsOfOtherTier: number
   readonly processorSeconds: number
 }
@@ -92,7 +92,10 @@ function resultsOfFile(
     return { passed, skipped, failures: texts.map(failure), times }
   }
   const skips = skipsIn(file, tests)
-  const unexpected = skips.filter((skip) => isUnexpected(skip, installed))
+  // Only a long test may decide by itself that it has nothing to check.
+  const unexpected = skips.filter(
+    (skip) => isUnexpected(skip, installed) || (skip.isNote && run.tier !== 'test:long'),
+  )
   return {
     passed,
     skipped: skips.length - unexpected.length,

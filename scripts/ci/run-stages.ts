@@ -1,20 +1,20 @@
-/** Runs stages in the current folder: first their checks, and then their tests, one tier after the other. */
+/** Runs stages in the current folder: first the linters, and then their tests, one tier after the other. */
 import { spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import { failedRun, type Results, resultsOf, sum } from './results.ts'
-import { lintStage, packageStage, stageNames, stageOf } from './stages.ts'
+import { lintStage, packageStage, stageOf } from './stages.ts'
 import { type Tier, testFilesOf } from './test-files.ts'
 import { toolsFor } from './tools.ts'
 
-/** What runs before the tests, if its stage and its tier are chosen. */
-const checks: readonly { stage: string; tier: Tier; command: string }[] = [
-  { stage: lintStage, tier: 'test', command: 'npm run --silent lint' },
-  { stage: lintStage, tier: 'test', command: 'npm run --silent typecheck' },
-  { stage: lintStage, tier: 'test', command: '.ci/lint-other-languages' },
-  { stage: packageStage, tier: 'test:long', command: 'npm run --silent hygiene' },
+const lintCommands = [
+  'npm run --silent lint',
+  'npm run --silent typecheck',
+  '.ci/lint-other-languages',
 ]
+/** This is no test file, because it deletes and rebuilds folders that tests read. */
+const hygieneCommand = 'npm run --silent hygiene'
 
 const installCommand = '.ci/install-tools'
 const toolsFolder = 'node_modules/.cache/tools'
@@ -24,27 +24,25 @@ export async function runStages(
   tiers: readonly Tier[],
 ): Promise<Results> {
   const tools = toolsFor(chosen, tiers)
-  // The checks use the processors during the downloads.
-  const [failedCheck, isInstalled] = await Promise.all([
-    firstFailedCheck(chosen, tiers),
+  const isLong = tiers.includes('test:long')
+  // The linters use the processors during the downloads.
+  const [failedLinter, isInstalled] = await Promise.all([
+    !isLong && chosen.includes(lintStage) ? firstFailureOf(lintCommands) : undefined,
     succeeds(installCommand, ['--only', ...tools]),
   ])
-  const failedCommand = failedCheck ?? (isInstalled ? undefined : installCommand)
+  const failedCommand = failedLinter ?? (isInstalled ? undefined : installCommand)
   if (failedCommand !== undefined)
     return failedRun(chosen, `${failedCommand}, so the tests did not run`)
   const installed = readFileSync(join(toolsFolder, 'installed.txt'), 'utf8').split('\n')
   const results: Results[] = []
+  if (isLong && chosen.includes(packageStage) && !(await succeeds(hygieneCommand)))
+    results.push(failedRun([packageStage], hygieneCommand))
   for (const tier of tiers) results.push(await runTier(tier, chosen, installed))
   return sum(results)
 }
 
-async function firstFailedCheck(
-  chosen: readonly string[],
-  tiers: readonly Tier[],
-): Promise<string | undefined> {
-  for (const { stage, tier, command } of checks) {
-    if (chosen.includes(stage) && tiers.includes(tier) && !(await succeeds(command))) return command
-  }
+async function firstFailureOf(commands: readonly string[]): Promise<string | undefined> {
+  for (const command of commands) if (!(await succeeds(command))) return command
   return undefined
 }
 
@@ -55,9 +53,7 @@ async function runTier(
   installed: readonly string[],
 ): Promise<Results> {
   const all = testFilesOf(tier)
-  const files = all.filter(
-    (file) => chosen.length === stageNames.length || chosen.includes(stageOf(file) ?? ''),
-  )
+  const files = all.filter((file) => chosen.includes(stageOf(file) ?? ''))
   if (files.length === 0) return sum([])
   const folder = mkdtempSync(join(tmpdir(), 'quorate-ci-'))
   try {

@@ -19,6 +19,6 @@ test('skipped tests are grouped by the reason in their title, or in that of a su
 test('a test that skips itself gives its reason in the call', () => {
   const skipped = { status: 'skipped', title: 'a', ancestorTitles: [], note: 'nothing was found' }
   expect(skipsIn('a.test.ts', [skipped])).toEqual([
-    { file: 'a.test.ts', reason: 'nothing was found' },
+    { file: 'a.test.ts', reason: 'nothing was found', isNote: true },
   ])
 })

@@ -15,6 +15,8 @@ export interface Test {
 export interface Skip {
   readonly file: string
   readonly reason: string
+  /** The reason comes from the test's own call of `skip`, and not from a title. */
+  readonly isNote?: true
 }
 
 /** Titles end in their reason: `(needs X)`, `(skipped: X)`, `, skipped without X` or `, unless there is no X`. */
@@ -32,7 +34,8 @@ function reasonIn(title: string): string | undefined {
 /** The reasons for which these tests may be skipped, whether or not they were. */
 export function reasonsIn(tests: readonly Test[]): string[] {
   const titles = new Set(tests.flatMap(({ title, ancestorTitles }) => [...ancestorTitles, title]))
-  return [...titles].flatMap((title) => reasonIn(title) ?? [])
+  const notes = tests.flatMap(({ note }) => note ?? [])
+  return [...[...titles].flatMap((title) => reasonIn(title) ?? []), ...notes]
 }
 
 export function skipsIn(file: string, tests: readonly Test[]): Skip[] {
@@ -42,7 +45,9 @@ export function skipsIn(file: string, tests: readonly Test[]): Skip[] {
     .filter((test) => !hasRun(test))
     .map(({ title, ancestorTitles, note }) => {
       const titles = [...ancestorTitles.filter((suite) => !suitesThatRan.has(suite)), title]
-      return { file, reason: titles.map(reasonIn).find(Boolean) ?? note ?? noReason }
+      const reason = titles.map(reasonIn).find(Boolean)
+      if (reason === undefined && note !== undefined) return { file, reason: note, isNote: true }
+      return { file, reason: reason ?? noReason }
     })
 }
 

@@ -8,7 +8,7 @@ export type TextbookCase = {
   /** Relative to `tests/textbook/protocols`. The file's header gives the source and the system model. */
   readonly file: string
   readonly theorem: string
-  /** The options with which CI checks the case. A costly case has none if a cheaper one needs the same search and faults. */
+  /** The options with which CI checks the case. A costly case has no options if a cheaper one needs the same search and faults. */
   readonly cheap?: CheckOptions
 } & (
   | {

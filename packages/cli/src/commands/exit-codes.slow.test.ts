@@ -113,7 +113,7 @@ test.each([
   expect(result.exitCode).toBe(exitCode)
 })
 
-/** Each has the signal that it gets in CI, where all commands and all signals occur, but not every pair. */
+/** CI sends each command one signal. The long tier sends the others. */
 const endlessCommands = [
   ['run raft --for 100h', 'SIGHUP'],
   ['check pbft --world 9', 'SIGTERM'],

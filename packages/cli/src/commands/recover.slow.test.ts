@@ -1,5 +1,4 @@
 // Each test provokes an error, does what its message says, and ends with a cluster that has the data.
-
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, Supervisor } from '@quorate/cluster'

@@ -22,16 +22,16 @@ function expectEnding({ exitCode, stdout, stderr }: Result, code: number, text: 
 
 /**
  * The jobs that `npm test` runs.
- * @param ofSystem the options of the test of a system, which takes longer than the others together
+ * @param systemTestOptions the options of the test of a system, which takes longer than the others together
  */
-export function testFirstJobs(command: Command, ofSystem: TestOptions = {}): void {
+export function testFirstJobs(command: Command, systemTestOptions: TestOptions = {}): void {
   test('check finds the flaw of a new protocol', async () => {
     const quorate = inNewFolder(command)
     await quorate('new my-protocol')
     expectEnding(await quorate('check ./my-protocol.ts'), 1, '‘agreement’')
   })
 
-  test('test finds the stale read of a new store', ofSystem, async () => {
+  test('test finds the stale read of a new store', systemTestOptions, async () => {
     const quorate = inNewFolder(command)
     await quorate('new store --system')
     const line = 'test ./store.system.ts --seed 8 --runs 1 --for 10s --no-shrink'

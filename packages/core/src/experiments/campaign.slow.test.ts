@@ -33,7 +33,7 @@ for (const [first, last] of [
   )
 
 // One bug per protocol. `planted-bugs.long.test.ts` tests all of them.
-// Mysticeti's first bug needs a very long run, which `mysticeti.mutants.slow.test.ts` makes already.
+// Mysticeti's first bug needs a very long run, so only the long tier searches for it.
 test.each(firstOfEach(planted.filter((variant) => variant !== 'mysticeti+jumps-rounds')))(
   '%s is detected as a violation of an expected property',
   (variant) => {

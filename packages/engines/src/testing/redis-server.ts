@@ -15,7 +15,7 @@ export const redisFound = (() => {
 })()
 
 /** Added to the name of tests that need the server. */
-export const unlessRedis = redisFound ? '' : ' (needs redis-server)'
+export const unlessRedis = ' (needs redis-server)'
 
 /** A real Redis server on a free local port, in a temporary folder. It stops when the test ends. */
 export class RedisServer {

@@ -9,8 +9,8 @@ const path =
 /** Whether there is a browser to test with. `CHROMIUM` is its path, if it differs from Debian's. */
 export const chromiumFound = existsSync(path)
 
-/** The suffix for a suite's name if its tests are skipped. */
-export const unlessFound = chromiumFound ? '' : ` (skipped: there is no Chromium at ${path})`
+/** Added to the name of tests that need the browser. */
+export const unlessFound = ` (needs Chromium at ${path})`
 
 /** Chromium reads only the last `--disable-features`, so this list repeats the features that Playwright disables. */
 const disabledFeatures = [

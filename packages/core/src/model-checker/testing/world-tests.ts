@@ -12,13 +12,13 @@ const stepsOfShortSample = 3_000
  * Tests that a protocol's worlds hold in every order of events, and that no world is missing here. The
  * counts are exact. If you change what a node remembers or sends, they change too: update them once you are sure that the change is intended. Large worlds are sampled, as `quorate check` does.
  *
- * @param costly the options of the tests that take too long for CI, which takes a short sample of their worlds
- *   instead. The test file passes the tag, because the long tier looks for it there.
+ * @param costlyTestOptions the options of the tests that take too long for CI, which takes a short sample of
+ *   their worlds instead. The test file passes the tag, because the long tier looks for it there.
  */
 export function testWorlds<N extends AnyNode>(
   protocol: Protocol<N>,
   counts: readonly [name: string, counts: WorldCounts][],
-  costly: TestOptions = {},
+  costlyTestOptions: TestOptions = {},
 ): void {
   const { worlds = [] } = protocol
   const costlyNames = counts
@@ -26,7 +26,7 @@ export function testWorlds<N extends AnyNode>(
     .map(([name]) => name)
 
   for (const [name, expected] of counts)
-    test(name, costlyNames.includes(name) ? costly : {}, () => {
+    test(name, costlyNames.includes(name) ? costlyTestOptions : {}, () => {
       expect(exploreWorld(protocol, name)).toEqual(expected)
     })
 
@@ -41,9 +41,13 @@ export function testWorlds<N extends AnyNode>(
     return sample.result().violation
   }
 
-  test.for(worlds.filter(({ large }) => large))('a sample of: $name', costly, (world) => {
-    expect(violationInSample(world)).toBeUndefined()
-  })
+  test.for(worlds.filter(({ large }) => large))(
+    'a sample of: $name',
+    costlyTestOptions,
+    (world) => {
+      expect(violationInSample(world)).toBeUndefined()
+    },
+  )
 
   test.for(worlds.filter(({ name, large }) => large || costlyNames.includes(name)))(
     'a short sample of: $name',

@@ -8,7 +8,7 @@ function runOf(scenario: Scenario) {
 }
 
 test('under chaos and with Byzantine nodes, HotStuff keeps every property, and makes progress once the faults end', () => {
-  // `campaign.slow.test.ts` runs the first ten seeds.
+  // `campaign.slow.test.ts` has the first ten seeds, some of them in the long tier.
   for (let seed = 11; seed <= 10 + scaled(4); seed += 1) {
     const { verdict, because } = runOf(campaignScenario('hotstuff', seed))
     expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })

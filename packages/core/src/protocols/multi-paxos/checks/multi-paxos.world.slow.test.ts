@@ -14,7 +14,7 @@ function run(scenario: Scenario): Experiment {
 }
 
 test('under chaos, Multi-Paxos keeps every property, and makes progress once the faults end', () => {
-  // `campaign.slow.test.ts` runs the first ten seeds.
+  // `campaign.slow.test.ts` has the first ten seeds, some of them in the long tier.
   for (let seed = 11; seed <= 10 + scaled(15); seed += 1) {
     const { verdict, properties } = run(campaignScenario('multi-paxos', seed)).report(0)
     const broken = properties.filter(({ held }) => !held)

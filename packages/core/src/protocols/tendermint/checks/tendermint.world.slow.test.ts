@@ -8,7 +8,7 @@ function runOf(scenario: Scenario) {
 
 describe('under chaos and with Byzantine validators, Tendermint', () => {
   test('keeps every property, and makes progress once the faults end', { tags: 'long' }, () => {
-    // `campaign.slow.test.ts` runs the first ten seeds.
+    // `campaign.slow.test.ts` has the first ten seeds, some of them in the long tier.
     for (let seed = 11; seed <= 10 + scaled(6); seed += 1) {
       const { verdict, because } = runOf(campaignScenario('tendermint', seed))
       expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
