@@ -13,7 +13,7 @@ const lintCommands = [
   'npm run --silent typecheck',
   '.ci/lint-other-languages',
 ]
-/** This is no test file, because it deletes and rebuilds folders that tests read. */
+/** This is not a test file, because it deletes and rebuilds folders that tests read. */
 const hygieneCommand = 'npm run --silent hygiene'
 
 const installCommand = '.ci/install-tools'

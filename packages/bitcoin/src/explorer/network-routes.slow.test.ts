@@ -20,6 +20,20 @@ async function confirm(payer: NetworkNode, payee: NetworkNode, blocks: number): 
   await agreed(payer, payee)
 }
 
+/** A second node named alice mines a block, and then a stranger with this name does. Alice pays the stranger. */
+async function payStranger(alice: NetworkNode, name: string) {
+  const stranger = await joinNetwork(alice, { name })
+  const namesake = await joinNetwork(alice, { name: 'alice' })
+  for (const miner of [namesake, stranger]) {
+    await agreed(alice, stranger, namesake)
+    mineBlocks(miner, 1)
+  }
+  await agreed(alice, stranger)
+  const { id } = alice.pay(stranger.address, coin)
+  const { height } = alice.status().tip
+  return { stranger, namesake, id, height }
+}
+
 test('only a POST from the page pays, a repeated form pays once, and regtest’s buttons are absent', async () => {
   const [alice, bob] = await startPair()
   const body = `key=1&to=${bob.address}&amount=5&back=//elsewhere.invalid`
@@ -91,15 +105,7 @@ test('says that the payee of a bumped payment is still paid, and finds short has
 
 test('every page escapes names, and tells a namesake from the owner', async () => {
   const [alice] = await startPair()
-  const stranger = await joinNetwork(alice, { name: '<img src=x>' })
-  const namesake = await joinNetwork(alice, { name: 'alice' })
-  for (const miner of [namesake, stranger]) {
-    await agreed(alice, stranger, namesake)
-    mineBlocks(miner, 1)
-  }
-  await agreed(alice, stranger)
-  const { id } = alice.pay(stranger.address, coin)
-  const { height } = alice.status().tip
+  const { stranger, namesake, id, height } = await payStranger(alice, '<img src=x>')
   const read = async (path: string) => await (await fetch(alice.url + path)).text()
   const textOf = (document: string) => document.replace(/<[^>]*>/g, '').replace(/\s+/g, ' ')
   expect(textOf(await read('/'))).toContain(`alice …${namesake.address.slice(-6)}`)
@@ -206,15 +212,7 @@ describe.skipIf(missing !== '')(`a node’s page in a browser${missing}`, () => 
   }, async () => {
     const [alice] = await startPair()
     const hostile = '"><img src=x onerror=alert(1)>WW'
-    const stranger = await joinNetwork(alice, { name: hostile })
-    const namesake = await joinNetwork(alice, { name: 'alice' })
-    for (const miner of [namesake, stranger]) {
-      await agreed(alice, stranger, namesake)
-      mineBlocks(miner, 1)
-    }
-    await agreed(alice, stranger)
-    const { id } = alice.pay(stranger.address, coin)
-    const { height } = alice.status().tip
+    const { stranger, namesake, id, height } = await payStranger(alice, hostile)
     const page = await open(alice.url)
     await text(page, '.tree').toContain(`Block ${height - 1}, alice …${namesake.address.slice(-6)}`)
     for (const path of ['/', `/tx/${id}`, `/search?q=${height}`, `/address/${stranger.address}`]) {
