@@ -79,12 +79,13 @@ test('a test that is skipped without a reason fails its stage', () => {
   expect(outcomeOf(runWith('passed', [testOf('skipped', 'b')])).stages).toEqual(['bitcoin'])
 })
 
+// The cases are numbered, since CI would take a reason in this test's own title for a tool that it needs.
 test.for([
   ['b (needs Chromium and curl)', ['chromium', 'curl']],
   ['b, unless there is no curl', ['curl']],
   ['b (skipped without go and rustc: see CONTRIBUTING.md)', ['go', 'rustc']],
   ['b (needs outside data, and bzip2 or python3 to unpack it)', ['outside-data']],
-] as const)('skipping "%s" fails only if all its tools are installed', ([title, tools]) => {
+] as const)('skip %$ fails only if all the tools in its title are installed', ([title, tools]) => {
   const run = runWith('passed', [testOf('skipped', title)])
   expect(outcomeOf(run, tools)).toEqual({ line: '1 passed, 1 failed', stages: ['bitcoin'] })
   expect(outcomeOf(run, [...tools.slice(1), 'python3']).stages).toEqual([])
