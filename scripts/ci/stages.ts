@@ -361,6 +361,7 @@ export const stages: { readonly [name: string]: Stage } = {
       'packages/engines/src/service/cluster-folder.ts',
       ...cli('bitcoin-network'),
       ...commands('bitcoin', 'bitcoin-cli'),
+      'packages/lab/src/testing/chromium.ts',
       'packages/bitcoin/clients/',
       'docs/test/bitcoin-wallet.md',
     ],

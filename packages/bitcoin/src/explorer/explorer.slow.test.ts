@@ -1,7 +1,8 @@
 import type { Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
+import { chromiumFound, unlessFound } from '../../../lab/src/testing/chromium.ts'
 import { coin, eventually, someone, start } from '../testing/started.ts'
-import { expectAccessible, missing, suiteBrowser } from './testing/browser.ts'
+import { expectAccessible, suiteBrowser } from './testing/browser.ts'
 
 test.for([
   ['0', 200, 'Block 0 has 1 confirmation'],
@@ -34,7 +35,7 @@ test('cross-origin requests cannot mine, and buttons never redirect to another s
   expect(regtest.height).toBe(1)
 })
 
-describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
+describe.skipIf(!chromiumFound)(`the explorer in a browser${unlessFound}`, () => {
   const open = suiteBrowser()
   const moment = (page: Page) => eventually(() => page.getByRole('status').textContent())
 

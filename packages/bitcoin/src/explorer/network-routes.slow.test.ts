@@ -1,6 +1,7 @@
 import { longUnless } from '@quorate/core/testing/long-tier'
 import type { Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
+import { chromiumFound, unlessFound } from '../../../lab/src/testing/chromium.ts'
 import { NetworkClient } from '../network/network-client.ts'
 import type { NetworkNode } from '../network-node.ts'
 import { agreed, joinNetwork, mineBlocks, startNetwork } from '../testing/private-network.ts'
@@ -8,7 +9,7 @@ import { coin, eventually } from '../testing/started.ts'
 import { networkDocument } from './network-document.ts'
 import { networkView } from './network-view.ts'
 import { nodePage } from './node-page.ts'
-import { expectAccessible, missing, suiteBrowser } from './testing/browser.ts'
+import { expectAccessible, suiteBrowser } from './testing/browser.ts'
 import { maxSteps } from './tree-layout.ts'
 
 const startPair = () => startNetwork({ names: ['alice', 'bob'] })
@@ -117,7 +118,7 @@ test('every page escapes names, and tells a namesake from the owner', async () =
   }
 })
 
-describe.skipIf(missing !== '')(`a node’s page in a browser${missing}`, () => {
+describe.skipIf(!chromiumFound)(`a node’s page in a browser${unlessFound}`, () => {
   const open = suiteBrowser()
   const text = (page: Page, selector: string) =>
     eventually(async () =>

@@ -1,24 +1,13 @@
-import { existsSync } from 'node:fs'
 import axe from 'axe-core'
-import { type Browser, chromium, type Page } from 'playwright-core'
+import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
-
-/** The headless shell has the same engine, but builds no browser window for each page. */
-const headlessShell = '/usr/bin/chromium-headless-shell'
-const executablePath =
-  process.env.CHROMIUM ?? (existsSync(headlessShell) ? headlessShell : '/usr/bin/chromium')
-
-/** The suffix for a suite's name if its tests are skipped. */
-export const missing = existsSync(executablePath) ? '' : ` (needs Chromium at ${executablePath})`
+import { launchChromium } from '../../../../lab/src/testing/chromium.ts'
 
 /** Runs Chromium for the current suite. @returns a function that opens a page for the current test */
 export function suiteBrowser(): (url: string) => Promise<Page> {
   let browser: Browser
   beforeAll(async () => {
-    browser = await chromium.launch({
-      executablePath,
-      args: ['--disable-gpu', '--disable-background-networking'],
-    })
+    browser = await launchChromium()
   })
   afterAll(() => browser.close())
   return async (url) => {
