@@ -1,5 +1,6 @@
 /** Measures the processor time of a test worker, together with the processes that its tests start. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
+import { readIfThere } from '../../packages/cluster/src/storage/process-status.ts'
 
 /** The unit of the times in `/proc/PID/stat`. */
 const ticksPerSecond = 100
@@ -12,13 +13,9 @@ interface ProcessStatus {
 }
 
 function statusOf(pid: string): ProcessStatus[] {
-  let text: string
-  try {
-    text = readFileSync(`/proc/${pid}/stat`, 'latin1')
-  } catch {
-    // The process has ended since the folder was listed.
-    return []
-  }
+  const text = readIfThere(`/proc/${pid}/stat`)
+  // The process may have ended since the folder was listed.
+  if (text === undefined) return []
   // The program's name is the second field, and may contain spaces. See proc_pid_stat(5).
   const fields = text
     .slice(text.lastIndexOf(')') + 2)
