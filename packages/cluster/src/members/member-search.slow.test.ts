@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Raft } from '@quorate/core/protocols/raft/raft'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { parseNodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
@@ -234,22 +235,44 @@ test('a member that joined later does not stop a new cluster on the old addresse
   expect([...nodes.failures, ...other.failures]).toEqual([])
 })
 
+/** With this flag, a node campaigns only when a test makes it. */
+const patient = '--param electionTimeoutMs=600000'
+
+/** Elects whichever of two members has the more up-to-date log, since the other one cannot win. */
+async function electByLog(nodes: LocalNodes): Promise<void> {
+  const running = [...nodes.running.values()]
+  await until(() => running.every(({ transport }) => transport.connected().length === 1))
+  const [latest] = running
+    .map(({ host }) => host.node as Raft)
+    .sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex)
+  latest?.startElection(true)
+}
+
+/** Makes this member the leader, if it is one of two that run. */
+async function transferTo(nodes: LocalNodes, index: number): Promise<void> {
+  while ((await nodes.leader()) !== index) {
+    const { host, transport } = nodes.at(await nodes.leader())
+    await transferLeadership(host, transport)
+  }
+}
+
 test.for([
   ['a change of members leaves it at its old address', 4, [0, 1, 2, 4]],
   ['a node that joins at its new address replaces it', 3, [0, 1, 3]],
 ] as const)('if a member went down before its move was committed, %s', async ([, at, expected]) => {
   const { nodes, listing, recorded } = await stopped()
   // Only member 1 finds member 2 at its new address, and it leads only after member 2 has stopped.
-  await nodes.start(0)
-  await nodes.start(1, `${listing(1, [0, 1, 3])} --param electionSpreadMs=3600000`)
+  await nodes.start(0, patient)
+  await nodes.start(1, `${listing(1, [0, 1, 3])} ${patient}`)
+  await electByLog(nodes)
+  await transferTo(nodes, 0)
   await nodes.agree()
-  await nodes.start(2, listing(3, [0, 1, 3]))
+  await nodes.start(2, `${listing(3, [0, 1, 3])} ${patient}`)
   await until(() => nodes.at(1).transport.connected().includes(2))
   // The search notes an open link at its next check.
   await sleep(300)
   await nodes.stop(2)
-  while ((await nodes.leader()) === 0)
-    await transferLeadership(nodes.at(0).host, nodes.at(0).transport)
+  await transferTo(nodes, 1)
   await nodes.start(at, `--join ${nodes.address(1)}`)
   await recorded(expected)
 })
