@@ -99,7 +99,8 @@ test.for(released('nakamoto-chain'))('%s has its blocks', async (file) => {
   // Each line has the id of one block, from the genesis block on.
   const ids = readFileSync(copyOf(`${file}.expected`), 'utf8').match(/\b[\da-f]{64}\b/g) ?? []
   expect(ids).toHaveLength(7)
-  const endpoints = await startThreeNodes(file, '--protocol nakamoto --hashes-per-second 2000')
+  // The nodes mine so slowly that they must answer from their stored blocks alone.
+  const endpoints = await startThreeNodes(file, '--protocol nakamoto --hashes-per-second 1')
   const client = clientOf({ endpoints })
   const idsAt = async (endpoint: string) => [
     ...(await client.blockIdsAt(endpoint, [...ids.keys()])).values(),

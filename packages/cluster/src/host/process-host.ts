@@ -91,7 +91,10 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     const node = await host.#storage.open(() => new protocol.node(host, parameters as never))
     host.#node = node
     host.#state = 'running'
-    const error = host.#attempt(() => node.start())
+    const error = host.#attempt(() => {
+      node.start()
+      host.outputs.noteStoredChain(protocol.chainOf?.(node) ?? [])
+    })
     if (error !== undefined) {
       await host.stop()
       throw error
