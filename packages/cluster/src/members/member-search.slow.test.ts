@@ -245,7 +245,9 @@ async function electByLog(nodes: LocalNodes): Promise<void> {
   const [latest] = running
     .map(({ host }) => host.node as Raft)
     .sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex)
-  latest?.startElection(true)
+  // A member may have stopped during a leadership transfer, and so have voted in a later term.
+  const highestTerm = Math.max(...running.map(({ host }) => host.status.term))
+  while (latest && latest.currentTerm <= highestTerm) latest.startElection(true)
 }
 
 /** Makes this member the leader, if it is one of two that run. */
