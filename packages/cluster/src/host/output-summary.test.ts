@@ -39,15 +39,3 @@ test('each undone final block is reported once', () => {
   ])
   expect(summary).toMatchObject({ undoneFinalBlocks: 2, finalised: { id: 'a', height: 1 } })
 })
-
-test('the stored chain gives the head, unless it is empty or the node has output a head', () => {
-  const restarted = new OutputSummary(() => {})
-  restarted.noteStoredChain(['genesis'])
-  expect(restarted.head).toBeUndefined()
-  restarted.noteStoredChain(['genesis', 'a', 'b'])
-  expect(restarted.head).toEqual({ id: 'b', height: 2 })
-
-  const { summary } = summaryOfFiveBlocks()
-  summary.noteStoredChain([...'abcde'])
-  expect(summary.head).toEqual({ id: 'e', height: 5 })
-})

@@ -37,15 +37,6 @@ export class OutputSummary {
     else if (event.kind === 'finalised') this.finalised = { id: event.block, height: event.height }
   }
 
-  /**
-   * A Bitcoin node does not output the chain that it has loaded from its disk, and would have no head until the next block.
-   * @param ids the node's active chain after its start, from the genesis block on
-   */
-  noteStoredChain(ids: readonly string[]): void {
-    const height = ids.length - 1
-    if (height > 0) this.head ??= { id: ids[height] as string, height }
-  }
-
   /** Returns undefined unless the block is on the active chain. */
   blockOnChain(id: string): BlockAtHeight | undefined {
     const height = this.#chain.lastIndexOf(id)

@@ -34,6 +34,7 @@ import { Outbox, type OutboxItem } from './outbox.ts'
 import { OutputSummary } from './output-summary.ts'
 import { PendingReplies } from './pending-replies.ts'
 import type { ProcessHostOptions } from './process-host-options.ts'
+import { storedHeadOf } from './stored-head.ts'
 import { Timers } from './timers.ts'
 import { WarningLimit } from './warning-limit.ts'
 
@@ -93,7 +94,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     host.#state = 'running'
     const error = host.#attempt(() => {
       node.start()
-      host.outputs.noteStoredChain(protocol.chainOf?.(node) ?? [])
+      host.outputs.head ??= storedHeadOf(protocol, node)
     })
     if (error !== undefined) {
       await host.stop()

@@ -179,6 +179,11 @@ export interface Protocol<N extends AnyNode = AnyNode> extends ClientSpecificati
   /** For a chain protocol: the ids of the blocks in a node's active chain, from the first block to the tip. */
   chainOf?(node: N): readonly string[]
   /**
+   * For a chain protocol whose nodes do not adopt their stored chain again after a restart: the height of the last block
+   * of `chainOf`. A real node reports that block as its head until it adopts another.
+   */
+  heightOf?(node: N): number
+  /**
    * For a chain protocol that pays rewards for blocks: what each node has earned, according to the chain of the given
    * node.
    */

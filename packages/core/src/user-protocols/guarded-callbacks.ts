@@ -33,6 +33,7 @@ const resultTypes = {
   blockIntervalMicros: 'number',
   expectedHashes: 'number',
   initialHashesPerSecond: 'number',
+  heightOf: 'number',
   mempoolSizeOf: 'number',
   hasTransaction: 'boolean',
 } as const

@@ -69,6 +69,7 @@ export const nakamoto = completeProtocol<Nakamoto>({
     return { confirmations, risk: rosenfeldProbability(attackerShare, confirmations) }
   },
   chainOf: (node) => node.activeChain,
+  heightOf: (node) => node.tip.height,
   mempoolSizeOf: (node) => node.pool.size,
   longestOutageMicros: (parameters) => longestOutageMicros(parameters as NakamotoParameters),
   clocks: { largestJumpMicros: 5_000_000, largestDriftPpm: 1_000 },

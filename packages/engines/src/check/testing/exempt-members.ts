@@ -42,7 +42,7 @@ export const exemptMembers: readonly { readonly because: string; readonly member
   },
   {
     because: 'only `compare` or a real cluster uses them',
-    members: ['tuning', 'realChain', 'mempoolSizeOf', 'statusOf', 'storedLogOf', 'bootstrapRecords'],
+    members: ['tuning', 'realChain', 'heightOf', 'mempoolSizeOf', 'statusOf', 'storedLogOf', 'bootstrapRecords'],
   },
   {
     because: 'they are only shown to the reader',
