@@ -1,6 +1,5 @@
 /** Measures the processor time of a test worker, together with the processes that its tests start. */
-import { readdirSync } from 'node:fs'
-import { readIfThere } from '../../packages/cluster/src/storage/process-status.ts'
+import { readdirSync, readFileSync } from 'node:fs'
 
 /** The unit of the times in `/proc/PID/stat`. */
 const ticksPerSecond = 100
@@ -13,9 +12,13 @@ interface ProcessStatus {
 }
 
 function statusOf(pid: string): ProcessStatus[] {
-  const text = readIfThere(`/proc/${pid}/stat`)
-  // The process may have ended since the folder was listed.
-  if (text === undefined) return []
+  let text: string
+  try {
+    text = readFileSync(`/proc/${pid}/stat`, 'latin1')
+  } catch {
+    // The process has ended since the folder was listed, or `hidepid` hides it because it belongs to another user.
+    return []
+  }
   // The program's name is the second field, and may contain spaces. See proc_pid_stat(5).
   const fields = text
     .slice(text.lastIndexOf(')') + 2)
