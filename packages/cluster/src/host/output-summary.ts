@@ -1,7 +1,7 @@
 import type { Output } from '@quorate/core/model'
 
 /** A block on a node's chain. */
-interface BlockAtHeight {
+export interface BlockAtHeight {
   readonly id: string
   readonly height: number
 }

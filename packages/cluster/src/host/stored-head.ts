@@ -1,13 +1,11 @@
 import type { AnyNode, Protocol } from '@quorate/core/model'
+import type { BlockAtHeight } from './output-summary.ts'
 
 /**
  * The head of a node that does not output the chain on its disk when it starts, such as a Bitcoin node. Without this, the
  * node's status would have no head until the next block.
  */
-export function storedHeadOf(
-  protocol: Protocol,
-  node: AnyNode,
-): { id: string; height: number } | undefined {
+export function storedHeadOf(protocol: Protocol, node: AnyNode): BlockAtHeight | undefined {
   const height = protocol.heightOf?.(node) ?? 0
   const id = height > 0 ? protocol.chainOf?.(node).at(-1) : undefined
   return id === undefined ? undefined : { id, height }

@@ -4,17 +4,14 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { PeerAuthorizer } from '../network/handshake.ts'
 import { identityOf } from '../network/handshake.ts'
-import { LocalNodes, withRetries } from '../testing/local-nodes.ts'
+import { LocalNodes, manualElections, withRetries } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import type { ClusterMembers } from './cluster-members.ts'
 import { Change } from './member-table.ts'
 
-/** No election starts unless a test triggers it, however slow the machine is. */
-const steady = '--param electionTimeoutMs=600000'
-
 async function started(initialMembers = 3): Promise<LocalNodes> {
   const nodes = await LocalNodes.prepare('raft', initialMembers)
-  await nodes.startAll(steady)
+  await nodes.startAll(manualElections)
   nodes.at(0).host.setTimer('election', 0)
   await nodes.fill('a', 20)
   await nodes.agree()
@@ -31,14 +28,14 @@ function votersAt(nodes: LocalNodes, index: number): string {
 }
 
 function joining(nodes: LocalNodes, through: number): string {
-  return `${steady} --join http://${nodes.address(through)}`
+  return `${manualElections} --join http://${nodes.address(through)}`
 }
 
 test('a node that lost its directory is refused, and comes back as a new member with --join', async () => {
   const nodes = await started()
   await nodes.stop(2)
   rmSync(nodes.directory(2), { recursive: true })
-  const amnesiac = await nodes.start(2, steady)
+  const amnesiac = await nodes.start(2, manualElections)
   await until(() => nodes.failures.has(2))
   expect(nodes.failures.get(2)).toMatch(
     /node 2 has lost its data: it has run before with other data .* --join/,
@@ -48,7 +45,7 @@ test('a node that lost its directory is refused, and comes back as a new member 
   await nodes.start(2, joining(nodes, 1))
   await until(() => votersAt(nodes, 2) === '0,1,3')
   await nodes.stop(2)
-  expect((await nodes.start(2, steady)).host.self).toBe(3)
+  expect((await nodes.start(2, manualElections)).host.self).toBe(3)
   await nodes.stop(1)
   await nodes.agree()
   expect(nodes.valueAt(2, 'a0')).toBe('0')
@@ -56,7 +53,7 @@ test('a node that lost its directory is refused, and comes back as a new member 
 
 test('a join that waits for a leader is dropped when its node asks again after a restart', async () => {
   const nodes = await LocalNodes.prepare('raft', 3)
-  await nodes.startAll(steady)
+  await nodes.startAll(manualElections)
   const request = encode(Change, { kind: 'join', address: nodes.address(3), replaces: undefined })
   const members = nodes.at(1).members as ClusterMembers
   const [first, second] = [members.join(request), members.join(request)]
@@ -128,7 +125,10 @@ test('an initial member moves to another address, though the flags of the others
   await nodes.stop(2)
   await members.update(members.idOf(2), nodes.address(4))
   await nodes.fill('b', 1)
-  await nodes.start(2, `${steady} --nodes ${[0, 1, 4].map((index) => nodes.address(index)).join()}`)
+  await nodes.start(
+    2,
+    `${manualElections} --nodes ${[0, 1, 4].map((index) => nodes.address(index)).join()}`,
+  )
   await nodes.agree()
   expect(members.list()[2]?.peerUrl).toBe(`http://${nodes.address(4)}`)
 })

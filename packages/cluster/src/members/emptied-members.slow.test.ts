@@ -7,13 +7,10 @@ import type { Raft } from '@quorate/core/protocols/raft/raft'
 import { expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
 import { type SeedOptions, seedDataDirectory } from '../node/seed-directory.ts'
-import { LocalNodes } from '../testing/local-nodes.ts'
+import { LocalNodes, manualElections } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { memberPath, readIdentity } from './member-identity.ts'
-
-/** The node never campaigns, however slow the machine is. */
-const patient = '--param electionTimeoutMs=600000'
 
 async function join(nodes: LocalNodes, index: number, through: number): Promise<void> {
   const { members, host } = await eventually(() =>
@@ -279,7 +276,7 @@ test('a restored cluster stops an emptied member, whichever name and members its
   await empty(nodes, 2)
   for (const flags of ['', '--cluster etcd-cluster']) {
     for (const members of ['', `--id 0 --nodes ${nodes.address(2)}`]) {
-      await nodes.start(2, [patient, flags, members].filter(Boolean).join(' '))
+      await nodes.start(2, [manualElections, flags, members].filter(Boolean).join(' '))
       expect(await nodes.failureOf(2)).toContain('has lost its data')
     }
   }
@@ -293,7 +290,7 @@ test('an emptied member stops although every node in its flags has been replaced
     await join(nodes, index, 2)
   }
   await empty(nodes, 2)
-  await nodes.start(2, patient)
+  await nodes.start(2, manualElections)
   expect(await nodes.failureOf(2)).toContain('node 2 has lost its data')
   expect([...nodes.running.keys()]).toEqual([0, 1])
 })

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
 import { type Address, parseAddress } from '../network/address.ts'
 import type { ClusterNode } from '../node/cluster-node.ts'
-import { LocalNodes } from '../testing/local-nodes.ts'
+import { LocalNodes, manualElections } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { lastCopyPath } from './last-copy.ts'
@@ -20,7 +20,7 @@ type ProtocolName = 'raft' | 'multi-paxos'
 
 /** With these flags, a node campaigns only when a test makes it. */
 const patient = {
-  raft: '--param electionTimeoutMs=600000',
+  raft: manualElections,
   'multi-paxos': '--param leaderTimeoutMs=600000',
 }
 const noSnapshots = {

@@ -16,7 +16,7 @@ import {
 } from '../network/handshake.ts'
 import { ensureNodeKey, writePublicKeys } from '../network/node-keys.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
-import { LocalNodes } from '../testing/local-nodes.ts'
+import { LocalNodes, manualElections } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { ensureClientKey } from '../wire/client-keys.ts'
 import { transferLeadership } from './leadership-transfer.ts'
@@ -235,9 +235,6 @@ test('a member that joined later does not stop a new cluster on the old addresse
   expect([...nodes.failures, ...other.failures]).toEqual([])
 })
 
-/** With this flag, a node campaigns only when a test makes it. */
-const patient = '--param electionTimeoutMs=600000'
-
 /** Elects whichever of two members has the more up-to-date log, since the other one cannot win. */
 async function electByLog(nodes: LocalNodes): Promise<void> {
   const running = [...nodes.running.values()]
@@ -250,10 +247,10 @@ async function electByLog(nodes: LocalNodes): Promise<void> {
   while (latest && latest.currentTerm <= highestTerm) latest.startElection(true)
 }
 
-/** Makes this member the leader, if it is one of two that run. */
+/** Transfers the leadership to this member. Only one other member may be running. */
 async function transferTo(nodes: LocalNodes, index: number): Promise<void> {
-  while ((await nodes.leader()) !== index) {
-    const { host, transport } = nodes.at(await nodes.leader())
+  for (let leader = await nodes.leader(); leader !== index; leader = await nodes.leader()) {
+    const { host, transport } = nodes.at(leader)
     await transferLeadership(host, transport)
   }
 }
@@ -264,12 +261,12 @@ test.for([
 ] as const)('if a member went down before its move was committed, %s', async ([, at, expected]) => {
   const { nodes, listing, recorded } = await stopped()
   // Only member 1 finds member 2 at its new address, and it leads only after member 2 has stopped.
-  await nodes.start(0, patient)
-  await nodes.start(1, `${listing(1, [0, 1, 3])} ${patient}`)
+  await nodes.start(0, manualElections)
+  await nodes.start(1, `${listing(1, [0, 1, 3])} ${manualElections}`)
   await electByLog(nodes)
   await transferTo(nodes, 0)
   await nodes.agree()
-  await nodes.start(2, `${listing(3, [0, 1, 3])} ${patient}`)
+  await nodes.start(2, `${listing(3, [0, 1, 3])} ${manualElections}`)
   await until(() => nodes.at(1).transport.connected().includes(2))
   // The search notes an open link at its next check.
   await sleep(300)

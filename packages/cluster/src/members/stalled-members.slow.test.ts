@@ -4,14 +4,12 @@ import { encode } from '@quorate/core/model'
 import type { Raft } from '@quorate/core/protocols/raft/raft'
 import type { RaftMessage } from '@quorate/core/protocols/raft/raft.messages'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { LocalNodes } from '../testing/local-nodes.ts'
+import { LocalNodes, manualElections } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { internalRequest } from './internal-request.ts'
 import { emptySummary } from './testing/empty-summary.ts'
 
-/** Node 0 stays the leader, however slow the machine is. */
-const steady = '--param electionTimeoutMs=600000'
 /** A snapshot would repair the old copy. */
 const noSnapshots = '--param snapshotEntries=1000'
 
@@ -36,20 +34,20 @@ async function check(nodes: LocalNodes, times = 1, answering = [0, 1, 2]): Promi
 }
 
 test('an old copy of a directory is reported', async () => {
-  const nodes = await started(`${steady} ${noSnapshots}`)
+  const nodes = await started(`${manualElections} ${noSnapshots}`)
   // Otherwise the old copy would learn what it is, and stop.
   nodes.at(0).transport.calls.serve('members.logSummary', () => encode(LogSummary, emptySummary))
   const oldCopy = temporaryDirectory()
   await nodes.stop(2)
   cpSync(nodes.directory(2), oldCopy, { recursive: true })
-  await nodes.start(2, steady)
+  await nodes.start(2, manualElections)
   await nodes.fill('lost', 2)
   await nodes.agree()
   await until(() => new Set((nodes.at(0).host.node as Raft).matchIndex).size === 1)
   await nodes.stop(2)
   rmSync(nodes.directory(2), { recursive: true })
   cpSync(oldCopy, nodes.directory(2), { recursive: true })
-  await nodes.start(2, steady)
+  await nodes.start(2, manualElections)
   while (nodes.progressEvents.length < 3) await check(nodes)
   const name = `node 2 at ${nodes.address(2)}`
   const warning = expect.stringMatching(`^${name} is connected, but its log does not .* --join`)
@@ -67,7 +65,7 @@ test('an old copy of a directory is reported', async () => {
 })
 
 test('a member that receives a snapshot is not reported, and a silent one only after a long time', async () => {
-  const nodes = await started(steady)
+  const nodes = await started(manualElections)
   const { host } = nodes.at(2)
   host.accepts = () => false
   await nodes.fill('k', 20)

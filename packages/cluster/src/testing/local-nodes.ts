@@ -22,6 +22,9 @@ const parameters = {
     'leaderTimeoutMs=250 leaderSpreadMs=150 heartbeatMs=25 catchUpMs=100 snapshotSlots=8 trailingSlots=0 snapshotPieceBytes=100',
 }
 
+/** With this flag, a Raft node starts an election only when a test triggers it, however slow the machine is. */
+export const manualElections = '--param electionTimeoutMs=600000'
+
 /** Nodes in this process, with real files and sockets. Each index has an address and a directory. */
 export class LocalNodes {
   readonly running = new Map<number, ClusterNode>()
