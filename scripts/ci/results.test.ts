@@ -79,17 +79,20 @@ test('a test that is skipped without a reason fails its stage', () => {
   expect(outcomeOf(runWith('passed', [testOf('skipped', 'b')])).stages).toEqual(['bitcoin'])
 })
 
-// The cases are numbered, since CI would take a reason in this test's own title for a tool that it needs.
+// If this test's title quoted a case, CI would conclude that the test itself needs the case's tools.
 test.for([
   ['b (needs Chromium and curl)', ['chromium', 'curl']],
   ['b, unless there is no curl', ['curl']],
   ['b (skipped without go and rustc: see CONTRIBUTING.md)', ['go', 'rustc']],
   ['b (needs outside data, and bzip2 or python3 to unpack it)', ['outside-data']],
-] as const)('skip %$ fails only if all the tools in its title are installed', ([title, tools]) => {
-  const run = runWith('passed', [testOf('skipped', title)])
-  expect(outcomeOf(run, tools)).toEqual({ line: '1 passed, 1 failed', stages: ['bitcoin'] })
-  expect(outcomeOf(run, [...tools.slice(1), 'python3']).stages).toEqual([])
-})
+] as const)(
+  'case %$: a skipped test fails the run only if all the tools in its title are installed',
+  ([title, tools]) => {
+    const run = runWith('passed', [testOf('skipped', title)])
+    expect(outcomeOf(run, tools)).toEqual({ line: '1 passed, 1 failed', stages: ['bitcoin'] })
+    expect(outcomeOf(run, [...tools.slice(1), 'python3']).stages).toEqual([])
+  },
+)
 
 test('a test fails its stage if a run of only that stage and tier would not install its tool', () => {
   const run = runWith('passed', [testOf('passed', 'b (needs btcd-judge)')])
