@@ -31,6 +31,8 @@ export interface ProcessHostOptions {
   readonly directory: string
   /** @internal Whose files the directory must hold. */
   readonly fileOwner?: FileOwner | undefined
+  /** @internal If true, the node gets no message, request or timeout, and sends nothing, until `release` is called. */
+  readonly isHeld?: boolean
   readonly network: Network
   readonly application: StateMachine
   /** Needed by protocols that sign. */

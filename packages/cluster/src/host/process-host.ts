@@ -57,9 +57,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   readonly outputs = new OutputSummary((reversal) => this.#options.finalityReversed?.(reversal))
   /** The peer that served the last forwarded request. It stands in for the leader if there is no `statusOf`. */
   presumedLeader: NodeId | undefined
-  /** @internal If set, only the messages that it accepts are delivered. */
-  accepts: ((message: unknown) => boolean) | undefined
-  /** @internal If set, it gets each accepted message in place of the node, and may pass it to `deliver`. */
+  /** @internal If set, it gets each message in place of the node, and may pass it to `deliver`. */
   filter: ((from: NodeId, message: unknown) => void) | undefined
   /** @internal If set, a peer's snapshot replaces the log only if this accepts it. */
   acceptsSnapshot: ((head: SnapshotHead, index: number) => boolean) | undefined
@@ -74,6 +72,8 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   readonly #storage: NodeStorage
   #node: AnyNode | undefined
   #state: 'starting' | 'running' | 'stopped' = 'starting'
+  /** The timers and messages that wait for `release`; undefined if the node is not held. */
+  #held: (() => void)[] | undefined
   #insideStep = false
   /** The time of the current step, once the node has asked for it. */
   #stepTime: Micros | undefined
@@ -108,6 +108,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     const { protocol, self, nodes, application, hashesPerSecond } = options
     this.#options = options
     this.self = self
+    this.#held = options.isHeld ? [] : undefined
     this.growTo(nodes)
     this.application = application
     this.#messageType = protocol.node.schema.message as Type<unknown>
@@ -151,6 +152,11 @@ export class ProcessHost implements Host<unknown, unknown, string> {
 
   /** The node's current status. */
   get status(): NodeStatus {
+    const status = this.#protocolStatus
+    return this.#held ? { ...status, isLeader: false, leader: undefined } : status
+  }
+
+  get #protocolStatus(): NodeStatus {
     const { protocol, node } = this
     if (protocol.statusOf) return protocol.statusOf(node)
     const isLeader = protocol.roleOf(node) === protocol.leader
@@ -182,7 +188,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
    */
   receive(from: NodeId, frame: Uint8Array): void {
     const message = decode(this.#messageType, frame)
-    if (!this.isRunning || this.accepts?.(message) === false) return
+    if (!this.isRunning || this.#held) return
     if (this.filter) this.filter(from, message)
     else this.deliver(from, message)
   }
@@ -197,8 +203,16 @@ export class ProcessHost implements Host<unknown, unknown, string> {
    * request is proposed again, only the later `answer` is called.
    */
   propose(command: unknown, request: RequestId, answer: (outcome: Outcome) => void): void {
+    if (this.#held) return answer({ kind: 'refused', reason: 'no leader', leader: undefined })
     this.#answers.set(request, answer)
     this.#step(() => this.node.propose(command, request))
+  }
+
+  /** @internal Ends the option `isHeld`. The node's timers count from now. */
+  release(): void {
+    const held = this.#held ?? []
+    this.#held = undefined
+    if (this.isRunning) for (const action of held) action()
   }
 
   /** Calls `answer` when the node replies to a request that another node was given. */
@@ -294,11 +308,13 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     if (!this.#options.protocol.node.schema.timers.includes(timer)) {
       throw new RangeError(`'${timer}' is not a declared timer`)
     }
-    this.#timers.set(timer, this.#steadyTime + delay)
+    if (this.#held) this.#held.push(() => this.setTimer(timer, delay))
+    else this.#timers.set(timer, this.#steadyTime + delay)
   }
 
   cancelTimer(timer: string): void {
-    this.#timers.cancel(timer)
+    if (this.#held) this.#held.push(() => this.cancelTimer(timer))
+    else this.#timers.cancel(timer)
   }
 
   persist(record: unknown): LogPosition {
@@ -427,6 +443,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   }
 
   #dispatch(item: OutboxItem): void {
+    if (this.#held) return void this.#held.push(() => this.#dispatch(item))
     switch (item.kind) {
       case 'message':
         if (item.to === this.self) setImmediate(() => this.receive(item.to, item.frame))

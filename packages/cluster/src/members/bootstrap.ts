@@ -13,6 +13,7 @@ import { headPath, LogHead, logFormatOf, readableHead } from '../storage/log-hea
 import { checkRestoreFinished } from '../storage/restore-marker.ts'
 import { requestJoin } from './join.ts'
 import { becomeMember, completeJoin } from './joined-directory.ts'
+import { checkLoneFlags } from './lone-flags.ts'
 import {
   isSeeded,
   memberPath,
@@ -52,9 +53,7 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   if (protocol.shape !== 'chain' && hasRecords(directory))
     throw new DataLossError(`${memberPath(directory)} is missing`)
   if (join === undefined) {
-    const initialCluster = initialClusterOf(options)
-    const table = initialTable(options.addresses, initialCluster)
-    const identity = { initialCluster, self: options.self, directories: [], table }
+    const identity = firstIdentity(options)
     // A first start creates its empty log before the file `member`, and may have crashed in between.
     const id = protocol.shape === 'chain' ? undefined : readableHead(directory)?.label?.directory
     return id === undefined ? withNewDirectory(identity) : withDirectory(identity, id)
@@ -63,6 +62,13 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   if (logFormat === 1)
     throw new NotAMemberError(`${directory} holds a log: --join needs an empty directory`)
   return await becomeMember(options, await requestJoin(options, join))
+}
+
+/** The identity of a member of a new cluster, without its directory id. */
+export function firstIdentity(options: NodeOptions): MemberIdentity {
+  const initialCluster = initialClusterOf(options)
+  const table = initialTable(options.addresses, initialCluster)
+  return { initialCluster, self: options.self, directories: [], table }
 }
 
 /** @throws NotAMemberError if the flags contradict the directory */
@@ -171,15 +177,16 @@ export function removedError(node: NodeId, options: NodeOptions): NotAMemberErro
 
 function restoredSizeError(
   { initialCluster: { nodes }, self }: MemberIdentity,
-  { directory, addresses, join }: NodeOptions,
+  options: NodeOptions,
 ): NotAMemberError {
+  const { directory, addresses, join } = options
   const given = join?.knowsNoPeers
     ? '--listen names only this node'
     : `--nodes lists ${addresses.length}`
   const remedy =
-    nodes === 1
+    nodes === 1 && canChangeMembers(options)
       ? howToGrowFromOne
-      : `start it with --id ${self} and all ${nodes} addresses in --nodes`
+      : `start it with --id ${self} and ${nodes === 1 ? 'only its own address' : `all ${nodes} addresses`} in --nodes`
   return new NotAMemberError(
     `${directory} was restored or recovered as a new cluster of ${nodes}, but ${given}: ${remedy}. If the old cluster still runs, start this node with an empty directory and --join instead`,
   )
@@ -249,10 +256,12 @@ function checkFlags(identity: MemberIdentity, options: NodeOptions): void {
     check('--cluster', 'the cluster', `'${initialCluster.cluster}'`, `'${options.cluster}'`)
   if (table.version > 0 && !table.entries.some(({ node }) => node === self))
     throw removedError(self, options)
-  if (isSeeded(identity) && initialCluster.nodes !== options.addresses.length)
+  // The only member takes its address from `--id`, wherever the list has it. The other addresses are of future members.
+  const willGrow = initialCluster.nodes === 1 && canChangeMembers(options) && options.join
+  if (isSeeded(identity) && initialCluster.nodes !== options.addresses.length && !willGrow)
     throw restoredSizeError(identity, options)
   // Until a node has its peers' directory ids, only the order of the list says which member is which.
-  if (isSeeded(identity) || (hasNeverConnected(identity) && !options.join?.knowsNoPeers))
+  if (isSeeded(identity) ? !willGrow : hasNeverConnected(identity) && !options.join?.knowsNoPeers)
     check('--id', 'node', self, options.self)
   if (table.version === 0 && hasWrongSize(initialCluster, options)) {
     const remedy =
@@ -263,15 +272,16 @@ function checkFlags(identity: MemberIdentity, options: NodeOptions): void {
       `${options.directory} belongs to a cluster of ${initialCluster.nodes}, but --nodes lists ${options.addresses.length}: ${remedy}`,
     )
   }
+  checkLoneFlags(identity, options)
 }
 
 /**
  * Members may have joined or left while this node was down. So a list of another size is an error only if the members
- * are fixed, if the list asks for a cluster of one, or if its further nodes could found a cluster of their own.
+ * are fixed, or if the list or the directory is of a cluster of one and the node is not told to join.
  */
 function hasWrongSize({ nodes }: InitialCluster, options: NodeOptions): boolean {
   const { addresses, join } = options
   if (join?.knowsNoPeers || addresses.length === nodes) return false
   if (!canChangeMembers(options)) return true
-  return join === undefined && (addresses.length === 1 || addresses.length >= 2 * nodes)
+  return join === undefined && (addresses.length === 1 || nodes === 1)
 }

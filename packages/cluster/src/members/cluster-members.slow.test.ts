@@ -3,7 +3,6 @@ import { DecodeError, encode } from '@quorate/core/model'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { PeerAuthorizer } from '../network/handshake.ts'
-import { identityOf } from '../network/handshake.ts'
 import { LocalNodes, manualElections, withRetries } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import type { ClusterMembers } from './cluster-members.ts'
@@ -197,16 +196,17 @@ test("--join also accepts a member's client port", async () => {
   expect((await nodes.start(1, joining(nodes, 2))).host.self).toBe(1)
 })
 
-test('random bytes are neither a member identity nor a join request', async () => {
+test('random bytes are no member identity, history of runs or join request', async () => {
   const nodes = await LocalNodes.prepare()
   const gate = (await nodes.start(0)).transport.gate as PeerAuthorizer
-  const identity = identityOf(gate)
+  const identity = gate.identity()
   await fc.assert(
     fc.asyncProperty(fc.uint8Array(), fc.nat(identity.length - 20), async (bytes, kept) => {
       const garbled = Buffer.concat([identity.subarray(0, kept), bytes, Uint8Array.of(0xff)])
       expect(() => gate.refusalOf(1, garbled, true)).toThrow(DecodeError)
+      expect(() => gate.refusalOfRuns(1, Uint8Array.of(...bytes, 0xff), true)).toThrow(DecodeError)
       await expect(gate.join(bytes)).rejects.toThrow()
     }),
   )
-  expect(identityOf(gate)).toEqual(identity)
+  expect(gate.identity()).toEqual(identity)
 })

@@ -13,10 +13,8 @@ import {
   MemberIdentity,
   MemberTable,
 } from '@quorate/core/members/member-identity'
-import { UnanimousFirstElection } from '@quorate/core/members/unanimous-first-election'
 import { decode, encode, type NodeId, nodeId, oneOf, union } from '@quorate/core/model'
 import { Raft } from '@quorate/core/protocols/raft/raft'
-import type { RaftMessage } from '@quorate/core/protocols/raft/raft.messages'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { addressText, urlOf } from '../network/address.ts'
@@ -26,8 +24,10 @@ import type { Transport } from '../network/transport.ts'
 import { hasValidChecksum } from '../storage/checksummed-file.ts'
 import { ignoredParameter } from './bootstrap.ts'
 import { hasClientData } from './client-data.ts'
+import { checkMayGrow } from './lone-flags.ts'
 import { watchForLostEntries } from './lost-entries.ts'
 import { memberPath, writeIdentity } from './member-identity.ts'
+import { MemberRuns } from './member-runs.ts'
 import { MemberSearch, peersToDial } from './member-search.ts'
 import { activeEntries, Change, memberAddress, withMoves } from './member-table.ts'
 import {
@@ -42,10 +42,10 @@ import { unknownNode } from './peer-probe.ts'
 import { commitTimeoutMs, RaftMembership } from './raft-membership.ts'
 import { RefusedPeers } from './refused-peers.ts'
 import { howToRejoin } from './remedies.ts'
+import type { Runs } from './runs-file.ts'
 import { dialledWarning, SoleMemberCheck } from './sole-member.ts'
 import { StalledMembers } from './stalled-members.ts'
 import { survivorAmongUnmetPeers } from './unmet-survivors.ts'
-import { warnOfUnmetVoters } from './unmet-voters-warning.ts'
 import { warnOfUnreachablePeers } from './unreachable-peers.ts'
 
 const Answer = union({
@@ -70,6 +70,8 @@ export interface ProgressEvent {
 export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'evicted'> {
   readonly options: NodeOptions
   readonly identity: MemberIdentity
+  /** Undefined if the protocol's nodes do not check each other's directories. */
+  readonly runs: Runs | undefined
   readonly host: ProcessHost
   readonly transport: Transport
   readonly warn: (message: string) => void
@@ -92,10 +94,10 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   /** Undefined if the membership is fixed. */
   readonly #replicated: RaftMembership | undefined
   readonly #firstElection: FirstElection | undefined
-  readonly #unanimousElection: UnanimousFirstElection | undefined
+  readonly #runs: MemberRuns | undefined
   readonly #refusedPeers: RefusedPeers
   readonly #logComparison: Pick<LogComparison<unknown>, 'forget'> | undefined
-  readonly #endWarnings: (() => void)[] = []
+  #endWarnings: (() => void) | undefined
   #progressTimer: NodeJS.Timeout | undefined
   readonly #ids: bigint[] = []
   #isStopped = false
@@ -118,26 +120,15 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
       changed: () => this.#connect(this.#known.identity),
       fail: (error) => host.fail(error),
     })
-    this.#ownAddress = new OwnAddressCheck({
-      ...current,
-      search: this.#search,
-      changed: () => this.#isStopped || this.#save(this.#known.identity),
-    })
+    this.#ownAddress = new OwnAddressCheck({ ...current, search: this.#search })
     if (host.node instanceof Raft && options.publicKeysPath === undefined) {
       this.#replicated = new RaftMembership(host.node, parts, this.#known, this.#search)
       this.#firstElection = new FirstElection(host.node, host, this.#known)
     }
-    if (host.node instanceof Raft && options.unanimousFirstElection) {
-      const election = new UnanimousFirstElection(host.node, this.#known)
-      this.#unanimousElection = election
-      host.accepts = (message) => election.accepts(message as RaftMessage)
-    }
     this.#refusedPeers = new RefusedPeers(parts)
     this.#connect(identity)
-    // In a Byzantine cluster, no node is trusted to report on the others.
-    if (options.protocol.family !== 'crash') return
-    // A node of a chain has a new identity after each start, which its peers would take for lost data.
-    if (options.protocol.shape === 'chain') return
+    if (parts.runs === undefined) return
+    this.#runs = new MemberRuns(parts.runs, this.#known, parts)
     transport.gate = this
     const canRejoin = this.#replicated !== undefined
     this.#logComparison = watchForLostEntries({ ...parts, calls: transport.calls, canRejoin })
@@ -154,17 +145,15 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   }
 
   start(): void {
-    this.#save(this.#known.identity)
     const { transport, warn } = this.#parts
-    const isWaiting = () => this.#unanimousElection?.isWaiting === true
+    const isForeign = (node: NodeId) => this.#refusedPeers.isForeign(node)
+    // The runs come first, since a directory with only `member` and a log is taken for one of an earlier release.
+    this.#runs?.start(isForeign)
+    this.#save(this.#known.identity)
     const ignored = ignoredParameter(this.#parts.options, this.#known.identity)
     if (ignored !== undefined) warn(ignored)
-    const isForeign = (node: NodeId) => this.#refusedPeers.isForeign(node)
-    // Only a gate exchanges directory ids.
-    if (transport.gate)
-      this.#endWarnings.push(warnOfUnmetVoters(this.#known, isWaiting, isForeign, warn))
     const tried = (peer: NodeId) => this.addressesTriedFor(peer)
-    this.#endWarnings.push(warnOfUnreachablePeers(transport, tried, this.#parts.reportUnreachable))
+    this.#endWarnings = warnOfUnreachablePeers(transport, tried, this.#parts.reportUnreachable)
     if (this.#replicated) {
       const changed = (node: NodeId, isStalled: boolean) => this.#reportProgress(node, isStalled)
       const stalled = new StalledMembers(this.#replicated.raft, transport, changed)
@@ -194,12 +183,14 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   stop(): void {
     this.#isStopped = true
     this.#search.stop()
-    for (const end of this.#endWarnings) end()
+    this.#runs?.stop()
+    this.#endWarnings?.()
     clearInterval(this.#progressTimer)
   }
 
-  /** Verifies the file `member`, and rewrites it if it is damaged. */
+  /** Verifies the files `member` and `runs`, and rewrites them if they are damaged. */
   async scrub(report: (path: string) => void): Promise<void> {
+    await this.#runs?.scrub(report)
     const path = memberPath(this.#parts.options.directory)
     if ((await hasValidChecksum(path)) || this.#isStopped) return
     report(path)
@@ -249,7 +240,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   // ── PeerAuthorizer. ──
 
   identity(): Uint8Array {
-    return encode(MemberIdentity, this.#ownAddress.identityToKeep(this.#known.identity))
+    return encode(MemberIdentity, this.#known.identity)
   }
 
   identityWithoutIds(): Uint8Array {
@@ -293,9 +284,18 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
       this.#refusedPeers.accepted(peer)
       this.#logComparison?.forget(peer)
       this.#ownAddress.accepted(peer, theirs)
+      this.#runs?.identityAccepted()
     } else if (isOutgoing && this.#parts.host.isRunning)
       this.#refusedPeers.refused(this.#known.identity, peer, theirs)
     return refusal
+  }
+
+  runsFor(peer: NodeId): Uint8Array | undefined {
+    return this.#runs?.reportFor(peer)
+  }
+
+  refusalOfRuns(peer: NodeId, runs: Uint8Array, isOutgoing: boolean): string | undefined {
+    return this.#runs?.refusalOf(peer, runs, isOutgoing)
   }
 
   async join(request: Uint8Array, mustBeListed = false): Promise<Uint8Array> {
@@ -319,8 +319,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   // ── Internals. ──
 
   #save(identity: MemberIdentity): void {
-    const kept = this.#ownAddress.identityToKeep(identity)
-    writeIdentity(this.#parts.options.directory, kept)
+    writeIdentity(this.#parts.options.directory, identity)
   }
 
   #reportProgress(node: NodeId, isStalled: boolean): void {
@@ -438,6 +437,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
       if (this.#parts.host.roles && change.kind !== 'update')
         throw new MembershipError('fixed by roles')
       if (this.#replicated === undefined) throw new MembershipError('unsupported')
+      checkMayGrow(change, this.#parts.options)
       return encode(Answer, { kind: 'done', ...(await this.#replicated.change(change)) })
     } catch (error) {
       if (!(error instanceof MembershipError)) throw error

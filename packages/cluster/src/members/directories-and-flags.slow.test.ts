@@ -181,7 +181,8 @@ type Row = readonly [string | RegExp, string | RegExp, string | RegExp]
 
 const member = '2 peers'
 const lostData = /has lost its data.* with an empty one and ('join: true'|--join|--initial)/
-const startAlone = /cluster of 1, but .* only its own address in .*, with (--id 0|'self: 0')/
+const addJoin = /cluster of 1, but .* to let it grow, add (--join|'join: true')/
+const addPeers = /cluster of 3, but .* lists only this node.* Add its peers to (--nodes|'members')/
 const twoClusters = /there would be two clusters.* start this node with an empty directory/
 const listAll = /belongs to a cluster of 3, but .* list its 3 members/
 const otherNumber = /belongs to node 2, but .* says 0: give each node a data directory/
@@ -192,18 +193,19 @@ function tableOf(program: Program) {
   const table = {
     own: [listAll, member, member],
     copied: [listAll, otherAddress, otherAddress],
-    restored: ['alone', startAlone, startAlone],
-    'ran alone': ['alone', startAlone, twoClusters],
+    restored: ['alone', addJoin, twoClusters],
+    'ran alone': ['alone', addJoin, twoClusters],
     empty: [lostData, lostData, member],
-    joined: [member, member, member],
+    joined: [addPeers, member, member],
     'never connected': [otherNumber, lostData, member],
   } satisfies Record<string, Row>
   const differences: Record<Program, Partial<Record<keyof typeof table, Row>>> = {
     createReplica: {},
     'quorate node --nodes': {},
-    'quorate node --listen': { restored: ['alone', startAlone, twoClusters] },
+    'quorate node --listen': {},
     'quorate etcd': {
       own: [member, member, member],
+      joined: [member, member, member],
       copied: [otherAddress, otherAddress, otherAddress],
       restored: ['alone', twoClusters, twoClusters],
       'ran alone': ['alone', twoClusters, twoClusters],
@@ -314,6 +316,35 @@ describe('a cluster of one whose options name other machines', () => {
     await restored.expectOutcome(twoClusters)
   })
 })
+
+test.each(['createReplica', 'quorate node --nodes'] as const)(
+  'with %s, a restored member takes the final list at its first start, and never founds a second cluster',
+  async (program) => {
+    const { path, start, join, restore } = await prepare(program)
+    await restore(1)
+    const all = [await start(1, 'join'), await join(0), await join(2)]
+    for (const node of all) await node.expectOutcome(member)
+    await Promise.all(all.map((node) => node.stop()))
+    rmSync(path(1), { recursive: true })
+    expect((await start(1, 'join')).outcome()).toContain('cannot join')
+  },
+)
+
+test.each([
+  ['createReplica', /Restart it with all future members in 'members' and with 'join: true'/],
+  ['quorate node --nodes', /Restart it with all future members in --nodes and with --join/],
+] as const)(
+  'with %s, a member that lists only itself refuses newcomers',
+  async (program, advice) => {
+    const { start, join } = await prepare(program)
+    const first = await start(0, 'alone')
+    await eventually(first.put)
+    expect((await start(1, 'join')).outcome()).toMatch(advice)
+    await first.stop()
+    await start(0, 'join')
+    await (await join(1)).expectOutcome('1 peers')
+  },
+)
 
 test('a member of a restored cluster of three needs the whole list', async () => {
   const { path, start, restore } = await prepare('quorate node --listen')

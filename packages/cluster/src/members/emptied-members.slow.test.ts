@@ -26,11 +26,11 @@ async function join(nodes: LocalNodes, index: number, through: number): Promise<
   )
 }
 
-/** As with kubeadm, the first member's flags list only itself. */
+/** The tests later restart the first member with flags that list only itself, as kubeadm does. */
 async function grownCluster(isRestored = false): Promise<LocalNodes> {
   const nodes = await LocalNodes.prepare('raft', 1)
   if (isRestored) await restore(nodes, 0, { nodes: 1 })
-  await nodes.startAll()
+  await nodes.startToGrow()
   for (const index of [1, 2]) await join(nodes, index, 0)
   await nodes.fill('k', 3)
   await nodes.agree()
@@ -132,7 +132,7 @@ test('a cluster of one with data only warns when a member of a restored cluster 
   expect(readIdentity(nodes.directory(0))).toEqual(identity)
 })
 
-test('a member that a second restore has left out stops a single node, but not a majority', async () => {
+test('a member that a second restore has left out stops a single node, but not a majority, which waits for it', async () => {
   const nodes = await restoredCluster()
   for (const index of [0, 1]) {
     await empty(nodes, index)
@@ -142,7 +142,7 @@ test('a member that a second restore has left out stops a single node, but not a
   expect(await nodes.failureOf(0)).toMatch(/Its peer, node 2 at .* left out node 2, stop node 2/)
   await nodes.stop(2)
   for (const index of [0, 1]) await nodes.start(index)
-  await nodes.fill('second', 1)
+  await until(() => [0, 1].every((index) => nodes.at(index).transport.connected().length === 1))
   // Node 2 may have warned about node 0 before it was stopped.
   nodes.peerWarnings.length = 0
   await nodes.start(2)
@@ -152,14 +152,14 @@ test('a member that a second restore has left out stops a single node, but not a
   await restore(nodes, 2)
   await nodes.start(2)
   await nodes.agree()
-  expect([nodes.failures.size, nodes.valueAt(2, 'second0')]).toEqual([0, '0'])
+  expect(nodes.failures.size).toBe(0)
 })
 
 test.each(['', '--cluster other'])(
   'a member that alone was restored warns that its peers are of another cluster (their flags: %s)',
   async (flags) => {
     const nodes = await LocalNodes.prepare()
-    for (const index of [1, 2]) await nodes.start(index, flags)
+    await nodes.startWithoutWaiting([1, 2], flags)
     await nodes.fill('k', 1)
     await nodes.agree()
     await restore(nodes, 0)
@@ -203,7 +203,7 @@ test.each(['raft', 'multi-paxos'] as const)(
 
 test('they also stop if they have formed a cluster, but no client has written to it', async () => {
   const nodes = await LocalNodes.prepare()
-  for (const index of [1, 2]) await nodes.start(index)
+  await nodes.startWithoutWaiting([1, 2])
   await nodes.agree()
   await restore(nodes, 0)
   await nodes.start(0)
@@ -213,7 +213,7 @@ test('they also stop if they have formed a cluster, but no client has written to
 
 test('a restored directory does not stop a cluster that has writes, even one that has never met that member', async () => {
   const nodes = await LocalNodes.prepare()
-  for (const index of [1, 2]) await nodes.start(index)
+  await nodes.startWithoutWaiting([1, 2])
   await nodes.fill('k', 1)
   await nodes.agree()
   await restore(nodes, 0)
@@ -231,14 +231,14 @@ test('a restored directory does not stop a cluster that has writes, even one tha
 
 test('a member that took an emptied node for a new one stops when it meets a peer that knows better', async () => {
   const nodes = await LocalNodes.prepare()
-  for (const index of [0, 2]) await nodes.start(index)
+  await nodes.startWithoutWaiting([0, 2])
   await nodes.fill('a', 1)
   await nodes.stop(0)
-  await nodes.start(1)
+  await nodes.startWithoutWaiting([1])
   await nodes.fill('b', 1)
   await empty(nodes, 1)
   await nodes.stop(2)
-  for (const index of [0, 1]) await nodes.start(index)
+  await nodes.startWithoutWaiting([0, 1])
   await nodes.agree()
   await nodes.start(2)
   const dispute = /know node 1 with different data directories.* run 'quorate recover'/

@@ -84,7 +84,7 @@ test('a node joins with the empty log that a crash in its first start has left',
   await nodes.start(2)
   await nodes.stop(2)
   rmSync(memberPath(nodes.directory(2)))
-  for (const index of [0, 1]) await nodes.start(index)
+  await nodes.startWithoutWaiting([0, 1])
   await nodes.fill('k', 1)
   await eventually(() => nodes.start(2, `--join ${nodes.address(0)}`))
   await nodes.agree()

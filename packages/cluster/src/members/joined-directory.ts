@@ -24,7 +24,7 @@ type Location = Pick<NodeOptions, 'directory' | 'disk'>
 /** The files that belong to one member. */
 export function memberFilesIn(directory: string): string[] {
   return readdirSync(directory).filter((name) =>
-    /^(member|old-copy|machine\.json|log|(log|checkpoint|snapshot)-\d+)$/.test(name),
+    /^(member|runs|old-copy|machine\.json|log|(log|checkpoint|snapshot)-\d+)$/.test(name),
   )
 }
 

@@ -34,6 +34,6 @@ export function lastCopyError(subject: string, options: NodeOptions): NotAMember
     ? `start this node with an empty directory and ${howToRejoin(options)}`
     : howToRestoreAll
   return new NotAMemberError(
-    `${subject} lacks committed writes that ${directory} holds, probably because a member was started from an old copy of its directory. This node must not run, since it may have the last copy of those writes. To keep the writes, stop the other nodes too, and run 'quorate recover' on all their data directories, including this one. To give the writes up, ${giveUp}. If the other members have their current directories back, delete ${lastCopyPath(directory)}, and start this node again`,
+    `${subject} lacks committed writes that ${directory} holds, probably because a member was started from an old copy of its directory. This node must not run, since it may have the last copy of those writes. To keep the writes, stop the other nodes too, and run 'quorate recover' on all their data directories, including this one. To give the writes up, ${giveUp}`,
   )
 }

@@ -14,6 +14,7 @@ import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { lastCopyPath } from './last-copy.ts'
 import { readIdentity } from './member-identity.ts'
 import { checkOwnAddress } from './own-address.ts'
+import { runsPath } from './runs-file.ts'
 import { emptySummary } from './testing/empty-summary.ts'
 
 type ProtocolName = 'raft' | 'multi-paxos'
@@ -29,12 +30,16 @@ const noSnapshots = {
 }
 const lastCopy = /lacks committed writes.* run 'quorate recover' on all/
 
-/** Stops a node, and returns a function that turns its directory back to this moment. */
+/**
+ * Stops a node, and returns a function that turns its directory back to this moment. The history of its runs stays
+ * current, as in an image from the node's last run, so that only the logs can show the loss.
+ */
 async function takeImage(nodes: LocalNodes, index: number): Promise<() => void> {
   const image = temporaryDirectory()
   await nodes.stop(index)
   cpSync(nodes.directory(index), image, { recursive: true })
   return () => {
+    cpSync(runsPath(nodes.directory(index)), runsPath(image))
     rmSync(nodes.directory(index), { recursive: true })
     cpSync(image, nodes.directory(index), { recursive: true })
   }
@@ -76,7 +81,7 @@ async function expectToKeepItsWrites(nodes: LocalNodes): Promise<void> {
   expect(await nodes.failureOf(0)).toMatch(lastCopy)
   expect(new Set(nodes.running.keys())).toEqual(new Set([1, 2]))
   await nodes.stopAll()
-  await expect(nodes.start(0)).rejects.toThrow(/an earlier start found .* delete .*last-copy/)
+  await expect(nodes.start(0)).rejects.toThrow(/an earlier start found/)
   rmSync(lastCopyPath(nodes.directory(0)))
   const { host } = await nodes.start(0)
   await until(() => !host.isReplaying)

@@ -119,6 +119,6 @@ function incompletePeerWarning(peer: NodeId): string {
 
 function oldCopyError(leader: NodeId, { directory }: NodeOptions): NotAMemberError {
   return new NotAMemberError(
-    `${directory} is an old copy: it lacks entries that this node has acknowledged to the leader, node ${leader}, so this node must not vote. Start it with its current directory. If that is lost, start it again with this one: it then joins as a new member, and moves the old files to damaged/`,
+    `${directory} is an old copy: it lacks entries that this node has acknowledged to the leader, node ${leader}, so this node must not vote. Start it again: it then joins as a new member, and moves the old files to damaged/`,
   )
 }

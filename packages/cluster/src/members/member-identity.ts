@@ -1,12 +1,10 @@
 import { randomUUID } from 'node:crypto'
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { directoryIdOf, MemberIdentity, withDirectory } from '@quorate/core/members/member-identity'
 import { decode, encode } from '@quorate/core/model'
-import { renameWithRetrySync } from '../runtime/rename.ts'
-import { tempSuffix } from '../storage/atomic-file.ts'
+import { writeFileAtomicallyNow } from '../storage/atomic-file.ts'
 import { readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
-import { syncDirectoryNow } from '../storage/directory-sync.ts'
 import { type FileOwner, fromOtherDirectory } from '../storage/file-label.ts'
 import { labelledOwnerOf } from '../storage/log-directory.ts'
 import { DataLossError, LogDamageError } from '../storage/log-format.ts'
@@ -87,12 +85,7 @@ export function readIdentityFile(path: string): MemberIdentity | undefined {
  * is rare.
  */
 export function writeIdentity(directory: string, identity: MemberIdentity): void {
-  const path = memberPath(directory)
-  writeFileSync(path + tempSuffix, Buffer.concat(identityFile(identity)), {
-    flush: true,
-  })
-  renameWithRetrySync(path + tempSuffix, path)
-  syncDirectoryNow(directory)
+  writeFileAtomicallyNow(memberPath(directory), identityFile(identity))
 }
 
 /** The bytes of the files `member` and `joining`. */

@@ -94,6 +94,23 @@ describe.for(['raft', 'multi-paxos'] as const)('on %s', (protocol) => {
     await recorded([0, 1, 2])
   })
 
+  test('the directory that a member has left behind never takes its place', async () => {
+    const { nodes, listing, recorded, copy } = await stopped(protocol)
+    copy(2, 3)
+    for (const at of [0, 1, 3]) await nodes.start(at, listing(at, [0, 1, 3]))
+    await recorded([0, 1, 3])
+    await nodes.stop(1)
+    await nodes.fill('b', 1)
+    await nodes.stopAll()
+
+    // These two lack the write, and both have their old flags.
+    for (const at of [1, 2]) await nodes.start(at)
+    expect(await nodes.failureOf(2)).toContain('is an old copy')
+    await nodes.start(3, listing(3, [0, 1, 3]))
+    await nodes.agree()
+    expect(nodes.valueAt(1, 'b0')).toBe('0')
+  })
+
   test('a member is not mistaken for a node of another cluster at its old address', async () => {
     const { nodes, listing, recorded } = await stopped(protocol)
     const other = await LocalNodes.prepare(protocol)
@@ -146,48 +163,13 @@ test('a leader does not undo the update of a member that has yet to move', async
   const addresses = [0, 1, 2].with(moving, 3)
   await nodes.start(moving)
   await until(() => nodes.peerWarnings.length > 0)
-  expect(nodes.peerWarnings.join()).toContain('The member table has moved it')
+  expect(nodes.peerWarnings.join()).toContain(`its peers dial it at ${nodes.address(3)}`)
   await nodes.stop(moving)
   await recorded(addresses)
 
   await nodes.start(moving, listing(3, addresses))
   await nodes.agree()
   await recorded(addresses)
-})
-
-test('the directory that a member has left behind never takes its place', async () => {
-  const { nodes, listing, recorded, copy } = await stopped()
-  await nodes.startAll()
-  await nodes.agree()
-  const leader = await nodes.leader()
-  const [moving, other] = [(leader + 1) % 3, (leader + 2) % 3]
-  const addresses = [0, 1, 2].with(moving, 3)
-  const { members } = nodes.at(leader)
-  await nodes.stop(moving)
-  await members.update(members.idOf(moving), nodes.address(3))
-  copy(moving, 3)
-  await nodes.start(3, listing(3, addresses))
-  await nodes.agree()
-  await recorded(addresses)
-  await nodes.stop(other)
-  await nodes.fill('b', 1)
-  await nodes.stopAll()
-
-  // These two lack the write. The first start tells the old directory of the move, which must not disguise it.
-  await nodes.start(other)
-  for (const _ of [1, 2]) {
-    if (nodes.running.has(moving)) await nodes.stop(moving)
-    await nodes.start(moving)
-    await until(() => nodes.at(moving).transport.connected().length === 1)
-  }
-  nodes.peerWarnings.length = 0
-  await until(() => nodes.peerWarnings.join().includes('is an old copy'))
-  expect(nodes.at(other).transport.connected()).toEqual([])
-
-  await nodes.start(3, listing(3, addresses))
-  expect(await nodes.failureOf(moving)).toContain('which has moved, and already runs at')
-  await nodes.agree()
-  expect(nodes.valueAt(other, 'b0')).toBe('0')
 })
 
 test('a member moves back to its first address, where the old flags of its peers find it', async () => {
@@ -296,7 +278,6 @@ test('an emptied majority exits beside a survivor that has another position in t
     rmSync(nodes.directory(member), { recursive: true })
     await nodes.start(member, listing(member, list))
   }
-  await nodes.agree()
   await nodes.start(2, listing(2, list))
   for (const member of [0, 1]) expect(await nodes.failureOf(member)).toContain('has lost its data')
   expect([...nodes.running.keys()]).toEqual([2])

@@ -25,11 +25,8 @@ export interface MemberSearchParts {
   fail(error: Error): void
 }
 
-/**
- * Who answers at an address: the member in question, a directory that it has left behind there, this very process,
- * another node, or nobody.
- */
-export type Occupant = 'member' | 'left behind' | 'this process' | 'other' | 'nobody'
+/** Who answers at an address: the member in question, this very process, another node, or nobody. */
+export type Occupant = 'member' | 'this process' | 'other' | 'nobody'
 
 /** A member has answered here, and not at its address in the table. */
 interface Sighting {
@@ -124,13 +121,7 @@ export class MemberSearch {
     const own = this.#parts.identity()
     // If this node has never heard of the member's directory, the whole handshake must decide.
     const id = directoryIdOf(own, node) ?? directoryIdOf(theirs, node)
-    if (theirs.self !== node || id !== directoryIdOf(theirs, node)) return 'other'
-    // A member that moves back to an old address has stored that it was elsewhere in between.
-    const isLeftBehind =
-      theirs.table.version < own.table.version &&
-      addressIn(theirs.table, node) === address &&
-      addressIn(own.table, node) !== address
-    return isLeftBehind ? 'left behind' : 'member'
+    return theirs.self === node && id === directoryIdOf(theirs, node) ? 'member' : 'other'
   }
 
   /** The identity of the node at an address, if it welcomes a greeting for this number. */

@@ -43,6 +43,8 @@ const explanations = {
   'too many': 'a cluster has at most 64 members',
   'no leader': 'the cluster has no leader',
   'timed out': 'the change was not confirmed in time, and may still happen',
+  'cluster of one':
+    'the only member was started with no address but its own, so it would found a second cluster if it lost its directory. Restart it with all future members in --nodes and with --join, and try again',
   'fixed by roles': "the protocol's roles fix the members of this cluster",
 } as const
 

@@ -2,8 +2,8 @@
 // another address, the node has either moved, or runs on a copy of the member's directory.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { MemberIdentity, MemberTable } from '@quorate/core/members/member-identity'
-import { maxRedialMs, RedialBackoff } from '@quorate/core/members/redial-backoff'
+import type { MemberIdentity } from '@quorate/core/members/member-identity'
+import { RedialBackoff } from '@quorate/core/members/redial-backoff'
 import { DecodeError, decode, encode, type NodeId, text } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
@@ -11,7 +11,7 @@ import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { listeningAddress, type MemberSearch } from './member-search.ts'
-import { activeEntries, addressIn, memberAddress, otherMemberAt } from './member-table.ts'
+import { activeEntries, memberAddress, otherMemberAt } from './member-table.ts'
 import { howToRejoin } from './remedies.ts'
 import { isSoleMember } from './sole-member.ts'
 
@@ -20,7 +20,7 @@ const dialledAtMethod = 'members.dialledAt'
 const callTimeoutMs = 1_000
 const idleMs = 250
 /** A running peer that can find this node does so within this time. */
-const graceMs = 2 * maxRedialMs
+const graceMs = 3_000
 
 /** @throws NotAMemberError if the member table has this address for another member */
 export function checkOwnAddress(
@@ -44,8 +44,6 @@ export interface OwnAddressParts {
   readonly transport: Transport
   readonly search: MemberSearch
   identity(): MemberIdentity
-  /** `identityToKeep` has changed, although the identity has not. */
-  changed(): void
   warn(message: string): void
 }
 
@@ -59,12 +57,10 @@ export class OwnAddressCheck {
   readonly #aliases = new Set<string>()
   readonly #reported = new Set<string>()
   #unheardSinceMs: number | undefined
-  #keptTable: MemberTable
 
   constructor(parts: OwnAddressParts) {
     this.#parts = parts
     this.#listening = listeningAddress(parts.options)
-    this.#keptTable = parts.identity().table
     parts.transport.calls.serve(dialledAtMethod, (_, from) => {
       const entry = parts.identity().table.entries.find(({ node }) => node === from)
       return encode(text, entry ? parts.search.addressOf(entry) : '')
@@ -75,25 +71,6 @@ export class OwnAddressCheck {
     const entry = table.entries.find(({ node }) => node === this.#parts.identity().self)
     if (entry && table.version === 0) this.#atPeers.set(peer, entry.address)
     else this.#atPeers.delete(peer)
-  }
-
-  /**
-   * The identity to store, and to show in a handshake. If the table has moved this member away from where it listens,
-   * the directory keeps the older table. That is how peers tell a directory that was left on the old machine from a
-   * member that has moved back.
-   */
-  identityToKeep(identity: MemberIdentity): MemberIdentity {
-    if (!this.#isLeftBehind(identity)) this.#keptTable = identity.table
-    return { ...identity, table: this.#keptTable }
-  }
-
-  #isLeftBehind({ self, table }: MemberIdentity): boolean {
-    const kept = this.#keptTable
-    // Nobody looks for these two at an old address.
-    if (this.#parts.options.etcd || kept.entries.length === 1) return false
-    const address = addressIn(table, self) ?? this.#listening
-    const isElsewhere = address !== this.#listening && !this.#aliases.has(address)
-    return isElsewhere && addressIn(kept, self) === this.#listening
   }
 
   /**
@@ -112,13 +89,9 @@ export class OwnAddressCheck {
     const identity = this.#parts.identity()
     for (const address of addresses) {
       const occupant = await search.occupantOf(address, identity.self)
-      if (occupant === 'this process') this.#addAlias(address)
+      if (occupant === 'this process') this.#aliases.add(address)
       // A copy of a sole member has no peer that it could mislead.
       if (occupant !== 'member' || isSoleMember(identity)) continue
-      if (this.#isLeftBehind(identity))
-        throw new NotAMemberError(
-          `${options.directory} belongs to node ${identity.self}, which has moved, and already runs at ${address}. One of the two directories is an old copy. Before you delete this one, check that the running node has the directory that was moved`,
-        )
       checkOwnAddress(identity, memberAddress(this.#listening), options)
       throw new NotAMemberError(
         `${options.directory} belongs to node ${identity.self}, which already runs at ${address}. To add a member, start this node with an empty directory and ${howToRejoin(options)}`,
@@ -141,12 +114,6 @@ export class OwnAddressCheck {
       this.#warnIfUnheard(expected)
       await sleep(expected ? backoff.nextPauseMs(0) : idleMs, undefined, { ref: false })
     }
-  }
-
-  #addAlias(address: string): void {
-    const wasLeftBehind = this.#isLeftBehind(this.#parts.identity())
-    this.#aliases.add(address)
-    if (wasLeftBehind) this.#parts.changed()
   }
 
   /** The other addresses at which the table, or a peer that does not reach this node, has this member. */
@@ -173,7 +140,7 @@ export class OwnAddressCheck {
     const peers = this.#parts.transport.connected()
     const dialled = await Promise.all(peers.map((peer) => this.#dialledAt(peer)))
     // A reply comes over the peer's own connection, so that address leads here, even if this node cannot dial it.
-    if (dialled.includes(own.address)) this.#addAlias(own.address)
+    if (dialled.includes(own.address)) this.#aliases.add(own.address)
     return dialled.includes(this.#listening)
   }
 
@@ -209,10 +176,7 @@ export class OwnAddressCheck {
 
   #remedy(expected: string): string {
     const { options } = this.#parts
-    const identity = this.#parts.identity()
-    const { self, table } = identity
-    if (this.#isLeftBehind(identity))
-      return `The member table has moved it. If the member has since run with another directory, ${options.directory} is an old copy, so stop this node. Only if this is the member's latest directory, start this node at ${expected}, run 'etcdctl member update' to take the move back, or start it at a third address that you add to the peers' lists`
+    const { self, table } = this.#parts.identity()
     const owner = otherMemberAt(table, this.#listening, self)?.node
     if (owner !== undefined)
       return `${options.directory} belongs to node ${self}, and this was the address of node ${owner}. If node ${self} has moved here, restart its peers without ${expected} in --nodes, or start node ${owner} too. If the directory is only a copy, start this node with the directory of node ${owner}, or with an empty one and ${howToRejoin(options)}`

@@ -19,7 +19,7 @@ export function howToRejoin({ etcd }: Flags): string {
 }
 
 export const howToGrowFromOne =
-  'start it with only its own address in --nodes, with --id 0 and without --join, and then the others with empty directories and --join'
+  'to let it grow, add --join with the addresses of the future members, and then start those with empty directories and --join'
 
 /** How to replace a node if the members are fixed. The restore would lose any write that follows the backup. */
 export const howToRestoreAll =

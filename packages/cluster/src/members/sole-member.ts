@@ -3,7 +3,6 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InitialCluster, type MemberIdentity } from '@quorate/core/members/member-identity'
-import { maxRedialMs } from '@quorate/core/members/redial-backoff'
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
@@ -13,6 +12,8 @@ import { activeEntries } from './member-table.ts'
 import { peerAddressOf } from './peer-addresses.ts'
 import { probePeer, unknownNode } from './peer-probe.ts'
 import { howToJoin } from './remedies.ts'
+
+const probeIntervalMs = 1_500
 
 /** A node that runs at an address in the flags. */
 interface ListedNode {
@@ -85,7 +86,7 @@ export class SoleMemberCheck {
   async watch(isStopped: () => boolean): Promise<void> {
     const reported = new Set<string>()
     while (listedAddresses(this.#identity(), this.#options).length > 0) {
-      await sleep(maxRedialMs, undefined, { ref: false })
+      await sleep(probeIntervalMs, undefined, { ref: false })
       const foreign = isStopped() ? [] : await this.#foreignNodes()
       if (isStopped()) return
       const serving = foreign.find((node) => hasMajority(node, foreign))

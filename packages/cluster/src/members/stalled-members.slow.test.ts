@@ -8,6 +8,7 @@ import { LocalNodes, manualElections } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { internalRequest } from './internal-request.ts'
+import { runsPath } from './runs-file.ts'
 import { emptySummary } from './testing/empty-summary.ts'
 
 /** A snapshot would repair the old copy. */
@@ -45,6 +46,7 @@ test('an old copy of a directory is reported', async () => {
   await nodes.agree()
   await until(() => new Set((nodes.at(0).host.node as Raft).matchIndex).size === 1)
   await nodes.stop(2)
+  cpSync(runsPath(nodes.directory(2)), runsPath(oldCopy))
   rmSync(nodes.directory(2), { recursive: true })
   cpSync(oldCopy, nodes.directory(2), { recursive: true })
   await nodes.start(2, manualElections)
@@ -67,19 +69,22 @@ test('an old copy of a directory is reported', async () => {
 test('a member that receives a snapshot is not reported, and a silent one only after a long time', async () => {
   const nodes = await started(manualElections)
   const { host } = nodes.at(2)
-  host.accepts = () => false
+  const { filter } = host
+  host.filter = () => {}
   await nodes.fill('k', 20)
   const raft = nodes.at(0).host.node as Raft
   await until(() => raft.discardedIndex > 10)
-  host.accepts = (message) => (message as RaftMessage).kind !== 'installSnapshot'
+  host.filter = (from, message) => {
+    if ((message as RaftMessage).kind !== 'installSnapshot') filter?.(from, message)
+  }
   await until(() => raft.flows[2]?.state === 'snapshot')
   await check(nodes, 32)
   expect([raft.flows[2]?.state, nodes.progressEvents]).toEqual(['snapshot', []])
 
-  host.accepts = undefined
+  host.filter = filter
   await nodes.agree()
   await until(() => raft.matchIndex[2] === raft.lastIndex)
-  host.accepts = () => false
+  host.filter = () => {}
   await nodes.fill('later', 1)
   await check(nodes, 25, [1])
   expect(nodes.progressEvents).toEqual([])

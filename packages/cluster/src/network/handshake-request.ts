@@ -8,11 +8,13 @@ import {
   maxHandshakeBytes,
   receivedRefusal,
 } from './handshake.ts'
+import { decodeIntroduction, type Introduction } from './introduction.ts'
 import type { PeerRefusal } from './peer-refusal.ts'
 import { dialPeer, type NodeTls } from './tls.ts'
 
 type Reply =
-  | (HandshakeMessage & { kind: 'welcome' | 'joined' })
+  | (HandshakeMessage & { kind: 'welcome' } & Introduction)
+  | (HandshakeMessage & { kind: 'joined' })
   | { kind: 'refused'; refusal: PeerRefusal; hasKind: boolean }
   | { kind: 'unanswered'; reason: string }
 
@@ -46,7 +48,9 @@ export function sendHandshake(
           const reply = decodeHandshake(frame)
           hasKind = reply.kind === 'refusedAs'
           if (refusal) refusal = receivedRefusal(refusal.message, reply)
-          else if (reply.kind === 'welcome' || reply.kind === 'joined') resolve(reply)
+          else if (reply.kind === 'welcome')
+            resolve({ ...reply, ...decodeIntroduction(reply.version, reply.introduction) })
+          else if (reply.kind === 'joined') resolve(reply)
           else if (reply.kind === 'refused') {
             // Its kind follows.
             refusal = receivedRefusal(reply.reason)

@@ -12,6 +12,7 @@ import {
   text,
   union,
 } from '@quorate/core/model'
+import { encodeIntroduction, type Introduction } from './introduction.ts'
 import type { NodeKeys } from './node-keys.ts'
 import { PeerRefusal, refusalKindNamed } from './peer-refusal.ts'
 
@@ -45,10 +46,10 @@ export const HandshakeMessage = union({
     clientPort: natural,
     challenge: bytes,
     proof: bytes,
-    identity: bytes,
+    introduction: bytes,
   },
   refused: { reason: text },
-  proof: { proof: bytes, identity: bytes },
+  proof: { proof: bytes, introduction: bytes },
   /** A keep-alive, sent periodically after the handshake by the node that was dialled. */
   alive: {},
   /** Sent instead of `hello` by a node that wants to join. The reply ends the connection. */
@@ -66,7 +67,7 @@ export type HandshakeMessage = Infer<typeof HandshakeMessage>
 export type Hello = Extract<HandshakeMessage, { kind: 'hello' }>
 
 export const magic = 'quorate'
-/** The wire version. Version 4 has the same frames as 3. */
+/** The wire version. Version 4 differs from 3 only in its `Introduction`. */
 export const version = 4
 /** The version of the previous release, which a node also speaks, so that nodes can be upgraded one by one. */
 const oldestVersion = 3
@@ -106,6 +107,13 @@ export interface PeerAuthorizer {
    * @throws if the identity is malformed
    */
   refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined
+  /** This node's encoded `RunReport` for a peer. */
+  runsFor(peer: NodeId): Uint8Array | undefined
+  /**
+   * Why the runs of a peer whose identity was accepted rule out a connection; undefined if they do not.
+   * @throws if they are malformed
+   */
+  refusalOfRuns(peer: NodeId, runs: Uint8Array, isOutgoing: boolean): string | undefined
   /** Adds a new node as a member, and returns its identity. Rejects with the reason for a refusal. */
   join(request: Uint8Array, mustBeListed?: boolean): Promise<Uint8Array>
 }
@@ -119,6 +127,8 @@ export interface LocalNode {
   readonly nodes: number
   readonly clientPort: number
   readonly keys: NodeKeys | undefined
+  /** With another value, a peer would apply the same log differently. */
+  readonly maxSessions?: number | undefined
 }
 
 export function helloOf(
@@ -160,15 +170,52 @@ function nodeRefusal(
   )
 }
 
-/** Why this node refuses the identity that a peer has sent; undefined if it accepts. */
-export function identityRefusal(
-  gate: PeerAuthorizer | undefined,
-  peer: NodeId,
-  identity: Uint8Array,
-  isOutgoing: boolean,
+/** One connection, once its wire version is agreed. */
+export interface Meeting {
+  readonly party: LocalNode
+  readonly gate: PeerAuthorizer | undefined
+  readonly peer: NodeId
+  readonly version: number
+  /** Whether this node has dialled the peer. */
+  readonly isOutgoing: boolean
+}
+
+/** This node's encoded `Introduction`. */
+export function introductionFor(meeting: Meeting, identity = meeting.gate?.identity()): Uint8Array {
+  const { party, gate, peer } = meeting
+  return encodeIntroduction(meeting.version, {
+    identity: identity ?? new Uint8Array(0),
+    runs: gate?.runsFor(peer),
+    maxSessions: party.maxSessions,
+  })
+}
+
+/**
+ * Why this node refuses the peer that has introduced itself; undefined if it accepts. `maxSessions` comes first, so
+ * that no member stores the id of a directory that must be emptied to change that value.
+ */
+export function introductionRefusal(
+  { party, gate, peer, isOutgoing }: Meeting,
+  { identity, runs, maxSessions }: Introduction,
 ): PeerRefusal | undefined {
-  const reason = gate?.refusalOf(peer, identity, isOutgoing)
-  return reason === undefined ? undefined : new PeerRefusal('other cluster', reason)
+  const otherSessions = maxSessionsRefusal(party, peer, maxSessions)
+  if (otherSessions) return otherSessions
+  const otherCluster = gate?.refusalOf(peer, identity, isOutgoing)
+  if (otherCluster !== undefined) return new PeerRefusal('other cluster', otherCluster)
+  const oldCopy = runs && gate?.refusalOfRuns(peer, runs, isOutgoing)
+  return oldCopy === undefined ? undefined : new PeerRefusal('old copy', oldCopy)
+}
+
+export function maxSessionsRefusal(
+  { self, maxSessions }: Pick<LocalNode, 'self' | 'maxSessions'>,
+  peer: NodeId,
+  theirs: number | undefined,
+): PeerRefusal | undefined {
+  if (theirs === undefined || maxSessions === undefined || theirs === maxSessions) return undefined
+  return new PeerRefusal(
+    'other sessions',
+    `node ${peer} has maxSessions=${theirs}, but node ${self} has maxSessions=${maxSessions}, so they refuse each other: replace the node that differs from the rest by one with an empty directory and the cluster's value`,
+  )
 }
 
 export function versionRefusal(agreed: number): string | undefined {
@@ -251,9 +298,4 @@ export function encodeHandshake(handshake: HandshakeMessage): Uint8Array {
 /** @throws DecodeError */
 export function decodeHandshake(frame: Uint8Array): HandshakeMessage {
   return decode(HandshakeMessage, frame)
-}
-
-/** The identity that a node sends in the handshake. It is empty if the membership is fixed. */
-export function identityOf(gate: PeerAuthorizer | undefined): Uint8Array {
-  return gate?.identity() ?? new Uint8Array(0)
 }

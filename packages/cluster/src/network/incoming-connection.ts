@@ -11,11 +11,12 @@ import {
   type HandshakeMessage,
   type Hello,
   handshakeTimeoutMs,
-  identityOf,
-  identityRefusal,
+  introductionFor,
+  introductionRefusal,
   isProven,
   joinTimeoutMs,
   type LocalNode,
+  type Meeting,
   magic,
   maxHandshakeBytes,
   type PeerAuthorizer,
@@ -23,6 +24,7 @@ import {
   refusalOf,
   version,
 } from './handshake.ts'
+import { decodeIntroduction } from './introduction.ts'
 import { PeerRefusal } from './peer-refusal.ts'
 
 export interface IncomingConnectionOptions {
@@ -141,8 +143,9 @@ export class IncomingConnection {
         new PeerRefusal('other', `you cannot prove that you are node ${hello.from}`),
       )
     }
+    const meeting = this.#meetingWith(hello)
     const refusal =
-      identityRefusal(gate, hello.from, handshake.identity, false) ??
+      introductionRefusal(meeting, decodeIntroduction(meeting.version, handshake.introduction)) ??
       refusalOf(hello, party, gate !== undefined)
     if (refusal !== undefined) return this.#refuse(refusal)
     this.#isOpen = true
@@ -168,17 +171,27 @@ export class IncomingConnection {
     const reason = this.#options.refuses(hello)
     if (reason !== undefined) return this.#refuse(new PeerRefusal('other', reason))
     this.#hello = hello
+    const meeting = this.#meetingWith(hello)
     writeFrame(
       this.#socket,
       encodeHandshake({
         kind: 'welcome',
-        version: Math.min(hello.version, version),
+        version: meeting.version,
         clientPort: party.clientPort,
         challenge: this.#challenge,
         proof: prove(party.keys, 'welcome', hello, this.#challenge),
-        identity: (isUnknown ? gate?.identityWithoutIds?.() : undefined) ?? identityOf(gate),
+        introduction: introductionFor(
+          meeting,
+          isUnknown ? gate?.identityWithoutIds?.() : undefined,
+        ),
       }),
     )
+  }
+
+  #meetingWith(hello: Hello): Meeting {
+    const { party, gate } = this.#options
+    const agreed = Math.min(hello.version, version)
+    return { party, gate, peer: hello.from, version: agreed, isOutgoing: false }
   }
 
   async #join(handshake: HandshakeMessage & { kind: 'join' | 'joinAsListed' }): Promise<void> {

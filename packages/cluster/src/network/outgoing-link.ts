@@ -11,8 +11,8 @@ import {
   type HandshakeMessage,
   type Hello,
   helloOf,
-  identityOf,
-  identityRefusal,
+  introductionFor,
+  introductionRefusal,
   isProven,
   type LocalNode,
   maxHandshakeBytes,
@@ -22,6 +22,7 @@ import {
   version,
   versionRefusal,
 } from './handshake.ts'
+import { decodeIntroduction } from './introduction.ts'
 import { PeerRefusal, type RefusalKind } from './peer-refusal.ts'
 import { checkPreviousRelease } from './previous-release.ts'
 import { dialPeer, type NodeTls } from './tls.ts'
@@ -288,14 +289,19 @@ export class OutgoingLink {
    */
   #open(socket: Socket, hello: Hello, welcome: HandshakeMessage & { kind: 'welcome' }): void {
     const { party, peer } = this.#options
-    const { challenge, clientPort, identity } = welcome
+    const { challenge, clientPort } = welcome
     const gate = this.#options.gate()
-    const refusal = identityRefusal(gate, peer, identity, true)
-    if (refusal && !gate?.mustInform?.(identity)) throw refusal
+    const meeting = { party, gate, peer, version: welcome.version, isOutgoing: true }
+    const theirs = decodeIntroduction(welcome.version, welcome.introduction)
+    const refusal = introductionRefusal(meeting, theirs)
+    // An old copy from before this node joined does not dial it, and so learns of it only from the proof.
+    if (refusal && refusal.kind !== 'old copy' && !gate?.mustInform?.(theirs.identity))
+      throw refusal
     // The peer's identity may have changed its address, which closes this link.
     if (this.#socket !== socket) return
-    const ours = prove(party.keys, 'proof', hello, challenge)
-    writeFrame(socket, encodeHandshake({ kind: 'proof', proof: ours, identity: identityOf(gate) }))
+    const proof = prove(party.keys, 'proof', hello, challenge)
+    const introduction = introductionFor(meeting)
+    writeFrame(socket, encodeHandshake({ kind: 'proof', proof, introduction }))
     // The peer refuses this node in turn, which ends the connection.
     if (refusal) return
     this.#state = 'open'

@@ -7,6 +7,10 @@ const refusalKinds = [
   'unlisted address',
   /** Too few members are running to commit a join. */
   'no majority',
+  /** One of the two nodes has run with another copy of its directory. */
+  'old copy',
+  /** The two nodes have different values of `maxSessions`. */
+  'other sessions',
   /** The peer runs a release that is too old. */
   'old release',
   'other',

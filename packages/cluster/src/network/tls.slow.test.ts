@@ -24,7 +24,7 @@ describe.runIf(hasOpenSsl)('peers with TLS (needs OpenSSL 3)', () => {
   test('a peer needs a server certificate signed by the CA', async () => {
     const flagsFor = authority()
     const nodes = await LocalNodes.prepare('raft', 1)
-    const { members } = await nodes.start(0, flagsFor('first'))
+    const { members } = await nodes.startToGrow(flagsFor('first'))
     await nodes.fill('a', 1)
     const join = `--join https://${nodes.address(0)}`
     const refused = ['', flagsFor('client', 'clientAuth'), flagsFor('stranger', undefined, false)]

@@ -11,6 +11,7 @@ import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { writeFrame } from './frame-writer.ts'
 import { encodeHandshake, type LocalNode, version } from './handshake.ts'
 import { sendHandshake } from './handshake-request.ts'
+import { encodeIntroduction } from './introduction.ts'
 import { ensureNodeKey, readNodeKeys, writePublicKeys } from './node-keys.ts'
 import { Transport, type TransportEvent, type TransportOptions } from './transport.ts'
 
@@ -297,7 +298,11 @@ test('a silent peer times out, but one that sends only keep-alives does not', as
       encodeHandshake({
         kind: 'welcome',
         version,
-        identity: new Uint8Array(0),
+        introduction: encodeIntroduction(version, {
+          identity: new Uint8Array(0),
+          runs: undefined,
+          maxSessions: undefined,
+        }),
         clientPort: 0,
         challenge,
         proof: new Uint8Array(0),

@@ -24,6 +24,8 @@ import { fileOwnerOf, memberPath, NotAMemberError } from '../members/member-iden
 import { peersToDial } from '../members/member-search.ts'
 import type { Membership } from '../members/membership.ts'
 import { isOldCopy } from '../members/old-copy.ts'
+import { checkNotRefused, isRefused } from '../members/refused-directory.ts'
+import { type Runs, runsAtStart, runsPath } from '../members/runs-file.ts'
 import type { Address } from '../network/address.ts'
 import { type NodeKeys, readNodeKeys } from '../network/node-keys.ts'
 import { Transport, type TransportEvent } from '../network/transport.ts'
@@ -50,8 +52,8 @@ export interface NodeEvents {
   /** Clients have reached a limit of this node. */
   clientWarning?(message: string): void
   /**
-   * This node's settings conflict with a peer's or with its directory, or the initial members have not all met, or now
-   * have. It is also called with the protocol's own warnings, for example about a block that the node has rejected.
+   * This node's settings conflict with a peer's or with its directory, or it waits for the other initial members, or has
+   * now met them. It is also called with the protocol's own warnings, for example about a block that the node has rejected.
    */
   peerWarning?(message: string): void
   /** @internal A peer has been unreachable for some seconds. The message has the addresses that were tried. */
@@ -104,11 +106,12 @@ export class ClusterNode {
       const reportDamage = (path: string) => events.storage?.({ kind: 'damaged', path })
       const keyFile = new KeyFile(directory, options.publicKeysPath !== undefined, reportDamage)
       let clientSide: ClientServices | undefined
-      const startAs = async (identity: MemberIdentity) => ({
-        identity,
-        ...(await startHost(options, identity, events, () => clientSide)),
-      })
-      const { identity, host, transport } = await loadIdentity(options)
+      const startAs = async (identity: MemberIdentity) => {
+        const runs = runsAtStart(options, identity, reportDamage)
+        const parts = await startHost(options, { identity, runs }, events, () => clientSide)
+        return { identity, runs, ...parts }
+      }
+      const { identity, runs, host, transport } = await loadIdentity(options)
         .then(startAs)
         .catch(async (error: unknown) => await startAs(await repaired(error, options, events)))
       const started = new ClusterNode(
@@ -124,6 +127,7 @@ export class ClusterNode {
       const members = new ClusterMembers({
         options,
         identity,
+        runs,
         host,
         transport,
         evicted: leave,
@@ -257,6 +261,7 @@ export class ClusterNode {
 /** These checks come before the log is opened, so that a repair cannot move the files of a refused node. */
 function checkDirectory(options: NodeOptions): void {
   checkNotLastCopy(options)
+  checkNotRefused(options)
   checkNotCorrupt(options)
   checkMaxSessions(options)
 }
@@ -301,17 +306,18 @@ function countingDamage(listener: NodeEvents): { events: NodeEvents; damagedFile
 
 /** Deletes the files of a node that has persisted nothing, so that the directory can be used with `--join`. */
 async function undoFirstStart(directory: string): Promise<void> {
-  // The repair of an old copy needs its identity.
-  if (isOldCopy(directory)) return
+  // The repair of an old copy needs its identity, and a refused directory stays as it is.
+  if (isOldCopy(directory) || isRefused(directory)) return
   const disk = new Disk()
   await disk.remove(memberPath(directory))
+  await disk.remove(runsPath(directory))
   await disk.remove(headPath(directory))
   await new NumberedFiles(disk, directory, 'log').removeBelow(1)
 }
 
 async function startHost(
   options: NodeOptions,
-  identity: MemberIdentity,
+  { identity, runs }: { readonly identity: MemberIdentity; readonly runs: Runs | undefined },
   events: NodeEvents,
   clientSide: () => ClientServices | undefined,
 ): Promise<{ host: ProcessHost; transport: Transport }> {
@@ -320,8 +326,9 @@ async function startHost(
   const { self } = identity
   const nodes = identity.table.nextNode
   const keys = keysOf(options, self, nodes)
+  const { maxSessions } = options.parameters
   const transport = new Transport({
-    party: { protocol: protocol.name, cluster, self, nodes, clientPort, keys },
+    party: { protocol: protocol.name, cluster, self, nodes, clientPort, keys, maxSessions },
     addresses: [],
     listen: options.addresses[options.self] as Address,
     bind,
@@ -330,7 +337,7 @@ async function startHost(
     receive: (from, frame) => host.receive(from, frame),
     report: (event) => {
       if (event.kind === 'disconnected') host.connectionLost(event.peer)
-      if (event.kind === 'connected') announceParameters(event.peer)
+      exchange.report(event)
       events.network?.(event)
     },
   })
@@ -339,7 +346,7 @@ async function startHost(
   // A node of 0.8 migrates a directory of format 2 only after every peer has answered this call.
   transport.calls.serve('storage.labels', () => new Uint8Array(0))
   const warn = (text: string) => events.peerWarning?.(text)
-  const announceParameters = exchangeParameters(transport.calls, options, warn)
+  const exchange = exchangeParameters(transport, options, self, warn)
   const host = await ProcessHost.start({
     protocol,
     self,
@@ -348,6 +355,7 @@ async function startHost(
     directory,
     // A node of a chain has a new identity at each start.
     fileOwner: protocol.shape === 'chain' ? undefined : fileOwnerOf(identity),
+    isHeld: runs?.start === 'waiting',
     network: networkOf(transport, clientSide),
     // A chain rolls back commands in a reorg, which the MVCC store cannot do.
     application:

@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { encodeCommand } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
+import { encode, natural } from '@quorate/core/model'
 import { expect, test } from 'vitest'
 import { findSurvivor } from '../recovery/survivor.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
@@ -82,16 +83,38 @@ test('a damaged file is rewritten, by a running node and at startup', async () =
   expect(nodes.storageEvents).toEqual([0, 1].map(() => ({ kind: 'damaged', path })))
 })
 
-test('peers with different values warn, and so does a recovery from them', async () => {
+test('peers with different values refuse each other, and a corrected one is welcome', async () => {
   const nodes = await LocalNodes.prepare('raft', 2)
   await nodes.start(0, two)
   await nodes.start(1)
   await until(() => nodes.peerWarnings.length === 2)
   expect(nodes.peerWarnings.toSorted()).toEqual([
-    expect.stringContaining('node 0 has maxSessions=2, but this node has maxSessions=10000'),
-    expect.stringContaining('node 1 has maxSessions=10000, but this node has maxSessions=2'),
+    expect.stringContaining('node 0 has maxSessions=2, but node 1 has maxSessions=10000'),
+    expect.stringContaining('node 1 has maxSessions=10000, but node 0 has maxSessions=2'),
   ])
+  expect(nodes.at(0).transport.connected()).toEqual([])
+  await nodes.stop(1)
+  rmSync(nodes.directory(1), { recursive: true })
+  await nodes.start(1, two)
+  await nodes.agree()
+})
+
+test('a peer of release 0.8 is refused once it has sent another value', async () => {
+  const nodes = await LocalNodes.prepare('raft', 2)
+  await nodes.startAll()
+  const { calls } = nodes.at(1).transport
+  await expect(calls.call(0, 'sessions.max', encode(natural, 2), 60_000)).rejects.toThrow('lost')
+  expect(nodes.peerWarnings).toEqual([expect.stringContaining('node 1 has maxSessions=2')])
+  await until(() => nodes.reasons.join().includes('the link is cut'))
+})
+
+test('a recovery from directories with different values warns', async () => {
+  const nodes = await LocalNodes.prepare('raft', 2)
+  await nodes.startAll()
   await nodes.fill('k', 1)
+  await nodes.stopAll()
+  rmSync(maxSessionsPath(nodes.directory(0)))
+  await nodes.start(0, two)
   await nodes.stopAll()
   expect(await find(nodes.directory(0), nodes.directory(1))).toMatchObject({
     warnings: [expect.stringContaining('so their data may differ')],

@@ -1,12 +1,10 @@
-import { existsSync, readdirSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { decode, encode, natural } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { NotAMemberError } from '../members/member-identity.ts'
-import { renameWithRetrySync } from '../runtime/rename.ts'
-import { tempSuffix } from '../storage/atomic-file.ts'
+import { writeFileAtomicallyNow } from '../storage/atomic-file.ts'
 import { isMediaError, readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
-import { syncDirectoryNow } from '../storage/directory-sync.ts'
 import { encodeLabel, type FileOwner, readLabel } from '../storage/file-label.ts'
 import { labelledOwnerOf } from '../storage/log-directory.ts'
 import { DataLossError } from '../storage/log-format.ts'
@@ -69,8 +67,5 @@ export function saveMaxSessions(
   if (saved?.value === maxSessions && saved.directoryId === owner?.directory) return
   if (saved === undefined && existsSync(path)) report(path)
   const label = encodeLabel(owner && { owner, number: 0, id: 0, entry: undefined })
-  const bytes = Buffer.concat([label, ...withChecksum([encode(natural, maxSessions)])])
-  writeFileSync(path + tempSuffix, bytes, { flush: true })
-  renameWithRetrySync(path + tempSuffix, path)
-  syncDirectoryNow(directory)
+  writeFileAtomicallyNow(path, [label, ...withChecksum([encode(natural, maxSessions)])])
 }

@@ -1,59 +1,67 @@
-import { decode, encode, list, type NodeId, natural, type Type, text } from '@quorate/core/model'
+import { decode, encode, list, type NodeId, natural, text } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 import type { NodeOptions } from '../config/node-options.ts'
-import type { PeerCalls } from '../network/peer-calls.ts'
+import { maxSessionsRefusal } from '../network/handshake.ts'
+import type { Transport, TransportEvent } from '../network/transport.ts'
 
 const timeoutMs = 5_000
+const noReply = new Uint8Array(0)
 
 /**
  * Tells each peer the parameters that must be the same on all nodes, and warns about a peer that has others.
- * @returns what to call when a peer has connected
+ * @returns what must get the transport's events
  */
 export function exchangeParameters(
-  calls: PeerCalls,
+  transport: Transport,
   { protocol, parameters, clockOriginSeconds = 0 }: NodeOptions,
+  self: NodeId,
   warn: (message: string) => void,
-): (peer: NodeId) => void {
-  const announcements: { readonly method: string; readonly body: Uint8Array }[] = []
-  const exchange = <T>(method: string, type: Type<T>, own: T, conflict: Conflict<T>) => {
-    announcements.push({ method, body: encode(type, own) })
-    // One warning per peer, so that a Byzantine peer cannot flood the log.
-    const reported = new Set<NodeId>()
-    calls.serve(method, (body, peer) => {
-      const found = conflict(decode(type, body), own)
-      if (found !== undefined && !reported.has(peer)) {
-        reported.add(peer)
-        warn(`node ${peer} ${found}`)
-      }
-      return new Uint8Array(0)
-    })
+): { report(event: TransportEvent): void } {
+  const { calls } = transport
+  const announcements = new Map<string, Uint8Array>()
+  // One warning per peer, so that a Byzantine peer cannot flood the log.
+  const reported = new Set<NodeId>()
+  const warnOnce = (peer: NodeId, message: string) => {
+    if (!reported.has(peer)) warn(message)
+    reported.add(peer)
   }
   const { maxSessions } = parameters
-  if (maxSessions !== undefined) exchange('sessions.max', natural, maxSessions, otherMaxSessions)
+  // Release 0.8 sends this value only after the handshake.
+  if (maxSessions !== undefined) {
+    announcements.set('sessions.max', encode(natural, maxSessions))
+    calls.serve('sessions.max', (body, peer) => {
+      const refusal = maxSessionsRefusal({ self, maxSessions }, peer, decode(natural, body))
+      if (refusal === undefined) return noReply
+      warnOnce(peer, refusal.message)
+      transport.cut(peer)
+      return noReply
+    })
+  }
   // The other parameters of a built-in log only tune it. Any parameter of another protocol may be one of its rules.
   if (protocol.shape === 'chain' || !catalogue.some(({ name }) => name === protocol.name)) {
-    const settings = Object.entries(parameters).map(([name, value]) => `--param ${name}=${value}`)
-    const origin = `--clock-origin-seconds ${clockOriginSeconds}`
-    exchange('parameters', list(text), [origin, ...settings], otherSetting)
+    const settings = [
+      `--clock-origin-seconds ${clockOriginSeconds}`,
+      ...Object.entries(parameters).map(([name, value]) => `--param ${name}=${value}`),
+    ]
+    announcements.set('parameters', encode(list(text), settings))
+    calls.serve('parameters', (body, peer) => {
+      const theirs = decode(list(text), body)
+      const missing = settings.find((setting) => !theirs.includes(setting))
+      if (missing !== undefined) warnOnce(peer, otherSettingWarning(peer, missing))
+      return noReply
+    })
   }
-  return (peer) => {
-    for (const { method, body } of announcements)
-      calls.call(peer, method, body, timeoutMs).catch(() => {})
+  return {
+    report: (event) => {
+      if (event.kind === 'disconnected' && event.refusalKind === 'other sessions')
+        warnOnce(event.peer, event.reason)
+      if (event.kind !== 'connected') return
+      for (const [method, body] of announcements)
+        calls.call(event.peer, method, body, timeoutMs).catch(() => {})
+    },
   }
 }
 
-/** @returns what is wrong with the peer's value, as the rest of a sentence */
-type Conflict<T> = (theirs: T, own: T) => string | undefined
-
-function otherMaxSessions(theirs: number, own: number): string | undefined {
-  if (theirs === own) return undefined
-  return `has maxSessions=${theirs}, but this node has maxSessions=${own}, so their data can diverge: replace the node that differs from the rest by one with an empty directory and the cluster's value`
-}
-
-function otherSetting(theirs: readonly string[], own: readonly string[]): string | undefined {
-  const missing = own.find((setting) => !theirs.includes(setting))
-  return (
-    missing &&
-    `does not have this node's ${missing}, so they may follow different rules: give all nodes the same value`
-  )
+function otherSettingWarning(peer: NodeId, setting: string): string {
+  return `node ${peer} does not have this node's ${setting}, so they may follow different rules: give all nodes the same value`
 }

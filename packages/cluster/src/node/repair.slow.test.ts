@@ -75,7 +75,9 @@ describe.each(['raft', 'multi-paxos'] as const)('a running node of %s', (protoco
 
   test('does not send a damaged snapshot, but replaces it and sends the new one', async () => {
     const nodes = await LocalNodes.prepare(protocol)
-    for (const index of [0, 1]) await nodes.start(index)
+    await nodes.startAll()
+    await nodes.agree()
+    await nodes.stop(2)
     await nodes.fill('k', 30)
     for (const index of [0, 1]) await nodes.stop(index)
     for (const index of [0, 1])
@@ -92,7 +94,9 @@ describe.each(['raft', 'multi-paxos'] as const)('a running node of %s', (protoco
 
   test('discards a snapshot that arrives corrupt, and takes the next one', async () => {
     const nodes = await LocalNodes.prepare(protocol)
-    for (const index of [0, 1]) await nodes.start(index)
+    await nodes.startAll()
+    await nodes.agree()
+    await nodes.stop(2)
     await nodes.fill('k', 30)
     // A restart drops the messages that are queued for node 2.
     for (const index of [0, 1]) await nodes.stop(index)

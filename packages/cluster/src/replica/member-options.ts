@@ -23,14 +23,10 @@ export interface MemberOptions {
   /**
    * If true, a replica whose data directory is empty joins the running cluster instead of bootstrapping a new cluster.
    * Use this option to add a replica. Use it also when a replica has lost its data and you replace it at the same
-   * address.
+   * address, and on a cluster's only replica before others join it.
    */
   readonly join?: boolean
-  /**
-   * If true, a new cluster serves requests only after all `members` have started and have identified themselves to each
-   * other. The members can then always detect that a replica has lost its data. By default, a majority is enough to
-   * start. Give all replicas the same value.
-   */
+  /** Has no effect: a new cluster always serves requests only after all `members` have met. */
   readonly unanimousFirstElection?: boolean
   /**
    * This replica's certificate and key, and the certificate authority that signed the certificates of all replicas. All
@@ -73,7 +69,7 @@ export interface MemberOptions {
 
 export function nodeOptionsOf(options: MemberOptions): NodeOptions {
   const { members, self, directory, join, tls, insecure, bind, parameters = {}, ...rest } = options
-  const { quotaBytes, historyRevisions, unanimousFirstElection, ...others } = rest
+  const { quotaBytes, historyRevisions, unanimousFirstElection: _, ...others } = rest
   const [unknown] = Object.keys(others)
   if (unknown !== undefined)
     throw new BadRequestError(`'${unknown}' is not an option of createReplica`)
@@ -109,7 +105,6 @@ export function nodeOptionsOf(options: MemberOptions): NodeOptions {
     ...(join ? [`--join=${listed.toSpliced(index, 1).join()}`] : []),
     `--id=${position}`,
     `--nodes=${texts.join()}`,
-    ...(unanimousFirstElection ? ['--unanimous-first-election'] : []),
     // The program may change its working directory later.
     `--data=${resolve(directory)}`,
     `--bind=${host}`,

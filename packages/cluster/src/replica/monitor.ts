@@ -1,7 +1,7 @@
 import type { NodeId } from '@quorate/core/model'
 import { idText } from '../client/entries.ts'
-import { allHaveMet } from '../members/unmet-voters-warning.ts'
 import { cannotReach, graceMs } from '../members/unreachable-peers.ts'
+import { allHaveMet } from '../members/waiting-warning.ts'
 import { sanitizePeerText } from '../network/peer-text.ts'
 import type { TransportEvent } from '../network/transport.ts'
 import type { ClusterNode, NodeEvents } from '../node/cluster-node.ts'

@@ -1,4 +1,7 @@
+import { writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { renameWithRetrySync } from '../runtime/rename.ts'
+import { syncDirectoryNow } from './directory-sync.ts'
 import type { Disk, DiskFile } from './disk.ts'
 
 /** The suffix of a file that is still being written. Such files are deleted at startup. */
@@ -32,6 +35,13 @@ export async function writeFileAtomically(
   await disk.rename(tempPath, path)
   await disk.syncDirectory(dirname(path))
   return written
+}
+
+/** The same for a small file. It blocks, so that the node handles no other event first. */
+export function writeFileAtomicallyNow(path: string, pieces: Iterable<Uint8Array>): void {
+  writeFileSync(path + tempSuffix, Buffer.concat([...pieces]), { flush: true })
+  renameWithRetrySync(path + tempSuffix, path)
+  syncDirectoryNow(dirname(path))
 }
 
 /**

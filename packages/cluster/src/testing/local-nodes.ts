@@ -127,6 +127,20 @@ export class LocalNodes {
     )
   }
 
+  /** Founds a cluster of one, and restarts its member with the flag that lets others join. */
+  async startToGrow(more = ''): Promise<ClusterNode> {
+    await this.start(0, more)
+    await this.stop(0)
+    const node = await this.start(0, `${more} --join ${this.address(0)}`)
+    electIfAlone(node)
+    return node
+  }
+
+  /** Starts members that do not wait for the others, as in release 0.8. */
+  async startWithoutWaiting(indexes: readonly number[], more = ''): Promise<void> {
+    for (const index of indexes) (await this.start(index, more)).host.release()
+  }
+
   async stop(index: number): Promise<void> {
     const node = this.at(index)
     this.running.delete(index)

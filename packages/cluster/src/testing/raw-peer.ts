@@ -55,10 +55,10 @@ export class RawPeer {
   async enter(changes: Partial<Hello> = {}): Promise<void> {
     this.hello(changes)
     await until(() => this.handshakes.length > 0 || this.isClosed)
-    // Echo the node's own identity, which it always accepts.
+    // Echo the node's own introduction, which it always accepts.
     const [welcome] = this.handshakes
-    const identity = welcome?.kind === 'welcome' ? welcome.identity : new Uint8Array(0)
-    this.say({ kind: 'proof', proof: new Uint8Array(0), identity })
+    const introduction = welcome?.kind === 'welcome' ? welcome.introduction : new Uint8Array(0)
+    this.say({ kind: 'proof', proof: new Uint8Array(0), introduction })
   }
 
   close(): void {

@@ -1,12 +1,11 @@
 import type { Host } from '../model/index.ts'
 import type { Raft } from '../protocols/raft/raft.ts'
 import type { KnownMembers } from './known-members.ts'
-import { maxRedialMs } from './redial-backoff.ts'
 
 type Timers = Pick<Host<unknown, unknown, string>, 'setTimer' | 'cancelTimer'>
 
-/** Every running peer dials within this time, even on a busy machine. */
-const minWaitMs = maxRedialMs + 500
+/** Every running peer dials within this time, even one of release 0.8 on a busy machine. */
+const minWaitMs = 2_000
 
 /**
  * Delays the first election of a node that founds a cluster alone. It may be the first member of a cluster that

@@ -40,7 +40,7 @@ export class KnownMembers {
   #identity: MemberIdentity
   readonly #events: KnownMembersEvents
   readonly #newDirectoryId: () => string
-  /** For each peer, the initial voters whose directory ids it has shown since this node started. */
+  /** For each peer, the initial members whose directory ids it has shown since this node started. */
   readonly #shownBy = new Map<NodeId, Set<NodeId>>()
 
   constructor(identity: MemberIdentity, events: KnownMembersEvents, newDirectoryId: () => string) {
@@ -60,16 +60,17 @@ export class KnownMembers {
     return { ...this.#identity, table, directories: [] }
   }
 
-  /** The initial voters whose directory ids this node has not stored. */
-  get unknownVoters(): NodeId[] {
-    return this.#initialVoters.filter((node) => this.#idOf(node) === undefined)
+  /** The initial members whose directory ids this node has not stored. */
+  get unknownMembers(): NodeId[] {
+    return this.#initialMembers.filter((node) => this.#idOf(node) === undefined)
   }
 
-  /** The other initial voters that have not shown this node that they have stored the ids of all initial voters. */
-  get unconfirmedVoters(): NodeId[] {
-    const voters = this.#initialVoters
-    const hasShownAll = (peer: NodeId) => voters.every((node) => this.#shownBy.get(peer)?.has(node))
-    return voters.filter((peer) => peer !== this.#identity.self && !hasShownAll(peer))
+  /** The other initial members that have not shown this node that they have stored the ids of all initial members. */
+  get unconfirmedMembers(): NodeId[] {
+    const members = this.#initialMembers
+    const hasShownAll = (peer: NodeId) =>
+      members.every((node) => this.#shownBy.get(peer)?.has(node))
+    return members.filter((peer) => peer !== this.#identity.self && !hasShownAll(peer))
   }
 
   /**
@@ -116,7 +117,7 @@ export class KnownMembers {
     if (isUnknown || !isListed(newest, peer)) return `node ${peer} is not a member`
     this.#learn(newest, theirs.directories)
     // A peer shows only what it has stored. An older identity may arrive after a newer one, on another connection.
-    const shown = this.#initialVoters.filter((node) => directoryIdOf(theirs, node) !== undefined)
+    const shown = this.#initialMembers.filter((node) => directoryIdOf(theirs, node) !== undefined)
     this.#shownBy.set(peer, new Set([...(this.#shownBy.get(peer) ?? []), ...shown]))
     return isListed(newest, self) ? undefined : `node ${self} is not a member`
   }
@@ -173,7 +174,7 @@ export class KnownMembers {
   #isSeparateRestoreFrom(theirs: MemberIdentity): boolean {
     if (this.#identity.initialCluster.backup === '') return false
     if (theirs.directories.some(({ node, id }) => id === this.#idOf(node))) return false
-    return 2 * this.unknownVoters.length < this.#initialVoters.length
+    return 2 * this.unknownMembers.length < this.#initialMembers.length
   }
 
   #learn(table: MemberTable, reported: MemberIdentity['directories']): void {
@@ -189,9 +190,9 @@ export class KnownMembers {
   }
 
   /** Those that are still members. */
-  get #initialVoters(): NodeId[] {
+  get #initialMembers(): NodeId[] {
     const { initialCluster, table } = this.#identity
-    return table.entries.map(({ node }) => node).filter((node) => node < initialCluster.voters)
+    return table.entries.map(({ node }) => node).filter((node) => node < initialCluster.nodes)
   }
 
   #idOf(node: NodeId): string | undefined {

@@ -1,7 +1,9 @@
 const firstRetryMs = 20
-const lastRetryMs = 1_000
-/** The longest pause between two attempts to connect, with jitter. */
-export const maxRedialMs = 1.5 * lastRetryMs
+/**
+ * With jitter, this stays well below Raft's default election timeout. So if all initial members of a cluster that has
+ * grown are emptied, a running survivor reaches them before they elect a leader.
+ */
+const lastRetryMs = 400
 
 /** The exponential backoff between a node's attempts to connect to one peer. */
 export class RedialBackoff {

@@ -1,7 +1,7 @@
 import { FirstElection } from '../../members/first-election.ts'
 import { KnownMembers } from '../../members/known-members.ts'
 import type { MemberIdentity } from '../../members/member-identity.ts'
-import { UnanimousFirstElection } from '../../members/unanimous-first-election.ts'
+import { UnanimousStart } from '../../members/unanimous-start.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { MemberChecks } from './member-process.ts'
 
@@ -17,11 +17,11 @@ export function memberChecksOf(workload: string | undefined): MemberChecks | und
     case 'store+first-member-never-stops':
       return { KnownMembers: StopsOnlyWhenDialling, FirstElection: DoesNotWait }
     case 'store+unanimous-first-election':
-      return { KnownMembers, FirstElection, UnanimousFirstElection }
+      return { KnownMembers, FirstElection, UnanimousStart }
     case 'store+first-election-by-majority':
-      return { KnownMembers, FirstElection, UnanimousFirstElection: NeverWaits }
+      return { KnownMembers, FirstElection, UnanimousStart: NeverWaits }
     case 'store+first-election-unconfirmed':
-      return { KnownMembers, FirstElection, UnanimousFirstElection: TrustsOwnIds }
+      return { KnownMembers, FirstElection, UnanimousStart: TrustsOwnIds }
     default:
       return undefined
   }
@@ -48,16 +48,16 @@ class StopsOnlyWhenDialling extends KnownMembers {
   }
 }
 
-/** A majority elects the first leader, as it does without the option. */
-class NeverWaits extends UnanimousFirstElection {
-  protected override get haveAllMet(): boolean {
+/** A majority elects the first leader. */
+class NeverWaits extends UnanimousStart {
+  protected override get isConfirmed(): boolean {
     return true
   }
 }
 
 /** A node votes once it has stored all ids itself, although a voter that is away may lack one. */
-class TrustsOwnIds extends UnanimousFirstElection {
-  protected override get haveAllMet(): boolean {
-    return this.known.unknownVoters.length === 0
+class TrustsOwnIds extends UnanimousStart {
+  protected override get isConfirmed(): boolean {
+    return this.known.unknownMembers.length === 0
   }
 }

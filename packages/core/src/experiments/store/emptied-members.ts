@@ -57,8 +57,8 @@ interface Loss {
  * whenever it exits, until an operator gives it its own directory back.
  *
  * If Raft has fewer `initialVoters` than nodes, the cluster has grown: the other nodes have just joined through
- * node 0, and the initial members' flags do not list them. Otherwise, a cluster with the unanimous first election
- * has a staggered start: its members take turns on the network, and are emptied before all have met.
+ * node 0, and the initial members' flags do not list them. Otherwise, a test of the unanimous start has a
+ * staggered start: the members take turns on the network, and are emptied before all have met.
  */
 export class EmptiedMembers {
   private readonly plan: Plan
@@ -80,12 +80,12 @@ export class EmptiedMembers {
     this.parts = { world, checks, random, absent: new Set(), newDirectoryId }
     this.initialNodes = Math.min(nodes, (isRaft && parameters.initialVoters) || nodes)
     this.hasAllVoters = this.initialNodes === nodes
-    this.isStaggered = isRaft && this.hasAllVoters && checks.UnanimousFirstElection !== undefined
+    this.isStaggered = isRaft && this.hasAllVoters && checks.UnanimousStart !== undefined
     // A step must notice a restarted node before its election timer fires.
     this.stepMicros = micros(Math.min(maxStepMs, parameters.heartbeatMs ?? maxStepMs))
     const directories = this.initialDirectories()
     this.members = world.hosts.map((host) => {
-      host.accepts = (from, message) => from === host.self || this.accepts(from, host.self, message)
+      host.accepts = (from) => from === host.self || this.accepts(from, host.self)
       const own = directories[host.self] as DataDirectory
       return { host, own, process: undefined, loss: undefined }
     })
@@ -225,7 +225,7 @@ export class EmptiedMembers {
 
   /**
    * Whether every lost directory would still be known to a member that has its own. That is all that the unanimous
-   * first election needs. A directory that nobody knows is replaced for good, and must not be given back.
+   * start needs. A directory that nobody knows is replaced for good, and must not be given back.
    */
   private leavesWitnesses(next: Member): boolean {
     const lost = this.members.filter((member) => member.loss || member === next)
@@ -319,12 +319,14 @@ export class EmptiedMembers {
   }
 
   private newDirectory(identity: MemberIdentity): DataDirectory {
-    return { identity: withDirectory(identity, this.parts.newDirectoryId()), met: new Set() }
+    const id = this.parts.newDirectoryId()
+    const start = identity.self < this.initialNodes ? 'waiting' : 'running'
+    return { identity: withDirectory(identity, id), start, met: new Set() }
   }
 
-  private accepts(from: NodeId, to: NodeId, message: unknown): boolean {
+  private accepts(from: NodeId, to: NodeId): boolean {
     const sender = this.members[from]?.process
-    return (sender && this.members[to]?.process?.accepts(sender, message)) ?? false
+    return (sender && this.members[to]?.process?.accepts(sender)) ?? false
   }
 }
 

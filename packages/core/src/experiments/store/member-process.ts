@@ -3,11 +3,10 @@ import type { FirstElection } from '../../members/first-election.ts'
 import type { Eviction, KnownMembers } from '../../members/known-members.ts'
 import { isEvicted, type MemberIdentity } from '../../members/member-identity.ts'
 import { RedialBackoff } from '../../members/redial-backoff.ts'
-import type { UnanimousFirstElection } from '../../members/unanimous-first-election.ts'
+import type { StartState, UnanimousStart } from '../../members/unanimous-start.ts'
 import { micros } from '../../model/identity.ts'
 import type { AnyNode, Micros, NodeId } from '../../model/index.ts'
 import { isBuiltOn } from '../../protocols/catalogue.ts'
-import type { RaftMessage } from '../../protocols/raft/raft.messages.ts'
 import type { Raft } from '../../protocols/raft/raft.ts'
 import type { World } from '../../simulator/world.ts'
 
@@ -16,12 +15,13 @@ export interface MemberChecks {
   readonly KnownMembers: typeof KnownMembers
   readonly FirstElection: typeof FirstElection
   /** If it is set, members are also emptied before all have met. */
-  readonly UnanimousFirstElection?: typeof UnanimousFirstElection
+  readonly UnanimousStart?: typeof UnanimousStart
 }
 
 /** What a data directory holds besides the simulated disk. */
 export interface DataDirectory {
   identity: MemberIdentity
+  start: StartState
   /** The peers that have completed a handshake with it. Only fault injection reads this. */
   readonly met: Set<NodeId>
 }
@@ -58,7 +58,7 @@ export class MemberProcess {
   private readonly parts: MemberProcessParts
   private readonly known: KnownMembers
   private readonly firstElection: FirstElection | undefined
-  private readonly unanimousElection: UnanimousFirstElection | undefined
+  private readonly start: UnanimousStart | undefined
   private readonly links: Link[]
 
   constructor(node: AnyNode, directory: DataDirectory, parts: MemberProcessParts) {
@@ -87,9 +87,12 @@ export class MemberProcess {
         this.known,
       )
       this.firstElection.schedule()
-      this.unanimousElection =
-        checks.UnanimousFirstElection && new checks.UnanimousFirstElection(node as Raft, this.known)
     }
+    const saveStart = (state: StartState) => {
+      directory.start = state
+    }
+    this.start =
+      checks.UnanimousStart && new checks.UnanimousStart(this.known, directory.start, saveStart)
     this.links = world.hosts.map(() => ({
       peer: undefined,
       announced: undefined,
@@ -99,9 +102,12 @@ export class MemberProcess {
   }
 
   /** Whether a message of this peer is delivered. */
-  accepts(peer: MemberProcess, message: unknown): boolean {
+  accepts(peer: MemberProcess): boolean {
     const isLinked = this.isOnline && peer.isOnline && peer.linkTo(this.self).peer === this
-    return isLinked && this.unanimousElection?.accepts(message as RaftMessage) !== false
+    if (!isLinked || peer.start?.isWaiting) return false
+    // A real peer reports that all have met before it sends its first message.
+    this.start?.update(peer.start?.haveAllMet)
+    return !this.start?.isWaiting
   }
 
   /** Whether a handshake with this process is possible now. */
@@ -123,6 +129,7 @@ export class MemberProcess {
       else if (link.announced !== this.known.identity && this.reaches(peer))
         this.announce(link, peer)
     }
+    if (this.isResponsive) this.start?.update()
   }
 
   private dialIfDue(link: Link, peer: MemberProcess | undefined): void {
