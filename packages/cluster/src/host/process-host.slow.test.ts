@@ -7,12 +7,8 @@ import { expect, test } from 'vitest'
 import { Disk, DiskFile } from '../storage/disk.ts'
 import { WriteAheadLog } from '../storage/write-ahead-log.ts'
 import { PowerCutDisk } from '../testing/power-cut-disk.ts'
-import {
-  type Action,
-  encodeScriptMessage,
-  type Script,
-  script,
-} from '../testing/script.protocol.ts'
+import { until } from '../testing/raw-peer.ts'
+import { type Action, encodeScriptMessage, Script, script } from '../testing/script.protocol.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { ProcessHost } from './process-host.ts'
 import type { Network, ProcessHostOptions } from './process-host-options.ts'
@@ -313,4 +309,28 @@ test('a log with records unknown to the protocol gets a one-line error', async (
   )
   appendFileSync(join(directory, 'log'), 'torn')
   await expect(startScript(directory)).rejects.toThrow('this version of script cannot read')
+})
+
+test('a held node gets no request, message or timeout, and its first messages wait for its release', async () => {
+  class Eager extends Script {
+    override start(): void {
+      this.host.send(1, { kind: 'said', value: 'first' })
+      this.host.setTimer('alarm', 0)
+    }
+  }
+  const protocol = { ...script, node: Eager } as typeof script
+  const { host, node, events, run } = await startScript(temporaryDirectory(), {
+    protocol,
+    isHeld: true,
+  })
+  host.receive(1, encodeScriptMessage({ kind: 'said', value: 'early' }))
+  run({ kind: 'record', value: 'write' })
+  for (let turn = 0; turn < 3; turn += 1) await new Promise(setImmediate)
+  expect([node.heard, node.notes, node.alarms, events]).toEqual([[], [], 0, ['answered']])
+  expect(host.status).toMatchObject({ isLeader: false, leader: undefined })
+
+  host.release()
+  await until(() => node.alarms === 1)
+  expect(events).toEqual(['answered', 'sent first to 1'])
+  await host.stop()
 })

@@ -8,6 +8,7 @@ import {
 import type { NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
+import { Disk } from '../storage/disk.ts'
 import { DataLossError } from '../storage/log-format.ts'
 import { headPath, LogHead, logFormatOf, readableHead } from '../storage/log-head.ts'
 import { checkRestoreFinished } from '../storage/restore-marker.ts'
@@ -64,8 +65,14 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   return await becomeMember(options, await requestJoin(options, join))
 }
 
+/** Gives an empty directory to the only member of a new cluster, so that even its first start can have `--join`. */
+export async function foundClusterOfOne(options: NodeOptions): Promise<void> {
+  await new Disk().createDirectory(options.directory)
+  await becomeMember(options, firstIdentity(options))
+}
+
 /** The identity of a member of a new cluster, without its directory id. */
-export function firstIdentity(options: NodeOptions): MemberIdentity {
+function firstIdentity(options: NodeOptions): MemberIdentity {
   const initialCluster = initialClusterOf(options)
   const table = initialTable(options.addresses, initialCluster)
   return { initialCluster, self: options.self, directories: [], table }
@@ -106,7 +113,7 @@ function mustStillJoin(saved: MemberIdentity, options: NodeOptions): boolean {
 }
 
 /** Format 1 had no file `member`, and a first start creates an empty log before that file. */
-function hasRecords(directory: string): boolean {
+export function hasRecords(directory: string): boolean {
   return (logFormatOf(directory) ?? 1) > 1 && LogHead.read(directory).position > 0
 }
 

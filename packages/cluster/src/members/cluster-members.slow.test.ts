@@ -10,7 +10,9 @@ import { Change } from './member-table.ts'
 
 async function started(initialMembers = 3): Promise<LocalNodes> {
   const nodes = await LocalNodes.prepare('raft', initialMembers)
-  await nodes.startAll(manualElections)
+  await (initialMembers === 1
+    ? nodes.startToGrow(manualElections)
+    : nodes.startAll(manualElections))
   nodes.at(0).host.setTimer('election', 0)
   await nodes.fill('a', 20)
   await nodes.agree()
@@ -64,11 +66,10 @@ test('a join that waits for a leader is dropped when its node asks again after a
 
 test('a node that never met the lost member learns of it from the others', async () => {
   const nodes = await LocalNodes.prepare()
-  await nodes.start(0)
-  await nodes.start(1)
+  await nodes.startWithoutWaiting([0, 1])
   await nodes.fill('a', 1)
   await nodes.stop(1)
-  await nodes.start(2)
+  await nodes.startWithoutWaiting([2])
   await nodes.agree()
   await nodes.stop(0)
   rmSync(nodes.directory(1), { recursive: true })
@@ -187,7 +188,7 @@ test('Multi-Paxos does not wait for a leader whose connections have closed', asy
 
 test("--join also accepts a member's client port", async () => {
   const nodes = await LocalNodes.prepare('raft', 1)
-  await nodes.startAll(`--client-port ${nodes.address(2).split(':')[1]}`)
+  await nodes.startToGrow(`--client-port ${nodes.address(2).split(':')[1]}`)
   await nodes.fill('a', 1)
   const other = await LocalNodes.prepare('raft', 1)
   await other.start(0)

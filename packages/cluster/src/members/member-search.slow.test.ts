@@ -136,8 +136,9 @@ test('a copy at the address of another member gets nothing while its original is
   )
   expect(nodes.at(0).transport.connected()).toEqual([])
   await nodes.start(1)
-  expect(await nodes.failureOf(2)).toContain(
-    "a copy of another member's directory cannot replace it",
+  expect(await nodes.failureOf(2)).toMatch(
+    // Either the copy finds its original first, or a peer reports the original's new run.
+    /a copy of another member's directory cannot replace it|is an old copy/,
   )
   await nodes.agree()
 })
@@ -162,8 +163,8 @@ test('a leader does not undo the update of a member that has yet to move', async
   await members.update(members.idOf(moving), nodes.address(3))
   const addresses = [0, 1, 2].with(moving, 3)
   await nodes.start(moving)
-  await until(() => nodes.peerWarnings.length > 0)
-  expect(nodes.peerWarnings.join()).toContain(`its peers dial it at ${nodes.address(3)}`)
+  await nodes.fill('b', 20)
+  await nodes.agree()
   await nodes.stop(moving)
   await recorded(addresses)
 

@@ -196,6 +196,7 @@ test('in format 2, a misplaced snapshot is found by comparing it with the other 
   await nodes.keepFormat2()
   await nodes.start(0)
   await nodes.start(1, '--param snapshotEntries=1000')
+  await nodes.start(2)
   const writeAndStop = async () => {
     await nodes.fill('k', 20)
     await nodes.agree()

@@ -139,7 +139,7 @@ test('recoverReplica refuses an emptied directory, and makes a new cluster from 
   await (await startBank({ ...optionsOf(1), directory: from })).close()
   const options = { from, directory: temporaryDirectory(), machine: bank }
   await expect(recoverReplica(options)).rejects.toThrow('check that it was not emptied')
-  const { directory, members } = optionsOf(0)
+  const { directory } = optionsOf(0)
   const fromSurvivor = { ...options, from: directory, directory: temporaryDirectory() }
   expect(await recoverReplica(fromSurvivor)).toEqual({
     damage: undefined,
@@ -148,11 +148,7 @@ test('recoverReplica refuses an emptied directory, and makes a new cluster from 
   })
   const { damage } = await recoverReplica({ ...options, others: [directory] })
   expect(damage).toContain(`${from} was left out`)
-  const first = await startBank({
-    ...optionsOf(0),
-    members: members.slice(0, 1),
-    directory: options.directory,
-  })
+  const first = await startBank({ ...optionsOf(0), directory: options.directory, join: true })
   expect((await first.put('k', 'v')).revision).toBeGreaterThan(1e9)
   const second = await startBank({ ...optionsOf(1), directory: temporaryDirectory(), join: true })
   expect(await second.run.pay('ada', 1n)).toBe(8n)

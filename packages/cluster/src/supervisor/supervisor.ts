@@ -8,6 +8,7 @@ import { type ConnectOptions, connect } from '../client/connect.ts'
 import type { Address } from '../network/address.ts'
 import { addressText } from '../network/address.ts'
 import { ensureNodeKey, removeDamagedNodeKey, writePublicKeys } from '../network/node-keys.ts'
+import { holdsNodeData } from '../node/max-sessions-file.ts'
 import { freePorts } from '../runtime/free-ports.ts'
 import { siblingModule } from '../runtime/sibling-module.ts'
 import { ensureClientKey } from '../wire/client-keys.ts'
@@ -56,7 +57,10 @@ export class Supervisor {
     const ports = await freePorts(2 * options.nodes, given)
     const supervisor = new Supervisor(options, ports)
     try {
-      await Promise.all(supervisor.nodes.map((node) => supervisor.startNode(node)))
+      // A node without data may have to join through the others, which can take long to read theirs.
+      const hasData = supervisor.nodes.filter((node) => holdsNodeData(supervisor.directoryOf(node)))
+      for (const group of [hasData, supervisor.nodes.filter((node) => !hasData.includes(node))])
+        await Promise.all(group.map((node) => supervisor.startNode(node)))
     } catch (error) {
       await supervisor.stop()
       throw error

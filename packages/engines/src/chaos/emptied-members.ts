@@ -3,14 +3,12 @@ import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NodeStartError } from '@quorate/cluster'
 import type { NotAMemberError } from '@quorate/cluster/members/member-identity'
-import { SalvagedNode } from '@quorate/cluster/recovery/salvaged-node'
 import type { NodeId } from '@quorate/core/model'
 import type { ChaosCluster } from './chaos-cluster.ts'
 import type { Round } from './round.ts'
 
 /** Long enough for an election with the default timeouts. */
 const electionMs = 2_500
-const maxRestarts = 3
 
 export function emptyDirectory({ processes }: ChaosCluster, node: NodeId): void {
   rmSync(processes.directoryOf(node), { recursive: true })
@@ -60,24 +58,14 @@ export async function rejoin({ cluster, victim, until }: Round): Promise<void> {
   }, `node ${victim} could not join again`)
 }
 
-/**
- * Restarts emptied members while the survivor is down. If they are a majority, they found a new cluster, whose
- * term soon passes the survivor's. They get no client port, since nothing can keep them from serving an empty store.
- */
+/** Restarts emptied members while the survivor is down. Clients reach them, so the history shows if they serve. */
 export async function restartWithoutSurvivor(
-  cluster: ChaosCluster,
+  { processes }: ChaosCluster,
   emptied: readonly NodeId[],
-  survivorTerm: number,
 ): Promise<void> {
-  const { processes } = cluster
-  const termOf = async (node: NodeId) =>
-    (await SalvagedNode.open(processes.directoryOf(node))).log.lastTerm
-  for (let restart = 0; restart < maxRestarts && emptied.length > 0; restart++) {
-    await Promise.all(emptied.map((node) => cluster.startWith(node, ['--client-port', '0'])))
-    await sleep(electionMs)
-    for (const node of emptied) await processes.stopNode(node)
-    if ((await Promise.all(emptied.map(termOf))).some((term) => term > survivorTerm)) return
-  }
+  await Promise.all(emptied.map((node) => processes.startNode(node)))
+  await sleep(electionMs)
+  for (const node of emptied) await processes.stopNode(node)
 }
 
 async function tryStart(

@@ -130,7 +130,7 @@ export const faults = {
     const { node: survivor } = await readSurvivor(directories)
     const emptied = nodes.filter((node) => directories[node] !== survivor.directory)
     for (const node of emptied) emptyDirectory(cluster, node)
-    await restartWithoutSurvivor(cluster, emptied, survivor.log.lastTerm)
+    await restartWithoutSurvivor(cluster, emptied)
     const { store, sessions } = await readSurvivor(directories, cluster.maxSessions)
     for (const id of nodes) {
       const data = processes.directoryOf(id)

@@ -38,8 +38,9 @@ test('a field that was added without a version is named, in a snapshot from the 
   }
   await old.close()
   const machine = { ...till, state: { euros: 0, fines: 0 } }
-  const restarted = await start(0, { machine, parameters })
-  const joined = await start(1, { machine, parameters, members: [at(0), at(1)], join: true })
+  const options = { machine, parameters, members: [at(0), at(1)], join: true }
+  const restarted = await start(0, options)
+  const joined = await start(1, options)
   for (const one of [restarted, joined])
     await poll(() => one.warnings('machine').join()).toContain("the state lacks 'fines'")
 })
