@@ -101,6 +101,22 @@ describe.runIf(hasCommit(previousRelease))(
       }
     })
 
+    test('keep one file if they take turns to back up, and 0.8 restores the backup of this version', async () => {
+      const { at, closeAll } = await startCluster(processes, ['earlier', 'earlier', 'current'])
+      const folder = temporaryFolder()
+      const [from, directory] = [join(folder, 'backup'), join(folder, 'restored')]
+      for (const index of [0, lone, 1, lone]) {
+        await at(index).call('add', 1)
+        await at(index).call('backup', from)
+      }
+      expect(readdirSync(folder)).toEqual(['backup', 'backup.unknown-cluster'])
+      await closeAll()
+      await at(0).call('restore', { from, directory })
+      const members = (await freePorts(1)).map((port) => `127.0.0.1:${port}`)
+      await at(0).call('open', { members, self: 0, directory, version: 1 })
+      expect(await at(0).call('add', 1)).toBe(5)
+    })
+
     test.for(bothWays)('two %s replicas take in one %s replica', async ([two, one]) => {
       const cluster = await startCluster(processes, [two, two, two])
       const { at, restart, expectAgreement, directoryOf } = cluster

@@ -11,7 +11,9 @@ export interface OpenOptions {
   readonly join?: boolean
 }
 
-const { createReplica, recoverReplica }: typeof Cluster = await import(process.argv[2] as string)
+const { createReplica, recoverReplica, restoreReplica }: typeof Cluster = await import(
+  process.argv[2] as string
+)
 
 /** The commands that this process has run since it opened its replica. */
 let commandsSinceOpen = 0
@@ -82,6 +84,9 @@ const methods = {
   read: () => replica.read((state) => state),
   recover: (directories: { from: string; others: string[]; directory: string }) =>
     recoverReplica({ ...directories, machine: machineOf({ version: 1 }) }),
+  backup: (path: string) => replica.backup(path),
+  restore: (paths: { from: string; directory: string }) =>
+    restoreReplica({ ...paths, machine: machineOf({ version: 1 }) }),
   keepThisState: () => replica.keepThisState(),
   status() {
     const { role, machine } = replica.status()

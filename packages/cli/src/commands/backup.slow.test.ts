@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { http, post } from '@quorate/cluster/etcd/testing/http-client'
 import { startService } from '@quorate/cluster/etcd/testing/service-cluster'
@@ -10,7 +10,48 @@ import { quorate, temporaryFolder } from '../testing/command.ts'
 /** Ignores the warnings on stderr. */
 const jsonOf = async (...words: string[]) => JSON.parse((await quorate(...words, '--json')).stdout)
 
-test('a later backup is kept, and a cluster without a quorum does not replace it', async () => {
+test("a new cluster's backup keeps the old cluster's file, although its revision is higher", async () => {
+  const folder = temporaryFolder()
+  const file = join(folder, 'nightly')
+  const { url, port, directoryOf, start, stop } = await startService()
+  const save = () => quorate('backup', file, '--port', `${port}`)
+  await http('PUT', `${url}/kv/payroll`, 'secret')
+  await save()
+  const good = readFileSync(file)
+  await stop(0)
+  rmSync(directoryOf(0), { recursive: true })
+  await start(0)
+  for (const key of 'ab') await http('PUT', `${url}/kv/${key}`, 'v')
+  const { exitCode, stderr } = await save()
+  expect(await save()).toMatchObject({ exitCode: 0, stderr: '' })
+  const kept = readdirSync(folder).filter((name) => name !== 'nightly')
+  expect(kept.map((name) => readFileSync(join(folder, name)))).toEqual([good])
+  expect(stderr).toContain(`${kept[0]}, because it is of another cluster`)
+  expect(exitCode).toBe(0)
+})
+
+test('a lagging member without a quorum does not replace a later backup', async () => {
+  const file = join(temporaryFolder(), 'backup')
+  const { urlOf, leader, start, stop } = await startService({ nodes: 3 })
+  const first = await leader()
+  const [lagging, other] = [(first + 1) % 3, (first + 2) % 3]
+  const save = (id: number) => quorate('backup', file, '--port', new URL(urlOf(id)).port)
+  await http('PUT', `${urlOf(lagging)}/kv/a`, '1')
+  await http('GET', `${urlOf(lagging)}/kv/a`)
+  await stop(lagging)
+  await http('PUT', `${urlOf(first)}/kv/a`, '2')
+  await save(first)
+  const good = readFileSync(file)
+  for (const id of [first, other]) await stop(id)
+  await start(lagging)
+  expect(await save(lagging)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('was kept, because it goes up to revision 3'),
+  })
+  expect(readFileSync(file)).toEqual(good)
+})
+
+test('a later backup is kept', async () => {
   const folder = temporaryFolder()
   const [file, old] = [join(folder, 'backup'), join(folder, 'old')]
   const { url, port, directoryOf, start, stop } = await startService()
@@ -23,16 +64,6 @@ test('a later backup is kept, and a cluster without a quorum does not replace it
   expect((await save(port)).stdout).toContain(': 2 keys, up to revision 4\n')
 
   const good = readFileSync(file)
-  const minority = await startService({ nodes: 2 })
-  const survivor = await minority.leader()
-  await http('GET', `${minority.urlOf(survivor)}/kv/a`)
-  await minority.stop(1 - survivor)
-  expect(await save(Number(new URL(minority.urlOf(survivor)).port))).toMatchObject({
-    exitCode: 2,
-    stderr: expect.stringContaining('was kept, because it goes up to revision 4'),
-  })
-  expect(readFileSync(file)).toEqual(good)
-
   const chosen = await jsonOf('backup', file, '--from', old)
   expect([chosen.revision, readFileSync(chosen.keptFile)]).toEqual([2, good])
 
@@ -51,7 +82,10 @@ test('a later backup is kept, and a cluster without a quorum does not replace it
   await save(port)
   truncateSync(file, good.length - 1)
   expect(await jsonOf('backup', file, '--from', old)).toMatchObject({ keys: 1, revision: 2 })
-  expect(readBackupHeader(readFileSync(file)).info.lastTerm).toBeGreaterThan(0)
+  const { lastTerm, directoryIds } = readBackupHeader(readFileSync(file)).info
+  expect(lastTerm).toBeGreaterThan(0)
+  expect(directoryIds).toHaveLength(1)
+  expect(directoryIds).toEqual(readBackupHeader(good).info.directoryIds)
 })
 
 test('restore and recover say what they hold, and that an alarm stays raised', async () => {
@@ -67,9 +101,10 @@ test('restore and recover say what they hold, and that an alarm stays raised', a
     stdout: expect.stringContaining('Restored 2 keys, up to revision 4.'),
     stderr: alarm,
   })
-  expect(
-    await jsonOf('restore', file, '--data', join(folder, 'b'), '--bump-revision', 'auto'),
-  ).toMatchObject({ keys: 2, lastRevision: 4 })
+  expect(await jsonOf('restore', file, '--data', join(folder, 'b'))).toMatchObject({
+    keys: 2,
+    lastRevision: 4,
+  })
   expect(await jsonOf('recover', directoryOf(0), '--data', join(folder, 'c'))).toMatchObject({
     warnings: [alarm],
   })

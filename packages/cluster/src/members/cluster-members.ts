@@ -214,6 +214,10 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     return activeEntries(this.#known.identity.table).map((entry) => this.#memberOf(entry))
   }
 
+  directoryIds(): string[] {
+    return this.#known.identity.directories.map(({ id }) => id)
+  }
+
   async add(peerUrl: string, role: 'voter' | 'learner'): Promise<Member> {
     const node = await this.#change({ kind: 'add', address: checkedAddress(peerUrl), role })
     return this.#memberWith(this.idOf(node))

@@ -25,6 +25,8 @@ export interface Membership {
   readonly clusterId: bigint
   idOf(node: NodeId): bigint
   list(): Member[]
+  /** The ids of the members' data directories, as far as this node knows them. */
+  directoryIds(): string[]
   add(peerUrl: string, as: 'voter' | 'learner'): Promise<Member>
   promote(id: bigint): Promise<void>
   remove(id: bigint): Promise<void>

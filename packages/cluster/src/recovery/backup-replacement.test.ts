@@ -15,6 +15,9 @@ function backup(revision: number, info: Partial<BackupInfo> = {}): Buffer {
 
 const local = (revision: number, lastTerm: number) => backup(revision, { isLocal: true, lastTerm })
 
+const ofMembers = (revision: number, ids: string, info: Partial<BackupInfo> = {}) =>
+  backup(revision, { directoryIds: [...ids], ...info })
+
 function pathWith(content: Buffer): string {
   const path = join(temporaryDirectory(), 'backup')
   writeFileSync(path, content)
@@ -29,6 +32,10 @@ test.each([
   ['an unconfirmed copy with a higher revision', backup(41), local(61, 1)],
   ['an unconfirmed copy with the same revision', backup(41), local(41, 1)],
   ['a copy from an earlier term', local(41, 2), local(61, 1)],
+  ['another cluster with a higher revision', ofMembers(2, 'abc'), ofMembers(3, 'def')],
+  ['another cluster without a quorum', ofMembers(3, 'abc'), ofMembers(2, 'd', { isLocal: true })],
+  ['a cluster with another name and no ids', backup(2), backup(3, { cluster: 'new' })],
+  ['a lower revision with ids', backup(3), ofMembers(2, 'abc')],
 ])('a backup is kept, once, if %s replaces it', async (_, old, next) => {
   const path = pathWith(old)
   const { kept } = await writeBackupFile(path, [next])
@@ -43,6 +50,7 @@ test.each([
 
 test.each([
   ['an earlier backup', backup(1), backup(2)],
+  ['a backup from before two members were replaced', ofMembers(1, 'abc'), ofMembers(2, 'cde')],
   ['an unconfirmed copy', local(2, 5), backup(2)],
   ['a copy from an earlier term', local(2, 1), local(2, 2)],
   ['another kind of file', Buffer.from('text'), local(2, 1)],
@@ -50,6 +58,29 @@ test.each([
   const path = pathWith(old)
   await writeBackupFile(path, [next])
   expect([namesBeside(path), readFileSync(path)]).toEqual([['backup'], next])
+})
+
+test.each([
+  ['the earlier backup', 0],
+  ['the new backup', 1],
+])('if only %s has no ids, one file is kept, however often that repeats', async (_, parity) => {
+  const night = (revision: number) =>
+    revision % 2 === parity ? backup(revision) : ofMembers(revision, 'abc')
+  const path = pathWith(night(2))
+  const warnings: (string | undefined)[] = []
+  for (const revision of [3, 4, 5, 6])
+    warnings.push((await writeBackupFile(path, [night(revision)])).kept?.warning)
+  expect(warnings.filter(Boolean)).toEqual([expect.stringContaining('0.8 or earlier')])
+  expect(namesBeside(path)).toEqual(['backup', 'backup.unknown-cluster'])
+  expect([readFileSync(path), readFileSync(`${path}.unknown-cluster`)]).toEqual([6, 2].map(night))
+})
+
+test('a concurrent backup of another cluster is kept, and does not supersede this one', async () => {
+  const path = pathWith(ofMembers(1, 'a'))
+  const versionAtStart = fileVersion(path)
+  await writeBackupFile(path, [ofMembers(3, 'a')])
+  const { kept } = await writeBackupFile(path, [ofMembers(2, 'b')], { versionAtStart })
+  expect([readFileSync(path), kept?.revision]).toEqual([ofMembers(2, 'b'), 3])
 })
 
 test('an unconfirmed copy with a lower revision is refused', async () => {

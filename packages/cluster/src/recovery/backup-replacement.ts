@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto'
-import { type BigIntStats, statSync } from 'node:fs'
+import { type BigIntStats, existsSync, statSync } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { formatInteger, pluralize } from '@quorate/core/base/quantity'
@@ -80,9 +80,13 @@ async function protect(
   { versionAtStart, isChosenCopy }: ReplacementOptions,
 ): Promise<KeptBackup | 'superseded' | undefined> {
   const old = await readHead(file)
-  const reason = old && reasonToKeep(old, head)
-  if (!(old && reason)) return undefined
-  const isSameCluster = old.cluster === head.cluster
+  if (old === undefined) return undefined
+  const reason = reasonToKeep(old, head)
+  if (reason === undefined) {
+    const isComparable = (old.directoryIds === undefined) === (head.directoryIds === undefined)
+    return isComparable ? undefined : await keepOfUnknownCluster(path, file, old.revision)
+  }
+  const isSameCluster = !areOfDifferentClusters(old, head)
   if (isSameCluster && head.isLocal && !isChosenCopy && old.revision > head.revision) {
     if (!(await isIntact(file))) return undefined
     throw new StaleBackupError(
@@ -109,12 +113,36 @@ function reasonToKeep(old: BackupHead, next: BackupHead): string | undefined {
   const [oldCommands, nextCommands] = [old.commandsRun ?? 0, next.commandsRun ?? 0]
   if (oldCommands > nextCommands)
     return `it has the state after ${pluralize(oldCommands, 'command')}, and the new one after ${formatInteger(nextCommands)}: ${loss}`
+  if (areOfDifferentClusters(old, next))
+    return 'it is of another cluster: unless the cluster was restored or created anew on purpose, it has lost its data'
   if (!next.isLocal) return undefined
   const doubt = 'it may have acknowledged writes that the new copy lacks'
   if (!old.isLocal) return `a quorum had confirmed it: ${doubt}`
   return (old.lastTerm ?? 0) > (next.lastTerm ?? 0)
     ? `it is from a later term: ${doubt}`
     : undefined
+}
+
+/** A restored cluster and an emptied one have the name of their predecessor, but none of its directories. */
+function areOfDifferentClusters(left: BackupHead, right: BackupHead): boolean {
+  const [ours, theirs] = [left.directoryIds, right.directoryIds]
+  return ours && theirs ? !ours.some((id) => theirs.includes(id)) : left.cluster !== right.cluster
+}
+
+/**
+ * If only one of two backups has directory ids, they may be of different clusters. During a rolling upgrade that can
+ * happen every night, so only the first such file is kept.
+ */
+async function keepOfUnknownCluster(
+  path: string,
+  file: DiskFile,
+  revision: number,
+): Promise<KeptBackup | undefined> {
+  const copy = `${path}.unknown-cluster`
+  if (existsSync(copy)) return undefined
+  await withTemporaryFile(path, batchesOf(file), (temporary) => disk.rename(temporary, copy))
+  const warning = `the earlier backup was kept as ${copy}, because one of the two backups is from Quorate 0.8 or earlier, and does not say which cluster it is of: if both are of the same cluster, delete that file once all members are upgraded`
+  return { file: copy, revision, warning }
 }
 
 /** The name includes a hash of the content, so the rename can overwrite only an identical file, and needs no lock. */

@@ -77,6 +77,9 @@ function compareIds(left: SalvagedNode, right: SalvagedNode): boolean[] {
 }
 
 /** Without the file `member`, the labels still have the directory's own id. */
-function knownIds({ identity, contents: { owner } }: SalvagedNode): MemberIdentity['directories'] {
+export function knownIds({
+  identity,
+  contents: { owner },
+}: SalvagedNode): MemberIdentity['directories'] {
   return identity?.directories ?? (owner ? [{ node: owner.node, id: owner.directory }] : [])
 }

@@ -8,7 +8,7 @@ import {
   revisionAlone,
   type SurvivorStores,
 } from './candidate.ts'
-import { groupByCluster, knowsOtherDirectory } from './directory-groups.ts'
+import { groupByCluster, knownIds, knowsOtherDirectory } from './directory-groups.ts'
 import { type DirectoryReport, reportOn, unreadableReport } from './directory-report.ts'
 import { findFork } from './forks.ts'
 import { SalvagedNode } from './salvaged-node.ts'
@@ -18,6 +18,8 @@ import { warningsAbout } from './warnings.ts'
 export interface Survivor<Store extends EtcdStore = EtcdStore> extends Replayed<Store> {
   /** The cluster's name; empty if it has none. */
   readonly cluster: string
+  /** The ids of the members' data directories, as far as the directories that were used know them. */
+  readonly directoryIds: readonly string[]
   /** What each of the given directories had, in the order of their paths. */
   readonly directories: readonly DirectoryReport[]
   /** What is wrong with the directories that could not be read, or only in part. */
@@ -66,6 +68,7 @@ export async function findSurvivor<Store extends EtcdStore>(
     cluster:
       chosen.nodes.find(({ contents }) => contents.owner?.cluster)?.contents.owner?.cluster
         ?.cluster ?? '',
+    directoryIds: [...new Set(chosen.nodes.flatMap(knownIds).map(({ id }) => id))],
     directories: [...reports, ...unreadable].sort((left, right) =>
       left.directory < right.directory ? -1 : 1,
     ),

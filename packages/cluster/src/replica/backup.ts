@@ -11,6 +11,12 @@ import { BackupFormatError, backupFile, type InitialFields } from '../storage/ba
 
 const readBytes = 4 << 20
 
+interface CapturedState {
+  readonly revision: number
+  readonly snapshot: Iterable<Uint8Array>
+  readonly directoryIds: readonly string[]
+}
+
 /**
  * Creates or replaces a backup atomically, without blocking the node.
  * @param capture is called after the version of the file at `path` has been read, so that a concurrent backup is detected
@@ -19,15 +25,15 @@ const readBytes = 4 << 20
 export async function writeBackup(
   path: string,
   initialFields: InitialFields,
-  capture: () => Promise<{ readonly revision: number; readonly snapshot: Iterable<Uint8Array> }>,
+  capture: () => Promise<CapturedState>,
 ): Promise<WrittenBackup & { readonly revision: number }> {
   try {
     if (statSync(path, { throwIfNoEntry: false })?.isFile() === false)
       throw new BadRequestError(`cannot write the backup ${path}: it is not a regular file`)
     const versionAtStart = fileVersion(path)
-    const { revision, snapshot } = await capture()
+    const { revision, snapshot, directoryIds } = await capture()
     const chunks = backupFile(
-      { cluster: '', isLocal: false, isReplica: true, initialFields },
+      { cluster: '', directoryIds, isLocal: false, isReplica: true, initialFields },
       snapshot,
     )
     return { revision, ...(await writeBackupFile(path, chunks, { versionAtStart })) }

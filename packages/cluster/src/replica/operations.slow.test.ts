@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { BadRequestError, RefusedError } from '../client/client-errors.ts'
 import { pollOptions } from '../testing/library-clients.ts'
@@ -132,24 +132,31 @@ test('a backup has every acknowledged write, and is verified before it is restor
   expect(await restored.get('c')).toBe(large)
   expect(restored.status().revision).toBeGreaterThan(revision + 1e9)
 
+  // The restored cluster has new directories, so it keeps the old cluster's file, once.
   await restored.backup(from)
-  expect(readdirSync(backups)).toEqual(['backup', 'damaged'])
+  await restored.backup(from)
+  const kept = expect.stringMatching(`^backup.revision-${revision}-`)
+  expect(readdirSync(backups)).toEqual(['backup', kept, 'damaged'])
+  expect(restored.warnings('storage')).toEqual([expect.stringContaining('of another cluster')])
 })
 
 test('a backup with fewer commands keeps the earlier file, and warns once', async () => {
-  const { at, start } = await prepare(2)
-  const alone = (index: number) => start(index, { members: [at(index)], self: 0 })
-  const [used, emptied] = await Promise.all([alone(0), alone(1)])
+  const { folder, start } = await prepare(1)
   const backups = temporaryDirectory()
   const path = `${backups}/backup`
+  await (await start(0)).close()
+  cpSync(`${folder}/0`, `${folder}/copy`, { recursive: true })
+  const used = await start(0)
   await used.run.add(1)
   await used.backup(path)
+  await used.close()
   const good = readFileSync(path)
-  await emptied.backup(path)
-  await emptied.backup(path)
+  const oldCopy = await start(0, { directory: `${folder}/copy` })
+  await oldCopy.backup(path)
+  await oldCopy.backup(path)
   const kept = readdirSync(backups).filter((name) => name !== 'backup')
   expect(kept.map((name) => readFileSync(`${backups}/${name}`))).toEqual([good])
-  expect(emptied.warnings('storage')).toEqual([
+  expect(oldCopy.warnings('storage')).toEqual([
     expect.stringContaining(`${kept[0]}, because it has the state after 1 command,`),
   ])
 })

@@ -65,7 +65,8 @@ export class ReplicaOperations extends StoreWithMembers {
   /**
    * Saves the state and the keys to a file that `restoreReplica` can read. The backup includes every write that was
    * acknowledged before the call. The file is replaced atomically, and only its owner may read it. If the
-   * earlier file has a higher revision or more commands, it is kept beside the new one, and a warning gives its name.
+   * earlier file is of another cluster, or has a higher revision or more commands, it is kept beside the new one, and a
+   * warning gives its name.
    * @throws BadRequestError if the file cannot be written, or RefusedError if there is no majority
    */
   async backup(path: string): Promise<{ readonly revision: number; readonly bytes: number }> {
@@ -79,6 +80,7 @@ export class ReplicaOperations extends StoreWithMembers {
       const captured = await this.capture(() => ({
         revision: store.revision,
         snapshot: store.pieces(),
+        directoryIds: this.#node.members.directoryIds(),
       }))
       await this.confirmBackup()
       return captured

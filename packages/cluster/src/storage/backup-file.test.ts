@@ -4,7 +4,14 @@ import { expect, test } from 'vitest'
 import { BackupFormatError, backupFile, readBackup } from './backup-file.ts'
 
 const sha256 = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest()
-const info = fc.record({ cluster: fc.string({ unit: 'grapheme' }), isLocal: fc.boolean() })
+const info = fc.record(
+  {
+    cluster: fc.string({ unit: 'grapheme' }),
+    isLocal: fc.boolean(),
+    directoryIds: fc.array(fc.uuid(), { minLength: 1 }),
+  },
+  { requiredKeys: ['cluster', 'isLocal'] },
+)
 const chunks = fc.array(fc.uint8Array({ maxLength: 600, size: 'max' }), { maxLength: 4 })
 
 test('a backup restores its snapshot and its info, and is rejected if truncated or corrupt', () => {

@@ -23,6 +23,11 @@ export type InitialFields = { readonly [version: string]: readonly string[] }
 export interface BackupInfo {
   /** The `--cluster` name; empty if it has none. */
   readonly cluster: string
+  /**
+   * The ids of the members' data directories. They are random, so unlike its name they tell a cluster from its
+   * successor. Releases up to 0.8 leave them out, and ignore them.
+   */
+  readonly directoryIds?: readonly string[]
   /** True if it was taken from one node without a quorum, so that it may lack the latest writes. */
   readonly isLocal: boolean
   /** The term of the last entry in that one node's log, if the node knows it. Earlier releases leave it out. */
@@ -84,10 +89,18 @@ export function readBackupHeader(firstBytes: Uint8Array): {
   const start = bytes.indexOf('\n', secondLine) + 1
   try {
     const line = bytes.toString('utf8', secondLine, start)
-    const { cluster, isLocal, lastTerm, committedRevision, isReplica, initialFields } =
-      JSON.parse(line)
+    const {
+      cluster,
+      directoryIds,
+      isLocal,
+      lastTerm,
+      committedRevision,
+      isReplica,
+      initialFields,
+    } = JSON.parse(line)
     const info = {
       cluster,
+      ...(Array.isArray(directoryIds) && directoryIds.length > 0 && { directoryIds }),
       isLocal: isLocal === true,
       ...(Number.isSafeInteger(lastTerm) && { lastTerm }),
       ...(Number.isSafeInteger(committedRevision) && { committedRevision }),

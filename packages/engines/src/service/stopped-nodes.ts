@@ -75,14 +75,14 @@ export async function readSurvivor(
 export async function backupOfStopped(
   path: string,
 ): Promise<{ readonly chunks: Iterable<Uint8Array>; readonly warnings: readonly string[] }> {
-  const { node, cluster, store, problems, warnings } = await readSurvivor([path])
+  const { node, cluster, directoryIds, store, problems, warnings } = await readSurvivor([path])
   if (node.damage !== undefined) {
     throw new UsageError(
       `${node.damage}: run 'quorate recover ${shellWord(path)}' to keep what can still be read`,
     )
   }
   const { lastTerm } = node.log
-  const info = { cluster, isLocal: true, ...(lastTerm > 0 && { lastTerm }) }
+  const info = { cluster, directoryIds, isLocal: true, ...(lastTerm > 0 && { lastTerm }) }
   const chunks = backupFile(info, store.pieces())
   return { chunks, warnings: [...problems, ...warnings] }
 }

@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs'
 import { bytesOf, EtcdStore } from '@quorate/core/machines/etcd'
 import { expect, test, vi } from 'vitest'
+import { readIdentity } from '../../members/member-identity.ts'
 import { readBackup } from '../../storage/backup-file.ts'
 import { clientOf } from '../../testing/library-clients.ts'
 import { snapshotResponse } from '../../wire/etcd-api.ts'
@@ -28,8 +29,13 @@ test.each(protocols)(
     const cluster = await startService({ protocol, nodes: 3, flags: ['--cluster=prod'] })
     const client = clientOf([cluster.port])
     await client.put('k', 'v')
+    const idsOf = (node: number) =>
+      readIdentity(cluster.directoryOf(node))?.directories.map(({ id }) => id) ?? []
+    await eventually(() => expect(idsOf(0)).toHaveLength(3))
+    const directoryIds = idsOf(0)
     expect(restored(await all(client.backupFile()))).toEqual({
       cluster: 'prod',
+      directoryIds,
       isLocal: false,
       value: 'v',
     })
@@ -38,6 +44,7 @@ test.each(protocols)(
     const alone = clientOf([cluster.port])
     expect(restored(await all(alone.backupFile()))).toEqual({
       cluster: 'prod',
+      directoryIds,
       isLocal: true,
       lastTerm: expect.any(Number),
       committedRevision: expect.any(Number),

@@ -36,7 +36,8 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
   ): Promise<Iterable<Uint8Array>> => {
     // Programs that use the client library get the bare snapshot unless they ask for a file.
     const asFile = !caller.isLibrary || snapshotRequest.decode(request).asFile
-    const { cluster } = backend.options
+    const { cluster, members } = backend.options
+    const origin = () => ({ cluster, directoryIds: members.directoryIds() })
     try {
       if (asFile) await awaitLeader(backend)
       const call = await authenticator.identify(caller)
@@ -47,7 +48,7 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
         backend.guard.demandNoDifference()
         return backend.store.pieces()
       })
-      return asFile ? backupFile({ cluster, isLocal: false }, snapshot) : snapshot
+      return asFile ? backupFile({ ...origin(), isLocal: false }, snapshot) : snapshot
     } catch (error) {
       if (!asFile || !(error instanceof CallError) || error.code !== failures.noLeader().code)
         throw error
@@ -57,7 +58,12 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
     const committedRevision = backend.store.revision
     const copy = await replayLocally()
     await authenticator.demandRootIn(copy, caller)
-    const info = { cluster, isLocal: true, ...(lastTerm > 0 && { lastTerm }), committedRevision }
+    const info = {
+      ...origin(),
+      isLocal: true,
+      ...(lastTerm > 0 && { lastTerm }),
+      committedRevision,
+    }
     return backupFile(info, copy.pieces())
   }
 
