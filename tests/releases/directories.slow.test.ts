@@ -172,7 +172,14 @@ test.for(released('store'))('%s has its data and its members', async (file) => {
 test.for(released('store.backup'))('%s is restored', async (file) => {
   const backup = copyOf(file)
   const directory = `${backup}.restored`
-  const restored = await quorate('restore', backup, '--data', directory, '--nodes', '1')
+  const restored = await quorate(
+    'restore',
+    backup,
+    '--data',
+    directory,
+    '--nodes=1',
+    '--bump-revision=0',
+  )
   expect(restored).toMatchObject({ exitCode: 0 })
   const cluster = await startCluster({ protocol: 'raft', nodes: 1, directory })
   expect(await storeAt(cluster.endpoints[0] as string)).toMatchObject(expected.store)

@@ -167,7 +167,13 @@ async function restore(backup: string, { directory, release }: Deployment): Prom
   writeFileSync('restored.backup', backup, 'base64')
   const { first, second } = machinesOf(release.flaw)
   const options = { from: 'restored.backup', directory }
-  await (release.version === 1
-    ? restoreReplica({ ...options, machine: first })
-    : restoreReplica({ ...options, machine: second }))
+  const restoreWith = (bump: { bumpRevision?: number }) =>
+    release.version === 1
+      ? restoreReplica({ ...options, ...bump, machine: first })
+      : restoreReplica({ ...options, ...bump, machine: second })
+  await restoreWith({}).catch((error: Error) => {
+    // After a clock fault, the operator does what the refusal says.
+    if (!error.message.includes('pass bumpRevision')) throw error
+    return restoreWith({ bumpRevision: 1_000_000_000 })
+  })
 }

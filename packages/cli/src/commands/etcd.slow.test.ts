@@ -135,9 +135,20 @@ function testMembers(tool: 'etcdctl' | 'substitute'): void {
     await members.etcdctl('d', 'snapshot', 'save', 'backup.db')
     await members.stop('d')
     const all = members.initialCluster('c', 'b', 'a')
-    await run('restore', 'backup.db', '--data=a.etcd', '--nodes=5', '--id=4')
-    await run('restore', 'backup.db', '--data-dir=b.etcd')
-    await run('restore', 'backup.db', '--data-dir=c.etcd', '--name=c', all)
+    const restore = (...flags: string[]) => run('restore', 'backup.db', ...flags)
+    await restore('--data-dir=d2')
+    await expect(members.start('a', all, '--data-dir=d2')).rejects.toThrow(
+      /code 2: .*d2 was restored as the only member.*prints the --bump-revision/,
+    )
+    await members.start('d', '--data-dir=d2')
+    expect(await members.etcdctl('d', 'get', 'greeting')).toBe('greeting\nhello\n')
+    expect(readdirSync(join(members.folder, 'd2'))).not.toContain('single-member')
+    await members.stop('d')
+
+    const bump = '--bump-revision=1000'
+    await restore('--data=a.etcd', '--nodes=5', '--id=4', bump)
+    await restore('--data-dir=b.etcd', bump)
+    await restore('--data-dir=c.etcd', '--name=c', all, bump)
     await Promise.all([members.start('a', all), members.start('b', all), members.start('c')])
     expect(await members.etcdctl('c', 'get', 'greeting')).toBe('greeting\nhello\n')
     await expect

@@ -3,8 +3,6 @@ import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from '
 import { join } from 'node:path'
 import { connect, Supervisor } from '@quorate/cluster'
 import { freePorts } from '@quorate/cluster/runtime/free-ports'
-import { backupFile } from '@quorate/cluster/storage/backup-file'
-import { EtcdStore } from '@quorate/core/machines/etcd'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import {
   bundled,
@@ -233,6 +231,7 @@ test.each(['damaged', 'lost'])(
         backup,
         '--protocol',
         'multi-paxos',
+        '--bump-revision=1000',
         '--id',
         `${id}`,
         '--data',
@@ -289,32 +288,4 @@ test('quorate recover refuses what is not a data directory, and writes nothing',
     expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/^quorate: .*\n$/)])
   }
   expect(readdirSync(folder)).toEqual([])
-})
-
-test('members that are restored one by one get a number in place of --bump-revision auto', async () => {
-  const folder = temporaryFolder()
-  const backup = join(folder, 'backup')
-  writeFileSync(
-    backup,
-    Buffer.concat([...backupFile({ cluster: '', isLocal: false }, new EtcdStore().pieces())]),
-  )
-  const restore = (id: number, bump: string) =>
-    quorate(
-      'restore',
-      backup,
-      '--id',
-      `${id}`,
-      '--data',
-      join(folder, `${id}`),
-      '--bump-revision',
-      bump,
-    )
-  const refused = await restore(0, 'auto')
-  const [, number = ''] = /every member with --bump-revision (\d+)/.exec(refused.stderr) ?? []
-  expect([refused.exitCode, readdirSync(folder)]).toEqual([2, ['backup']])
-  const revision = (Number(number) + 1).toLocaleString('en-US')
-  for (const id of [0, 1])
-    expect((await restore(id, number)).stdout).toMatch(
-      new RegExp(`continues at revision ${revision}, .* a later recovery by Quorate 0.7.0`),
-    )
 })

@@ -1,9 +1,8 @@
 import type { DirectoryReport } from '@quorate/cluster'
 import type { RevisionBump } from '@quorate/cluster/recovery/new-revision'
-import { recoveryRevisionBump } from '@quorate/cluster/recovery/new-revision'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
-import { checkNodeId, type NewCluster, writeNewCluster } from '@quorate/engines/service/new-cluster'
+import { checkNodeId, writeNewCluster } from '@quorate/engines/service/new-cluster'
 import { readSurvivor } from '@quorate/engines/service/stopped-nodes'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
@@ -11,13 +10,8 @@ import { integerFlag } from '../run/run-flags.ts'
 import { alarmWarnings } from '../service/alarm-warnings.ts'
 import { loadProtocolOfData, protocolOfDataFlag } from '../service/cluster-flags.ts'
 import { print } from '../service/connection.ts'
-import {
-  checkRevisionBump,
-  isOneOfSeveralRuns,
-  revisionBumpFlag,
-  revisionText,
-} from '../service/revision-flag.ts'
-import { startCommand } from '../service/start-command.ts'
+import { nextSteps } from '../service/next-steps.ts'
+import { checkRevisionBump, revisionBumpFlag, revisionText } from '../service/revision-flag.ts'
 
 interface RecoverFlags {
   readonly data: string
@@ -46,11 +40,7 @@ export function addRecover(program: Command): void {
       'with --nodes, write only the data directory of this member',
       integerFlag('id'),
     )
-    .option(
-      '--bump-revision <n>',
-      `raise the revision by this much, or with auto to a number from the clock, so that no revision is used twice (default: auto, or ${recoveryRevisionBump} for one of several members)`,
-      revisionBumpFlag,
-    )
+    .option(...revisionBumpFlag)
     .option(...protocolOfDataFlag)
     .option('--json', 'print the result as JSON')
     .addHelpText(
@@ -61,6 +51,10 @@ Give it all directories that are left, including damaged ones. It combines what
 they hold, ignores directories that were emptied, and says what may be lost. The
 old directories are not changed. Never start the old nodes again.
 
+To write several members one by one with --id, give every run the same
+directories and the same --bump-revision. Run the command once without that flag
+to get the number.
+
 Examples:
   quorate recover /var/lib/quorate --data /var/lib/quorate-new
   quorate recover quorate-data --data recovered`,
@@ -69,7 +63,7 @@ Examples:
 }
 
 async function recover(paths: readonly string[], flags: RecoverFlags): Promise<void> {
-  const { data } = flags
+  const { data, bumpRevision = 'auto' } = flags
   const settings = paths.map(readClusterSettings).find(Boolean)
   const nodes = flags.nodes ?? settings?.nodes ?? 1
   const id = flags.id ?? (settings || flags.nodes ? undefined : 0)
@@ -84,8 +78,6 @@ async function recover(paths: readonly string[], flags: RecoverFlags): Promise<v
       `${protocol.name} declares no bootstrapRecords, so it cannot start from a snapshot: save the data with quorate backup --from`,
     )
   }
-  const defaultBump = isOneOfSeveralRuns({ id, nodes }) ? recoveryRevisionBump : 'auto'
-  const bumpRevision: RevisionBump = flags.bumpRevision ?? defaultBump
   const target = {
     data,
     protocol,
@@ -123,9 +115,8 @@ async function recover(paths: readonly string[], flags: RecoverFlags): Promise<v
       ? `Writes after revision ${formatInteger(result.lastRevision)} are lost, if the other nodes acknowledged any.`
       : 'No acknowledged write is lost: every majority of the voters includes a directory that was read. This assumes that none is an old copy, that not every member was emptied, and that all members had run together before any was emptied.',
     'The last writes before the failure may be included even if their clients saw no answer.',
-    revisionText(target, revisions),
-    `Start it: ${startCommand(target)}`,
-    ...growthAdvice(target),
+    revisionText(target, revisions.revision),
+    ...nextSteps(target),
   ]
   print(flags, result, lines.join('\n'))
 }
@@ -148,16 +139,4 @@ function directoryText({
       ? ` Its log has ${pluralize(droppedWrites, 'intact write')} that could not be used.`
       : ''
   return `  ${directory} ${facts.join(', and ')}.${dropped}`
-}
-
-function growthAdvice({ protocol, nodes, id }: NewCluster): string[] {
-  if (id === undefined || nodes > 1) return []
-  return protocol.membershipOf
-    ? [
-        'Then start each other node with an empty directory, --listen HOST:PORT and --join.',
-        "With etcd's flags, give the new directory as --data-dir, and add the others with 'etcdctl member add'.",
-      ]
-    : [
-        `${protocol.title} cannot add members later: for more than one, run this with --nodes, and copy each node's directory to its machine.`,
-      ]
 }

@@ -14,6 +14,7 @@ import { longTimeoutFlags } from '../testing/etcd-members.ts'
 const version = installedEtcdVersion()
 const everyKey = { key: base64('\0'), range_end: base64('\0') }
 const oneNode = ['--nodes', '1', '--id', '0']
+const keepRevision = '--bump-revision=0'
 
 function etcdctl(url: string, ...args: string[]) {
   return promisify(execFile)('etcdctl', [`--endpoints=${url}`, ...longTimeoutFlags, ...args])
@@ -107,7 +108,7 @@ function clientOf(url: string, user?: string, password?: string) {
 
 describe('a stored snapshot of etcd', () => {
   test('is restored with its history, its leases and its users', async () => {
-    const { url, stdout, stderr } = await restoredNode(storedSnapshot())
+    const { url, stdout, stderr } = await restoredNode(storedSnapshot(), keepRevision)
     expect(stdout).toContain('3 keys, revisions 3 to 8, 1 lease, 3 users and 1 role')
     expect(stdout).toContain('Authentication is enabled')
     expect(stdout).toContain("Not imported: the old cluster's 1 member and 0 alarms")
@@ -141,6 +142,14 @@ describe('a stored snapshot of etcd', () => {
     await expect(clientOf(url).get('app/a')).rejects.toThrow('needs a user and a password')
   })
 
+  test('gets a revision from the clock by default', async () => {
+    const { url } = await restoredNode(storedSnapshot())
+    const root = clientOf(url, 'root', 'secret')
+    expect(await root.get('app/a')).toBe('3')
+    expect((await root.put('app/a', '4')).revision).toBeGreaterThan(1e13)
+    await expect(root.get('app/a', { revision: 8 })).rejects.toThrow('compacted')
+  })
+
   test('needs --skip-hash-check without its checksum, and can get a higher revision', async () => {
     const file = storedSnapshot((bytes) => bytes.subarray(0, -32))
     const folder = temporaryFolder()
@@ -161,9 +170,9 @@ describe('a stored snapshot of etcd', () => {
   test('can be backed up after its import, and --mark-compacted then drops its history', async () => {
     const backup = join(temporaryFolder(), 'backup')
     const folder = temporaryFolder()
-    await quorateIn(folder, 'restore', storedSnapshot(), '--data=data', ...oneNode)
+    await quorateIn(folder, 'restore', storedSnapshot(), '--data=data', ...oneNode, keepRevision)
     await quorateIn(folder, 'backup', backup, '--from=data')
-    const { url } = await restoredNode(backup, '--mark-compacted')
+    const { url } = await restoredNode(backup, '--mark-compacted', keepRevision)
     const root = clientOf(url, 'root', 'secret')
     expect(await root.get('app/a', { revision: 8 })).toBe('3')
     await expect(root.get('app/a', { revision: 7 })).rejects.toThrow('compacted')
@@ -178,7 +187,7 @@ describe.skipIf(version === undefined)(
       const etcd = await realEtcd()
       const last = await writeHistory(etcd)
       await post(etcd, 'kv/compaction', { revision: 30, physical: true })
-      const { url, stdout, stderr } = await restoredNode(await saved(etcd))
+      const { url, stdout, stderr } = await restoredNode(await saved(etcd), keepRevision)
       const { count } = await rangeAt(etcd, 0)
       expect(stdout).toContain(`${count} keys, revisions 30 to ${last}, 2 leases, 0 users`)
       expect(stdout).toContain("Not imported: the old cluster's 1 member and 0 alarms")
@@ -226,7 +235,7 @@ describe.skipIf(version === undefined)(
       const etcd = await realEtcd()
       for (const command of ['put a 1', 'del a', 'compact 3 --physical'])
         await etcdctl(etcd, ...command.split(' '))
-      const { url } = await restoredNode(await saved(etcd))
+      const { url } = await restoredNode(await saved(etcd), keepRevision)
       expect((await post(url, 'kv/put', { key: base64('b') })).header.revision).toBe('4')
     })
 
@@ -250,12 +259,12 @@ describe.skipIf(version === undefined)(
     })
 
     test('etcdctl snapshot save works against Quorate, and quorate restore reads its file', async () => {
-      const original = await restoredNode(await saved(await realEtcd()))
+      const original = await restoredNode(await saved(await realEtcd()), keepRevision)
       const last = await writeHistory(original.url)
       const file = await saved(original.url)
       const [whole, compacted] = [
-        await restoredNode(file),
-        await restoredNode(file, '--mark-compacted'),
+        await restoredNode(file, keepRevision),
+        await restoredNode(file, '--mark-compacted', keepRevision),
       ]
       for (const revision of [2, 40, last])
         expect(await rangeAt(whole.url, revision)).toEqual(await rangeAt(original.url, revision))

@@ -17,8 +17,8 @@ import { integerFlag } from '../run/run-flags.ts'
 import { alarmWarnings } from '../service/alarm-warnings.ts'
 import { requireLog, servedProtocol } from '../service/cluster-flags.ts'
 import { print } from '../service/connection.ts'
+import { nextSteps } from '../service/next-steps.ts'
 import { checkRevisionBump, revisionBumpFlag, revisionText } from '../service/revision-flag.ts'
-import { startCommand } from '../service/start-command.ts'
 
 interface RestoreFlags extends EtcdRestoreFlags {
   readonly data: string
@@ -49,32 +49,29 @@ export function addRestore(program: Command): void {
       integerFlag('id'),
     )
     .option('--cluster <name>', 'name of the new cluster (default: the name in the backup)')
-    .option(
-      '--bump-revision <n>',
-      'raise the revision by this much, or with auto to a number from the clock, and compact the history',
-      revisionBumpFlag,
-    )
-    .option('--mark-compacted', 'compact the history, so that watches from earlier revisions fail')
+    .option(...revisionBumpFlag)
+    .option('--mark-compacted', 'compact the history even with --bump-revision 0')
     .option('--skip-hash-check', "accept a copy of etcd's member/snap/db, which has no checksum")
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
-On several machines, restore every member from the same file, with the same
-flags.
+Clients may have seen revisions that are later than the backup, so the revision
+is raised. Their watches then fail instead of skipping changes, and fencing
+tokens do not repeat.
 
-If clients may have seen revisions that are later than the backup, add
---bump-revision auto. The clients' watches then fail instead of skipping
-changes, and fencing tokens do not repeat.
+On several machines, restore every member from the same file, with the same
+--bump-revision. Run the command once without that flag to get the number.
+--data-dir without --initial-cluster needs the number too, if the file is of a
+cluster of several members or the new cluster is to have several.
 
 From a snapshot of etcd, it imports the keys with their history, the leases,
 the users and the roles. It does not import members or alarms.
 
 Examples:
   quorate restore store.backup --data restored
-  quorate restore store.backup --data restored --bump-revision auto
   quorate restore etcd-snapshot.db --data restored
-  quorate restore etcd-snapshot.db --data-dir /var/lib/quorate
+  quorate restore etcd-snapshot.db --data-dir /var/lib/quorate --bump-revision 0
   quorate restore store.backup --nodes 3 --id 0 --data /var/lib/quorate`,
     )
     .action(restore)
@@ -92,14 +89,16 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
     )
   }
   checkNodeId({ id, nodes })
-  const markCompacted = flags.markCompacted || Boolean(flags.bumpRevision)
+  const { bumpRevision = 'auto' } = flags
+  const markCompacted = flags.markCompacted || bumpRevision !== 0
   const source = await withProgress((job) =>
     readRestoreSource(path, { ...flags, markCompacted }, job),
   )
-  const { imported, keys, alarms } = source
+  const { imported, keys, alarms, members = 1 } = source
   const snapshot = [...source.snapshot]
-  const { cluster = flags.initialClusterToken ?? source.cluster, bumpRevision = 0 } = flags
-  const target = { data, protocol, file, nodes, id, cluster, snapshot, bumpRevision, etcd: member }
+  const { cluster = flags.initialClusterToken ?? source.cluster } = flags
+  const etcd = member && { ...member, isPresumedAlone: !member.addresses && members <= 1 }
+  const target = { data, protocol, file, nodes, id, cluster, snapshot, bumpRevision, etcd }
   checkRevisionBump(target, revisionOfSnapshot(snapshot))
   const revisions = await writeNewCluster(target)
   const warnings = imported ? importWarnings(imported) : alarmWarnings(alarms)
@@ -107,8 +106,8 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
   const lines = [
     ...(imported ? [describeImport(imported.summary)] : []),
     `Restored ${pluralize(keys, 'key')}, up to revision ${formatInteger(revisions.lastRevision)}.`,
-    `Start it: ${startCommand(target)}`,
-    revisionText(target, revisions),
+    revisionText(target, revisions.revision),
+    ...nextSteps(target),
   ]
   print(
     flags,

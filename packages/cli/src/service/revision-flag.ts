@@ -1,7 +1,8 @@
 import {
+  clockBehindText,
   clockBump,
+  maxRevisionBump,
   type RevisionBump,
-  recoveryRevisionBump,
   revisionAgeMs,
 } from '@quorate/cluster/recovery/new-revision'
 import { formatInteger } from '@quorate/core/experiments'
@@ -9,59 +10,53 @@ import type { NewCluster } from '@quorate/engines/service/new-cluster'
 import { UsageError } from '@quorate/engines/usage-error'
 import { integerFlag } from '../run/run-flags.ts'
 
+type Target = Pick<NewCluster, 'id' | 'nodes' | 'bumpRevision' | 'etcd'>
+
 const dayMs = 24 * 3_600_000
 
-/** Parses the value of `--bump-revision`. */
-export function revisionBumpFlag(text: string): RevisionBump {
+/** The flag `--bump-revision`, as the arguments of commander's `option`. */
+export const revisionBumpFlag = [
+  '--bump-revision <n>',
+  'raise the revision by this much and compact the history, so that no revision is used twice; auto takes the number from the clock, and 0 keeps the revision (default: auto)',
+  parseRevisionBump,
+] as const
+
+function parseRevisionBump(text: string): RevisionBump {
   if (text === 'auto') return text
   if (/^[a-z]/i.test(text))
     throw new UsageError(`--bump-revision is '${text}': it must be auto or a whole number`)
-  return integerFlag('bump-revision', 0, 2 ** 52)(text)
+  return integerFlag('bump-revision', 0, maxRevisionBump)(text)
 }
 
 /** Whether other runs of the command write the other members. They must get the same revision, which rules out the clock. */
-export function isOneOfSeveralRuns({ id, nodes }: Pick<NewCluster, 'id' | 'nodes'>): boolean {
-  return id !== undefined && nodes > 1
+function isOneOfSeveralRuns({ id, nodes, etcd }: Target): boolean {
+  return id !== undefined && nodes > 1 && !etcd?.isPresumedAlone
 }
 
-/** The number that has the effect of `auto`, and that several runs can share. */
-function sharedBump(lastRevision: number): string {
-  return `--bump-revision ${clockBump(lastRevision) ?? recoveryRevisionBump}`
-}
-
-/** @throws UsageError */
-export function checkRevisionBump(
-  cluster: Pick<NewCluster, 'id' | 'nodes' | 'bumpRevision'>,
-  lastRevision: number,
-): void {
-  if (cluster.bumpRevision !== 'auto' || !isOneOfSeveralRuns(cluster)) return
+/** @throws UsageError if the revision is to come from the clock, and cannot */
+export function checkRevisionBump(target: Target, lastRevision: number): void {
+  if (target.bumpRevision !== 'auto') return
+  const bump = clockBump(lastRevision)
+  if (bump === undefined)
+    throw new UsageError(clockBehindText(lastRevision, 'give --bump-revision'))
+  if (!isOneOfSeveralRuns(target)) return
+  const { etcd, nodes } = target
+  const size =
+    etcd && etcd.addresses === undefined
+      ? 'the file is of a cluster of several members'
+      : `this is one of ${nodes} members`
   throw new UsageError(
-    `--bump-revision auto would give each member another revision: write every member with ${sharedBump(lastRevision)}, which has the same effect`,
+    `${size}, which must all begin at the same revision: write every member with --bump-revision ${bump}, the same number on every machine, so that no revision is used twice. If no client has seen a later revision than ${formatInteger(lastRevision)}, as in a move from a stopped etcd, --bump-revision 0 keeps the revision and the history`,
   )
 }
 
-/** Says whether fencing tokens can repeat in the new cluster, and how to prevent that. */
-export function revisionText(
-  cluster: Pick<NewCluster, 'id' | 'nodes' | 'bumpRevision'>,
-  { lastRevision, revision }: { readonly lastRevision: number; readonly revision: number },
-): string {
-  const remedy = isOneOfSeveralRuns(cluster)
-    ? `write every member again into an empty directory, all with the same number, such as ${sharedBump(lastRevision)}`
-    : 'repeat this into an empty folder with --bump-revision auto'
-  if (revision === lastRevision)
-    return `The revision was not raised, so fencing tokens may repeat. To prevent that, ${remedy}.`
+/** Says where the new cluster begins, and whether fencing tokens can repeat in it. */
+export function revisionText(target: Target, revision: number): string {
   const continues = `The new cluster continues at revision ${formatInteger(revision)}`
-  const fromClock = `${continues}, which comes from the clock. So open watches fail and fencing tokens do not repeat, unless clients have seen a higher revision, as after a later recovery by Quorate 0.7.0.`
-  if (cluster.bumpRevision !== 'auto') {
-    const ageMs = revisionAgeMs(revision)
-    const mayRepeat = `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat.`
-    // The clock would give a lower revision, so it is no remedy.
-    if (ageMs < 0) return mayRepeat
-    // A number that reaches the clock comes from `sharedBump`. Advising a new one would make the members differ.
-    const isFromClock = cluster.bumpRevision !== recoveryRevisionBump && ageMs < dayMs
-    return isFromClock ? fromClock : `${mayRepeat} To prevent that, ${remedy}.`
-  }
-  return clockBump(lastRevision) === undefined
-    ? `${continues}. The old revision is ahead of this machine's clock, so fencing tokens may repeat if this data was restored before.`
-    : fromClock
+  if (target.bumpRevision === 0) return `${continues}.`
+  // The members of one cluster are written within a day, with the number that the first refusal has printed.
+  if (revisionAgeMs(revision) < dayMs)
+    return `${continues}, so open watches fail. Fencing tokens do not repeat, unless clients have seen a higher revision, as after a later recovery by Quorate 0.7.0.`
+  const what = isOneOfSeveralRuns(target) ? 'write every member again' : 'repeat this'
+  return `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat. To prevent that, ${what} into an empty directory, and leave out --bump-revision to get a number from the clock.`
 }

@@ -10,6 +10,7 @@ import { isSoleMember } from '../members/sole-member.ts'
 import { type Address, addressText, parseAddress } from '../network/address.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { assignSeededDirectory } from './seed-directory.ts'
+import { checkRestoredSize, removeSingleMemberMarker } from './single-member-marker.ts'
 
 /** An entry of `--initial-cluster`. */
 export interface NamedMember {
@@ -61,7 +62,10 @@ export async function resolveMember(
     throw new NodeOptionsError(`${directory} belongs to ${protocol}: start it with 'quorate node'`)
   if (!isSeeded(saved)) return resumed(directory, saved, initial, warn)
   if (nodes > 1) {
-    const assigned = await assignSeededDirectory(directory, numberMembers(initial))
+    const members = numberMembers(initial)
+    checkRestoredSize(directory, members.addresses.length)
+    const assigned = await assignSeededDirectory(directory, members)
+    removeSingleMemberMarker(directory)
     return resumed(directory, assigned, initial, warn)
   }
   // Its only member may be all that is left of the cluster in the flags, as after `quorate recover`.
@@ -102,7 +106,7 @@ export function numberMembers(
 function checkDirectory(directory: string): void {
   if (kindOf(memberPath(directory)) === 'directory') {
     throw new NodeOptionsError(
-      `${directory} holds etcd's own files, which were left as they are: run 'etcdctl snapshot save FILE' against etcd and 'quorate restore FILE --data-dir NEW', then start with --data-dir NEW`,
+      `${directory} holds etcd's own files, which were left as they are: run 'etcdctl snapshot save FILE' against etcd, stop etcd, and run 'quorate restore FILE --data-dir NEW --bump-revision 0', then start with --data-dir NEW`,
     )
   }
   if (kindOf(memberPath(join(directory, 'node-0'))) === 'file') {

@@ -1,7 +1,7 @@
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { joinPieces } from '@quorate/core/machines/pieces'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { raiseRevision, recoveryRevisionBump } from './new-revision.ts'
+import { raiseRevision } from './new-revision.ts'
 
 function setClock(time: string): void {
   vi.useFakeTimers({ toFake: ['Date'], now: new Date(time) })
@@ -22,11 +22,12 @@ test('each restore begins above the earlier ones, whichever backup it has', () =
   expect([store.revision, store.history.compacted]).toEqual([again.revision, again.revision])
 })
 
-test('a clock that is behind the data does not lower the revision', () => {
+test('a clock that is behind the data is refused, and a number is not', () => {
   setClock('2030-01-01T00:00:00Z')
   const { snapshot, revision } = raiseRevision(new EtcdStore().pieces(), 'auto')
   setClock('1970-01-01T00:00:00Z')
-  expect(raiseRevision(snapshot, 'auto').revision).toBe(revision + recoveryRevisionBump)
+  expect(() => raiseRevision(snapshot, 'auto')).toThrow("ahead of this machine's clock")
+  expect(raiseRevision(snapshot, 5).revision).toBe(revision + 5)
 })
 
 test('a new revision has at most 14 digits until 2051', () => {

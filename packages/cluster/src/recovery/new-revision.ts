@@ -1,8 +1,10 @@
+import { formatInteger } from '@quorate/core/base/quantity'
 import { withBumpedRevision } from '@quorate/core/machines/etcd'
 import { revisionOfSnapshot } from '@quorate/core/machines/etcd/snapshot'
+import { BadRequestError } from '../client/client-errors.ts'
 
-/** How far a recovery raises the revision if it cannot use the clock: more than a day of 10,000 writes per second. */
-export const recoveryRevisionBump = 1_000_000_000
+/** A larger bump would leave too few revisions below 2^53. */
+export const maxRevisionBump = 2 ** 52
 
 /** Counting from here keeps revisions far below 2^53. */
 const epochMs = Date.UTC(2020, 0, 1)
@@ -47,11 +49,21 @@ export function clockBump(revision: number): number | undefined {
   return bump > 0 ? bump : undefined
 }
 
-/** Raises the revision of a snapshot, and compacts its history, unless the bump is 0. */
+/** Why `auto` is refused. @param remedy says how to give a number */
+export function clockBehindText(revision: number, remedy: string): string {
+  return `revision ${formatInteger(revision)} of the data is ahead of this machine's clock, so the clock cannot give a revision that is new: correct the clock, or ${remedy} with a number that takes the revision past all that clients have seen`
+}
+
+/**
+ * Raises the revision of a snapshot, and compacts its history, unless the bump is 0.
+ * @throws BadRequestError if the bump is `auto`, and the clock is behind the revision
+ */
 export function raiseRevision(pieces: Iterable<Uint8Array>, bump: RevisionBump): RaisedSnapshot {
   const saved = [...pieces]
   const lastRevision = revisionOfSnapshot(saved)
-  const amount = bump === 'auto' ? (clockBump(lastRevision) ?? recoveryRevisionBump) : bump
+  const amount = bump === 'auto' ? clockBump(lastRevision) : bump
+  if (amount === undefined)
+    throw new BadRequestError(clockBehindText(lastRevision, 'pass bumpRevision'))
   const snapshot = amount > 0 ? [...withBumpedRevision(saved, amount)] : saved
   return { snapshot, lastRevision, revision: lastRevision + amount }
 }

@@ -4,7 +4,7 @@ import { BadRequestError, RefusedError } from '../client/client-errors.ts'
 import { pollOptions } from '../testing/library-clients.ts'
 import { prepareReplicas } from '../testing/prepare-replicas.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { restoreReplica } from './recover-replica.ts'
+import { recoverReplica, restoreReplica } from './recover-replica.ts'
 
 const machine = {
   state: { count: 0 },
@@ -138,6 +138,35 @@ test('a backup has every acknowledged write, and is verified before it is restor
   const kept = expect.stringMatching(`^backup.revision-${revision}-`)
   expect(readdirSync(backups)).toEqual(['backup', kept, 'damaged'])
   expect(restored.warnings('storage')).toEqual([expect.stringContaining('of another cluster')])
+})
+
+test('a restore and a recovery need bumpRevision if the clock is behind the revision', async () => {
+  const { at, folder, start } = await prepare(3)
+  const alone = (index: number) => start(index, { members: [at(index)], self: 0 })
+  const from = `${temporaryDirectory()}/backup`
+  const first = await alone(0)
+  await first.run.add(1)
+  const { revision } = await first.backup(from)
+  await first.close()
+  await restoreReplica({ from, directory: `${folder}/1`, machine, bumpRevision: 2 ** 51 })
+  const ahead = await alone(1)
+  await ahead.backup(from)
+  await ahead.close()
+
+  const target = { directory: `${folder}/2`, machine }
+  const recovery = { ...target, from: `${folder}/1` }
+  const refusal = /ahead of this machine's clock.*pass bumpRevision[^.]*$/
+  await expect(restoreReplica({ ...target, from })).rejects.toThrow(refusal)
+  await expect(recoverReplica(recovery)).rejects.toThrow(refusal)
+  for (const bumpRevision of [-1, 0.5, 2 ** 53])
+    await expect(restoreReplica({ ...target, from, bumpRevision })).rejects.toThrow(
+      `bumpRevision is ${bumpRevision}`,
+    )
+  expect(existsSync(target.directory)).toBe(false)
+  await recoverReplica({ ...recovery, bumpRevision: 10 })
+  const recovered = await alone(2)
+  expect(await recovered.run.add(1)).toBe(2)
+  expect(recovered.status().revision).toBe(revision + 2 ** 51 + 10)
 })
 
 test('a backup with fewer commands keeps the earlier file, and warns once', async () => {

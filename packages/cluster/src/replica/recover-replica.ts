@@ -4,7 +4,7 @@ import { protocolNamed } from '@quorate/core/protocols'
 import { BadRequestError } from '../client/client-errors.ts'
 import { seedDataDirectory } from '../node/seed-directory.ts'
 import type { DirectoryReport } from '../recovery/directory-report.ts'
-import { raiseRevision } from '../recovery/new-revision.ts'
+import { maxRevisionBump, type RevisionBump, raiseRevision } from '../recovery/new-revision.ts'
 import { findSurvivor } from '../recovery/survivor.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { readReplicaBackup } from './backup.ts'
@@ -33,6 +33,11 @@ export interface RecoverReplicaOptions<State extends object, UserCommands extend
    * fails. With `warn`, recovery continues with the state that the replay gave.
    */
   readonly onDivergence?: 'stop' | 'warn'
+  /**
+   * How much to add to the revision, so that fencing tokens do not repeat. By default the number comes from the clock,
+   * and the call fails if the clock is behind the revision. With 0, the revision and the history are kept.
+   */
+  readonly bumpRevision?: number
 }
 
 /** What `recoverReplica` has found. */
@@ -55,6 +60,7 @@ export interface RecoveryReport {
  * Commands that never reached a survivor are lost. The commands in the survivors' logs run again, in this process. The
  * revision is raised, so that fencing tokens do not repeat. If the call fails or is killed, it can be repeated.
  * @throws LogDamageError if nothing can be recovered, or if the survivors belong to different clusters
+ * @throws BadRequestError if the clock is behind the revision, and `bumpRevision` is not given
  * @throws RangeError if `directory` already holds data
  * @throws DivergedError if the commands give a different state than the survivor had
  */
@@ -64,6 +70,7 @@ export async function recoverReplica<
 >(options: RecoverReplicaOptions<State, UserCommands>): Promise<RecoveryReport> {
   const { from, others = [], directory, machine } = options
   const onlyWarns = parseOnDivergence(options.onDivergence) === 'warn'
+  const bump = parseBump(options.bumpRevision)
   const replays = new Map<MachineStore<State>, () => ReplayCheck>()
   const countWrites = (store: MachineStore<State>) => store.revision - 1 + store.commandsRun
   const survivor = await findSurvivor([from, ...others], {
@@ -91,7 +98,7 @@ export async function recoverReplica<
     ].join('; ') || undefined
   // A program may ignore the result, and would then go on with its initial state.
   if (countWrites(store) === 0) throw new LogDamageError(`nothing can be recovered: ${damage}`)
-  const snapshot = snapshotOf(store)
+  const { snapshot } = raiseRevision(snapshotOf(store), bump)
   if (changed && !onlyWarns)
     throw new DivergedError(
       `${difference}. Recover with the release, the environment, the time zone and the locale that the replica ran with. To accept the new state, pass onDivergence: 'warn'`,
@@ -107,10 +114,19 @@ export async function recoverReplica<
   return { damage, mayHaveLostWrites, directories }
 }
 
+/** @throws BadRequestError */
+function parseBump(bump: number | undefined): RevisionBump {
+  if (bump === undefined) return 'auto'
+  if (Number.isInteger(bump) && bump >= 0 && bump <= maxRevisionBump) return bump
+  throw new BadRequestError(
+    `bumpRevision is ${bump}: it must be a whole number from 0 to ${maxRevisionBump}`,
+  )
+}
+
 /** What cannot be saved is in no snapshot, so it comes from a replay, which a corrected machine can change. */
 function snapshotOf(store: MachineStore<object>): Uint8Array[] {
   try {
-    return raiseRevision(store.pieces(), 'auto').snapshot
+    return [...store.pieces()]
   } catch (cause) {
     if (!(cause instanceof BadRequestError)) throw cause
     throw new BadRequestError(
@@ -122,21 +138,28 @@ function snapshotOf(store: MachineStore<object>): Uint8Array[] {
 
 /** The options of `restoreReplica`. */
 export interface RestoreReplicaOptions<State extends object, UserCommands extends Commands<State>>
-  extends Pick<RecoverReplicaOptions<State, UserCommands>, 'directory' | 'machine'> {
+  extends Pick<
+    RecoverReplicaOptions<State, UserCommands>,
+    'directory' | 'machine' | 'bumpRevision'
+  > {
   /** A file that a replica's `backup` wrote. */
   readonly from: string
 }
 
 /**
- * Creates a new cluster of one replica from a backup. Start the new replica with itself as the only member, and then
- * start the other replicas with `join`. The revision is raised, so that fencing tokens do not repeat, even
+ * Creates a new cluster of one replica from a backup. Give all replicas the whole list of `members` and `join`, and
+ * start the restored one first. The revision is raised, so that fencing tokens do not repeat, even
  * if the same backup is restored twice. If the call fails or is killed, it can be repeated.
- * @throws BadRequestError if the file is not an intact backup of a replica, RangeError if `directory` holds data
+ * @throws BadRequestError if the file is not an intact backup of a replica, or if the clock is behind its revision and
+ * `bumpRevision` is not given
+ * @throws RangeError if `directory` holds data
  */
 export async function restoreReplica<
   State extends object = object,
   UserCommands extends Commands<State> = Record<never, never>,
->({ from, directory, machine }: RestoreReplicaOptions<State, UserCommands>): Promise<void> {
+>(options: RestoreReplicaOptions<State, UserCommands>): Promise<void> {
+  const { from, directory, machine } = options
+  const bump = parseBump(options.bumpRevision)
   if (!(from && directory))
     throw new BadRequestError('restoreReplica needs from, a backup file, and a new directory')
   const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
@@ -149,7 +172,7 @@ export async function restoreReplica<
   } catch (cause) {
     throw new BadRequestError(`cannot restore ${from}: ${(cause as Error).message}`, { cause })
   }
-  const { snapshot } = raiseRevision(saved, 'auto')
+  const { snapshot } = raiseRevision(saved, bump)
   const protocol = protocolNamed('raft') as Protocol
   await seedDataDirectory({ directory, protocol, self: 0, nodes: 1, snapshot })
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { recoveryRevisionBump } from '@quorate/cluster/recovery/new-revision'
+import { raiseRevision } from '@quorate/cluster/recovery/new-revision'
 import type { Protocol } from '@quorate/core/model'
 import { catalogue, isBuiltOn } from '@quorate/core/protocols/catalogue'
 import { writeNewCluster } from '../service/new-cluster.ts'
@@ -132,10 +132,12 @@ export const faults = {
     for (const node of emptied) emptyDirectory(cluster, node)
     await restartWithoutSurvivor(cluster, emptied)
     const { store, sessions } = await readSurvivor(directories, cluster.maxSessions)
+    // All members need the same revision, so it is raised only once.
+    const { snapshot } = raiseRevision(store.pieces(), 'auto')
     for (const id of nodes) {
       const data = processes.directoryOf(id)
       emptyDirectory(cluster, id)
-      const from = { snapshot: store.pieces(), sessions, bumpRevision: recoveryRevisionBump }
+      const from = { snapshot, sessions, bumpRevision: 0 }
       await writeNewCluster({ data, protocol, nodes: nodes.length, id, cluster: '', ...from })
     }
     await Promise.all(nodes.map((node) => processes.startNode(node)))

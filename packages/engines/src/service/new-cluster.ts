@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { isSeeded, readableIdentity } from '@quorate/cluster/members/member-identity'
 import type { Address } from '@quorate/cluster/network/address'
 import { seedDataDirectory } from '@quorate/cluster/node/seed-directory'
+import { markSingleMember } from '@quorate/cluster/node/single-member-marker'
 import { type RevisionBump, raiseRevision } from '@quorate/cluster/recovery/new-revision'
 import { isLockFile } from '@quorate/cluster/storage/directory-lock'
 import { Disk } from '@quorate/cluster/storage/disk'
@@ -27,6 +28,8 @@ export interface RestoredMember {
   readonly id: number
   /** The peer addresses of all members; undefined if the node's first start decides them, and with them `nodes` and `id`. */
   readonly addresses: readonly Address[] | undefined
+  /** Set if the members are left to the first start, and nothing suggests that there will be several. */
+  readonly isPresumedAlone?: boolean
 }
 
 /** A cluster that starts from a snapshot. */
@@ -100,6 +103,7 @@ export async function writeNewCluster(
   try {
     if (id !== undefined) await seedDataDirectory({ ...common, directory: data, self: id })
     else await withRestoreMarker(new Disk(), data, { fill, clear: () => clearFolder(data) })
+    if (etcd?.isPresumedAlone && options.bumpRevision === 'auto') markSingleMember(data)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).syscall === undefined) throw error
     throw new UsageError(`cannot write into '${data}': ${plainReason(error)}`)

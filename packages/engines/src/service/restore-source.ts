@@ -20,6 +20,8 @@ import { UsageError } from '../usage-error.ts'
 export interface RestoreSource {
   /** The cluster's name; empty if it has none. */
   readonly cluster: string
+  /** How many members the cluster had; undefined if the file does not say. */
+  readonly members: number | undefined
   readonly snapshot: Iterable<Uint8Array>
   readonly keys: number
   readonly alarms: readonly Alarm[]
@@ -43,6 +45,7 @@ export async function readRestoreSource(
       const imported = importEtcdSnapshot(file, options)
       return {
         cluster: '',
+        members: imported.summary.skipped.members,
         snapshot: imported.snapshot,
         keys: imported.summary.keys,
         alarms: [],
@@ -75,6 +78,7 @@ async function readQuorateBackup(
   for (const piece of snapshot) summary.add(piece)
   return {
     cluster: info.cluster,
+    members: info.directoryIds?.length,
     keys: summary.keys,
     alarms: summary.alarms,
     snapshot: markCompacted ? withBumpedRevision(snapshot, 0) : snapshot,
