@@ -54,8 +54,8 @@ export interface RecoveryReport {
 }
 
 /**
- * Creates a new cluster of one replica from a survivor's data, after a majority has been lost for good. Start the new
- * replica with itself as the only member, and then start the other replicas with `join`.
+ * Creates a new cluster of one replica from a survivor's data, after a majority has been lost for good. Give all
+ * replicas the whole list of `members` and `join`, and start the recovered one first.
  *
  * Commands that never reached a survivor are lost. The commands in the survivors' logs run again, in this process. The
  * revision is raised, so that fencing tokens do not repeat. If the call fails or is killed, it can be repeated.
