@@ -1,7 +1,13 @@
 import { hostNames, maxRequestLimitBytes } from '@quorate/cluster/config/client-flags'
 import type { NodeOptions } from '@quorate/cluster/config/node-options'
 import { nodeParameters } from '@quorate/cluster/config/node-options'
-import { addressText, isLoopback, type Listener, urlOf } from '@quorate/cluster/network/address'
+import {
+  addressText,
+  isLoopback,
+  isWildcard,
+  type Listener,
+  urlOf,
+} from '@quorate/cluster/network/address'
 import type { InitialMembers } from '@quorate/cluster/node/etcd-bootstrap'
 import type { EtcdConfiguration } from '@quorate/cluster/run-node'
 import { maxSafeQuotaBytes } from '@quorate/cluster/server/client-services'
@@ -13,7 +19,7 @@ import type { HonouredFlag } from './flag-table.ts'
 import { durationMs } from './go-values.ts'
 import type { Settings } from './settings.ts'
 import { tlsFor } from './tls-settings.ts'
-import { bound, isWildcard, parseInitialCluster, parseUrl, reachable, repeated } from './urls.ts'
+import { bound, parseInitialCluster, parseUrl, reachable, repeated } from './urls.ts'
 
 type Listeners = readonly [Listener, ...Listener[]]
 

@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os'
 import {
-  type Address,
   addressText,
+  isWildcard,
   type Listener,
   parseAddress,
 } from '@quorate/cluster/network/address'
@@ -40,10 +40,6 @@ export function parseInitialCluster(
 
 export function repeated(texts: readonly string[]): string | undefined {
   return texts.find((text, index) => texts.indexOf(text) < index)
-}
-
-export function isWildcard({ host }: Address): boolean {
-  return host === '0.0.0.0' || host === '::'
 }
 
 /** The address under which others reach a listener. For a wildcard it is this machine's first, as in etcd. */

@@ -13,7 +13,7 @@ import { isBuiltOn } from '@quorate/core/protocols/catalogue'
 import { unknownProtocol } from '@quorate/core/protocols/variant-name'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import type { Address, Listener } from '../network/address.ts'
-import { addressText, parseAddress } from '../network/address.ts'
+import { addressText, isWildcard, parseAddress } from '../network/address.ts'
 import type { NodeTls } from '../network/tls.ts'
 import type { Disk } from '../storage/disk.ts'
 import { type ClientOptions, clientFlags, clientUsage, parseClientFlags } from './client-flags.ts'
@@ -205,7 +205,7 @@ function parseAddressFlags({
     if (addresses.length > 1 || (nodes ?? id) !== undefined) {
       throw new NodeOptionsError('--listen takes one address, in place of --id and --nodes')
     }
-    if (['0.0.0.0', '::'].includes(addresses[0]?.host ?? '')) {
+    if (addresses.some(isWildcard)) {
       throw new NodeOptionsError(
         `--listen is '${listen}': give the address that peers dial, and use --bind to listen on all`,
       )

@@ -30,6 +30,23 @@ export function urlOf(address: Address, hasTls: boolean): string {
   return `${hasTls ? 'https' : 'http'}://${addressText(address)}`
 }
 
+export function isWildcard({ host }: Pick<Address, 'host'>): boolean {
+  return host === '0.0.0.0' || host === '::'
+}
+
+/**
+ * The options of `Server.listen` for an address. As in etcd, a wildcard means both IPv4 and IPv6. Node.js does that if
+ * it gets no host, and falls back to IPv4 on a machine without IPv6.
+ * @param all the other listeners, with which a dual-stack socket could not share its port
+ */
+export function listenOptionsOf(
+  { host, port }: Address,
+  all: readonly Address[],
+): { readonly host?: string; readonly port: number } {
+  const sharesPort = all.some((other) => other.port === port && other.host !== host)
+  return isWildcard({ host }) && !sharesPort ? { port } : { host, port }
+}
+
 /** Whether only this machine can reach the host. */
 export function isLoopback(host: string): boolean {
   const loopback = new BlockList()

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
 import type { NodeId } from '@quorate/core/model'
 import type { Address } from './address.ts'
-import { addressText, connectionOptions } from './address.ts'
+import { addressText, connectionOptions, listenOptionsOf } from './address.ts'
 import {
   type Hello,
   handshakeTimeoutMs,
@@ -118,13 +118,13 @@ export class Transport {
     const { party, addresses, bind, listen, listeners = [] } = this.#options
     const own = listen ?? (addresses[party.self] as Address)
     const [first = { host: bind ?? own.host, port: own.port }, ...others] = listeners
-    await once(this.#server.listen({ host: first.host, port: first.port }), 'listening')
-    for (const { host, port } of others) {
+    await once(this.#server.listen(listenOptionsOf(first, listeners)), 'listening')
+    for (const address of others) {
       const server = createServer(connectionOptions, (socket) =>
         this.#server.emit('connection', socket),
       )
       this.#otherServers.push(server)
-      await once(server.listen({ host, port }), 'listening')
+      await once(server.listen(listenOptionsOf(address, listeners)), 'listening')
     }
     for (const link of this.#links.values()) link.start()
   }

@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Protocol } from '@quorate/core/model'
 import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { EtcdService } from '../etcd/etcd-service.ts'
-import { connectionOptions, type Listener } from '../network/address.ts'
+import { connectionOptions, type Listener, listenOptionsOf } from '../network/address.ts'
 import type { NodeTls } from '../network/tls.ts'
 import type { Methods } from '../wire/method.ts'
 import { chainRefusal } from './chain-methods.ts'
@@ -90,8 +90,9 @@ export class ClientPort {
 
   /** @throws if the address is in use */
   async start(): Promise<void> {
-    for (const [{ host, port }, server] of this.#servers)
-      await once(server.listen({ host, port, backlog }), 'listening')
+    const listeners = [...this.#servers.keys()]
+    for (const [listener, server] of this.#servers)
+      await once(server.listen({ ...listenOptionsOf(listener, listeners), backlog }), 'listening')
     this.#options.etcd?.start()
   }
 

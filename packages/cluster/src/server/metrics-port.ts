@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import type { EtcdService } from '../etcd/etcd-service.ts'
-import type { Listener } from '../network/address.ts'
+import { type Listener, listenOptionsOf } from '../network/address.ts'
 import { handshakeTimeoutMs } from '../network/handshake.ts'
 import { credentials, isAllowed, type NodeTls } from '../network/tls.ts'
 import { HttpServer } from './http/http-server.ts'
@@ -29,8 +29,9 @@ export class MetricsPort {
 
   /** @throws if an address is in use */
   async start(): Promise<void> {
-    for (const [{ host, port }, server] of this.#servers)
-      await once(server.listen({ host, port }), 'listening')
+    const listeners = [...this.#servers.keys()]
+    for (const [listener, server] of this.#servers)
+      await once(server.listen(listenOptionsOf(listener, listeners)), 'listening')
   }
 
   stop(): void {
