@@ -20,7 +20,7 @@ const sections = new Map<string, (key: string) => string>([
  * Reads etcd's YAML configuration file.
  * @throws UsageError
  */
-export function readConfigFile(path: string, warn: (message: string) => void): Given[] {
+export function readConfigFile(path: string): Given[] {
   const entries = entriesOf(readYaml(path), path).flatMap(([key, value]) => {
     const flagOf = sections.get(key)
     if (flagOf === undefined) return [{ key, flag: key, value }]
@@ -34,8 +34,10 @@ export function readConfigFile(path: string, warn: (message: string) => void): G
     const flag = currentName(written)
     const source = `${key} in ${path}`
     const type = etcdFlags.get(flag)?.type
-    if (type === undefined) warn(`${source} is not a setting of etcd 3.6, and is ignored`)
-    if (type === undefined || isNull(value)) return []
+    // etcd ignores an unknown key, so a misspelt one can leave a member open.
+    if (type === undefined)
+      throw new UsageError(`${source} is not a setting of etcd 3.6: correct or remove it`)
+    if (isNull(value)) return []
     const items = [value].flat()
     if (items.some((item) => typeof item !== 'string'))
       throw new UsageError(`${source} must be one value or a list of values`)

@@ -26,21 +26,44 @@ test('the table has every flag in the help of etcd 3.6.18', () => {
   expect(flags.filter((flag) => !etcdFlags.has(currentName(flag)))).toEqual([])
 })
 
-test('the unanimous first election is off, unless a flag or a variable turns it on', () => {
+test('the setting for the unanimous first election is accepted, and changes nothing', () => {
+  for (const { options } of [
+    configure('--unanimous-first-election'),
+    configure('--unanimous-first-election=false'),
+    configure('', { ETCD_UNANIMOUS_FIRST_ELECTION: 'true' }),
+    configure(['--config-file', fileWith('unanimous-first-election: true')]),
+  ])
+    expect(options).toEqual(configure('').options)
+})
+
+test('a flag, a variable or the configuration file can say that the peers need no TLS', () => {
   const configurations = [
     configure(''),
-    configure('--unanimous-first-election=false'),
-    configure('--unanimous-first-election'),
-    configure('', { ETCD_UNANIMOUS_FIRST_ELECTION: 'true' }),
+    configure('--insecure'),
+    configure('', { ETCD_INSECURE: 'true' }),
+    configure(['--config-file', fileWith('insecure: yes')]),
   ]
-  const values = configurations.map(({ options }) => options.unanimousFirstElection)
-  expect(values).toEqual([false, false, true, true])
+  expect(configurations.map(({ options }) => options.insecure)).toEqual([false, true, true, true])
+})
+
+test("the flag with which Kubernetes' envtest turns fsync off is accepted and ignored", () => {
+  const { options, remarks } = configure('--unsafe-no-fsync=true')
+  expect(options).toEqual(configure('').options)
+  expect(remarks).toMatchObject([{ message: expect.stringMatching(/no effect: .* is synced/) }])
 })
 
 test.each([
   ['', {}],
   ['--experimental-initial-corrupt-check', { atStart: true }],
   ['--feature-gates=LeaseCheckpoint=true,InitialCorruptCheck=false', { atStart: false }],
+  [
+    '--feature-gates=InitialCorruptCheck=false --feature-gates=CompactHashCheck=true',
+    { atStart: false, afterCompactionMs: 60_000 },
+  ],
+  [
+    '--feature-gates=InitialCorruptCheck=true --feature-gates=InitialCorruptCheck=false --feature-gates=InitialCorruptCheck=true',
+    { atStart: true },
+  ],
   ['--corrupt-check-time=5m', { intervalMs: 300_000 }],
   ['--experimental-corrupt-check-time=0s', { intervalMs: 0 }],
   ['--compact-hash-check-time=5s', {}],
@@ -67,7 +90,7 @@ test("the defaults are etcd's", () => {
       directory: 'default.etcd',
       parameters: { heartbeatMs: 100, electionTimeoutMs: 1_000, snapshotEntries: 10_000 },
       retention: undefined,
-      allowedHosts: ['*'],
+      allowedHosts: ['localhost'],
       etcd: {
         clientUrls: ['http://localhost:2379'],
         clientListeners: [{ host: '127.0.0.1', port: 2379, isSecure: false }],
@@ -117,6 +140,11 @@ test('the limits on clients reach the node', () => {
   })
 })
 
+test("without a list of hosts, HTTP clients may use the names in the member's client URLs", () => {
+  const line = '--listen-client-urls=http://Own:1 --advertise-client-urls=http://store.example:1'
+  expect(configure(line).options.allowedHosts).toEqual(['store.example', 'own'])
+})
+
 test('a configuration file replaces flags and variables', () => {
   const path = fileWith(`name: 1e3
 wal-dir:
@@ -133,20 +161,31 @@ client-transport-security:
 peer-transport-security:
   client-cert-auth: no
   allowed-cn:
-nmae: typo`)
-  const { options, log, remarks } = configure('--name=b', {
+cipher-suites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]
+tls-min-version: 'TLS1.2'
+tls-max-version: 'TLS1.3'`)
+  const { options, log } = configure('--name=b', {
     ETCD_CONFIG_FILE: path,
     ETCD_DATA_DIR: 'c',
   })
   expect(options).toMatchObject({ directory: '1e3.etcd', retention: { ageMs: 3_600_000 } })
   expect(log.outputs).toEqual([1, 2])
-  expect(remarks[0]?.message).toBe(`nmae in ${path} is not a setting of etcd 3.6, and is ignored`)
 })
 
 test.each([
   [
     'peer-transport-security: {auto-tls: true}',
     /^peer-transport-security.auto-tls in .* not supported/,
+  ],
+  ['nmae: a', /^nmae in .* is not a setting of etcd 3.6: correct or remove it/],
+  ['client-transport-securty:', /^client-transport-securty in .* is not a setting/],
+  [
+    'client-transport-security: {client-cert-aut: true}',
+    /^client-transport-security.client-cert-aut in .* is not a setting/,
+  ],
+  [
+    'peer-transport-security: {client-cert-auth: true}',
+    /^peer-transport-security.client-cert-auth in .* would have no effect/,
   ],
   ['peer-transport-security: on', /must consist of lines such as/],
   ['name: {a: b}', /must be one value or a list/],
@@ -166,7 +205,7 @@ test.each([
 test.each([
   ['--listen-client-urls=http://0.0.0.0:1', /^http:..0.0.0.0:1 has no TLS: .* can use the store/],
   ['--listen-peer-urls=http://10.0.0.1:1', /can join the cluster/],
-  ['--cert-file=a.pem', /^--cert-file has no effect, because no URL for clients begins with https/],
+  ['--cipher-suites=TLS_AES_128_GCM_SHA256', /^--cipher-suites has no effect/],
   ['--quota-backend-bytes=1000000000000', /max-old-space-size=2861023$/],
 ])('%s is accepted with a warning', (line, message) => {
   expect(configure(line).remarks).toEqual([
@@ -175,6 +214,29 @@ test.each([
 })
 
 test.each([
+  '--cert-file=a.pem',
+  '--key-file=a.pem',
+  '--trusted-ca-file=a.pem',
+  '--client-cert-auth',
+  '--client-cert-allowed-cn=a',
+  '--client-cert-allowed-hostname=a',
+  '--peer-cert-file=a.pem',
+  '--peer-key-file=a.pem',
+  '--peer-trusted-ca-file=a.pem',
+  '--peer-client-cert-auth',
+  '--peer-cert-allowed-cn=a',
+  '--peer-cert-allowed-hostname=a',
+  '--tls-min-version=TLS1.3',
+  '--tls-max-version=TLS1.2',
+])('without an https URL, %s is refused, even with --insecure', (flag) => {
+  expect(() => configure([flag, '--insecure'])).toThrow(
+    new RegExp(`^${flag.split('=')[0]} would have no effect, because no URL .*begins with https`),
+  )
+})
+
+test.each([
+  ['--auth-token=jwt,priv-key=a.pem,ttl=10m', /not supported: .*24 hours/],
+  ['--bcrypt-cost=14', /not supported: .*scrypt/],
   ['--force-new-cluster', /not supported: .*quorate recover/],
   [
     '--experimental-enable-distributed-tracing',

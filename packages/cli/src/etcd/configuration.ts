@@ -18,7 +18,7 @@ import { corruptionChecksOf } from './corruption-checks.ts'
 import type { HonouredFlag } from './flag-table.ts'
 import { durationMs } from './go-values.ts'
 import type { Settings } from './settings.ts'
-import { tlsFor } from './tls-settings.ts'
+import { refuseUnusedAlgorithms, tlsFor } from './tls-settings.ts'
 import { bound, parseInitialCluster, parseUrl, reachable, repeated } from './urls.ts'
 
 type Listeners = readonly [Listener, ...Listener[]]
@@ -40,11 +40,14 @@ export function configurationOf(settings: Settings): EtcdConfiguration {
   const grpc = urlsOf(settings, 'listen-client-urls') ?? [defaultClientListener]
   const clients = [...grpc, ...(urlsOf(settings, 'listen-client-http-urls') ?? [])]
   const metrics = urlsOf(settings, 'listen-metrics-urls') ?? []
-  checkListeners(settings, peers, clients, metrics)
+  checkListeners([...peers, ...clients, ...metrics])
   const initial = initialMembersOf(settings, peers)
   const { name, address, listed = [] } = initial
   const advertised = urlsOf(settings, 'advertise-client-urls') ?? grpc.map(reachable)
   const peerTls = tlsFor('peers', peers, settings)
+  const clientTls = tlsFor('clients', [...clients, ...metrics], settings)
+  if (!peerTls && !clientTls) refuseUnusedAlgorithms(settings)
+  warnOfPlaintext(settings, peers, clients, clientTls?.requireClientCertificate === true)
   const { protocol } = variantNamed('raft')
   const options: NodeOptions = {
     protocol,
@@ -54,16 +57,13 @@ export function configurationOf(settings: Settings): EtcdConfiguration {
     directory: settings.text('data-dir') ?? `${name}.etcd`,
     parameters: nodeParameters(protocol, raftParametersOf(settings), 1),
     cluster: '',
-    unanimousFirstElection: settings.text('unanimous-first-election') === 'true',
+    insecure: settings.text('insecure') === 'true',
     publicKeysPath: undefined,
     hashesPerSecond: undefined,
     checkpointBytes: undefined,
     endWithInput: false,
     allowFaults: false,
-    allowedHosts: hostNames(
-      settings.sourceOf('host-whitelist'),
-      settings.list('host-whitelist') ?? ['*'],
-    ),
+    allowedHosts: allowedHostsOf(settings, [...advertised, ...clients, ...metrics]),
     ...clientLimitsOf(settings),
     clientPort: grpc[0].port,
     quotaBytes: quotaBytesOf(settings),
@@ -79,7 +79,7 @@ export function configurationOf(settings: Settings): EtcdConfiguration {
       peerListeners: peers.map(bound),
       clientListeners: clients.map(bound),
       metricsListeners: metrics.map(bound),
-      clientTls: tlsFor('clients', [...clients, ...metrics], settings),
+      clientTls,
     },
   }
   return { options, initial, log: logOptionsOf(settings), remarks: settings.remarks }
@@ -92,23 +92,33 @@ function urlsOf(settings: Settings, flag: HonouredFlag): Listeners | undefined {
   return first && [first, ...others]
 }
 
-function checkListeners(
+function checkListeners(listeners: readonly Listener[]): void {
+  const twice = repeated(listeners.map(bound).map(addressText))
+  if (twice)
+    throw new UsageError(`the --listen flags have ${twice} twice: give each URL its own port`)
+}
+
+/** etcd allows these URLs, so the operator is warned and not refused. */
+function warnOfPlaintext(
   settings: Settings,
   peers: readonly Listener[],
   clients: readonly Listener[],
-  metrics: readonly Listener[],
+  requiresCertificates: boolean,
 ): void {
-  const twice = repeated([...peers, ...clients, ...metrics].map(bound).map(addressText))
-  if (twice)
-    throw new UsageError(`the --listen flags have ${twice} twice: give each URL its own port`)
-  // etcd allows these, so the operator is warned and not refused.
   for (const listener of [...peers, ...clients]) {
-    if (listener.isSecure || isLoopback(listener.host)) continue
+    if (listener.isSecure || (isLoopback(listener.host) && !requiresCertificates)) continue
     const access = peers.includes(listener)
-      ? 'can join the cluster and get all data, without a password'
+      ? 'can join the cluster and get all data'
       : 'can use the store, unless authentication is enabled'
     settings.warn(`${urlOf(listener, false)} has no TLS: anyone who reaches it ${access}`)
   }
+}
+
+/** etcd allows all hosts by default, and so permits DNS rebinding. No web site controls the member's own names. */
+function allowedHostsOf(settings: Settings, urls: readonly Listener[]): string[] {
+  const listed = settings.list('host-whitelist')
+  if (listed) return hostNames(settings.sourceOf('host-whitelist'), listed)
+  return [...new Set(urls.map(({ host }) => host.toLowerCase()))]
 }
 
 function initialMembersOf(settings: Settings, peers: Listeners): InitialMembers {

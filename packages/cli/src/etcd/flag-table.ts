@@ -30,7 +30,7 @@ const honoured = {
   'initial-cluster-state': 'text',
   'initial-cluster-token': 'text',
   // etcd does not have this one.
-  'unanimous-first-election': 'boolean',
+  insecure: 'boolean',
   'heartbeat-interval': 'natural',
   'election-timeout': 'natural',
   'snapshot-count': 'natural',
@@ -54,6 +54,7 @@ const honoured = {
   'peer-cert-file': 'text',
   'peer-key-file': 'text',
   'peer-trusted-ca-file': 'text',
+  'peer-client-cert-auth': 'boolean',
   'peer-cert-allowed-cn': 'text',
   'peer-cert-allowed-hostname': 'text',
   'cipher-suites': 'text',
@@ -77,6 +78,9 @@ function refused(remedy: string, types: Types, ...accepted: string[]): Row[] {
   ])
 }
 
+/** etcd does not have this flag, but configurations for Quorate 0.8 do. */
+export const retiredFlag = 'unanimous-first-election'
+
 const ignoredFlags = [
   ...ignored('the store is in memory, and has no bbolt file', {
     'backend-batch-interval': 'duration',
@@ -92,6 +96,12 @@ const ignoredFlags = [
   ...ignored('files are deleted as soon as a snapshot replaces them', {
     'max-snapshots': 'natural',
     'max-wals': 'natural',
+  }),
+  ...ignored('every write is synced; for faster tests, put --data-dir on a tmpfs', {
+    'unsafe-no-fsync': 'boolean',
+  }),
+  ...ignored('a new cluster always waits for all its initial members', {
+    [retiredFlag]: 'boolean',
   }),
   ...ignored('the remaining time of leases is always checkpointed', {
     'enable-lease-checkpoint': 'boolean',
@@ -116,17 +126,12 @@ const ignoredFlags = [
   }),
   ...ignored(
     'peers always present a certificate, and the peer that opens a connection checks the host name in the other peer’s certificate',
-    {
-      'peer-client-cert-auth': 'boolean',
-      'peer-skip-client-san-verification': 'boolean',
-    },
+    { 'peer-skip-client-san-verification': 'boolean' },
   ),
   ...ignored('the JSON gateway makes no connections of its own', {
     'client-cert-file': 'text',
     'client-key-file': 'text',
   }),
-  ...ignored('a token is valid on every member, for 24 hours', { 'auth-token': 'text' }),
-  ...ignored('new passwords are hashed with scrypt', { 'bcrypt-cost': 'natural' }),
   ...ignored('latency histograms are always exported, and slow requests are not logged', {
     metrics: 'text',
     'warning-apply-duration': 'duration',
@@ -183,11 +188,6 @@ const refusedFlags = [
   ...refused('the WAL is in the data directory, so put --data-dir on the fast disk', {
     'wal-dir': 'text',
   }),
-  ...refused(
-    'every write is synced; for tests, put --data-dir on a tmpfs',
-    { 'unsafe-no-fsync': 'boolean' },
-    'false',
-  ),
   ...refused('list the members in --initial-cluster', {
     discovery: 'text',
     'discovery-endpoints': 'text',
@@ -219,6 +219,16 @@ const refusedFlags = [
     'requests from web pages are always refused, so put a proxy in front for them',
     { cors: 'text' },
     '*',
+  ),
+  ...refused(
+    'every member accepts the same random tokens for 24 hours, so remove the setting',
+    { 'auth-token': 'text' },
+    'simple',
+  ),
+  ...refused(
+    'new passwords are hashed with scrypt, so remove the setting',
+    { 'bcrypt-cost': 'natural' },
+    '10',
   ),
   ...refused(
     'a token lasts 24 hours, or until its password changes',

@@ -1,5 +1,5 @@
 import { wrapped } from '@quorate/engines/output/text-layout'
-import { etcdFlags, type Support } from './flag-table.ts'
+import { etcdFlags, retiredFlag, type Support } from './flag-table.ts'
 
 const width = 80
 
@@ -15,15 +15,16 @@ export function flagsHelp(): string {
     '\nThe prefix experimental- in the name of a flag is ignored.',
     'Of the feature gates, only InitialCorruptCheck and CompactHashCheck have an',
     'effect. The initial and the periodic corruption check are on by default.',
-    '--unanimous-first-election is not a flag of etcd. With it, a new cluster elects',
-    'its first leader only after all initial members have met.',
+    'A TLS setting is refused if no URL that it applies to begins with https.',
+    '--insecure is not a flag of etcd. It allows authentication without peer TLS,',
+    'although anybody who reaches a peer URL can then get all data.',
   ].join('\n')
 }
 
 function groupsOf(kind: Support['kind']): string {
   const groups = new Map<string, string[]>()
   for (const [flag, support] of etcdFlags) {
-    if (support.kind !== kind) continue
+    if (support.kind !== kind || flag === retiredFlag) continue
     const note = noteOf(support)
     groups.set(note, [...(groups.get(note) ?? []), labelOf(flag, support)])
   }

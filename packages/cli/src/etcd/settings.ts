@@ -23,15 +23,12 @@ export class Settings {
     const path =
       flags.findLast(({ flag }) => flag === 'config-file')?.text || environment.ETCD_CONFIG_FILE
     const warn = (message: string) => this.warn(message)
-    const given = path
-      ? readConfigFile(path, warn)
-      : [...flags, ...variablesIn(environment, flags, warn)]
+    const given = path ? readConfigFile(path) : [...flags, ...variablesIn(environment, flags, warn)]
     if (path) {
       const message = `the settings are those of ${path}; other flags and ETCD_ variables are ignored`
       this.remarks.push({ level: flags.length > 1 ? 'warn' : 'info', message })
     }
-    // Of a flag that is given twice, the last value counts.
-    for (const last of new Map(given.map((each) => [each.flag, each])).values()) this.#add(last)
+    for (const each of withoutRepeats(given)) this.#add(each)
   }
 
   /** An empty value counts as none, as it does in etcd. */
@@ -85,6 +82,18 @@ export class Settings {
     else if (!support.accepted.includes(value))
       throw new UsageError(`${source} is '${text}', which is not supported: ${support.remedy}`)
   }
+}
+
+/** Of a flag that is given twice, the last value counts. But as in etcd, feature gates are merged by their names. */
+function withoutRepeats(given: readonly Given[]): Iterable<Given> {
+  const byFlag = new Map(given.map((each) => [each.flag, each]))
+  const last = byFlag.get('feature-gates')
+  if (last) {
+    const items = given.flatMap(({ flag, text }) => (flag === last.flag ? text.split(',') : []))
+    const gates = new Map(items.map((item) => [item.split('=')[0]?.trim(), item]))
+    byFlag.set(last.flag, { ...last, text: [...gates.values()].join() })
+  }
+  return byFlag.values()
 }
 
 /**

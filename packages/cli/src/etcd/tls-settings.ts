@@ -2,6 +2,8 @@ import { getCiphers } from 'node:tls'
 import { readTlsFiles } from '@quorate/cluster/config/tls-flags'
 import type { Listener } from '@quorate/cluster/network/address'
 import type { NodeTls } from '@quorate/cluster/network/tls'
+import type { UsageError } from '@quorate/engines/usage-error'
+import type { HonouredFlag } from './flag-table.ts'
 import type { Settings } from './settings.ts'
 
 const flags = {
@@ -9,6 +11,7 @@ const flags = {
     cert: 'cert-file',
     key: 'key-file',
     ca: 'trusted-ca-file',
+    certAuth: 'client-cert-auth',
     commonNames: 'client-cert-allowed-cn',
     hosts: 'client-cert-allowed-hostname',
   },
@@ -16,6 +19,7 @@ const flags = {
     cert: 'peer-cert-file',
     key: 'peer-key-file',
     ca: 'peer-trusted-ca-file',
+    certAuth: 'peer-client-cert-auth',
     commonNames: 'peer-cert-allowed-cn',
     hosts: 'peer-cert-allowed-hostname',
   },
@@ -32,12 +36,12 @@ export function tlsFor(
   listeners: readonly Listener[],
   settings: Settings,
 ): NodeTls | undefined {
-  const { cert, key, ca, commonNames, hosts } = flags[side]
+  const { cert, key, ca, certAuth, commonNames, hosts } = flags[side]
   if (!listeners.some(({ isSecure }) => isSecure)) {
-    if (settings.text(cert) !== undefined)
-      settings.warn(
-        `${settings.sourceOf(cert)} has no effect, because no URL for ${side} begins with https`,
-      )
+    const given =
+      [cert, key, ca, commonNames, hosts].find((flag) => settings.text(flag) !== undefined) ??
+      (settings.text(certAuth) === 'true' ? certAuth : undefined)
+    if (given) throw noEffectError(settings, given, `no URL for ${side}`)
     return undefined
   }
   if (settings.text(cert) === undefined)
@@ -72,9 +76,35 @@ export function tlsFor(
   }
 }
 
+/** For a member without any https URL. @throws UsageError if a setting restricts TLS all the same */
+export function refuseUnusedAlgorithms(settings: Settings): void {
+  const { minVersion, maxVersion } = versionsOf(settings)
+  if (minVersion !== versions['TLS1.2']) throw noEffectError(settings, 'tls-min-version', 'no URL')
+  if (maxVersion !== versions['TLS1.3']) throw noEffectError(settings, 'tls-max-version', 'no URL')
+  // etcd's sample configuration, from which many files were copied, lists cipher suites and has no https URL.
+  if (settings.text('cipher-suites') !== undefined)
+    settings.warn(
+      `${settings.sourceOf('cipher-suites')} has no effect, because no URL begins with https`,
+    )
+}
+
+function noEffectError(settings: Settings, flag: HonouredFlag, urls: string): UsageError {
+  return settings.error(
+    flag,
+    `would have no effect, because ${urls} begins with https: change the URLs, or remove the setting`,
+  )
+}
+
+function versionsOf(settings: Settings) {
+  const choice = (flag: HonouredFlag) => settings.choice(flag, ['TLS1.2', 'TLS1.3'])
+  return {
+    minVersion: versions[choice('tls-min-version') ?? 'TLS1.2'],
+    maxVersion: versions[choice('tls-max-version') ?? 'TLS1.3'],
+  }
+}
+
 function algorithmsOf(settings: Settings): NonNullable<NodeTls['algorithms']> {
-  const minVersion = versions[settings.choice('tls-min-version', ['TLS1.2', 'TLS1.3']) ?? 'TLS1.2']
-  const maxVersion = versions[settings.choice('tls-max-version', ['TLS1.2', 'TLS1.3']) ?? 'TLS1.3']
+  const { minVersion, maxVersion } = versionsOf(settings)
   if (minVersion > maxVersion)
     throw settings.error('tls-min-version', `is above ${settings.sourceOf('tls-max-version')}`)
   const ciphers = settings.list('cipher-suites')?.map((suite) => {

@@ -34,8 +34,9 @@ export interface EtcdServiceOptions extends BackendOptions {
   readonly http?: HttpSettings
 }
 
-interface HttpSettings {
+export interface HttpSettings {
   readonly allowedHosts: readonly string[]
+  readonly allowedHostsFlag?: string
   /** Whether the probes always respond in etcd's format, and not in our JSON. */
   readonly hasEtcdProbes: boolean
 }

@@ -5,7 +5,7 @@ import type { NodeOptions } from '../config/node-options.ts'
 import { AttributePublisher } from '../etcd/attribute-publisher.ts'
 import { markCorrupt } from '../etcd/comparison/corrupt-file.ts'
 import type { ComparisonEvent } from '../etcd/comparison/store-comparison.ts'
-import { EtcdService } from '../etcd/etcd-service.ts'
+import { EtcdService, type HttpSettings } from '../etcd/etcd-service.ts'
 import { NodeMetrics } from '../etcd/node-metrics.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
@@ -51,7 +51,7 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
     quotaBytes,
     reclaimsSpace: options.reclaimsSpace,
     limits: options,
-    http: { allowedHosts: options.allowedHosts ?? [], hasEtcdProbes: options.etcd !== undefined },
+    http: httpSettingsOf(options),
     rootPassword,
     retention,
     cluster: options.cluster,
@@ -102,6 +102,14 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
       await (port ?? etcd)?.stop()
     },
     output: () => etcd?.changed(),
+  }
+}
+
+function httpSettingsOf({ allowedHosts = [], etcd }: NodeOptions): HttpSettings {
+  return {
+    allowedHosts,
+    ...(etcd && { allowedHostsFlag: '--host-whitelist' }),
+    hasEtcdProbes: etcd !== undefined,
   }
 }
 

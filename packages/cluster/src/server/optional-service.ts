@@ -9,6 +9,8 @@ export interface NodeApi {
   readonly methods: Methods
   readonly http: {
     readonly allowedHosts: readonly string[]
+    /** The flag that sets `allowedHosts`, for messages (default: `--allowed-hosts`). */
+    readonly allowedHostsFlag?: string
     /** The end of the message for an unknown path. */
     readonly notFoundHint?: string
   }

@@ -128,10 +128,11 @@ export class HttpServer {
     if (refusal !== undefined) throw new HttpError(400, refusal)
     if (overload !== undefined && path !== '/metrics') throw new HttpError(503, overload)
     // Prevents cross-site request forgery: any page open in a local browser could otherwise use the store.
-    if (isFromWebPage(request, this.#api.http.allowedHosts))
+    const { allowedHosts, allowedHostsFlag = '--allowed-hosts' } = this.#api.http
+    if (isFromWebPage(request, allowedHosts))
       throw new HttpError(
         403,
-        'this may come from a web page: send no Origin, and use an IP address, localhost, TLS or a name in --allowed-hosts',
+        `this may come from a web page: send no Origin, and use an IP address, localhost, TLS or a name in ${allowedHostsFlag}`,
       )
     if (path === '/metrics') call.reply(200, 'text/plain; version=0.0.4', this.#api.metrics())
     else if (path === '/status') await this.#serveStatus(call)
