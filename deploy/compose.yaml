@@ -8,9 +8,9 @@ x-member: &member
     - node
     - --protocol=raft
     - --nodes=node-0:2380,node-1:2380,node-2:2380
-    - --unanimous-first-election
     - --bind=0.0.0.0
     - --client-port=2379
+    - --allowed-hosts=node-0,node-1,node-2
     - --data=/data
     - --insecure
 

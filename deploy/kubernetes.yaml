@@ -54,7 +54,7 @@ spec:
             - --protocol=raft
             - --id=$(ID)
             - --nodes=quorate-0.quorate:2380,quorate-1.quorate:2380,quorate-2.quorate:2380
-            - --unanimous-first-election
+            # This listens on IPv6 too.
             - --bind=0.0.0.0
             - --client-port=2379
             - --data=/data/member

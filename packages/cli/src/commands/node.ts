@@ -30,10 +30,6 @@ other addresses say where to look for its peers. A new member starts with
 All nodes of a chain need the same --clock-origin-seconds. This is the time, in
 seconds since 1970, at which their clocks read 0.
 
-With --unanimous-first-election, a new Raft cluster elects its first leader only
-after all initial members have met. Every member can then recognise a member
-that has lost its data.
-
 Examples:
   quorate node --protocol raft --id 0 --client-port 7200 --data data/0 \\
     --nodes 127.0.0.1:7100,127.0.0.1:7101,127.0.0.1:7102

@@ -55,3 +55,11 @@ test.each([
   expect(() => parse(flags)).toThrow(NodeOptionsError)
   expect(() => parse(flags)).toThrow(message)
 })
+
+test.each(['raft', 'multi-paxos', 'pbft', 'nakamoto'])(
+  '--unanimous-first-election is accepted for %s, and changes nothing',
+  (protocol) => {
+    const flags = `--protocol ${protocol} --nodes a:1,b:1,c:1,d:1 --id 0 --data x`
+    expect(parse(`${flags} --unanimous-first-election`)).toEqual(parse(flags))
+  },
+)

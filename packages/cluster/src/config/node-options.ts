@@ -9,7 +9,6 @@ import {
   type StateMachine,
 } from '@quorate/core/model'
 import { catalogue, protocolNamed } from '@quorate/core/protocols'
-import { isBuiltOn } from '@quorate/core/protocols/catalogue'
 import { unknownProtocol } from '@quorate/core/protocols/variant-name'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import type { Address, Listener } from '../network/address.ts'
@@ -46,6 +45,8 @@ export interface NodeOptions extends ClientOptions {
   /** Whether a new Raft cluster elects its first leader only after all its initial voters have met. */
   readonly unanimousFirstElection?: boolean
   readonly tls?: NodeTls
+  /** Whether authentication may be enabled although the peers have no TLS. */
+  readonly insecure?: boolean
   /** Set if the node was started with etcd's flags. */
   readonly etcd?: EtcdOptions
   /** The state machine to replicate, in its initial state. Default: a key-value store. */
@@ -91,7 +92,6 @@ export { NodeOptionsError }
 export const nodeUsage = `--protocol NAME|FILE --id N --data DIR
   --nodes HOST:PORT,HOST:PORT,... [--bind ADDRESS]
   [--join HOST:PORT,... [--replace N] [--listen HOST:PORT]]
-  [--unanimous-first-election]
   ${clientUsage}
   [--cert FILE --key FILE [--ca FILE] [--client-cert-auth]]
   [--param NAME=VALUE]... [--cluster NAME] [--keys FILE]
@@ -105,6 +105,7 @@ const flags = {
   join: { type: 'string' },
   listen: { type: 'string' },
   replace: { type: 'string' },
+  // It has no effect, but the flags of 0.8 have it.
   'unanimous-first-election': { type: 'boolean' },
   data: { type: 'string' },
   param: { type: 'string', multiple: true },
@@ -126,9 +127,6 @@ export function parseNodeOptions(argv: readonly string[]): NodeOptions {
   const { addresses, self } = parseAddressFlags(given)
   const join = parseJoin(given)
   checkRoles(protocol, addresses.length, join)
-  const unanimousFirstElection = given['unanimous-first-election']
-  if (unanimousFirstElection && !isBuiltOn(protocol, 'raft'))
-    throw new NodeOptionsError(`--unanimous-first-election needs raft, not ${protocol.name}`)
   const clients = parseClientFlags(given)
   if (clients.clientPort === addresses[self]?.port) {
     throw new NodeOptionsError(
@@ -150,7 +148,6 @@ export function parseNodeOptions(argv: readonly string[]): NodeOptions {
     bind: given.bind ?? (addresses[self] as Address).host,
     ...clients,
     ...(join && { join }),
-    ...(unanimousFirstElection && { unanimousFirstElection }),
     directory: required(given.data, '--data DIR'),
     parameters: nodeParameters(protocol, parameters, addresses.length),
     cluster: given.cluster ?? '',
