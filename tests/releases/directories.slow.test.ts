@@ -159,7 +159,7 @@ test.for(released('store'))('%s has its data and its members', async (file) => {
       id === 3
         ? `--listen ${peers[3]} --join ${peers[0]}`
         : `--id ${id} --nodes ${peers.slice(0, 3).join()}`
-    const flags = `${quickRaft} --param snapshotEntries=40 --client-port ${ports[id]} ${addresses}`
+    const flags = `${quickRaft} --param snapshotEntries=40 --client-port ${ports[id]} ${addresses} --insecure`
     await startNode(join(folder, `${id}`), flags, { proxyFor })
   }
   const endpoints = [0, 1, 3].map((id) => at(ports[id]))
@@ -181,7 +181,8 @@ test.for(released('store.backup'))('%s is restored', async (file) => {
     '--bump-revision=0',
   )
   expect(restored).toMatchObject({ exitCode: 0 })
-  const cluster = await startCluster({ protocol: 'raft', nodes: 1, directory })
+  const flags = () => ['--insecure']
+  const cluster = await startCluster({ protocol: 'raft', nodes: 1, directory, flags })
   expect(await storeAt(cluster.endpoints[0] as string)).toMatchObject(expected.store)
   await expectWritable(clientOf({ endpoints: cluster.endpoints, ...root }))
 })

@@ -225,7 +225,7 @@ function testMembers(tool: 'etcdctl' | 'substitute'): void {
     const secure = members.url('b', 'client', 'https')
     const flags =
       `--listen-client-urls=${members.url('a', 'client')},${secure} --trusted-ca-file=tls/ca.pem
-      --cert-file=tls/node.pem --key-file=tls/node-key.pem --client-cert-allowed-hostname=localhost`.split(
+      --cert-file=tls/node.pem --key-file=tls/node-key.pem --client-cert-allowed-hostname=localhost --insecure`.split(
         /\s+/,
       )
     const statusAs = (name: string) => {

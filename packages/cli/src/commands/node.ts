@@ -5,14 +5,17 @@ import { protocolNamed } from '@quorate/core/protocols'
 import { protocolFile } from '@quorate/core/user-protocols'
 import type { Command } from 'commander'
 import { checkNeeds, parameterFlags, servedProtocol } from '../service/cluster-flags.ts'
-import { checkListenSecurity, insecureFlag } from '../service/exposure.ts'
+import { checkListenSecurity } from '../service/exposure.ts'
 
 export function addNode(program: Command): void {
   program
     .command('node')
     .usage(nodeUsage)
     .argument('[flags...]')
-    .option(...insecureFlag)
+    .option(
+      '--insecure',
+      'allow remote access without TLS and authentication, and authentication without TLS',
+    )
     .allowUnknownOption()
     .addHelpText(
       'after',
@@ -20,7 +23,11 @@ export function addNode(program: Command): void {
 The node prints 'ready' once it has started, and logs to stderr. Its client port
 speaks etcd's API and HTTP. On SIGTERM it transfers leadership and stops. To
 listen on an address that other machines can reach, the node needs either TLS
-and authentication, or --insecure.
+and authentication, or --insecure. A node with authentication needs TLS or
+--insecure on any address, because a peer receives all data.
+
+With --no-client-tls, only the peers use TLS. With --allow-plaintext-peers, the
+node also accepts peers without TLS until authentication is enabled.
 
 The nodes of a new cluster need the same --nodes, in the same order. After that,
 the directory says which member a node is, --id selects its own address, and the
@@ -37,7 +44,7 @@ Examples:
     --data data/0 --nodes 127.0.0.1:7100,127.0.0.1:7101,127.0.0.1:7102`,
     )
     .action(async (given: readonly string[], { insecure }: { insecure?: boolean }) => {
-      const flags = await withLoadedProtocol(given)
+      const flags = await withLoadedProtocol(insecure ? [...given, '--insecure'] : given)
       if (!insecure) checkListenSecurity(parseNodeOptions(flags))
       await runNode(flags)
     })

@@ -32,7 +32,7 @@ async function restoredNode(file: string, ...flags: string[]) {
   const restored = await quorateIn(folder, 'restore', file, '--data=data', ...oneNode, ...flags)
   expect(restored).toMatchObject({ exitCode: 0 })
   const [peerPort, port] = await freePorts(2)
-  const command = `node --protocol raft --id 0 --data data --nodes 127.0.0.1:${peerPort} --client-port ${port}`
+  const command = `node --protocol raft --id 0 --data data --nodes 127.0.0.1:${peerPort} --client-port ${port} --insecure`
   const node = start(command.split(' '), {}, folder)
   onTestFinished(async () => {
     node.process.kill('SIGKILL')

@@ -38,9 +38,10 @@ import {
   savedProtocol,
   servedProtocol,
 } from '../service/cluster-flags.ts'
-import { checkListenSecurity, insecureFlag } from '../service/exposure.ts'
+import { checkListenSecurity } from '../service/exposure.ts'
 import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
 import { withPartitionRequests } from '../service/partition-requests.ts'
+import { ensurePeerCertificates } from '../service/peer-certificates.ts'
 import { portsOf, refuseOverlappingPorts } from '../service/ports.ts'
 import { warnOfImpureState } from '../user-files/named-protocols.ts'
 
@@ -69,6 +70,10 @@ the same cluster again.
 A log protocol serves a key-value store. A chain protocol makes blocks: use
 quorate status to see them, and quorate submit to send a transaction. To make
 the chain fork, use quorate chaos --partition.
+
+Without --certificates, the peers of a crash-tolerant store use the private
+certificates in peer-tls, in the data folder. Once authentication is enabled, a
+node needs those certificates to join.
 
 quorate up bitcoin starts a private currency with three miners: alice, bob and
 carol. Anybody can join it with quorate bitcoin --join. Its one parameter is
@@ -114,7 +119,7 @@ export function addUp(program: Command): void {
       'address to listen on; 0.0.0.0 or :: accepts other machines',
       '127.0.0.1',
     )
-    .option(...insecureFlag)
+    .option('--insecure', 'allow remote access without TLS and authentication')
     .option('--detach', 'run in the background, and return once the nodes are ready')
     .option(
       '--no-restart',
@@ -150,7 +155,8 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
   warnOfImpureState(loaded.protocol)
   const settings = settingsOf(loaded, saved, flags)
   const nodeFlags = [...nodeFlagsOf(loaded, settings), '--bind', bind]
-  const options = checkNodeFlags(loaded.protocol, settings.nodes, nodeFlags)
+  // A refused command must write nothing, so the peers' certificates do not exist yet.
+  const options = checkNodeFlags(loaded.protocol, settings.nodes, [...nodeFlags, '--insecure'])
   await checkNeeds(loaded, options)
   if (!flags.insecure) checkListenSecurity({ ...options, clientPort: settings.port })
   checkBind(bind)
@@ -159,10 +165,15 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
   await asOwnerOf(folder, async () => {
     const ports = await portsOf(settings)
     writeClusterSettings(folder, { ...settings, peerPorts: ports.peerPorts })
+    const peerTlsFlags = needsPeerCertificates(options) ? await ensurePeerCertificates(folder) : []
     const run = (links?: ProxiedLinks) =>
       untilInterrupted(async ({ signal }) => {
         const cluster = await Supervisor.start({
-          ...supervisedNodes(loaded, [...nodeFlags, ...hashRateFlags(options)], links),
+          ...supervisedNodes(
+            loaded,
+            [...nodeFlags, ...peerTlsFlags, ...hashRateFlags(options)],
+            links,
+          ),
           nodes: settings.nodes,
           directory: folder,
           ...ports,
@@ -184,6 +195,11 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
     if (loaded.protocol.shape === 'chain') await withPartitionRequests(folder, ports.peerPorts, run)
     else await run()
   })
+}
+
+/** A store may have authentication in its data, or get it at any time. Chains and Byzantine stores have no users. */
+function needsPeerCertificates({ protocol, tls }: NodeOptions): boolean {
+  return tls === undefined && protocol.shape === 'log' && !protocol.clients?.signs
 }
 
 /** Flags take precedence over the settings stored in the folder, and those over the defaults. */

@@ -4,6 +4,7 @@ import { parseNodeOptions } from '@quorate/cluster/config/node-options'
 import { expect, test } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import { quorate, temporaryFolder } from '../testing/command.ts'
+import { certificateFiles } from './certificate-files.ts'
 import { checkListenSecurity } from './exposure.ts'
 
 const deployed = (name: string) =>
@@ -38,12 +39,27 @@ test('the flags of the compose file need their --insecure, except on loopback', 
   expect(checking([...flags, '--bind=::1'])).not.toThrow()
 })
 
-test('every file has the unanimous first election, and Kubernetes starts all pods before one is ready', () => {
-  for (const name of ['quorate.service', 'compose.yaml', 'kubernetes.yaml'])
-    expect(deployed(name)).toMatch(/^[^#\n]* --unanimous-first-election\b/m)
-  expect(deployed('etcd-override.conf')).toMatch(
-    /^Environment=ETCD_UNANIMOUS_FIRST_ELECTION=true$/m,
-  )
+test('TLS for the peers alone does not protect a client port', async () => {
+  const secrets = temporaryFolder()
+  await quorate('certificates', secrets)
+  const { ca, node, nodeKey } = certificateFiles(secrets)
+  const flags = ['--protocol=raft', '--id=0', '--nodes=node-0:2380', '--data=.', '--client-port=1']
+  flags.push('--ca', ca, '--cert', node, '--key', nodeKey, '--no-client-tls')
+  expect(checking(flags)).toThrow('other machines can reach node-0: use TLS')
+  expect(checking([...flags, '--client-cert-auth'])).toThrow('remove one of them')
+  expect(
+    checking([...flags.slice(0, -1), '--client-cert-auth', '--allow-plaintext-peers']),
+  ).toThrow('anybody could join')
+})
+
+test('containers may reach the members of the compose file by their names', () => {
+  const { services } = parse(deployed('compose.yaml'), { merge: true })
+  const { entrypoint, command } = services['node-0']
+  const { allowedHosts } = parseNodeOptions([...entrypoint.slice(2), ...command])
+  expect(allowedHosts).toEqual(Object.keys(services))
+})
+
+test('Kubernetes starts all pods before one is ready', () => {
   const [service, , pods] = parseAllDocuments(deployed('kubernetes.yaml')).map((one) => one.toJS())
   expect(service.spec.publishNotReadyAddresses).toBe(true)
   expect(pods.spec.podManagementPolicy).toBe('Parallel')

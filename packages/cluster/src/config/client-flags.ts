@@ -85,6 +85,7 @@ export const clientFlags = {
 const unitsMs = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
 const storeFlags = [
   'root-password-file',
+  'allow-plaintext-peers',
   'quota-bytes',
   'keep-history',
   'max-request-bytes',
@@ -95,7 +96,10 @@ const storeFlags = [
 
 /** @throws NodeOptionsError */
 export function parseClientFlags(
-  given: GivenFlags<typeof clientFlags> & { readonly protocol?: string | undefined },
+  given: GivenFlags<typeof clientFlags> & {
+    readonly protocol?: string | undefined
+    readonly 'allow-plaintext-peers'?: boolean | undefined
+  },
 ): ClientOptions {
   const protocol = protocolNamed(given.protocol ?? '')
   const storeFlag = storeFlags.find((flag) => given[flag] !== undefined)

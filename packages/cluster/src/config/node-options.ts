@@ -18,6 +18,7 @@ import type { Disk } from '../storage/disk.ts'
 import { type ClientOptions, clientFlags, clientUsage, parseClientFlags } from './client-flags.ts'
 import { NodeOptionsError, optionalNumber, parseNatural, required } from './flag-values.ts'
 import { parseTlsFlags, tlsFlags } from './tls-flags.ts'
+import { unprotectedPeersProblem } from './unprotected-peers.ts'
 
 /** The configuration of one node. `parseNodeOptions` builds it from command-line flags. */
 export interface NodeOptions extends ClientOptions {
@@ -88,12 +89,19 @@ export interface JoinOptions {
 
 export { NodeOptionsError }
 
+/** The certificate of the node's client port; undefined if that port has no TLS. */
+export function clientTlsOf({ tls, etcd }: Pick<NodeOptions, 'tls' | 'etcd'>): NodeTls | undefined {
+  if (etcd) return etcd.clientTls
+  return tls?.isForPeersOnly ? undefined : tls
+}
+
 /** The flags of a node, as a usage text. */
 export const nodeUsage = `--protocol NAME|FILE --id N --data DIR
   --nodes HOST:PORT,HOST:PORT,... [--bind ADDRESS]
   [--join HOST:PORT,... [--replace N] [--listen HOST:PORT]]
   ${clientUsage}
-  [--cert FILE --key FILE [--ca FILE] [--client-cert-auth]]
+  [--cert FILE --key FILE [--ca FILE] [--client-cert-auth | --no-client-tls]
+    [--allow-plaintext-peers]] [--insecure]
   [--param NAME=VALUE]... [--cluster NAME] [--keys FILE]
   [--hashes-per-second N] [--clock-origin-seconds N]
   [--checkpoint-bytes N] [--end-with-input]`
@@ -117,6 +125,7 @@ const flags = {
   'checkpoint-bytes': { type: 'string' },
   ...clientFlags,
   ...tlsFlags,
+  insecure: { type: 'boolean' },
   'end-with-input': { type: 'boolean' },
 } as const
 
@@ -134,6 +143,9 @@ export function parseNodeOptions(argv: readonly string[]): NodeOptions {
     )
   }
   const tls = parseTlsFlags(given)
+  const peerSecurity = { ...(tls && { tls }), insecure: given.insecure ?? false }
+  const problem = clients.rootPassword !== undefined && unprotectedPeersProblem(peerSecurity)
+  if (problem) throw new NodeOptionsError(`authentication is enabled, but ${problem}`)
   const origin = given['clock-origin-seconds'] ?? '0'
   const nowSeconds = Math.floor(Date.now() / 1_000)
   const clockOriginSeconds = parseNatural('--clock-origin-seconds', origin, nowSeconds)
@@ -155,7 +167,7 @@ export function parseNodeOptions(argv: readonly string[]): NodeOptions {
     hashesPerSecond: optionalNumber('--hashes-per-second', given['hashes-per-second']),
     ...(clockOriginSeconds > 0 && { clockOriginSeconds }),
     checkpointBytes: optionalNumber('--checkpoint-bytes', given['checkpoint-bytes']),
-    ...(tls && { tls }),
+    ...peerSecurity,
     endWithInput: given['end-with-input'] ?? false,
   }
 }

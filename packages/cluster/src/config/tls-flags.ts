@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
+import { PlaintextFallback } from '../network/plaintext-fallback.ts'
 import type { NodeTls } from '../network/tls.ts'
 import { decodeText, EncodingError } from '../runtime/decode-text.ts'
 import { type GivenFlags, NodeOptionsError, required } from './flag-values.ts'
@@ -9,14 +10,22 @@ export const tlsFlags = {
   key: { type: 'string' },
   ca: { type: 'string' },
   'client-cert-auth': { type: 'boolean' },
+  'no-client-tls': { type: 'boolean' },
+  'allow-plaintext-peers': { type: 'boolean' },
 } as const
 
 /** Reads the files that the flags name; undefined without such flags. @throws NodeOptionsError */
 export function parseTlsFlags(given: GivenFlags<typeof tlsFlags>): NodeTls | undefined {
-  if ((given.cert ?? given.key ?? given.ca ?? given['client-cert-auth']) === undefined)
-    return undefined
+  const names = Object.keys(tlsFlags) as (keyof typeof tlsFlags)[]
+  if (names.every((name) => given[name] === undefined)) return undefined
   const requireClientCertificate = given['client-cert-auth'] ?? false
-  return readTlsFiles(given, { cert: '--cert', key: '--key', ca: '--ca' }, requireClientCertificate)
+  if (requireClientCertificate && given['no-client-tls'])
+    throw new NodeOptionsError('--client-cert-auth contradicts --no-client-tls: remove one of them')
+  return {
+    ...readTlsFiles(given, { cert: '--cert', key: '--key', ca: '--ca' }, requireClientCertificate),
+    ...(given['no-client-tls'] && { isForPeersOnly: true }),
+    ...(given['allow-plaintext-peers'] && { plaintextFallback: new PlaintextFallback() }),
+  }
 }
 
 type TlsFile = 'cert' | 'key' | 'ca'

@@ -7,6 +7,7 @@ import {
   refusal,
 } from '@quorate/core/machines/etcd'
 import type { Caller } from '../wire/method.ts'
+import { AuthenticationState } from './authentication-state.ts'
 import type { Backend } from './backend.ts'
 import type { Call } from './handler.ts'
 import { Passwords } from './passwords.ts'
@@ -20,13 +21,13 @@ export class Authenticator {
   readonly passwords = new Passwords()
   readonly #backend: Backend
   readonly #rootPassword: string | undefined
-  /** A store that is still catching up after a start may not know yet that authentication is enabled. */
-  #hasCaughtUp = false
+  readonly #stored: AuthenticationState
   #preparing: Promise<void> | undefined
 
   constructor(backend: Backend, rootPassword: string | undefined) {
     this.#backend = backend
     this.#rootPassword = rootPassword
+    this.#stored = new AuthenticationState(backend.options)
   }
 
   /** Whether this node was configured never to serve without authentication. */
@@ -34,12 +35,17 @@ export class Authenticator {
     return this.#rootPassword !== undefined
   }
 
+  /** Whether callers need credentials. A store that is still catching up after a start may not show that yet. */
+  get state(): AuthenticationState['current'] {
+    return this.isMandatory ? 'enabled' : this.#stored.current
+  }
+
   get #isEnabled(): boolean {
     return this.#backend.store.accounts.isEnabled
   }
 
   get isReady(): boolean {
-    return this.#hasCaughtUp && (this.#isEnabled || !this.isMandatory)
+    return this.#stored.hasCaughtUp && (this.#isEnabled || !this.isMandatory)
   }
 
   /**
@@ -50,7 +56,7 @@ export class Authenticator {
   async prepare(): Promise<void> {
     if (this.isReady) return
     await this.#backend.proposer.barrier()
-    this.#hasCaughtUp = true
+    this.#stored.hasCaughtUp = true
     if (this.#rootPassword === undefined || this.#isEnabled) return
     this.#preparing ??= this.#secure(this.#rootPassword).finally(() => {
       this.#preparing = undefined
@@ -80,7 +86,8 @@ export class Authenticator {
    * @throws Refusal or CallError
    */
   async demandCredentials(caller: Caller): Promise<void> {
-    if (!this.#isEnabled && !this.isMandatory) return
+    if (this.state === 'unknown') await this.prepare()
+    if (this.state === 'disabled') return
     const { token, connection } = caller
     const user = token
       ? (this.#byToken(caller, token) ?? (await this.identify(caller))).user()
@@ -94,7 +101,7 @@ export class Authenticator {
    */
   async demandRootIn(copy: EtcdStore, caller: Caller): Promise<void> {
     const { accounts } = copy
-    if (!accounts.isEnabled && !this.#isEnabled && !this.isMandatory) return
+    if (!accounts.isEnabled && this.state !== 'enabled') return
     if (!accounts.isEnabled) throw refusal('permissionDenied')
     const { token, connection } = caller
     const name = token ? await this.#userIn(accounts, token, caller) : connection.certifiedName

@@ -23,6 +23,7 @@ import { LockQueues } from './methods/lock-queues.ts'
 import { maintenanceHandlers } from './methods/maintenance.ts'
 import { snapshotHandlers } from './methods/snapshot.ts'
 import { CallCounts, metricsPage } from './metrics.ts'
+import { type PeerPort, PeerProtection } from './peer-protection.ts'
 import type { Proposer } from './proposer.ts'
 import { clearCompacted } from './quota.ts'
 import { progressOf, WatchStream } from './watches.ts'
@@ -31,6 +32,7 @@ export interface EtcdServiceOptions extends BackendOptions {
   /** If set, every call requires authentication. */
   readonly rootPassword: string | undefined
   readonly retention: Retention | undefined
+  readonly peerPort: PeerPort
   readonly http?: HttpSettings
 }
 
@@ -57,6 +59,7 @@ export class EtcdService {
   readonly proposer: Proposer
   readonly guard: StoreGuard
   readonly comparison: StoreComparison
+  readonly peerProtection: PeerProtection
   readonly limits: Limits
   readonly http: HttpSettings
   readonly #backend: Backend
@@ -80,6 +83,7 @@ export class EtcdService {
     this.guard = backend.guard
     this.comparison = backend.comparison
     this.#authenticator = new Authenticator(backend, options.rootPassword)
+    this.peerProtection = new PeerProtection(backend, this.#authenticator, options.peerPort)
     this.#admission = new AdmissionControl(backend, this.#authenticator)
     this.#leases = new Lessor(backend)
     this.#queues = new LockQueues(backend)
@@ -117,7 +121,7 @@ export class EtcdService {
       ...clusterHandlers(backend, this.#authenticator),
       ...maintenanceHandlers(backend, this.#authenticator),
       ...snapshotHandlers(backend, this.#authenticator),
-      ...authHandlers(backend, this.#authenticator),
+      ...authHandlers(backend, this.#authenticator, this.peerProtection),
       ...lockHandlers(backend, this.#queues),
       ...electionHandlers(backend, this.#queues),
     }
@@ -142,7 +146,7 @@ export class EtcdService {
   }
 
   get demandsAuthentication(): boolean {
-    return this.#authenticator.isMandatory || this.store.accounts.isEnabled
+    return this.#authenticator.state === 'enabled'
   }
 
   start(): void {
@@ -151,6 +155,9 @@ export class EtcdService {
     let lastOld = 0
     this.comparison.start()
     this.#repeat(tickMs, () => this.#authenticator.prepare())
+    this.#repeat(tickMs, () => this.peerProtection.stopIfUnprotected())
+    // A snapshot changes the store without a commit.
+    this.#repeat(tickMs, () => this.peerProtection.closePlaintextIfEnabled())
     this.#repeat(tickMs, () => advanceClusterVersion(backend))
     this.#repeat(tickMs, () => this.#leases.endExpired())
     this.#repeat(tickMs, () => this.#leases.checkpointIfDue())
@@ -193,6 +200,7 @@ export class EtcdService {
     // Runs after the node's current step, once for everything that it has committed.
     void Promise.resolve().then(() => {
       this.#isNotifyPending = false
+      this.peerProtection.closePlaintextIfEnabled()
       this.#backend.notifier.notify()
       this.proposer.applied()
     })

@@ -15,7 +15,7 @@ import {
 } from '@quorate/core/members/member-identity'
 import { decode, encode, type NodeId, nodeId, oneOf, union } from '@quorate/core/model'
 import { Raft } from '@quorate/core/protocols/raft/raft'
-import type { NodeOptions } from '../config/node-options.ts'
+import { clientTlsOf, type NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { addressText, urlOf } from '../network/address.ts'
 import type { PeerAuthorizer } from '../network/handshake.ts'
@@ -352,7 +352,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     const { etcd } = options
     const name = node === host.self ? etcd?.name : etcd?.initialNames.get(entry.address)
     // This guess stands in until the member has published its client URLs.
-    const hasClientTls = etcd?.clientListeners[0]?.isSecure ?? hasTls
+    const hasClientTls = etcd?.clientListeners[0]?.isSecure ?? clientTlsOf(options) !== undefined
     const derivedUrl = port ? urlOf({ host: address.host, port }, hasClientTls) : undefined
     return {
       node,

@@ -19,6 +19,17 @@ export async function peerAddressOf(
   tls: NodeTls | undefined,
   timeoutMs = handshakeTimeoutMs,
 ): Promise<Address> {
+  // The peers may use TLS although the client ports do not. The peer port's certificate is verified either way.
+  const attempts = tls ? [tls, undefined] : [undefined]
+  const answers = await Promise.all(attempts.map((each) => askPort(address, each, timeoutMs)))
+  return answers.find((answer) => answer !== address) ?? address
+}
+
+async function askPort(
+  address: Address,
+  tls: NodeTls | undefined,
+  timeoutMs: number,
+): Promise<Address> {
   const question = request({
     ...address,
     method: 'POST',

@@ -7,7 +7,9 @@ import {
 } from 'node:tls'
 import type { Address } from './address.ts'
 import { connectionOptions } from './address.ts'
-import { handshakeTimeoutMs } from './handshake.ts'
+import { writeFrame } from './frame-writer.ts'
+import { encodeHandshake, handshakeTimeoutMs } from './handshake.ts'
+import type { PlaintextFallback } from './plaintext-fallback.ts'
 
 /** A node's certificate, and what it demands of the other side. The strings are PEM, not paths. */
 export interface NodeTls {
@@ -17,6 +19,10 @@ export interface NodeTls {
   readonly ca?: string
   /** Whether clients must show a certificate too. Peers always must. */
   readonly requireClientCertificate: boolean
+  /** If true, the client port has no TLS. */
+  readonly isForPeersOnly?: boolean
+  /** If set, peers without TLS are allowed while authentication is disabled. */
+  readonly plaintextFallback?: PlaintextFallback
   /** If true, a client's certificate only admits it, and its common name does not log it in as a user. */
   readonly ignoresCommonName?: boolean
   readonly algorithms?: Pick<SecureContextOptions, 'ciphers' | 'minVersion' | 'maxVersion'>
@@ -28,6 +34,11 @@ export interface NodeTls {
 
 /** The extended key usage serverAuth (RFC 5280, section 4.2.1.12). */
 const serverUsage = '1.3.6.1.5.5.7.3.1'
+
+/** The first byte of a TLS connection. A plaintext handshake begins with the 0 of its length. */
+const tlsRecordType = 0x16
+const plaintextRefusal =
+  "authentication is enabled, so a peer needs TLS: start it with the peers' certificates in --cert, --key and --ca (quorate up keeps them in peer-tls, in its data folder)"
 
 /** The system's CAs are never trusted: anybody can get a certificate from them. */
 export function credentials({ cert, key, ca, algorithms }: NodeTls) {
@@ -52,9 +63,16 @@ export function isAllowed(
 
 /** Connects to a peer. With TLS, `ready` is called only if its certificate is valid for its address. */
 export function dialPeer(address: Address, tls: NodeTls | undefined, ready: () => void): Socket {
-  if (tls === undefined) return connect({ ...address, ...connectionOptions }, ready)
+  const fallback = tls?.plaintextFallback
+  if (tls === undefined || fallback?.appliesTo(address)) {
+    const socket = connect({ ...address, ...connectionOptions }, ready)
+    fallback?.dialledWithoutTls(address, socket)
+    return socket
+  }
   const name = isIP(address.host) === 0 && { servername: address.host }
-  return connectTls({ ...address, ...name, ...credentials(tls) }, ready).setNoDelay()
+  const socket = connectTls({ ...address, ...name, ...credentials(tls) }, ready).setNoDelay()
+  fallback?.dialledWithTls(address, socket)
+  return socket
 }
 
 /** A server for peers. With TLS, a client-only certificate is not accepted. */
@@ -63,6 +81,28 @@ export function createPeerServer(
   accept: (socket: Socket) => void,
 ): Server {
   if (tls === undefined) return createServer(connectionOptions, accept)
+  const secure = createTlsPeerServer(tls, accept)
+  const fallback = tls.plaintextFallback
+  if (fallback === undefined) return secure
+  return createServer(connectionOptions, (socket) => {
+    const close = () => socket.destroy()
+    socket.on('error', close).setTimeout(handshakeTimeoutMs, close)
+    socket.once('data', (first: Buffer) => {
+      socket.setTimeout(0).pause().unshift(first)
+      if (first[0] === tlsRecordType) secure.emit('connection', socket)
+      else if (fallback.isAllowed) {
+        fallback.accepted(socket)
+        accept(socket)
+        socket.resume()
+      } else {
+        writeFrame(socket, encodeHandshake({ kind: 'refused', reason: plaintextRefusal }))
+        socket.resume().destroySoon()
+      }
+    })
+  })
+}
+
+function createTlsPeerServer(tls: NodeTls, accept: (socket: Socket) => void): Server {
   const options = { requestCert: true, handshakeTimeout: handshakeTimeoutMs }
   return createTlsServer({ ...connectionOptions, ...credentials(tls), ...options }, (socket) => {
     const usages = socket.getPeerCertificate().ext_key_usage

@@ -87,6 +87,8 @@ export class Transport {
   readonly #options: TransportOptions
   readonly #links = new Map<NodeId, OutgoingLink>()
   readonly #incoming = new Set<IncomingConnection>()
+  /** The incoming connections without TLS. */
+  readonly #plaintext = new Set<IncomingConnection>()
   readonly #clientPorts = new Map<NodeId, number>()
   /** Until when a peer is refused, by the clock of `performance.now`. */
   readonly #bannedUntil = new Map<NodeId, number>()
@@ -165,6 +167,11 @@ export class Transport {
   /** @internal Whether the peer's own connection to this node is open. */
   isDialledBy(peer: NodeId): boolean {
     return [...this.#incoming].some((connection) => connection.peer === peer)
+  }
+
+  /** @internal The peers whose own connection to this node has no TLS. */
+  plaintextPeers(): NodeId[] {
+    return [...this.#plaintext].flatMap((connection) => connection.peer ?? [])
   }
 
   /** @internal Whether a node has answered at the peer's address, and the handshake has failed. */
@@ -316,9 +323,13 @@ export class Transport {
         this.#bannedUntil.set(peer, performance.now() + (banMs ?? defaultBanMs))
         report?.({ kind: 'misbehaved', peer, reason: error.message })
       },
-      closed: (closed) => this.#incoming.delete(closed),
+      closed: (closed) => {
+        this.#incoming.delete(closed)
+        this.#plaintext.delete(closed)
+      },
     })
     this.#incoming.add(connection)
+    if (!('encrypted' in socket)) this.#plaintext.add(connection)
   }
 
   #refuses({ from: peer, challenge }: Hello): string | undefined {

@@ -1,4 +1,5 @@
 import type { NodeOptions } from '../config/node-options.ts'
+import { UnprotectedPeersError } from '../config/unprotected-peers.ts'
 import { CorruptStoreError } from '../etcd/comparison/corrupt-file.ts'
 import { NotAMemberError } from '../members/member-identity.ts'
 import { NodeKeysError } from '../network/node-keys.ts'
@@ -13,6 +14,7 @@ const explained = [
   NodeKeysError,
   NotAMemberError,
   CorruptStoreError,
+  UnprotectedPeersError,
 ]
 const pathCodes = [
   'EACCES',

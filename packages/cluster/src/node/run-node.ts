@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import {
+  clientTlsOf,
   type NodeOptions,
   NodeOptionsError,
   nodeUsage,
@@ -57,7 +58,8 @@ async function start(log: Logger, options: NodeOptions): Promise<ClusterNode> {
 
 async function run(log: Logger, options: NodeOptions): Promise<void> {
   const { protocol, self, addresses, clientPort, bind, tls } = options
-  if (tls === undefined && !isLoopback(bind)) {
+  const isPlaintext = (clientPort === 0 ? tls : clientTlsOf(options)) === undefined
+  if (isPlaintext && !isLoopback(bind)) {
     log.warn(
       `listening on ${bind} without TLS: anyone who reaches it can read and change the data; see --cert, --key and --ca`,
     )

@@ -108,6 +108,7 @@ export function nodeOptionsOf(options: MemberOptions): NodeOptions {
     // The program may change its working directory later.
     `--data=${resolve(directory)}`,
     `--bind=${host}`,
+    ...(insecure ? ['--insecure'] : []),
     ...Object.entries(parameters).map(([name, value]) => `--param=${name}=${value}`),
   ]
   const pem = tls && { cert: String(tls.cert), key: String(tls.key), ca: String(tls.ca) }

@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import type { NodeId, Output } from '@quorate/core/model'
-import type { NodeOptions } from '../config/node-options.ts'
+import { clientTlsOf, type NodeOptions } from '../config/node-options.ts'
 import { AttributePublisher } from '../etcd/attribute-publisher.ts'
 import { markCorrupt } from '../etcd/comparison/corrupt-file.ts'
 import type { ComparisonEvent } from '../etcd/comparison/store-comparison.ts'
@@ -42,7 +42,7 @@ export interface ClientServices {
 export function createClientServices(parts: ClientServicesParts): ClientServices {
   const { options, host, transport, members } = parts
   const { protocol, bind, clientPort, allowFaults, rootPassword, retention } = options
-  const tls = options.etcd ? options.etcd.clientTls : options.tls
+  const tls = clientTlsOf(options)
   const metrics = new NodeMetrics(parts)
   const { quotaBytes = defaultQuotaBytes() } = options
   const store = host.application
@@ -53,6 +53,7 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
     limits: options,
     http: httpSettingsOf(options),
     rootPassword,
+    peerPort: parts,
     retention,
     cluster: options.cluster,
     corruptionChecks: options.corruptionChecks,
@@ -94,6 +95,7 @@ export function createClientServices(parts: ClientServicesParts): ClientServices
     port,
     etcd,
     start: async () => {
+      etcd?.peerProtection.checkBeforeListening()
       await (port ?? etcd)?.start()
       for (const companion of companions) await companion.start()
     },

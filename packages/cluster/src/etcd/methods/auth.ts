@@ -24,6 +24,7 @@ import { CallError, codes } from '../../wire/method.ts'
 import type { Authenticator } from '../authenticator.ts'
 import type { Backend } from '../backend.ts'
 import { type Call, type Handlers, unary } from '../handler.ts'
+import type { PeerProtection } from '../peer-protection.ts'
 
 const byName = message({ name: text(1) })
 const byRole = message({ role: text(1) })
@@ -43,14 +44,22 @@ const status = message({ header, enabled: flag(2), authRevision: int64(3) })
 
 type Change = Partial<AccountChange>
 
-export function authHandlers(backend: Backend, authenticator: Authenticator): Handlers {
-  const handlers = { ...changes(backend, authenticator), ...queries(backend, authenticator) }
+export function authHandlers(
+  backend: Backend,
+  authenticator: Authenticator,
+  peers: PeerProtection,
+): Handlers {
+  const handlers = { ...changes(backend, authenticator, peers), ...queries(backend, authenticator) }
   return Object.fromEntries(
     Object.entries(handlers).map(([name, handler]) => [`/etcdserverpb.Auth/${name}`, handler]),
   )
 }
 
-function changes(backend: Backend, { passwords, isMandatory }: Authenticator): Handlers {
+function changes(
+  backend: Backend,
+  { passwords, isMandatory }: Authenticator,
+  peers: PeerProtection,
+): Handlers {
   const change = <T>(
     action: keyof typeof accountActions,
     type: Message<T>,
@@ -66,7 +75,10 @@ function changes(backend: Backend, { passwords, isMandatory }: Authenticator): H
     passwordHash: password && (await passwords.hash(password, call)),
   })
   return {
-    AuthEnable: change('enable', empty, () => ({})),
+    AuthEnable: change('enable', empty, () => {
+      peers.checkBeforeEnabling()
+      return {}
+    }),
     AuthDisable: change('disable', empty, () => {
       if (!isMandatory) return {}
       throw new CallError(

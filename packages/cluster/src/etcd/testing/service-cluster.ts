@@ -36,6 +36,8 @@ export async function startService({
         ' ',
       ),
       `--data=${directoryOf(id)}`,
+      // Tests enable authentication without certificates.
+      '--insecure',
       ...quickParameters(protocol, nodes).map((parameter) => `--param=${parameter}`),
       ...flags,
     ])

@@ -1,0 +1,67 @@
+import {
+  type PeerSecurity,
+  UnprotectedPeersError,
+  unprotectedPeersProblem,
+} from '../config/unprotected-peers.ts'
+import type { Transport } from '../network/transport.ts'
+import { CallError, codes } from '../wire/method.ts'
+import type { Authenticator } from './authenticator.ts'
+import type { Backend } from './backend.ts'
+
+/** How the node's peers connect to it. */
+export interface PeerPort {
+  readonly options: PeerSecurity
+  readonly transport: Pick<Transport, 'plaintextPeers'>
+}
+
+/** Keeps the peer port from being a way around authentication. */
+export class PeerProtection {
+  readonly #backend: Backend
+  readonly #authenticator: Authenticator
+  readonly #port: PeerPort
+  readonly #problem: string | undefined
+
+  constructor(backend: Backend, authenticator: Authenticator, port: PeerPort) {
+    this.#backend = backend
+    this.#authenticator = authenticator
+    this.#port = port
+    this.#problem = unprotectedPeersProblem(port.options)
+    port.options.tls?.plaintextFallback?.allowWhile(() => authenticator.state === 'disabled')
+  }
+
+  /** @throws UnprotectedPeersError */
+  checkBeforeListening(): void {
+    if (this.#problem && this.#authenticator.state === 'enabled') throw this.#error()
+  }
+
+  /** @throws CallError if enabling authentication would leave the data open, or would cut a member off */
+  checkBeforeEnabling(): void {
+    const refuse = (why: string) =>
+      new CallError(codes.failedPrecondition, `authentication was not enabled: ${why}`)
+    if (this.#problem) throw refuse(this.#problem)
+    const { options, transport } = this.#port
+    const [peer] = options.tls ? transport.plaintextPeers() : []
+    if (peer === undefined) return
+    throw refuse(
+      `node ${peer} is connected without TLS, and would be cut off: remove that member, or restart it with the peers' certificates (quorate up keeps them in peer-tls, in its data folder)`,
+    )
+  }
+
+  /** To be called whenever the store has changed. */
+  closePlaintextIfEnabled(): void {
+    this.#port.options.tls?.plaintextFallback?.enforce()
+  }
+
+  /** Stops the node if it has received authentication from another member. @throws CallError */
+  async stopIfUnprotected(): Promise<void> {
+    const { store, proposer, options } = this.#backend
+    if (this.#problem === undefined || !store.accounts.isEnabled) return
+    // A node that is catching up may not have reached the entry that disables authentication again.
+    await proposer.barrier()
+    if (store.accounts.isEnabled) options.host.fail(this.#error())
+  }
+
+  #error(): UnprotectedPeersError {
+    return new UnprotectedPeersError(`authentication is enabled, but ${this.#problem}`)
+  }
+}
