@@ -9,11 +9,11 @@ const root = { authorization: `Basic ${btoa('root:change-me')}` }
 const peerTls = 'quorate-data/peer-tls'
 const certificates = `--ca ${peerTls}/ca.pem --cert ${peerTls}/node.pem --key ${peerTls}/node-key.pem`
 
-/** A folder for a cluster of `up` with one node, and for one more node that tries to join it. */
+/** A folder for a cluster of `up` with two nodes, and for a third node that tries to join it. */
 async function prepare() {
   const folder = temporaryFolder()
-  const port = await firstOfFreePorts(3)
-  const [peerPort, otherPort] = [port + 1, port + 2]
+  const port = await firstOfFreePorts(5)
+  const [peerPort, otherPort] = [port + 2, port + 4]
   writeFileSync(join(folder, 'password'), 'change-me\n')
   const run = async (command: string) => {
     const { exitCode, stdout, stderr } = await quorateIn(folder, ...command.trim().split(' '))
@@ -44,7 +44,7 @@ async function prepare() {
     startOther,
     otherHas,
     up: (flags = '') =>
-      run(`up --detach --nodes 1 --port ${port} --peer-port ${peerPort} ${flags}`),
+      run(`up --detach --nodes 2 --port ${port} --peer-port ${peerPort} ${flags}`),
     putSecret: async () =>
       expect((await send('PUT', 'kv/payroll', 'top-secret', root)).status).toBe(200),
     addRoot: async () => {
@@ -78,7 +78,7 @@ test('with a root password, only a node with the private certificates can join',
   ])
 
   startOther(port, `${certificates} --no-client-tls`)
-  await expect.poll(() => run('members'), eventually).toMatch(/node-1 .* voter/)
+  await expect.poll(() => run('members'), eventually).toMatch(/node-2 .* voter/)
   expect(otherHas('top-secret')).toBe(true)
 })
 
@@ -98,7 +98,7 @@ test('authentication that is enabled later closes the peer ports, also in a fold
   await run('down')
   await run('backup store.backup --from quorate-data')
   rmSync(join(folder, 'quorate-data'), { recursive: true })
-  await run('restore store.backup --nodes 1 --data quorate-data')
+  await run('restore store.backup --nodes 2 --data quorate-data')
   await up()
   await expectJoinRefused()
 })
@@ -107,12 +107,12 @@ test('a member without TLS can join an open cluster, and authentication waits un
   const { port, run, up, addRoot, enable, putSecret, startOther } = await prepare()
   await up()
   const plain = startOther(port)
-  await expect.poll(() => run('members'), eventually).toMatch(/node-1 .* voter/)
+  await expect.poll(() => run('members'), eventually).toMatch(/node-2 .* voter/)
   await run('down')
   await up()
   await run('put greeting hello --timeout 60s')
   await addRoot()
-  expect(await enable()).toMatch(/node 1 is connected without TLS/)
+  expect(await enable()).toMatch(/node 2 is connected without TLS/)
 
   plain.process.kill()
   await plain.result

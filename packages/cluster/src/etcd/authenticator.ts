@@ -1,4 +1,5 @@
 import { hash, randomBytes } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   accountActions,
   accountChange,
@@ -6,7 +7,7 @@ import {
   type EtcdStore,
   refusal,
 } from '@quorate/core/machines/etcd'
-import type { Caller } from '../wire/method.ts'
+import { CallError, type Caller } from '../wire/method.ts'
 import { AuthenticationState } from './authentication-state.ts'
 import type { Backend } from './backend.ts'
 import type { Call } from './handler.ts'
@@ -15,6 +16,8 @@ import { Passwords } from './passwords.ts'
 type Accounts = EtcdStore['accounts']
 
 const tokenLifeMs = 24 * 3_600_000
+/** Long enough to hear from a leader after a start, and shorter than etcdctl's timeout and that of a peer's handshake. */
+const catchUpMs = 3_000
 
 /** Authenticates callers by token, password or client certificate. */
 export class Authenticator {
@@ -22,6 +25,7 @@ export class Authenticator {
   readonly #backend: Backend
   readonly #rootPassword: string | undefined
   readonly #stored: AuthenticationState
+  readonly #startMs = performance.now()
   #preparing: Promise<void> | undefined
 
   constructor(backend: Backend, rootPassword: string | undefined) {
@@ -64,6 +68,23 @@ export class Authenticator {
     await this.#preparing
   }
 
+  /**
+   * Waits briefly for `prepare`, since authentication may have been enabled while this node was down. Call it before
+   * going by a `state` that lets anybody in. A node that has been without a leader for some time does not wait.
+   */
+  async tryToCatchUp(): Promise<void> {
+    const { nodeStatus, options } = this.#backend
+    if (this.isReady || this.state === 'enabled' || options.members.list().length === 1) return
+    const fromMs = nodeStatus.leader === undefined ? this.#startMs : performance.now()
+    const waitMs = fromMs + catchUpMs - performance.now()
+    if (waitMs <= 0) return
+    try {
+      await Promise.race([this.prepare(), sleep(waitMs, undefined, { ref: false })])
+    } catch (error) {
+      if (!(error instanceof CallError)) throw error
+    }
+  }
+
   async #secure(password: string): Promise<void> {
     const passwordHash = await this.passwords.hash(password, this)
     await this.#backend.command(
@@ -86,7 +107,7 @@ export class Authenticator {
    * @throws Refusal or CallError
    */
   async demandCredentials(caller: Caller): Promise<void> {
-    if (this.state === 'unknown') await this.prepare()
+    await (this.state === 'unknown' ? this.prepare() : this.tryToCatchUp())
     if (this.state === 'disabled') return
     const { token, connection } = caller
     const user = token

@@ -34,14 +34,14 @@ function loseCommitIndex(): void {
 }
 
 test('a root password without TLS is refused before the node joins', async () => {
-  const nodes = await LocalNodes.prepare('raft', 1)
-  const { members } = await nodes.start(0)
+  const nodes = await LocalNodes.prepare('raft', 2)
+  await nodes.startAll()
   const path = join(temporaryDirectory(), 'password')
   writeFileSync(path, 'secret')
   await expect(
-    nodes.start(1, `--join ${nodes.address(0)} --root-password-file ${path}`),
+    nodes.start(2, `--join ${nodes.address(0)} --root-password-file ${path}`),
   ).rejects.toThrow(refusal)
-  expect(members.list()).toHaveLength(1)
+  expect(nodes.at(0).members.list()).toHaveLength(2)
 })
 
 test('a node without TLS refuses to enable authentication', async () => {
@@ -80,35 +80,48 @@ test('a node that cannot read its log without a quorum shows its members only on
   expect((await answer).members).toBeUndefined()
 })
 
-test('a node without TLS stops once it has joined a cluster with authentication', async () => {
-  const { nodes, url, start } = await startWithRoot('raft', 1, '--insecure')
+test('a member that was down when authentication was enabled asks the leader before it shows the members', async () => {
+  const { nodes, url, start } = await startWithRoot('raft', 3, '--insecure')
+  await nodes.stop(2)
   await post(url, 'auth/enable')
-  await start(1, `--join ${nodes.address(0)}`)
-  expect(await nodes.failureOf(1)).toMatch(refusal)
+  const [clientPort] = (await freePorts(1)) as [number]
+  for (const index of [0, 1]) nodes.at(index).transport.cut(2)
+  await start(2, '--insecure', { clientPort })
+  const answer = post(`http://127.0.0.1:${clientPort}`, 'cluster/member/list')
+  await expect.poll(() => nodes.at(2).clientSide.etcd?.metrics()).toMatch(/started.*MemberList/)
+  for (const index of [0, 1]) nodes.at(index).transport.heal(2)
+  expect((await answer).members).toBeUndefined()
+})
+
+test('a node without TLS stops once it has joined a cluster with authentication', async () => {
+  const { nodes, url, start } = await startWithRoot('raft', 2, '--insecure')
+  await post(url, 'auth/enable')
+  await start(2, `--join ${nodes.address(0)}`)
+  expect(await nodes.failureOf(2)).toMatch(refusal)
 })
 
 test('a node that has joined and has no data yet does not show the members', async () => {
-  const { nodes, url } = await startWithRoot('raft', 1, '--insecure')
+  const { nodes, url } = await startWithRoot('raft', 2, '--insecure')
   await post(url, 'auth/enable')
   const [clientPort] = (await freePorts(1)) as [number]
-  nodes.at(0).transport.cut(1)
-  await nodes.start(1, `--join ${nodes.address(0)} --insecure`, { clientPort })
+  for (const index of [0, 1]) nodes.at(index).transport.cut(2)
+  await nodes.start(2, `--join ${nodes.address(0)} --insecure`, { clientPort })
   const answer = post(`http://127.0.0.1:${clientPort}`, 'cluster/member/list')
-  await expect.poll(() => nodes.at(1).clientSide.etcd?.metrics()).toMatch(/started.*MemberList/)
-  nodes.at(0).transport.heal(1)
+  await expect.poll(() => nodes.at(2).clientSide.etcd?.metrics()).toMatch(/started.*MemberList/)
+  for (const index of [0, 1]) nodes.at(index).transport.heal(2)
   expect((await answer).members).toBeUndefined()
 })
 
 test('authentication that was disabled again, or never took effect, needs no TLS', async () => {
   loseCommitIndex()
-  const { nodes, url, start } = await startWithRoot('raft', 1, '--insecure')
+  const { nodes, url, start } = await startWithRoot('raft', 2, '--insecure')
   await post(url, 'auth/enable')
   await post(url, 'auth/disable', {}, root)
   await post(url, 'auth/user/delete', { name: 'root' })
   expect((await post(url, 'auth/enable')).message).toContain('root user does not exist')
   await nodes.stopAll()
-  await start(0)
-  await start(1, `--join ${nodes.address(0)}`)
+  await Promise.all([start(0), start(1)])
+  await start(2, `--join ${nodes.address(0)}`)
   expect((await http('PUT', `${url}/kv/a`, 'b')).status).toBe(200)
   await nodes.agree()
   expect(nodes.failures.size).toBe(0)

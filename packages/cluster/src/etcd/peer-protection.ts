@@ -26,7 +26,10 @@ export class PeerProtection {
     this.#authenticator = authenticator
     this.#port = port
     this.#problem = unprotectedPeersProblem(port.options)
-    port.options.tls?.plaintextFallback?.allowWhile(() => authenticator.state === 'disabled')
+    port.options.tls?.plaintextFallback?.follow({
+      isOpen: () => authenticator.state === 'disabled',
+      refresh: () => authenticator.tryToCatchUp(),
+    })
   }
 
   /** @throws UnprotectedPeersError */

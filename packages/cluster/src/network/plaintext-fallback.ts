@@ -1,6 +1,14 @@
 import type { Socket } from 'node:net'
 import { type Address, addressText } from './address.ts'
 
+/** What a node knows about authentication. */
+interface Access {
+  /** Whether the store is open to everybody. */
+  isOpen(): boolean
+  /** Resolves once `isOpen` is as current as the node can make it. */
+  refresh(): Promise<void>
+}
+
 /**
  * Lets a node with TLS have peers without TLS, for as long as its store is open to everybody anyway. The node always
  * tries TLS first, so two nodes that both have certificates use them.
@@ -9,15 +17,15 @@ export class PlaintextFallback {
   /** The addresses at which a TLS handshake has failed, as `HOST:PORT`. */
   readonly #withoutTls = new Set<string>()
   readonly #sockets = new Set<Socket>()
-  #isAllowed = () => false
+  #access: Access | undefined
 
   get isAllowed(): boolean {
-    return this.#isAllowed()
+    return this.#access?.isOpen() === true
   }
 
   /** Until this call, the node has not read its store, and allows no plaintext. */
-  allowWhile(isAllowed: () => boolean): void {
-    this.#isAllowed = isAllowed
+  follow(access: Access): void {
+    this.#access = access
   }
 
   /** Closes all plaintext connections, if they are no longer allowed. */
@@ -38,12 +46,20 @@ export class PlaintextFallback {
   }
 
   dialledWithoutTls(address: Address, socket: Socket): void {
-    this.accepted(socket)
+    this.#track(socket)
     // The peer may come back with certificates.
     socket.once('close', () => this.#withoutTls.delete(addressText(address)))
   }
 
-  accepted(socket: Socket): void {
+  /** Decides whether an incoming plaintext connection may go on. */
+  async admits(socket: Socket): Promise<boolean> {
+    await this.#access?.refresh()
+    if (!this.isAllowed || socket.destroyed) return false
+    this.#track(socket)
+    return true
+  }
+
+  #track(socket: Socket): void {
     this.#sockets.add(socket.once('close', () => this.#sockets.delete(socket)))
   }
 }

@@ -90,16 +90,22 @@ export function createPeerServer(
     socket.once('data', (first: Buffer) => {
       socket.setTimeout(0).pause().unshift(first)
       if (first[0] === tlsRecordType) secure.emit('connection', socket)
-      else if (fallback.isAllowed) {
-        fallback.accepted(socket)
-        accept(socket)
-        socket.resume()
-      } else {
-        writeFrame(socket, encodeHandshake({ kind: 'refused', reason: plaintextRefusal }))
-        socket.resume().destroySoon()
-      }
+      else void acceptPlaintext(socket, fallback, accept)
     })
   })
+}
+
+async function acceptPlaintext(
+  socket: Socket,
+  fallback: PlaintextFallback,
+  accept: (socket: Socket) => void,
+): Promise<void> {
+  if (await fallback.admits(socket)) accept(socket)
+  else {
+    writeFrame(socket, encodeHandshake({ kind: 'refused', reason: plaintextRefusal }))
+    socket.destroySoon()
+  }
+  socket.resume()
 }
 
 function createTlsPeerServer(tls: NodeTls, accept: (socket: Socket) => void): Server {
