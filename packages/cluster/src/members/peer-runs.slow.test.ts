@@ -1,14 +1,22 @@
 // A member is started from an old copy of its directory, and a peer has met a later run of that member.
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { EtcdStore } from '@quorate/core/machines/etcd'
 import { describe, expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
+import { findSurvivor } from '../recovery/survivor.ts'
 import { LocalNodes, manualElections } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { runsPath } from './runs-file.ts'
 
 const refusal = /is an old copy, or a copy of it has run in its place: .* Its data is unchanged/
+
+const find = (...directories: string[]) =>
+  findSurvivor(directories, {
+    create: () => new EtcdStore(),
+    countWrites: ({ revision }) => revision - 1,
+  })
 
 async function met(nodes: LocalNodes): Promise<void> {
   const running = [...nodes.running.values()]
@@ -112,6 +120,18 @@ test('a copy that only dials the members does not make them refuse its original'
   await met(nodes)
   await nodes.agree()
   expect(nodes.failures.size).toBe(0)
+})
+
+test('a recovery from an old copy and a member that can date it does not rule out a loss', async () => {
+  const { nodes, old } = await withOldCopy('raft')
+  expect(await find(nodes.directory(1), old.directory)).toMatchObject({
+    warnings: [`${old.directory} is an old copy, or a copy of it has run in its place`],
+    mayHaveLostWrites: true,
+  })
+  expect(await find(nodes.directory(1), nodes.directory(2))).toMatchObject({
+    warnings: [],
+    mayHaveLostWrites: false,
+  })
 })
 
 test('a running node rewrites a damaged history from memory', async () => {

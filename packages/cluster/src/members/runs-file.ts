@@ -39,7 +39,7 @@ export function runsAtStart(
   // In a Byzantine cluster, no node is trusted to report on the others. A chain's node has a new identity at each start.
   if (options.protocol.family !== 'crash' || options.protocol.shape === 'chain') return undefined
   const directory = directoryIdOf(identity, identity.self) ?? ''
-  const saved = readRuns(runsPath(options.directory), reportDamage)
+  const saved = readRuns(options.directory, reportDamage)
   if (saved?.directory === directory) return { ...saved, history: withNewRun(saved.history) }
   const hasJoined = identity.self >= identity.initialCluster.nodes
   const start = hasJoined || hasTakenPart(options, identity) ? 'running' : 'waiting'
@@ -50,13 +50,18 @@ export function writeRuns(directory: string, runs: Runs): void {
   writeFileAtomicallyNow(runsPath(directory), withChecksum([encode(Runs, runs)]))
 }
 
-function readRuns(path: string, reportDamage: (path: string) => void): Runs | undefined {
+/** Undefined if the file is missing or damaged. */
+export function readRuns(
+  directory: string,
+  reportDamage?: (path: string) => void,
+): Runs | undefined {
+  const path = runsPath(directory)
   if (!existsSync(path)) return undefined
   try {
     return decode(Runs, Buffer.concat(readChecksummed(path)))
   } catch (error) {
     if (!(error instanceof LogDamageError || isMediaError(error))) throw error
-    reportDamage(path)
+    reportDamage?.(path)
     return undefined
   }
 }

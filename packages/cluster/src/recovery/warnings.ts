@@ -3,6 +3,9 @@ import { alarmTypes, type EtcdStore } from '@quorate/core/machines/etcd'
 import { isEvicted } from '@quorate/core/members/member-identity'
 import { isLastCopy } from '../members/last-copy.ts'
 import { isOldCopy } from '../members/old-copy.ts'
+import { isRefused } from '../members/refused-directory.ts'
+import { lacksRun } from '../members/run-history.ts'
+import { readRuns } from '../members/runs-file.ts'
 import { type Candidate, maxSessionsFor, type Replayed, type SurvivorStores } from './candidate.ts'
 import type { CombinedLog } from './combined-log.ts'
 import { defaultMaxSessions, type SalvagedNode } from './salvaged-node.ts'
@@ -28,9 +31,24 @@ export function warningsAbout<Store extends EtcdStore>(
     )
   return [
     ...warnings,
+    ...missedRunWarnings(nodes),
     ...maxSessionsWarnings(node, nodes, stores),
     ...lostEntryWarnings(nodes, log),
   ]
+}
+
+/** A directory that lacks a run of its member may lack the writes that the member acknowledged in that run. */
+function missedRunWarnings(nodes: readonly SalvagedNode[]): string[] {
+  const all = nodes.map(({ directory, identity }) => {
+    return { directory, self: identity?.self, runs: readRuns(directory) }
+  })
+  return all
+    .filter(({ directory, self, runs }) => {
+      if (isRefused(directory)) return true
+      if (self === undefined || runs === undefined) return false
+      return all.some((other) => lacksRun(runs.history, other.runs?.accepted.get(self)))
+    })
+    .map(({ directory }) => `${directory} is an old copy, or a copy of it has run in its place`)
 }
 
 /** A replay with another `maxSessions` than the leader's may refuse writes that were acknowledged, or repeat some. */
