@@ -39,6 +39,7 @@ import {
   servedProtocol,
 } from '../service/cluster-flags.ts'
 import { checkListenSecurity } from '../service/exposure.ts'
+import { prepareJoinFlags } from '../service/join-flags.ts'
 import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
 import { withPartitionRequests } from '../service/partition-requests.ts'
 import { ensurePeerCertificates } from '../service/peer-certificates.ts'
@@ -166,12 +167,18 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
     const ports = await portsOf(settings)
     writeClusterSettings(folder, { ...settings, peerPorts: ports.peerPorts })
     const peerTlsFlags = needsPeerCertificates(options) ? await ensurePeerCertificates(folder) : []
+    const joinFlagsOf = await prepareJoinFlags(folder, options, ports.peerPorts)
     const run = (links?: ProxiedLinks) =>
       untilInterrupted(async ({ signal }) => {
         const cluster = await Supervisor.start({
           ...supervisedNodes(
             loaded,
-            [...nodeFlags, ...peerTlsFlags, ...hashRateFlags(options)],
+            (node) => [
+              ...nodeFlags,
+              ...peerTlsFlags,
+              ...hashRateFlags(options),
+              ...joinFlagsOf(node),
+            ],
             links,
           ),
           nodes: settings.nodes,
@@ -182,6 +189,7 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
           if (saved) writeClusterSettings(folder, saved)
           throw error
         })
+        writeClusterSettings(folder, { ...settings, peerPorts: ports.peerPorts, hasRun: true })
         const running = keepRunning(cluster, { folder, restart: flags.restart, signal })
         process.stdout.write(announcement(cluster, settings, options, flags))
         try {
@@ -237,6 +245,7 @@ function settingsOf(
     certificates: absolute(flags.certificates) ?? saved?.certificates,
     clientCertAuth: flags.clientCertAuth ?? saved?.clientCertAuth,
     rootPasswordFile: absolute(flags.rootPasswordFile) ?? saved?.rootPasswordFile,
+    hasRun: saved?.hasRun,
   }
 }
 

@@ -113,7 +113,7 @@ function mustStillJoin(saved: MemberIdentity, options: NodeOptions): boolean {
 }
 
 /** Format 1 had no file `member`, and a first start creates an empty log before that file. */
-export function hasRecords(directory: string): boolean {
+function hasRecords(directory: string): boolean {
   return (logFormatOf(directory) ?? 1) > 1 && LogHead.read(directory).position > 0
 }
 

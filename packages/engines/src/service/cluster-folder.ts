@@ -26,6 +26,8 @@ export interface ClusterSettings {
   readonly certificates?: string | undefined
   readonly clientCertAuth?: boolean | undefined
   readonly rootPasswordFile?: string | undefined
+  /** True once all nodes have started. From then on, a node without data has lost it. */
+  readonly hasRun?: boolean | undefined
 }
 
 export const defaultFolder = 'quorate-data'
@@ -114,4 +116,5 @@ const checks: Record<keyof ClusterSettings | 'format', Check> = {
   certificates: optional(isText),
   clientCertAuth: optional((value) => typeof value === 'boolean'),
   rootPasswordFile: optional(isText),
+  hasRun: optional((value) => typeof value === 'boolean'),
 }

@@ -13,10 +13,10 @@ export interface WorkerSettings {
 /** The options with which a supervisor starts nodes of this protocol, with these flags. */
 export function supervisedNodes(
   { protocol, file, reference }: ClusterProtocol,
-  flags: readonly string[],
+  flagsOf: (node: NodeId) => readonly string[],
   links?: { proxyPortsOf(node: NodeId): WorkerSettings['proxyPorts'] },
 ): Pick<SupervisorOptions, 'protocol' | 'program' | 'flags'> {
-  if (file === undefined && !links) return { protocol: protocol.name, flags: () => flags }
+  if (file === undefined && !links) return { protocol: protocol.name, flags: flagsOf }
   const settingsOf = (node: NodeId): WorkerSettings => ({
     reference,
     proxyPorts: links?.proxyPortsOf(node) ?? {},
@@ -24,6 +24,6 @@ export function supervisedNodes(
   return {
     protocol: protocol.name,
     program: new URL(`./supervised-node-worker${extname(import.meta.url)}`, import.meta.url),
-    flags: (node) => [...flags, JSON.stringify(settingsOf(node))],
+    flags: (node) => [...flagsOf(node), JSON.stringify(settingsOf(node))],
   }
 }
