@@ -91,7 +91,7 @@ try {
   const sizes = readdirSync(join(top, 'first')).map(
     (file) => statSync(join(top, 'first', file)).size,
   )
-  const restarted = await start('first', flags)
+  const restarted = await start('first', `${flags} --join ${second}`)
   await measure('start after kill -9', restarted, { kind: 'await', keys })
   await measure('a new node joins', await start('second', `--listen ${second} --join ${first}`), {
     kind: 'await',

@@ -117,7 +117,7 @@ export class Agent {
     const self = members[this.#index] as string
     try {
       const ledger = await openLedger(release, {
-        members: start === 'alone' ? [self] : members,
+        members,
         self,
         join: start === 'standing',
         directory,

@@ -19,7 +19,7 @@ export interface Deployment {
   /** The number of restores that the data in `directory` has come through. Each begins another history. */
   readonly generation: number
   /** `standing` is the full list of members with `join: true`, which the manual says to keep. */
-  readonly start: 'bootstrap' | 'standing' | 'alone'
+  readonly start: 'bootstrap' | 'standing'
   readonly snapshotEntries: number
   /** The failure that the operator's own mistake may cause on this host. Any other is a violation. */
   readonly expectedFailure: 'divergence' | 'refusal' | undefined

@@ -8,17 +8,12 @@ export type PlantedBug = readonly {
   readonly wrong: string
 }[]
 
-/** A restored directory that is started with `join: true` ignores its peers, and founds a cluster of its own. */
+/** A restored directory ignores the list of members, and founds a cluster of its own. */
 export const restoredDirectoryIgnoresPeers: PlantedBug = [
   {
-    file: 'replica/member-options.ts',
-    right: "'--protocol=raft',",
-    wrong: "'--protocol=raft', ...(join ? ['--listen=' + texts[position]] : []),",
-  },
-  {
-    file: 'replica/member-options.ts',
-    right: 'parseNodeOptions(flags',
-    wrong: 'parseNodeOptions(flags.filter((flag) => !(join && /^--(id|nodes)=/.test(flag)))',
+    file: 'members/bootstrap.ts',
+    right: '  checkFlags(identity, options)\n',
+    wrong: '',
   },
   {
     file: 'members/sole-member.ts',

@@ -45,22 +45,21 @@ export async function restore(
   hosts.checker.restored(generation, ledger)
   const restoreOn = (one: number, change: Partial<Deployment>) =>
     hosts.deploy([one], { ...newDirectory(hosts, one), ...change }, file)
-  if (way === 'by the documented steps') await restoreOn(host, { start: 'alone' })
+  if (way === 'by the documented steps') await restoreOn(host, { start: 'standing' })
   else {
     const restored = way === 'on every machine' ? allHosts : [host]
     await Promise.all(restored.map((one) => restoreOn(one, mistakenStart)))
-    if (await isRefused(hosts, host)) await hosts.deploy([host], { start: 'alone' })
+    if (await isRefused(hosts, host)) await hosts.deploy([host], { start: 'standing' })
   }
   // An operator sees no reason to empty a directory that was not refused.
-  const wasAccepted = way === 'on every machine' && hosts.deploymentOf(host).start !== 'alone'
+  const wasAccepted = way === 'on every machine' && hosts.deploymentOf(host).start !== 'standing'
   if (!wasAccepted) await joinAnew(hosts, others)
-  await awaitHealth(hosts)
-  await hosts.deploy([host], { start: 'standing' })
   await awaitHealth(hosts)
   reached(done)
 }
 
-const mistakenStart = { start: 'standing', expectedFailure: 'refusal' } as const
+/** The options of a new cluster's first start, which lack `join`. */
+const mistakenStart = { start: 'bootstrap', expectedFailure: 'refusal' } as const
 
 function newDirectory(hosts: Hosts, host: number): Pick<Deployment, 'directory'> {
   return { directory: `data-${hosts.deploymentOf(host).serial}` }

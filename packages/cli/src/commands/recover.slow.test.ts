@@ -118,7 +118,7 @@ test('after two of three disks are lost, the messages lead to quorate recover an
     mayHaveLostWrites: true,
     problems: [],
   })
-  expect(await run(0, '--nodes', peer(0), '--data', recovered)).toBe('ready')
+  expect(await run(0, '--join', `${peer(1)},${peer(2)}`, '--data', recovered)).toBe('ready')
   for (const id of [1, 2])
     expect(await run(id, '--listen', peer(id), '--join', peer(0))).toBe('ready')
   await expectHealthy(0, 1, 2)

@@ -210,8 +210,8 @@ test('the job queue loses no job through a crash, a canary, an upgrade, new mach
   await load.stop()
   expect((await instances.ask(3, 'POST /admin/backup')).status).toBe(200)
   for (const n of [3, 4, 5]) await instances.stop(n)
-  await instances.start(6, [6], 2, '--restore', 'data-3.backup')
-  for (const n of [7, 8]) await instances.start(n, [6, n], 2, '--join')
+  await instances.start(6, [6, 7, 8], 2, '--join', '--restore', 'data-3.backup')
+  for (const n of [7, 8]) await instances.start(n, [6, 7, 8], 2, '--join')
 
   load.check((await instances.ask<Jobs>(8, 'GET /jobs')).body)
   expect(load.finished.length).toBeGreaterThan(50)

@@ -43,8 +43,6 @@ export interface NodeOptions extends ClientOptions {
   readonly endWithInput: boolean
   /** The node joins only if its directory is empty. It gets its number from the cluster: see `host.self`. */
   readonly join?: JoinOptions
-  /** Whether a new Raft cluster elects its first leader only after all its initial voters have met. */
-  readonly unanimousFirstElection?: boolean
   readonly tls?: NodeTls
   /** Whether authentication may be enabled although the peers have no TLS. */
   readonly insecure?: boolean
