@@ -25,11 +25,11 @@ async function stoppedCluster(size: number) {
   return { nodes, at }
 }
 
-/** Empties these members, and restarts them until their term is above that of any survivor. */
+/** Empties these members, and restarts them as release 0.8 would, until their term is above that of any survivor. */
 async function refound(nodes: LocalNodes, emptied: readonly number[], writes: number) {
   for (const index of emptied) rmSync(nodes.directory(index), { recursive: true })
   for (let restart = 0; restart < 4; restart++) {
-    for (const index of emptied) await nodes.start(index)
+    await nodes.startWithoutWaiting(emptied)
     await nodes.fill('other', writes)
     await nodes.agree()
     await nodes.stopAll()

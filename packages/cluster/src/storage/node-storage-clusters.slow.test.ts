@@ -19,8 +19,9 @@ function snapshotsIn(directory: string): string[] {
 describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
   test('a lagging node receives a snapshot, and restarts from its file', async () => {
     const nodes = await LocalNodes.prepare(name)
-    await nodes.start(0)
-    await nodes.start(1)
+    await nodes.startAll()
+    await nodes.agree()
+    await nodes.stop(2)
     await nodes.fill('a', 30)
     await until(() => [0, 1].every((index) => snapshotsIn(nodes.directory(index)).length === 1))
     // The messages queued for node 2 are lost.
@@ -77,8 +78,10 @@ describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
     await expect(seed(1)).rejects.toThrow('holds the data of a node')
     for (const index of [0, 1, 2]) await nodes.start(index)
     expect(await nodes.failureOf(2)).toContain('restore the same backup into it')
-    await nodes.fill('a', 1)
-    expect([0, 1].map((index) => nodes.valueAt(index, 'old'))).toEqual(['kept', 'kept'])
+    await seed(2)
+    await nodes.start(2)
+    await nodes.agree()
+    expect([0, 2].map((index) => nodes.valueAt(index, 'old'))).toEqual(['kept', 'kept'])
   })
 })
 
