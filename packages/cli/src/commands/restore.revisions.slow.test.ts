@@ -99,6 +99,17 @@ test('--bump-revision 0 keeps the revision, and a number that stays behind the c
   )
 })
 
+test('a given number gets no promise, since it may have been used before or be meant for other data', async () => {
+  const { revision } = raiseRevision(new EtcdStore().pieces(), 'auto')
+  const command = `restore backup --id 0 --data new --bump-revision ${revision}`
+  const reused = await folderWithBackup().succeed(command)
+  expect(reused).toContain('has used the same number, fencing tokens repeat')
+  expect(reused).not.toContain('do not repeat')
+  expect(await folderWithBackup(['a'], revision).succeed(command)).toContain(
+    "which is ahead of this machine's clock",
+  )
+})
+
 test.each(['restore backup', 'restore backup --id 0', 'recover old'])(
   '%s needs a number if the clock is behind the revision',
   async (command) => {

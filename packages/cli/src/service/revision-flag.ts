@@ -46,7 +46,7 @@ export function checkRevisionBump(target: Target, lastRevision: number): void {
       ? 'the file is of a cluster of several members'
       : `this is one of ${nodes} members`
   throw new UsageError(
-    `${size}, which must all begin at the same revision: write every member with --bump-revision ${bump}, the same number on every machine, so that no revision is used twice. If no client has seen a later revision than ${formatInteger(lastRevision)}, as in a move from a stopped etcd, --bump-revision 0 keeps the revision and the history`,
+    `${size}, which must all begin at the same revision: write every member with --bump-revision ${bump}, the same number on every machine, so that no revision is used twice. Get a new number for every restore or recovery. If no client has seen a later revision than ${formatInteger(lastRevision)}, as in a move from a stopped etcd, --bump-revision 0 keeps the revision and the history`,
   )
 }
 
@@ -54,9 +54,15 @@ export function checkRevisionBump(target: Target, lastRevision: number): void {
 export function revisionText(target: Target, revision: number): string {
   const continues = `The new cluster continues at revision ${formatInteger(revision)}`
   if (target.bumpRevision === 0) return `${continues}.`
-  // The members of one cluster are written within a day, with the number that the first refusal has printed.
-  if (revisionAgeMs(revision) < dayMs)
+  if (target.bumpRevision === 'auto')
     return `${continues}, so open watches fail. Fencing tokens do not repeat, unless clients have seen a higher revision, as after a later recovery by Quorate 0.7.0.`
   const what = isOneOfSeveralRuns(target) ? 'write every member again' : 'repeat this'
-  return `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat. To prevent that, ${what} into an empty directory, and leave out --bump-revision to get a number from the clock.`
+  const remedy = `${what} into an empty directory, and leave out --bump-revision to get a number from the clock`
+  const ageMs = revisionAgeMs(revision)
+  if (ageMs < -dayMs)
+    return `${continues}, which is ahead of this machine's clock, so a later restore or recovery cannot take its revision from the clock. If the number was meant for other data, ${remedy}.`
+  // The members of one cluster are written within a day, with the number that the first refusal has printed.
+  if (ageMs < dayMs)
+    return `${continues}, so open watches fail. If an earlier restore or recovery has used the same number, fencing tokens repeat: in that case, ${remedy}.`
+  return `${continues}. If an earlier cluster got that far, as after an earlier restore, fencing tokens may repeat. To prevent that, ${remedy}.`
 }

@@ -51,7 +51,7 @@ export function clockBump(revision: number): number | undefined {
 
 /** Why `auto` is refused. @param remedy says how to give a number */
 export function clockBehindText(revision: number, remedy: string): string {
-  return `revision ${formatInteger(revision)} of the data is ahead of this machine's clock, so the clock cannot give a revision that is new: correct the clock, or ${remedy} with a number that takes the revision past all that clients have seen`
+  return `revision ${formatInteger(revision)} of the data is ahead of this machine's clock, so the clock cannot give a revision that is new: if the clock is wrong, correct it. Otherwise an earlier restore has raised the revision that far, so ${remedy} with a number that is above all earlier numbers for this data plus the writes since`
 }
 
 /**
