@@ -256,12 +256,19 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   }
 
   mayBelongTo(cluster: string, from: NodeId): boolean {
-    return from !== unknownNode && this.#known.mayBeEmptiedFirstMemberOf(cluster)
+    const mayBeSurvivor = from !== unknownNode && this.standingOf(from) === 'unknown'
+    return mayBeSurvivor && this.#known.mayBeEmptiedMemberOf(cluster)
   }
 
-  mustInform(identity: Uint8Array): boolean {
-    const { nodes, backup } = decode(MemberIdentity, identity).initialCluster
-    return this.isRestored && nodes === 1 && backup === ''
+  mustInform(peer: NodeId, identity: Uint8Array): boolean {
+    const { initialCluster, directories } = decode(MemberIdentity, identity)
+    // A peer shows no ids to a node that it does not know. It does not dial that node either.
+    const mayBeEmptied = initialCluster.backup === '' && directories.length === 0
+    const beganDifferently = !InitialCluster.equal(
+      initialCluster,
+      this.#known.identity.initialCluster,
+    )
+    return mayBeEmptied && beganDifferently && this.#search.mayIntroduceItselfTo(peer)
   }
 
   standingOf(node: NodeId): PeerStanding {

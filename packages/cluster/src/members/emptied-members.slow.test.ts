@@ -12,9 +12,9 @@ import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { memberPath, readIdentity } from './member-identity.ts'
 
-async function join(nodes: LocalNodes, index: number, through: number): Promise<void> {
+async function join(nodes: LocalNodes, index: number, through: number, more = ''): Promise<void> {
   const { members, host } = await eventually(() =>
-    nodes.start(index, `--join ${nodes.address(through)}`),
+    nodes.start(index, `--join ${nodes.address(through)} ${more}`),
   )
   await until(() => members.list().some(({ node, isLearner }) => node === host.self && !isLearner))
   // A joint configuration still needs a majority of the old voters, so emptying one of them would stop the cluster.
@@ -294,6 +294,27 @@ test('an emptied member stops although every node in its flags has been replaced
   expect(await nodes.failureOf(2)).toContain('node 2 has lost its data')
   expect([...nodes.running.keys()]).toEqual([0, 1])
 })
+
+test.each([
+  ['new', ''],
+  ['restored', 'prod'],
+])(
+  'a survivor of a %s cluster stops emptied members whose list has another size than the first one',
+  async (origin, cluster) => {
+    const nodes = await LocalNodes.prepare()
+    for (const self of origin === 'restored' ? [0, 1, 2] : [])
+      await restore(nodes, self, { cluster })
+    await nodes.startAll()
+    await nodes.fill('k', 1)
+    await join(nodes, 3, 0, `--cluster=${cluster}`)
+    await nodes.stop(2)
+    for (const index of [0, 1]) await empty(nodes, index)
+    const list = `--nodes ${nodes.address(0)},${nodes.address(1)} ${manualElections}`
+    for (const index of [0, 1]) await nodes.start(index, `--id ${index} ${list}`)
+    for (const index of [0, 1]) expect(await nodes.failureOf(index)).toContain('has lost its data')
+    expect([...nodes.running.keys()]).toEqual([3])
+  },
+)
 
 test('a repair that was interrupted after joining is repeated at the next start', async () => {
   const nodes = await restoredCluster()

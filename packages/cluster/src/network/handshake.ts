@@ -98,7 +98,7 @@ export interface PeerAuthorizer {
   /** Whether this node may be an emptied member of the caller's cluster, although their names differ. */
   mayBelongTo?(cluster: string, from: NodeId): boolean
   /** Whether a refused peer with this identity must still get this node's, to learn that it has lost its data. */
-  mustInform?(identity: Uint8Array): boolean
+  mustInform?(peer: NodeId, identity: Uint8Array): boolean
   standingOf?(node: NodeId): PeerStanding
   /** Called when a node of the cluster with this name sends `hello`, whether or not it is then accepted. */
   dialled?(cluster: string, from: NodeId): void

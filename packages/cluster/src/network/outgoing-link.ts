@@ -295,7 +295,7 @@ export class OutgoingLink {
     const theirs = decodeIntroduction(welcome.version, welcome.introduction)
     const refusal = introductionRefusal(meeting, theirs)
     // An old copy from before this node joined does not dial it, and so learns of it only from the proof.
-    if (refusal && refusal.kind !== 'old copy' && !gate?.mustInform?.(theirs.identity))
+    if (refusal && refusal.kind !== 'old copy' && !gate?.mustInform?.(peer, theirs.identity))
       throw refusal
     // The peer's identity may have changed its address, which closes this link.
     if (this.#socket !== socket) return

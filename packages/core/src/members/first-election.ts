@@ -35,7 +35,7 @@ export class FirstElection {
    * node may be dialled by the survivors of the cluster that it replaces.
    */
   isForbiddenBy(name: string): boolean {
-    return this.isPending && this.#known.mayBeEmptiedFirstMemberOf(name)
+    return this.isPending && this.#known.mayBeEmptiedMemberOf(name)
   }
 
   protected get isPending(): boolean {

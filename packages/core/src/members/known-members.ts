@@ -74,14 +74,14 @@ export class KnownMembers {
   }
 
   /**
-   * Whether this node is alone and began empty, so that it may be the emptied first member of the cluster with this
-   * name. Another name means that the new cluster is intended, but a restored cluster has its name from the backup, and
-   * not from its flags.
+   * Whether this node began empty and still has the members of its flags, so that it may be an emptied member of the
+   * cluster with this name. Another name means that the new cluster is intended, but a restored cluster has its name from
+   * the backup, and not from its flags.
    */
-  mayBeEmptiedFirstMemberOf(name: string): boolean {
+  mayBeEmptiedMemberOf(name: string): boolean {
     const { initialCluster, table } = this.#identity
-    const { nodes, backup, cluster } = initialCluster
-    const isNew = nodes === 1 && backup === '' && table.version === 0
+    const { backup, cluster } = initialCluster
+    const isNew = backup === '' && table.version === 0
     return isNew && (name === cluster || name === '' || cluster === '')
   }
 
@@ -158,12 +158,14 @@ export class KnownMembers {
       // This node does not dial a member that joined after the loss, so that member's incoming connection must count.
       return isOutgoing || this.standingOf(peer) === 'unknown'
     }
-    // An emptied member does not know which backup its cluster began with.
+    // An emptied member does not know which backup or how many members its cluster began with.
     if (initialCluster.backup !== '' || table.version > 0) return false
-    const { backup, cluster } = theirs.initialCluster
     if (isOutgoing) return true
     // The caller may have been restored from this node's own backup, so it stops only a node that has nothing to lose.
-    return backup !== '' && this.mayBeEmptiedFirstMemberOf(cluster) && !this.#events.hasData()
+    const mayBeSurvivor =
+      this.standingOf(peer) === 'unknown' &&
+      this.mayBeEmptiedMemberOf(theirs.initialCluster.cluster)
+    return mayBeSurvivor && !this.#events.hasData()
   }
 
   /**
