@@ -213,6 +213,19 @@ test.each([
   ])
 })
 
+test('client certificates are refused if only the URL for metrics has TLS', () => {
+  expect(() => configure('--client-cert-auth --listen-metrics-urls=https://127.0.0.1:1')).toThrow(
+    'no URL for clients begins with https',
+  )
+})
+
+test('a security setting beside a configuration file that lacks it is refused', () => {
+  const file = ['--config-file', fileWith('name: a')]
+  expect(() => configure([...file, '--client-cert-auth'])).toThrow(/^--client-cert-auth would have/)
+  expect(() => configure(file, { ETCD_PEER_CERT_FILE: 'a.pem' })).toThrow(/^ETCD_PEER_CERT_FILE/)
+  expect(configure([...file, '--client-cert-auth=0']).initial.name).toBe('a')
+})
+
 test.each([
   '--cert-file=a.pem',
   '--key-file=a.pem',

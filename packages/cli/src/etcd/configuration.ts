@@ -18,7 +18,7 @@ import { corruptionChecksOf } from './corruption-checks.ts'
 import type { HonouredFlag } from './flag-table.ts'
 import { durationMs } from './go-values.ts'
 import type { Settings } from './settings.ts'
-import { refuseUnusedAlgorithms, tlsFor } from './tls-settings.ts'
+import { refuseUnusedAlgorithms, refuseUnusedClientAuth, tlsFor } from './tls-settings.ts'
 import { bound, parseInitialCluster, parseUrl, reachable, repeated } from './urls.ts'
 
 type Listeners = readonly [Listener, ...Listener[]]
@@ -45,6 +45,7 @@ export function configurationOf(settings: Settings): EtcdConfiguration {
   const { name, address, listed = [] } = initial
   const advertised = urlsOf(settings, 'advertise-client-urls') ?? grpc.map(reachable)
   const peerTls = tlsFor('peers', peers, settings)
+  refuseUnusedClientAuth(settings, clients)
   const clientTls = tlsFor('clients', [...clients, ...metrics], settings)
   if (!peerTls && !clientTls) refuseUnusedAlgorithms(settings)
   warnOfPlaintext(settings, peers, clients, clientTls?.requireClientCertificate === true)

@@ -9,6 +9,15 @@ interface Remark {
   readonly message: string
 }
 
+const securityFlags = ['cert-file', 'trusted-ca-file', 'client-cert-auth']
+  .flatMap((flag) => [flag, `peer-${flag}`])
+  .concat(
+    ['client', 'peer'].flatMap((side) => [
+      `${side}-cert-allowed-cn`,
+      `${side}-cert-allowed-hostname`,
+    ]),
+  )
+
 /** The flags that were given and are honoured. Each has a valid value of its type. */
 export class Settings {
   readonly remarks: Remark[] = []
@@ -25,6 +34,7 @@ export class Settings {
     const warn = (message: string) => this.warn(message)
     const given = path ? readConfigFile(path) : [...flags, ...variablesIn(environment, flags, warn)]
     if (path) {
+      refuseIgnoredSecurity([...flags, ...variablesIn(environment, [], () => {})], given, path)
       const message = `the settings are those of ${path}; other flags and ETCD_ variables are ignored`
       this.remarks.push({ level: flags.length > 1 ? 'warn' : 'info', message })
     }
@@ -82,6 +92,24 @@ export class Settings {
     else if (!support.accepted.includes(value))
       throw new UsageError(`${source} is '${text}', which is not supported: ${support.remedy}`)
   }
+}
+
+/** @throws UsageError if a flag or a variable asks for protection that the configuration file leaves out */
+function refuseIgnoredSecurity(
+  ignored: readonly Given[],
+  inFile: readonly Given[],
+  path: string,
+): void {
+  const isSet = ({ flag, text }: Given) =>
+    securityFlags.includes(flag) &&
+    !['', 'false'].includes(normalised(etcdFlags.get(flag)?.type ?? 'text', text) ?? '')
+  const missing = ignored
+    .filter(isSet)
+    .find(({ flag }) => !inFile.some((other) => other.flag === flag && isSet(other)))
+  if (missing)
+    throw new UsageError(
+      `${missing.source} would have no effect, because only the settings of ${path} count: move it into that file, or remove it`,
+    )
 }
 
 /** Of a flag that is given twice, the last value counts. But as in etcd, feature gates are merged by their names. */

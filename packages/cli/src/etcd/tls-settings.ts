@@ -76,6 +76,12 @@ export function tlsFor(
   }
 }
 
+/** A secure URL for metrics may use the certificates, but protects no data. @throws UsageError */
+export function refuseUnusedClientAuth(settings: Settings, clients: readonly Listener[]): void {
+  if (settings.text('client-cert-auth') === 'true' && !clients.some(({ isSecure }) => isSecure))
+    throw noEffectError(settings, 'client-cert-auth', 'no URL for clients')
+}
+
 /** For a member without any https URL. @throws UsageError if a setting restricts TLS all the same */
 export function refuseUnusedAlgorithms(settings: Settings): void {
   const { minVersion, maxVersion } = versionsOf(settings)
