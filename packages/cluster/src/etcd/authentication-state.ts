@@ -21,18 +21,20 @@ export class AuthenticationState {
   hasCaughtUp = false
   readonly #parts: Parts
   readonly #lastSwitch: Switch | undefined
-  /** False if the node has data that it cannot read yet, or has joined and has yet to receive any. */
-  readonly #knowsItsData: boolean
+  /** True if the node has data that it cannot read yet, or has joined and has yet to receive any. */
+  readonly #mustAsk: boolean
 
-  constructor(parts: Parts) {
+  /** @param isPossible false if the node would stop in a cluster with authentication */
+  constructor(parts: Parts, isPossible: boolean) {
     const { protocol, host, store, members } = parts
     const log = protocol.storedLogOf?.(host.node)
     const isLearner = members.list().some(({ node, isLearner }) => node === host.self && isLearner)
     this.#parts = parts
     this.#lastSwitch = log && lastSwitchIn(log, host.status.appliedIndex, store.accounts)
-    this.#knowsItsData = log
+    const knowsItsData = log
       ? !isLearner || log.snapshotIndex + log.entries.length > 0
       : host.positions.recorded === 0
+    this.#mustAsk = isPossible && !knowsItsData
   }
 
   get current(): 'enabled' | 'disabled' | 'unknown' {
@@ -40,7 +42,7 @@ export class AuthenticationState {
     const last = this.hasCaughtUp ? undefined : this.#lastSwitch
     const { isEnabled } = last && host.status.appliedIndex < last.index ? last : store.accounts
     if (isEnabled) return 'enabled'
-    return this.hasCaughtUp || this.#knowsItsData ? 'disabled' : 'unknown'
+    return this.#mustAsk && !this.hasCaughtUp ? 'unknown' : 'disabled'
   }
 }
 

@@ -7,6 +7,7 @@ import {
   type EtcdStore,
   refusal,
 } from '@quorate/core/machines/etcd'
+import { type PeerSecurity, unprotectedPeersProblem } from '../config/unprotected-peers.ts'
 import { CallError, type Caller } from '../wire/method.ts'
 import { AuthenticationState } from './authentication-state.ts'
 import type { Backend } from './backend.ts'
@@ -28,10 +29,10 @@ export class Authenticator {
   readonly #startMs = performance.now()
   #preparing: Promise<void> | undefined
 
-  constructor(backend: Backend, rootPassword: string | undefined) {
+  constructor(backend: Backend, rootPassword: string | undefined, peers: PeerSecurity) {
     this.#backend = backend
     this.#rootPassword = rootPassword
-    this.#stored = new AuthenticationState(backend.options)
+    this.#stored = new AuthenticationState(backend.options, !unprotectedPeersProblem(peers))
   }
 
   /** Whether this node was configured never to serve without authentication. */

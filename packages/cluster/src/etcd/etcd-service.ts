@@ -82,7 +82,7 @@ export class EtcdService {
     this.proposer = backend.proposer
     this.guard = backend.guard
     this.comparison = backend.comparison
-    this.#authenticator = new Authenticator(backend, options.rootPassword)
+    this.#authenticator = new Authenticator(backend, options.rootPassword, options.peerPort.options)
     this.peerProtection = new PeerProtection(backend, this.#authenticator, options.peerPort)
     this.#admission = new AdmissionControl(backend, this.#authenticator)
     this.#leases = new Lessor(backend)
@@ -120,7 +120,7 @@ export class EtcdService {
       ...leaseHandlers(backend, this.#leases),
       ...clusterHandlers(backend, this.#authenticator),
       ...maintenanceHandlers(backend, this.#authenticator),
-      ...snapshotHandlers(backend, this.#authenticator),
+      ...snapshotHandlers(backend, this.#authenticator, this.peerProtection),
       ...authHandlers(backend, this.#authenticator, this.peerProtection),
       ...lockHandlers(backend, this.#queues),
       ...electionHandlers(backend, this.#queues),

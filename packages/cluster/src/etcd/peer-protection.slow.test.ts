@@ -93,6 +93,14 @@ test('a member that was down when authentication was enabled asks the leader bef
   expect((await answer).members).toBeUndefined()
 })
 
+test('without TLS and --insecure, a node that cannot read its log shows its status without a quorum', async () => {
+  const { nodes, url, start } = await startWithRoot('raft', 2, '')
+  const { storedLogOf: _, ...protocol } = nodes.at(0).host.protocol
+  await nodes.stopAll()
+  await start(0, '', { protocol })
+  expect((await post(url, 'cluster/member/list')).members).toHaveLength(2)
+})
+
 test('a node without TLS stops once it has joined a cluster with authentication', async () => {
   const { nodes, url, start } = await startWithRoot('raft', 2, '--insecure')
   await post(url, 'auth/enable')

@@ -3,8 +3,9 @@ import {
   UnprotectedPeersError,
   unprotectedPeersProblem,
 } from '../config/unprotected-peers.ts'
+import { MembershipError } from '../members/membership.ts'
 import type { Transport } from '../network/transport.ts'
-import { CallError, codes } from '../wire/method.ts'
+import { CallError, type Caller, codes } from '../wire/method.ts'
 import type { Authenticator } from './authenticator.ts'
 import type { Backend } from './backend.ts'
 
@@ -29,6 +30,8 @@ export class PeerProtection {
     port.options.tls?.plaintextFallback?.follow({
       isOpen: () => authenticator.state === 'disabled',
       refresh: () => authenticator.tryToCatchUp(),
+      confirm: () =>
+        backend.proposer.catchUp().catch(() => Promise.reject(new MembershipError('no leader'))),
     })
   }
 
@@ -47,6 +50,17 @@ export class PeerProtection {
     if (peer === undefined) return
     throw refuse(
       `node ${peer} is connected without TLS, and would be cut off: remove that member, or restart it with the peers' certificates (quorate up keeps them in peer-tls, in its data folder)`,
+    )
+  }
+
+  /** @throws CallError if authentication may have been enabled while this node was down, and it cannot ask a leader */
+  checkBeforeLocalBackup({ connection }: Caller): void {
+    // Without TLS, the peer port gives the same data to anybody.
+    if (this.#port.options.tls === undefined || connection.certifiedName !== undefined) return
+    if (this.#authenticator.isReady || this.#authenticator.state === 'enabled') return
+    throw new CallError(
+      codes.failedPrecondition,
+      "this member has not reached a majority since it started, so it cannot tell whether a password is needed: stop it, and run 'quorate backup FILE --from DIRECTORY'",
     )
   }
 

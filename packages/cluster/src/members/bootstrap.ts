@@ -25,8 +25,15 @@ import {
 import { activeEntries, canChangeMembers, nameOf } from './member-table.ts'
 import { checkNotOldCopy } from './old-copy.ts'
 import { checkOwnAddress } from './own-address.ts'
-import { howToGrowFromOne, howToJoin, howToRejoin, howToRestoreAll } from './remedies.ts'
-import { checkBeforeStart } from './sole-member.ts'
+import {
+  howToGrowFromOne,
+  howToJoin,
+  howToRejoin,
+  howToRestoreAlike,
+  howToRestoreAll,
+} from './remedies.ts'
+import { hasOnlyWaited } from './runs-file.ts'
+import { checkBeforeStart, isSoleMember } from './sole-member.ts'
 
 /**
  * Determines the identity of a starting node: from its data directory, or else by joining, or else by
@@ -104,12 +111,13 @@ function resumedIdentity(saved: MemberIdentity, options: NodeOptions): MemberIde
 
 /**
  * Whether an earlier start without `--join` has left an identity and nothing else. The directory then counts as
- * empty, or else a majority of such nodes would found a cluster in spite of that flag.
+ * empty, or else such nodes could found a cluster in spite of that flag.
  */
 function mustStillJoin(saved: MemberIdentity, options: NodeOptions): boolean {
   const { directory, join } = options
-  if (!canChangeMembers(options) || join?.isImplied || !hasNeverConnected(saved)) return false
-  return logFormatOf(directory) !== 1 && !hasRecords(directory)
+  if (!canChangeMembers(options) || join?.isImplied) return false
+  if (hasOnlyWaited(directory, saved) && !isSoleMember(saved)) return true
+  return hasNeverConnected(saved) && logFormatOf(directory) !== 1 && !hasRecords(directory)
 }
 
 /** Format 1 had no file `member`, and a first start creates an empty log before that file. */
@@ -159,7 +167,7 @@ export function lostDataError(
   const source = peer === undefined ? '' : ` Its peer, ${nameOf(table, peer)}, has reported this.`
   const start =
     peer !== undefined && initialCluster.backup !== ''
-      ? `If you have restored the backup again and left out node ${peer}, stop node ${peer}, empty its directory, and restore the same backup into it. Then start this node again as it is. Otherwise start this node`
+      ? `If you have restored the backup again and left out node ${peer}, stop node ${peer}, empty its directory, and ${howToRestoreAlike}. Then start this node again as it is. Otherwise start this node`
       : 'Start it'
   return new NotAMemberError(
     `node ${self} has lost its data: it has run before with other data than ${directory} holds, so it must not vote.${source}${written} ${start} with its own directory, ${remedy}`,

@@ -420,8 +420,9 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
         return answer.node
       }
       const { reason: kind } = answer
-      const mayRetry = kind === 'no leader' && performance.now() < deadlineMs && !this.#isStopped
-      if (!mayRetry) throw new MembershipError(kind)
+      if (kind !== 'no leader') throw new MembershipError(kind)
+      if (performance.now() >= deadlineMs || this.#isStopped)
+        throw new MembershipError(this.#runs?.isWaiting ? 'not started' : kind)
       await sleep(pauseMs)
     }
   }

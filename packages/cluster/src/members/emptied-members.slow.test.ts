@@ -247,6 +247,25 @@ test('a member that took an emptied node for a new one stops when it meets a pee
   expect([...nodes.running.keys()]).toEqual([2])
 })
 
+test('a copy from before the cluster grew stops, and the current directory is still accepted', async () => {
+  const nodes = await LocalNodes.prepare('raft', 1)
+  await nodes.startToGrow('--param snapshotEntries=1000')
+  await nodes.agree()
+  const copy = { directory: temporaryDirectory() }
+  cpSync(nodes.directory(0), copy.directory, {
+    recursive: true,
+    filter: (path) => !/\/lock[^/]*$/.test(path),
+  })
+  for (const index of [1, 2]) await join(nodes, index, 0)
+  await nodes.stop(0)
+  await nodes.start(0, '', copy)
+  expect(await nodes.failureOf(0)).toContain('with its own directory')
+  await nodes.start(0, `--join ${nodes.address(1)}`)
+  await nodes.fill('k', 1)
+  await nodes.agree()
+  expect([nodes.failures.size, nodes.valueAt(0, 'k0')]).toEqual([0, '0'])
+})
+
 test('a survivor does not adopt the newer member table of a cluster that an emptied member founded', async () => {
   const nodes = await grownCluster()
   await empty(nodes, 0)

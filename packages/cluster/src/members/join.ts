@@ -53,6 +53,11 @@ export function isUnlisted(error: Error): boolean {
   return isRefusedAs(error, 'no such member') || isRefusedAs(error, 'unlisted address')
 }
 
+/** Whether this is the error of a join that no member has answered. */
+export function isUnanswered(error: unknown): boolean {
+  return error instanceof JoinError && error.refusalKinds.length === 0
+}
+
 /** Whether this is the error of a join that at least one member has refused in this way. */
 export function isRefusedAs(error: unknown, kind: RefusalKind): boolean {
   return error instanceof JoinError && error.refusalKinds.includes(kind)

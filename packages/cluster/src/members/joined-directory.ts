@@ -18,6 +18,7 @@ import {
   withNewDirectory,
   writeIdentity,
 } from './member-identity.ts'
+import { firstRuns, writeRuns } from './runs-file.ts'
 
 type Location = Pick<NodeOptions, 'directory' | 'disk'>
 
@@ -53,6 +54,7 @@ export async function completeJoin({ directory, disk = new Disk() }: Location): 
   const present = readableIdentity(directory)
   if (!present || directoryIdOf(present, self) !== directoryIdOf(identity, self)) {
     await moveAside(disk, directory)
+    writeRuns(directory, firstRuns(identity))
     writeIdentity(directory, identity)
   }
   if (logFormatOf(directory) === undefined) {

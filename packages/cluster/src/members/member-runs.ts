@@ -50,12 +50,16 @@ export class MemberRuns {
     })
   }
 
+  get isWaiting(): boolean {
+    return this.#start.isWaiting
+  }
+
   /** Makes this run durable. Call it before the node listens. */
   start(isForeign: (node: NodeId) => boolean): void {
     const { options, warn } = this.#parts
     writeRuns(options.directory, this.#peers.runs)
     this.#start.update()
-    this.#endWarnings = warnWhileWaiting(this.#known, () => this.#start.isWaiting, isForeign, warn)
+    this.#endWarnings = warnWhileWaiting(this.#known, () => this.isWaiting, isForeign, warn)
   }
 
   stop(): void {

@@ -33,6 +33,7 @@ export interface Membership {
   update(id: bigint, peerUrl: string): Promise<void>
 }
 
+/** Peers send a reason as its position, so new ones go last. */
 const explanations = {
   unsupported: 'the members of this cluster are fixed: only Raft without --keys changes them',
   'not found': 'the cluster has no such member',
@@ -45,9 +46,11 @@ const explanations = {
   'too many': 'a cluster has at most 64 members',
   'no leader': 'the cluster has no leader',
   'timed out': 'the change was not confirmed in time, and may still happen',
+  'fixed by roles': "the protocol's roles fix the members of this cluster",
   'cluster of one':
     'the only member was started with no address but its own, so it would found a second cluster if it lost its directory. Restart it with all future members in --nodes and with --join, and try again',
-  'fixed by roles': "the protocol's roles fix the members of this cluster",
+  'not started':
+    'the cluster has not started yet, because it waits for all its initial members. If this node is one of them, start it without --join. If the others were restored, restore this node in the same way first',
 } as const
 
 type Reason = keyof typeof explanations

@@ -2,8 +2,11 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtcdStore } from '@quorate/core/machines/etcd'
+import type { Protocol } from '@quorate/core/model'
+import { protocolNamed } from '@quorate/core/protocols'
 import { describe, expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
+import { seedDataDirectory } from '../node/seed-directory.ts'
 import { findSurvivor } from '../recovery/survivor.ts'
 import { LocalNodes, manualElections } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
@@ -28,6 +31,7 @@ async function met(nodes: LocalNodes): Promise<void> {
 async function withOldCopy(protocol: 'raft' | 'multi-paxos', canDate = true) {
   const nodes = await LocalNodes.prepare(protocol)
   await nodes.startAll()
+  await nodes.fill('early', 1)
   await nodes.agree()
   await nodes.stop(2)
   const old = { directory: temporaryDirectory() }
@@ -63,6 +67,23 @@ describe.for(['raft', 'multi-paxos'] as const)('on %s', (protocol) => {
     expect(nodes.valueAt(1, 'paid0')).toBe('0')
   })
 
+  test('a restored directory that has never run is an old copy once its twin has', async () => {
+    const nodes = await LocalNodes.prepare(protocol)
+    const backup = {
+      protocol: protocolNamed(protocol) as Protocol,
+      nodes: 3,
+      snapshot: new EtcdStore().snapshot(),
+    }
+    for (const self of [0, 1, 2])
+      await seedDataDirectory({ ...backup, self, directory: nodes.directory(self) })
+    const twin = { directory: temporaryDirectory() }
+    cpSync(nodes.directory(2), twin.directory, { recursive: true })
+    await nodes.startAll()
+    await nodes.stop(2)
+    await nodes.start(2, '', twin)
+    expect(await nodes.failureOf(2)).toMatch(refusal)
+  })
+
   test('a missing or damaged history causes no refusal, even at a later start', async () => {
     const { nodes } = await withOldCopy(protocol)
     rmSync(runsPath(nodes.directory(2)))
@@ -86,6 +107,16 @@ test('further starts do not make an old copy current', async () => {
     await nodes.stop(2)
   }
   await nodes.start(1)
+  await nodes.start(2, '', old)
+  expect(await nodes.failureOf(2)).toMatch(refusal)
+})
+
+test('a peer still dates an old copy after the current directory has lost its history', async () => {
+  const { nodes, old } = await withOldCopy('raft')
+  rmSync(runsPath(nodes.directory(2)))
+  for (const index of [1, 2]) await nodes.start(index)
+  await met(nodes)
+  await nodes.stop(2)
   await nodes.start(2, '', old)
   expect(await nodes.failureOf(2)).toMatch(refusal)
 })
@@ -126,6 +157,11 @@ test('a recovery from an old copy and a member that can date it does not rule ou
   const { nodes, old } = await withOldCopy('raft')
   expect(await find(nodes.directory(1), old.directory)).toMatchObject({
     warnings: [`${old.directory} is an old copy, or a copy of it has run in its place`],
+    mayHaveLostWrites: true,
+  })
+  rmSync(runsPath(old.directory))
+  expect(await find(nodes.directory(1), old.directory)).toMatchObject({
+    warnings: [expect.stringContaining('may be an old copy')],
     mayHaveLostWrites: true,
   })
   expect(await find(nodes.directory(1), nodes.directory(2))).toMatchObject({

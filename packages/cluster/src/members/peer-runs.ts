@@ -1,15 +1,14 @@
-import { directoryIdOf, type MemberIdentity } from '@quorate/core/members/member-identity'
+import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import type { StartState } from '@quorate/core/members/unanimous-start'
-import { bool, type Infer, type NodeId, option, struct, text } from '@quorate/core/model'
-import { lacksRun, lastRunOf, Run, RunHistory } from './run-history.ts'
+import { bool, type Infer, list, type NodeId, struct } from '@quorate/core/model'
+import { lacksRun, lastRunOf, Run, RunHistory, withAccepted } from './run-history.ts'
 import type { Runs } from './runs-file.ts'
 
 /** What a node tells a peer in the handshake, besides its identity. */
 export const RunReport = struct({
-  directory: text,
   history: RunHistory,
-  /** The last run of the receiver that the sender has accepted. */
-  accepted: option(Run),
+  /** The runs of the receiver that the sender has accepted. */
+  accepted: list(Run),
   haveAllMet: bool,
 })
 export type RunReport = Infer<typeof RunReport>
@@ -26,6 +25,8 @@ export interface PeerRunsParts {
 export class PeerRuns {
   #runs: Runs
   readonly #parts: PeerRunsParts
+  /** The id of the run that each peer has shown in the latest handshake of each direction. */
+  readonly #shown = { outgoing: new Map<NodeId, number>(), incoming: new Map<NodeId, number>() }
 
   constructor(runs: Runs, parts: PeerRunsParts) {
     this.#runs = runs
@@ -41,36 +42,40 @@ export class PeerRuns {
   }
 
   reportFor(peer: NodeId): RunReport {
-    const { directory, history, accepted, start } = this.#runs
-    return { directory, history, accepted: accepted.get(peer), haveAllMet: start === 'all met' }
+    const { history, accepted, start } = this.#runs
+    return {
+      history,
+      accepted: accepted.get(peer) ?? [],
+      haveAllMet: start === 'all met',
+    }
   }
 
-  /**
-   * Why the two nodes must not talk; undefined if they may.
-   *
-   * Only a connection that this node has dialled is recorded, or can stop it. Messages reach a peer only over such a
-   * connection, so a run that nobody has dialled has promised nothing. A stray copy that merely dials the members
-   * therefore cannot make them refuse its original.
-   */
+  /** Why the two nodes must not talk; undefined if they may. Only a peer that this node has dialled can stop it. */
   check(peer: NodeId, theirs: RunReport, isOutgoing: boolean): string | undefined {
     if (lacksRun(this.#runs.history, theirs.accepted)) {
       if (isOutgoing) this.#parts.refusedBy(peer)
       return refusalOf(this.#parts.identity().self)
     }
     if (lacksRun(theirs.history, this.#runs.accepted.get(peer))) return refusalOf(peer)
-    if (isOutgoing) this.#accept(peer, theirs)
+    this.#met(peer, theirs, isOutgoing)
     return undefined
   }
 
-  #accept(peer: NodeId, { directory, history }: RunReport): void {
-    const identity = this.#parts.identity()
-    // A peer that does not know this node shows no directory id in its identity, so it may still be an emptied one.
-    if ((directoryIdOf(identity, peer) ?? directory) !== directory) return
+  /**
+   * Accepts a run once it is connected in both directions, since only then can it answer this node, and so promise
+   * anything. A stray copy that merely dials the members therefore cannot make them refuse its original.
+   */
+  #met(peer: NodeId, { history }: RunReport, isOutgoing: boolean): void {
     const run = lastRunOf(history)
-    if (run === undefined || run.id === this.#runs.accepted.get(peer)?.id) return
-    const members = identity.table.entries.map(({ node }) => node)
+    if (run === undefined) return
+    const { outgoing, incoming } = this.#shown
+    const shown = isOutgoing ? outgoing : incoming
+    shown.set(peer, run.id)
+    const earlier = this.#runs.accepted.get(peer)
+    if (outgoing.get(peer) !== incoming.get(peer) || run.id === earlier?.at(-1)?.id) return
+    const members = this.#parts.identity().table.entries.map(({ node }) => node)
     const kept = [...this.#runs.accepted].filter(([node]) => members.includes(node))
-    this.#change({ ...this.#runs, accepted: new Map(kept).set(peer, run) })
+    this.#change({ ...this.#runs, accepted: new Map(kept).set(peer, withAccepted(run, earlier)) })
   }
 
   #change(runs: Runs): void {

@@ -9,7 +9,7 @@ import type { ProcessHost } from '../host/process-host.ts'
 import { hasClientData } from './client-data.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { activeEntries, nameOf } from './member-table.ts'
-import { howToJoin } from './remedies.ts'
+import { howToJoin, howToRestoreAlike } from './remedies.ts'
 
 export interface RefusedPeersParts {
   readonly options: NodeOptions
@@ -59,7 +59,7 @@ export class RefusedPeers {
       const reason =
         theirs.initialCluster.backup === ''
           ? 'it was not restored from a backup'
-          : 'it was restored from another backup, or with other options'
+          : 'it was restored from another backup, with another --bump-revision, or with another list of members or name'
       return this.#metOtherCluster(own, peer, reason)
     }
     const agreeOn = (node: NodeId) => directoryIdOf(own, node) === directoryIdOf(theirs, node)
@@ -79,7 +79,7 @@ export class RefusedPeers {
     const { options } = this.#parts
     this.#warnOfForeign(
       peer,
-      `${options.directory} was restored from a backup, but ${nameOf(own.table, peer)} belongs to another cluster: ${reason}. If this node's backup should replace that cluster, stop node ${peer}, empty its directory, and restore the same backup into it. To join that cluster instead, start this node with an empty directory and ${howToJoin(options)}`,
+      `${options.directory} was restored from a backup, but ${nameOf(own.table, peer)} belongs to another cluster: ${reason}. If this node's backup should replace that cluster, stop node ${peer}, empty its directory, and ${howToRestoreAlike}. If this node is the one that differs, stop it, empty ${options.directory}, and restore it as its peers were restored. If their cluster has a leader, you can instead start it with an empty directory and ${howToJoin(options)}`,
     )
   }
 
@@ -90,8 +90,8 @@ export class RefusedPeers {
     this.#warnOfForeign(
       peer,
       directoryIdOf(own, peer) === undefined
-        ? `${name} belongs to another cluster, which began with an earlier restore of the same backup. If this node's restore should replace that cluster, stop node ${peer}, empty its directory, and restore the same backup into it. Otherwise stop this node, and replace it`
-        : `${name} belongs to another cluster: the backup was restored again there, but not into ${directory}. If that restore should replace this cluster, stop this node, empty ${directory}, and restore the same backup into it. Otherwise stop node ${peer}, and replace it`,
+        ? `${name} belongs to another cluster, which began with an earlier restore of the same backup. If this node's restore should replace that cluster, stop node ${peer}, empty its directory, and ${howToRestoreAlike}. Otherwise stop this node, and replace it`
+        : `${name} belongs to another cluster: the backup was restored again there, but not into ${directory}. If that restore should replace this cluster, stop this node, empty ${directory}, and ${howToRestoreAlike}. Otherwise stop node ${peer}, and replace it`,
     )
   }
 
@@ -106,7 +106,7 @@ export class RefusedPeers {
     const remedy =
       theirs.initialCluster.nodes === 1 || theirs.table.version > 0
         ? `start this node with an empty directory and ${howToJoin(options)}`
-        : `empty ${directory}, and restore the same backup into it`
+        : `empty ${directory}, and ${howToRestoreAlike}`
     if (own.table.version === 0 && !hasClientData(this.#parts.host))
       return stop(new NotAMemberError(`${found}, so this node would serve no data: ${remedy}`))
     this.#warnOfForeign(

@@ -24,3 +24,6 @@ export const howToGrowFromOne =
 /** How to replace a node if the members are fixed. The restore would lose any write that follows the backup. */
 export const howToRestoreAll =
   "stop the clients, run 'quorate backup' on the other nodes, and restore every node from that file"
+
+/** Members recognise each other by the digest of their first snapshot, which includes the revision. */
+export const howToRestoreAlike = 'restore the same backup into it, with the same --bump-revision'

@@ -20,24 +20,34 @@ export type Run = Infer<typeof Run>
 
 /** A history must fit into a handshake. */
 export const maxRuns = 4_000
+const maxHistories = 16
 
-/** The history with one more run; without a history, a new one. */
-export function withNewRun(history?: RunHistory): RunHistory {
-  const { origin = randomId(), dropped = 0, ids = [] } = history ?? {}
+export function emptyHistory(): RunHistory {
+  return { origin: randomId(), dropped: 0, ids: [] }
+}
+
+export function withNewRun({ origin, dropped, ids }: RunHistory): RunHistory {
   const excess = Math.max(0, ids.length + 1 - maxRuns)
   return { origin, dropped: dropped + excess, ids: [...ids.slice(excess), randomId()] }
 }
 
-/** Undefined only for an empty history, which no correct peer sends. */
+/** Undefined if the directory has never run. */
 export function lastRunOf({ origin, dropped, ids }: RunHistory): Run | undefined {
   const id = ids.at(-1)
   return id === undefined ? undefined : { origin, position: dropped + ids.length - 1, id }
 }
 
-/** Whether the history proves that this run had another copy of the directory. */
-export function lacksRun({ origin, dropped, ids }: RunHistory, run: Run | undefined): boolean {
-  if (run?.origin !== origin || run.position < dropped) return false
-  return ids[run.position - dropped] !== run.id
+/** Whether the history proves that one of these runs had another copy of the directory. */
+export function lacksRun({ origin, dropped, ids }: RunHistory, runs: readonly Run[] = []): boolean {
+  return runs.some(
+    (run) =>
+      run.origin === origin && run.position >= dropped && ids[run.position - dropped] !== run.id,
+  )
+}
+
+/** A peer's accepted runs with this one. Each history keeps its last run, since a copy may still have that history. */
+export function withAccepted(run: Run, runs: readonly Run[] = []): Run[] {
+  return [...runs.filter(({ origin }) => origin !== run.origin), run].slice(-maxHistories)
 }
 
 function randomId(): number {

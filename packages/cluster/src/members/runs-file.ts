@@ -4,21 +4,21 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { directoryIdOf, type MemberIdentity } from '@quorate/core/members/member-identity'
 import { StartState } from '@quorate/core/members/unanimous-start'
-import { decode, encode, type Infer, map, nodeId, struct, text } from '@quorate/core/model'
+import { decode, encode, type Infer, list, map, nodeId, struct, text } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { writeFileAtomicallyNow } from '../storage/atomic-file.ts'
 import { isMediaError, readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { logFormatOf, readableHead } from '../storage/log-head.ts'
-import { Run, RunHistory, withNewRun } from './run-history.ts'
+import { emptyHistory, Run, RunHistory, withNewRun } from './run-history.ts'
 
 const Runs = struct({
   /** The id of the directory. A file with another id is left from an earlier member, and is ignored. */
   directory: text,
   start: StartState,
   history: RunHistory,
-  /** The last run of each peer to which this node has connected. */
-  accepted: map(nodeId, Run),
+  /** For each peer to which this node has connected, the last run of each of its histories. */
+  accepted: map(nodeId, list(Run)),
 })
 export type Runs = Infer<typeof Runs>
 
@@ -38,16 +38,41 @@ export function runsAtStart(
 ): Runs | undefined {
   // In a Byzantine cluster, no node is trusted to report on the others. A chain's node has a new identity at each start.
   if (options.protocol.family !== 'crash' || options.protocol.shape === 'chain') return undefined
-  const directory = directoryIdOf(identity, identity.self) ?? ''
   const saved = readRuns(options.directory, reportDamage)
-  if (saved?.directory === directory) return { ...saved, history: withNewRun(saved.history) }
-  const hasJoined = identity.self >= identity.initialCluster.nodes
-  const start = hasJoined || hasTakenPart(options, identity) ? 'running' : 'waiting'
-  return { directory, start, history: withNewRun(), accepted: new Map() }
+  const first = firstRuns(identity)
+  const runs = saved?.directory === first.directory ? saved : first
+  // A protocol may write to its log while it is held, but it commits nothing. If it has, release 0.8 has run it since.
+  const hasRun = runs === saved ? hasCommitted(options, identity) : hasTakenPart(options, identity)
+  const start = runs.start === 'waiting' && hasRun ? 'running' : runs.start
+  return { ...runs, start, history: withNewRun(runs.history) }
+}
+
+/** What a directory has before its first run. Its history begins at once, so that peers can date a copy from that time. */
+export function firstRuns(identity: MemberIdentity): Runs {
+  const { self, initialCluster } = identity
+  return {
+    directory: directoryIdOf(identity, self) ?? '',
+    start: self < initialCluster.nodes ? 'waiting' : 'running',
+    history: emptyHistory(),
+    accepted: new Map(),
+  }
+}
+
+/** Whether the directory's node has only waited for the other members of a new cluster. */
+export function hasOnlyWaited(directory: string, identity: MemberIdentity): boolean {
+  const runs = readRuns(directory)
+  const isWaiting = runs?.start === 'waiting' && runs.directory === firstRuns(identity).directory
+  return (
+    isWaiting && identity.initialCluster.backup === '' && readableHead(directory)?.position === 0
+  )
 }
 
 export function writeRuns(directory: string, runs: Runs): void {
-  writeFileAtomicallyNow(runsPath(directory), withChecksum([encode(Runs, runs)]))
+  writeFileAtomicallyNow(runsPath(directory), runsFile(runs))
+}
+
+export function runsFile(runs: Runs): Iterable<Uint8Array> {
+  return withChecksum([encode(Runs, runs)])
 }
 
 /** Undefined if the file is missing or damaged. */
@@ -73,4 +98,9 @@ function hasTakenPart({ directory, protocol }: NodeOptions, identity: MemberIden
   const members = Array.from({ length: voters }, (_, node) => node)
   const seed = backup === '' ? [] : protocol.bootstrapRecords?.(new Uint8Array(0), members)
   return (readableHead(directory)?.position ?? 0) > (seed?.length ?? 0)
+}
+
+/** The log of a restored directory begins with the backup, at index 1. */
+function hasCommitted({ directory }: NodeOptions, { initialCluster }: MemberIdentity): boolean {
+  return (readableHead(directory)?.commitIndex ?? 0) > (initialCluster.backup === '' ? 0 : 1)
 }

@@ -3,6 +3,7 @@ import { EtcdStore } from '@quorate/core/machines/etcd'
 import type { Protocol } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { eventually } from '../etcd/testing/eventually.ts'
 import { seedDataDirectory } from '../node/seed-directory.ts'
 import { nodeOptionsOf } from '../replica/member-options.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
@@ -69,7 +70,9 @@ test.for([
     expect(warningsIn(nodes, 599)).toEqual([])
     expect(warningsIn(nodes, 1)).toEqual([warning])
     await nodes.stopAll()
-    await nodes.startAll()
+    for (const index of [0, 1]) await nodes.start(index)
+    await expectToWait(nodes, 0)
+    await nodes.start(2)
     await nodes.fill('k', 1)
     await nodes.agree()
     await nodes.stopAll()
@@ -140,9 +143,46 @@ test('a member that has never met the lost directory does not let an emptied mem
   await nodes.fill('k', 1)
   await nodes.agree()
   await nodes.stopAll()
-  rmSync(runsPath(nodes.directory(1)))
   for (const index of [1, 2]) await nodes.start(index)
   await expectToWait(nodes, 2)
+})
+
+test.each(protocols)(
+  'on %s, a member that was waiting does not wait again after release 0.8 has run it',
+  async (protocol) => {
+    const nodes = await LocalNodes.prepare(protocol)
+    await nodes.startWithoutWaiting([0, 1])
+    await nodes.fill('k', 2)
+    await nodes.agree()
+    await nodes.stopAll()
+    for (const index of [0, 1]) await nodes.start(index)
+    await nodes.agree()
+    expect(nodes.valueAt(0, 'k1')).toBe('1')
+  },
+)
+
+test('members that have only waited together count as empty when they are told to join', async () => {
+  const nodes = await withWrite('raft', 5)
+  await nodes.stopAll()
+  for (const index of [3, 4]) {
+    empty(nodes, index)
+    await nodes.start(index)
+  }
+  await expectToWait(nodes, 3)
+  await nodes.stopAll()
+  for (const index of [0, 1, 2]) await nodes.start(index)
+  const { host } = await eventually(() => nodes.start(3, `--join ${nodes.address(0)}`))
+  expect(host.self).toBeGreaterThan(4)
+})
+
+test('a node that cannot join says whether the cluster is down, or has not started', async () => {
+  const nodes = await LocalNodes.prepare()
+  const joining = () => nodes.start(2, `--join ${nodes.address(0)}`)
+  await expect(joining()).rejects.toThrow(/has no data, .* restore a backup$/)
+  await nodes.start(0)
+  await expect(joining()).rejects.toThrow(
+    /has not started yet.* restore this node in the same way first$/,
+  )
 })
 
 test('the option of release 0.8 is still accepted', async () => {

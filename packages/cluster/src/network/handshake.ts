@@ -129,6 +129,7 @@ export interface LocalNode {
   readonly keys: NodeKeys | undefined
   /** With another value, a peer would apply the same log differently. */
   readonly maxSessions?: number | undefined
+  readonly hasTls?: boolean
 }
 
 export function helloOf(
@@ -187,6 +188,7 @@ export function introductionFor(meeting: Meeting, identity = meeting.gate?.ident
     identity: identity ?? new Uint8Array(0),
     runs: gate?.runsFor(peer),
     maxSessions: party.maxSessions,
+    hasTls: party.hasTls === true,
   })
 }
 

@@ -35,6 +35,8 @@ export interface IncomingConnectionOptions {
   readonly keepAliveMs: number
   /** Why this peer is refused now; undefined if it is not. */
   refuses(hello: Hello): string | undefined
+  /** Rejects if this connection may not join the cluster. */
+  checkJoin?(): Promise<void>
   /** Called once the peer is authenticated. Its messages follow. */
   opened(connection: IncomingConnection, hello: Hello): void
   /** Receives one message. It throws if the bytes are malformed. */
@@ -205,6 +207,7 @@ export class IncomingConnection {
     clearTimeout(this.#deadline)
     this.#deadline = setTimeout(() => this.close(), joinTimeoutMs)
     try {
+      await this.#options.checkJoin?.()
       writeFrame(
         this.#socket,
         encodeHandshake({

@@ -1,4 +1,13 @@
-import { bytes, decode, encode, type Infer, natural, option, struct } from '@quorate/core/model'
+import {
+  bool,
+  bytes,
+  decode,
+  encode,
+  type Infer,
+  natural,
+  option,
+  struct,
+} from '@quorate/core/model'
 
 /** What a node says about itself in the handshake. */
 const Introduction = struct({
@@ -7,6 +16,7 @@ const Introduction = struct({
   /** Its `RunReport`. */
   runs: option(bytes),
   maxSessions: option(natural),
+  hasTls: bool,
 })
 export type Introduction = Infer<typeof Introduction>
 
@@ -20,6 +30,6 @@ export function encodeIntroduction(version: number, introduction: Introduction):
 /** @throws DecodeError */
 export function decodeIntroduction(version: number, encoded: Uint8Array): Introduction {
   return version < firstVersion
-    ? { identity: encoded, runs: undefined, maxSessions: undefined }
+    ? { identity: encoded, runs: undefined, maxSessions: undefined, hasTls: false }
     : decode(Introduction, encoded)
 }

@@ -293,6 +293,9 @@ export class OutgoingLink {
     const gate = this.#options.gate()
     const meeting = { party, gate, peer, version: welcome.version, isOutgoing: true }
     const theirs = decodeIntroduction(welcome.version, welcome.introduction)
+    // A TLS handshake may have failed only because the peer was paused or killed. The next attempt has TLS again.
+    if (party.hasTls && theirs.hasTls && !('encrypted' in socket))
+      throw new Error('both nodes have certificates, but the TLS handshake has failed')
     const refusal = introductionRefusal(meeting, theirs)
     // An old copy from before this node joined does not dial it, and so learns of it only from the proof.
     if (refusal && refusal.kind !== 'old copy' && !gate?.mustInform?.(peer, theirs.identity))

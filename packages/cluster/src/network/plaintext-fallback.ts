@@ -1,12 +1,17 @@
 import type { Socket } from 'node:net'
 import { type Address, addressText } from './address.ts'
 
+export const plaintextRefusal =
+  "authentication is enabled, so a peer needs TLS: start it with the peers' certificates in --cert, --key and --ca (quorate up keeps them in peer-tls, in its data folder)"
+
 /** What a node knows about authentication. */
 interface Access {
   /** Whether the store is open to everybody. */
   isOpen(): boolean
   /** Resolves once `isOpen` is as current as the node can make it. */
   refresh(): Promise<void>
+  /** Resolves once `isOpen` is confirmed by a quorum, and rejects if there is none. */
+  confirm(): Promise<unknown>
 }
 
 /**
@@ -57,6 +62,15 @@ export class PlaintextFallback {
     if (!this.isAllowed || socket.destroyed) return false
     this.#track(socket)
     return true
+  }
+
+  /**
+   * A member that has missed the enabling of authentication would otherwise pass a plaintext join on to the leader.
+   * @throws unless the store is still open to everybody
+   */
+  async checkJoin(): Promise<void> {
+    await this.#access?.confirm()
+    if (!this.isAllowed) throw new Error(plaintextRefusal)
   }
 
   #track(socket: Socket): void {

@@ -9,7 +9,7 @@ import type { Address } from './address.ts'
 import { connectionOptions } from './address.ts'
 import { writeFrame } from './frame-writer.ts'
 import { encodeHandshake, handshakeTimeoutMs } from './handshake.ts'
-import type { PlaintextFallback } from './plaintext-fallback.ts'
+import { type PlaintextFallback, plaintextRefusal } from './plaintext-fallback.ts'
 
 /** A node's certificate, and what it demands of the other side. The strings are PEM, not paths. */
 export interface NodeTls {
@@ -37,8 +37,6 @@ const serverUsage = '1.3.6.1.5.5.7.3.1'
 
 /** The first byte of a TLS connection. A plaintext handshake begins with the 0 of its length. */
 const tlsRecordType = 0x16
-const plaintextRefusal =
-  "authentication is enabled, so a peer needs TLS: start it with the peers' certificates in --cert, --key and --ca (quorate up keeps them in peer-tls, in its data folder)"
 
 /** The system's CAs are never trusted: anybody can get a certificate from them. */
 export function credentials({ cert, key, ca, algorithms }: NodeTls) {

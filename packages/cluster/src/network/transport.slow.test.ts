@@ -302,6 +302,7 @@ test('a silent peer times out, but one that sends only keep-alives does not', as
           identity: new Uint8Array(0),
           runs: undefined,
           maxSessions: undefined,
+          hasTls: false,
         }),
         clientPort: 0,
         challenge,

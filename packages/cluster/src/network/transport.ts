@@ -299,7 +299,10 @@ export class Transport {
 
   #accept(socket: Socket): void {
     const { party, receive, report, maxFrameBytes, banMs, silenceMs } = this.#options
+    const isPlaintext = !('encrypted' in socket)
+    const fallback = isPlaintext ? this.#options.tls?.plaintextFallback : undefined
     const connection = new IncomingConnection(socket, {
+      ...(fallback && { checkJoin: () => fallback.checkJoin() }),
       party,
       gate: this.gate,
       maxFrameBytes: maxFrameBytes ?? defaultMaxFrameBytes,
@@ -329,7 +332,7 @@ export class Transport {
       },
     })
     this.#incoming.add(connection)
-    if (!('encrypted' in socket)) this.#plaintext.add(connection)
+    if (isPlaintext) this.#plaintext.add(connection)
   }
 
   #refuses({ from: peer, challenge }: Hello): string | undefined {

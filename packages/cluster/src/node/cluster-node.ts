@@ -17,11 +17,12 @@ import {
   removedError,
 } from '../members/bootstrap.ts'
 import { ClusterMembers, type ProgressEvent } from '../members/cluster-members.ts'
-import { isRefusedAs } from '../members/join.ts'
+import { isRefusedAs, isUnanswered } from '../members/join.ts'
 import { checkNotLastCopy } from '../members/last-copy.ts'
 import { transferLeadership } from '../members/leadership-transfer.ts'
 import { fileOwnerOf, memberPath, NotAMemberError } from '../members/member-identity.ts'
 import { peersToDial } from '../members/member-search.ts'
+import { canChangeMembers } from '../members/member-table.ts'
 import type { Membership } from '../members/membership.ts'
 import { isOldCopy } from '../members/old-copy.ts'
 import { checkNotRefused, isRefused } from '../members/refused-directory.ts'
@@ -275,6 +276,8 @@ async function repaired(
   if (error instanceof NotAMemberError && isRefusedAs(error, 'no majority'))
     error.message +=
       ". Start a majority of its nodes; if they are lost for good, stop the rest and run 'quorate recover' on their data directories"
+  if (error instanceof NotAMemberError && isUnanswered(error) && canChangeMembers(options))
+    error.message += `. ${options.directory} has no data, so this node needs a running cluster: start the other members first. If all of them have lost their data, restore a backup`
   if (!(error instanceof DataLossError)) throw error
   const { directory } = options
   const event: StorageEvent = isOldCopy(directory)
@@ -327,8 +330,9 @@ async function startHost(
   const nodes = identity.table.nextNode
   const keys = keysOf(options, self, nodes)
   const { maxSessions } = options.parameters
+  const hasTls = options.tls !== undefined
   const transport = new Transport({
-    party: { protocol: protocol.name, cluster, self, nodes, clientPort, keys, maxSessions },
+    party: { protocol: protocol.name, cluster, self, nodes, clientPort, keys, maxSessions, hasTls },
     addresses: [],
     listen: options.addresses[options.self] as Address,
     bind,

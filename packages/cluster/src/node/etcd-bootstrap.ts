@@ -6,6 +6,7 @@ import { type JoinOptions, type NodeOptions, NodeOptionsError } from '../config/
 import { hasNeverConnected } from '../members/bootstrap.ts'
 import { isSeeded, memberPath, readIdentity, readJoining } from '../members/member-identity.ts'
 import { checkOwnAddress } from '../members/own-address.ts'
+import { hasOnlyWaited } from '../members/runs-file.ts'
 import { isSoleMember } from '../members/sole-member.ts'
 import { type Address, addressText, parseAddress } from '../network/address.ts'
 import { LogDamageError } from '../storage/log-format.ts'
@@ -46,7 +47,9 @@ export async function resolveMember(
   checkDirectory(directory)
   const saved = savedIdentity(directory)
   const { listed, state, token } = initial
-  if (saved === undefined || (hasNeverConnected(saved) && listed)) {
+  const mustJoin =
+    state === 'existing' && saved && !isSoleMember(saved) && hasOnlyWaited(directory, saved)
+  if (saved === undefined || ((hasNeverConnected(saved) || mustJoin) && listed)) {
     const { addresses, self } = numberMembers(initial)
     if (state === 'new') return { addresses, self, cluster: token }
     const through = addresses.filter((_, node) => node !== self)

@@ -32,7 +32,10 @@ export function exchangeParameters(
     calls.serve('sessions.max', (body, peer) => {
       const refusal = maxSessionsRefusal({ self, maxSessions }, peer, decode(natural, body))
       if (refusal === undefined) return noReply
-      warnOnce(peer, refusal.message)
+      warnOnce(
+        peer,
+        `${refusal.message}. If the new node has the same number, restart this one too`,
+      )
       transport.cut(peer)
       return noReply
     })

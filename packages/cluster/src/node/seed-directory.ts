@@ -20,6 +20,7 @@ import {
   readIdentity,
   withNewDirectory,
 } from '../members/member-identity.ts'
+import { firstRuns, runsFile, runsPath } from '../members/runs-file.ts'
 import type { Address } from '../network/address.ts'
 import { writeFileAtomically } from '../storage/atomic-file.ts'
 import { readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
@@ -64,7 +65,7 @@ interface Seed {
   readonly snapshot: Iterable<Uint8Array>
 }
 
-const nodeFile = /^(member|joining|log|(log|checkpoint|snapshot)-\d+)$/
+const nodeFile = /^(member|runs|joining|log|(log|checkpoint|snapshot)-\d+)$/
 
 /**
  * Bootstraps the data directory of one node of a new cluster from a snapshot. All nodes need the same
@@ -170,6 +171,7 @@ async function writeSeed(disk: Disk, directory: string, seed: Seed): Promise<voi
   const records = bootstrapRecords(protocol, identity.initialCluster.nodes, handleOf(label))
   const location = { disk, directory, owner: { protocol: protocol.name, node: identity.self } }
   await createLog(location, owner, { records })
+  await writeFileAtomically(disk, runsPath(directory), runsFile(firstRuns(identity)))
   await writeFileAtomically(disk, memberPath(directory), identityFile(identity))
 }
 

@@ -42,13 +42,17 @@ function missedRunWarnings(nodes: readonly SalvagedNode[]): string[] {
   const all = nodes.map(({ directory, identity }) => {
     return { directory, self: identity?.self, runs: readRuns(directory) }
   })
-  return all
-    .filter(({ directory, self, runs }) => {
-      if (isRefused(directory)) return true
-      if (self === undefined || runs === undefined) return false
-      return all.some((other) => lacksRun(runs.history, other.runs?.accepted.get(self)))
-    })
-    .map(({ directory }) => `${directory} is an old copy, or a copy of it has run in its place`)
+  return all.flatMap(({ directory, self, runs }) => {
+    const accepted = all.map((other) => other.runs?.accepted.get(self ?? -1) ?? [])
+    if (isRefused(directory) || accepted.some((met) => runs && lacksRun(runs.history, met)))
+      return [`${directory} is an old copy, or a copy of it has run in its place`]
+    const isComparable = accepted.every(
+      (met) => met.length === 0 || met.some(({ origin }) => origin === runs?.history.origin),
+    )
+    return isComparable
+      ? []
+      : [`${directory} may be an old copy: it has no history of the runs that its peers have met`]
+  })
 }
 
 /** A replay with another `maxSessions` than the leader's may refuse writes that were acknowledged, or repeat some. */

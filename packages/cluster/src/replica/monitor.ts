@@ -167,7 +167,7 @@ function adviceFor({ reason, refusalKind }: Disconnection): string {
   if (refusalKind === 'other cluster')
     return "The replica at that address is not this member, and may be serving as another cluster. Check 'members' on both replicas, and start the one with the wrong data with an empty directory and 'join: true'"
   if (refusalKind === 'old release') return 'Take a backup first'
-  return 'If it is gone for good, call removeMember'
+  return 'If it is gone for good, call removeMember. If a majority is gone, call recoverReplica instead'
 }
 
 function without(members: readonly MemberView[], others: readonly MemberView[]): MemberView[] {

@@ -7,6 +7,7 @@ import { CallError, codes, failures, type MessageStream } from '../../wire/metho
 import type { Authenticator } from '../authenticator.ts'
 import type { Backend } from '../backend.ts'
 import { type Call, type Handlers, type StreamSession, streaming } from '../handler.ts'
+import type { PeerProtection } from '../peer-protection.ts'
 
 const blobBytes = 256 << 10
 const electionMs = 2_500
@@ -15,7 +16,11 @@ const electionMs = 2_500
  * The Snapshot method, from which backups are made. It works without a quorum too, as in etcd: the node then
  * sends what its own snapshot and log hold.
  */
-export function snapshotHandlers(backend: Backend, authenticator: Authenticator): Handlers {
+export function snapshotHandlers(
+  backend: Backend,
+  authenticator: Authenticator,
+  peers: PeerProtection,
+): Handlers {
   let localCopy: Promise<EtcdStore> | undefined
 
   // After a restart without a quorum, the live store lacks the log, since nothing is known to be committed.
@@ -55,6 +60,7 @@ export function snapshotHandlers(backend: Backend, authenticator: Authenticator)
     }
     backend.guard.demandNoDifference()
     const lastTerm = lastTermOfCopy(backend)
+    peers.checkBeforeLocalBackup(caller)
     const committedRevision = backend.store.revision
     const copy = await replayLocally()
     await authenticator.demandRootIn(copy, caller)
