@@ -1,7 +1,8 @@
-import { readdirSync, renameSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { http } from '@quorate/cluster/etcd/testing/http-client'
 import { readIdentity } from '@quorate/cluster/members/member-identity'
+import { ensureNodeKey } from '@quorate/cluster/network/node-keys'
 import { raiseRevision } from '@quorate/cluster/recovery/new-revision'
 import { backupFile } from '@quorate/cluster/storage/backup-file'
 import { EtcdStore } from '@quorate/core/machines/etcd'
@@ -97,6 +98,13 @@ test('--bump-revision 0 keeps the revision, and a number that stays behind the c
   expect(await succeed('restore backup --data b --bump-revision 1000')).toContain(
     'at revision 1,005. If an earlier cluster got that far',
   )
+})
+
+test('the key that a failed join has left does not prevent a restore', async () => {
+  const { folder, succeed } = folderWithBackup()
+  mkdirSync(join(folder, 'new'))
+  ensureNodeKey(join(folder, 'new'))
+  expect(await succeed('restore backup --nodes 1 --id 0 --data new')).toContain('Restored')
 })
 
 test('a given number gets no promise, since it may have been used before or be meant for other data', async () => {

@@ -40,7 +40,7 @@ import {
 } from '../service/cluster-flags.ts'
 import { checkListenSecurity } from '../service/exposure.ts'
 import { prepareJoinFlags } from '../service/join-flags.ts'
-import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
+import { asOwnerOf, checkAccepted, keepRunning, restartSeconds } from '../service/local-cluster.ts'
 import { withPartitionRequests } from '../service/partition-requests.ts'
 import { ensurePeerCertificates } from '../service/peer-certificates.ts'
 import { portsOf, refuseOverlappingPorts } from '../service/ports.ts'
@@ -190,6 +190,7 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
           throw error
         })
         writeClusterSettings(folder, { ...settings, peerPorts: ports.peerPorts, hasRun: true })
+        if (saved) await checkAccepted(cluster)
         const running = keepRunning(cluster, { folder, restart: flags.restart, signal })
         process.stdout.write(announcement(cluster, settings, options, flags))
         try {

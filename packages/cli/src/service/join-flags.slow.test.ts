@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs'
+import { cpSync, existsSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
@@ -36,17 +36,37 @@ test('a lone node of up accepts a newcomer, and founds no second cluster once it
   empty(0)
   expect(await attempt('up --detach')).toMatchObject({
     exitCode: 2,
-    stderr: expect.stringContaining('has lost its data: restore a backup'),
+    stderr: expect.stringContaining('has lost its data. If members that you joined by hand'),
   })
 })
 
-test('an emptied node of up replaces itself, and an emptied majority does not start', async () => {
-  const { attempt, run, empty } = await startUp(3)
+test('up names an old copy of a directory, and replaces it once it is moved aside', async () => {
+  const { folder, attempt, run, empty } = await startUp(3)
+  const [current, old] = [join(folder, 'quorate-data', 'node-1'), join(folder, 'old')]
+  await run('down')
+  cpSync(current, old, { recursive: true })
+  await run('up --detach')
+  await run('put later yes')
   await run('down')
   empty(1)
+  renameSync(old, current)
+  // On a slow machine, the first start may announce the cluster before the node has exited.
+  if ((await attempt('up --detach')).exitCode === 0) {
+    await expect.poll(() => existsSync(join(current, 'refused')), eventually).toBe(true)
+    await run('down')
+  }
+  expect(await attempt('up --detach')).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('node-1 is an old copy'),
+  })
+  renameSync(current, old)
   await run('up --detach')
   await expect.poll(() => run('members'), eventually).toMatch(/node-3 .* voter/)
-  expect(await run('get paid')).toBe('yes\n')
+  expect(await run('get later')).toBe('yes\n')
+})
+
+test('an emptied majority of up does not start', async () => {
+  const { attempt, run, empty } = await startUp(3)
   await run('down')
   for (const node of [0, 1]) empty(node)
   expect(await attempt('up --detach')).toMatchObject({

@@ -33,7 +33,7 @@ export async function prepareJoinFlags(
   if (!directories.some(hasData)) {
     if (hasRun())
       throw new UsageError(
-        `every node in '${folder}' has lost its data: restore a backup, or remove the folder to start a new cluster`,
+        `every node in '${folder}' has lost its data. If members that you joined by hand still have theirs, replace the lost nodes with quorate node --join, or run quorate recover on those members' directories. Otherwise restore a backup, or remove the folder to start a new cluster`,
       )
     if (isAlone) await foundClusterOfOne({ ...options, addresses, directory: directoryOf(0) })
   }

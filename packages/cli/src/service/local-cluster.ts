@@ -15,6 +15,8 @@ export const restartSeconds = 10
 /** A node that has not stopped by then is killed. */
 const stopMs = 10_000
 const pollMs = 100
+/** This is shorter than the first election, so it delays no request. */
+const meetingMs = 500
 const isWindows = process.platform === 'win32'
 /** On Windows SIGTERM kills at once, so there this file asks the owner to stop. */
 const stopFileName = 'up.stop'
@@ -84,6 +86,19 @@ function lockOf<Lock>(folder: string, acquire: (folder: string) => Lock): Lock {
     if (error instanceof DirectoryInUseError) throw error
     throw new UsageError(`cannot write into '${folder}': ${plainReason(error)}`)
   }
+}
+
+/**
+ * A node that its peers refuse exits just after it has started, so this gives the nodes a moment to meet.
+ * @throws NodeStartError, after stopping the other nodes
+ */
+export async function checkAccepted(cluster: Processes): Promise<void> {
+  await sleep(meetingMs)
+  const node = cluster.nodes.find((node) => cluster.processOf(node) === undefined)
+  if (node === undefined) return
+  const error = new NodeStartError(`node ${node} has ended: ${cluster.lastLogLineOf(node)}`)
+  await cluster.stop()
+  throw error
 }
 
 /** Supervises the nodes, with a pid file for each, until the signal aborts or no node is left. */

@@ -2,6 +2,7 @@ import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { isSeeded, readableIdentity } from '@quorate/cluster/members/member-identity'
 import type { Address } from '@quorate/cluster/network/address'
+import { nodeKeyPath } from '@quorate/cluster/network/node-keys'
 import { seedDataDirectory } from '@quorate/cluster/node/seed-directory'
 import { markSingleMember } from '@quorate/cluster/node/single-member-marker'
 import { type RevisionBump, raiseRevision } from '@quorate/cluster/recovery/new-revision'
@@ -65,8 +66,9 @@ function checkNewFolder(data: string): void {
     hasRestoreMarker(data) &&
     !names.includes(settingsFileName) &&
     !names.some((name) => nodeFolder.test(name) && hasRun(join(data, name)))
-  // A restore that is killed at its very beginning leaves only its lock.
-  if (!isInterrupted && !names.every(isLockFile)) requireEmptyFolder(data)
+  // A restore that is killed at its very beginning leaves only its lock, and a node that could not join only its key.
+  const isLeftOver = (name: string) => isLockFile(name) || join(data, name) === nodeKeyPath(data)
+  if (!isInterrupted && !names.every(isLeftOver)) requireEmptyFolder(data)
 }
 
 /** Somebody may have started a node of an unfinished folder by hand, and written to it. */
