@@ -2,6 +2,7 @@ import { hash, randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { FirstElection } from '@quorate/core/members/first-election'
 import {
+  type Eviction,
   KnownMembers,
   type KnownMembersEvents,
   type PeerStanding,
@@ -60,6 +61,8 @@ const progressCheckMs = 1_000
 /** The peer call by which a node announces its changed identity. */
 // oxlint-disable-next-line vocabulary/no-retired-words -- it is sent to peers
 const identityMethod = 'members.card'
+/** The peer call by which an emptied member passes on that a survivor has recognised it. */
+const lossMethod = 'members.lostData'
 
 /** A member's log has stopped advancing, or has caught up again. */
 export interface ProgressEvent {
@@ -106,12 +109,16 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   #hasWarnedOfOtherCluster = false
 
   constructor(parts: ClusterMembersParts) {
-    const { options, identity, host, transport, evicted } = parts
+    const { options, identity, host, transport } = parts
     this.#parts = parts
     this.clusterId = idFrom(encode(InitialCluster, identity.initialCluster))
     this.#known = new KnownMembers(
       identity,
-      { changed: (next) => this.#changed(next), evicted, hasData: () => hasClientData(host) },
+      {
+        changed: (next) => this.#changed(next),
+        evicted: (why, peer) => this.#evicted(why, peer),
+        hasData: () => hasClientData(host),
+      },
       randomUUID,
     )
     const current = { ...parts, identity: () => this.#known.identity }
@@ -133,6 +140,10 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     const canRejoin = this.#replicated !== undefined
     this.#logComparison = watchForLostEntries({ ...parts, calls: transport.calls, canRejoin })
     transport.calls.serve('members.change', (body) => this.#serveChange(decode(Change, body)))
+    transport.calls.serve(lossMethod, (_, from) => {
+      if (this.#isUnusedFounder) parts.evicted('lost', from)
+      return new Uint8Array(0)
+    })
     transport.calls.serve(identityMethod, (body, from) => {
       if (this.refusalOf(from, body, false) !== undefined) transport.reconnect(from)
       return new Uint8Array(0)
@@ -328,6 +339,21 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   }
 
   // ── Internals. ──
+
+  /** A survivor may reach only some of the emptied members, and the others could still be a majority. */
+  #evicted(why: Eviction, peer?: NodeId): void {
+    const { transport, evicted } = this.#parts
+    if (why === 'lost' && this.#isUnusedFounder)
+      for (const other of transport.connected())
+        transport.calls.call(other, lossMethod, new Uint8Array(0), changeTimeoutMs).catch(() => {})
+    evicted(why, peer)
+  }
+
+  /** Whether this node began empty, and no client has written to its cluster. */
+  get #isUnusedFounder(): boolean {
+    const { initialCluster, table } = this.#known.identity
+    return initialCluster.backup === '' && table.version === 0 && !hasClientData(this.#parts.host)
+  }
 
   #save(identity: MemberIdentity): void {
     writeIdentity(this.#parts.options.directory, identity)

@@ -335,6 +335,23 @@ test.each([
   },
 )
 
+test.each([
+  ['only some of the members', [0]],
+  ['one member and an outdated address', [0, 5]],
+])('a survivor whose list has %s stops all emptied founders', async (_, listed) => {
+  const nodes = await LocalNodes.prepare()
+  await nodes.startAll()
+  await nodes.fill('k', 1)
+  await join(nodes, 3, 0)
+  await nodes.stopAll()
+  for (const index of [0, 1, 2]) rmSync(nodes.directory(index), { recursive: true })
+  await nodes.startAll(manualElections)
+  const list = [3, ...listed].map((index) => nodes.address(index))
+  await nodes.start(3, `--id 0 --nodes ${list.join()} --join ${nodes.address(0)}`)
+  for (const index of [0, 1, 2]) expect(await nodes.failureOf(index)).toContain('has lost its data')
+  expect([...nodes.running.keys()]).toEqual([3])
+})
+
 test('a repair that was interrupted after joining is repeated at the next start', async () => {
   const nodes = await restoredCluster()
   const directory = nodes.directory(2)

@@ -11,7 +11,7 @@ import { DecodeError, decode, type NodeId } from '@quorate/core/model'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText, parseAddress } from '../network/address.ts'
 import type { Transport } from '../network/transport.ts'
-import { addressIn, memberAddress, otherMemberAt } from './member-table.ts'
+import { memberAddress, otherMemberAt } from './member-table.ts'
 
 const checkMs = 100
 const retryMs = 1_000
@@ -201,12 +201,13 @@ export class MemberSearch {
     return [...options.addresses, ...peerPorts].map(addressText)
   }
 
-  /** Whether the flags suggest that a member has left this address. */
+  /** Whether the flags suggest that a member has left this address: they lack it, and have one that no member has. */
   #mayBeVacated(address: string): boolean {
     const { options } = this.#parts
     if (options.etcd || this.#given().includes(address)) return false
-    const { self, table } = this.#parts.identity()
-    return !options.join?.knowsNoPeers || addressIn(table, self) !== listeningAddress(options)
+    const recorded = this.#parts.identity().table.entries.map((entry) => entry.address)
+    const listed = options.join?.knowsNoPeers ? [listeningAddress(options)] : this.#given()
+    return listed.some((given) => !recorded.includes(given))
   }
 
   async #lookAt(address: string): Promise<void> {

@@ -41,10 +41,6 @@ export function activeEntries({ entries }: MemberTable): MemberEntry[] {
   return entries.filter(({ role }) => role !== 'leaving')
 }
 
-export function addressIn({ entries }: MemberTable, node: NodeId): string | undefined {
-  return entries.find((entry) => entry.node === node)?.address
-}
-
 /** The member other than `node` that has this address, if any. */
 export function otherMemberAt(
   table: MemberTable,
