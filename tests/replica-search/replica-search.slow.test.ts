@@ -32,7 +32,7 @@ for (const size of ['--runs=1 --for=6s', '--runs=3 --for=12s'])
     `replicas keep their promises through upgrades and restores: ${size}`,
     longUnless(size.includes('--runs=1')),
     async () => {
-      const flags = ['--seed=31', ...size.split(' '), '--threads=1']
+      const flags = ['--seed=32', ...size.split(' '), '--threads=1']
       const result = await testSystem([...searchFlags, ...flags])
       expect(namesWith('violated', result)).toEqual([])
       expect(namesWith('held', result)).toEqual(
