@@ -141,7 +141,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     this.#logComparison = watchForLostEntries({ ...parts, calls: transport.calls, canRejoin })
     transport.calls.serve('members.change', (body) => this.#serveChange(decode(Change, body)))
     transport.calls.serve(lossMethod, (_, from) => {
-      if (this.#isUnusedFounder) parts.evicted('lost', from)
+      if (this.#isNewAndUnused) parts.evicted('lost', from)
       return new Uint8Array(0)
     })
     transport.calls.serve(identityMethod, (body, from) => {
@@ -343,14 +343,14 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   /** A survivor may reach only some of the emptied members, and the others could still be a majority. */
   #evicted(why: Eviction, peer?: NodeId): void {
     const { transport, evicted } = this.#parts
-    if (why === 'lost' && this.#isUnusedFounder)
+    if (why === 'lost' && this.#isNewAndUnused)
       for (const other of transport.connected())
         transport.calls.call(other, lossMethod, new Uint8Array(0), changeTimeoutMs).catch(() => {})
     evicted(why, peer)
   }
 
   /** Whether this node began empty, and no client has written to its cluster. */
-  get #isUnusedFounder(): boolean {
+  get #isNewAndUnused(): boolean {
     const { initialCluster, table } = this.#known.identity
     return initialCluster.backup === '' && table.version === 0 && !hasClientData(this.#parts.host)
   }

@@ -338,7 +338,7 @@ test.each([
 test.each([
   ['only some of the members', [0]],
   ['one member and an outdated address', [0, 5]],
-])('a survivor whose list has %s stops all emptied founders', async (_, listed) => {
+])('a survivor whose list has %s stops all emptied initial members', async (_, listed) => {
   const nodes = await LocalNodes.prepare()
   await nodes.startAll()
   await nodes.fill('k', 1)
