@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -10,16 +10,21 @@ export interface Build {
   readonly command: string
   /** The URL of `quorate/cluster`. */
   readonly library: string
+  /** Whether a cluster of one grows while its flags name only itself, as in Quorate 0.8. */
+  readonly growsWithLoneFlags: boolean
 }
+
+const lastCommitWithLoneGrowth = 'a92075c5b'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
-function buildIn(checkout: string, name: string): Build {
+function buildIn(checkout: string, name: string, growsWithLoneFlags = false): Build {
   const bundle = join(checkout, 'packages/cli/bundle-under-test')
   return {
     name,
     command: join(bundle, 'main.js'),
     library: pathToFileURL(join(bundle, 'cluster.js')).href,
+    growsWithLoneFlags,
   }
 }
 
@@ -55,5 +60,6 @@ export function bundleCommit(commit: string, folder: string): Build {
     if (existsSync(join(root, dependencies))) link(dependencies)
   }
   bundle(folder)
-  return buildIn(folder, commit)
+  const isAncestor = ['merge-base', '--is-ancestor', commit, lastCommitWithLoneGrowth]
+  return buildIn(folder, commit, spawnSync('git', isAncestor, { cwd: root }).status === 0)
 }

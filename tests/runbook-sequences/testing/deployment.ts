@@ -17,6 +17,11 @@ export interface Member {
   id?: string
 }
 
+/** The flags of each start since the member last moved, oldest first. */
+export function flagsOnCurrentHost({ history, flags }: Member): Flags[] {
+  return history.slice(history.findLastIndex(({ host }) => host !== flags.host) + 1)
+}
+
 /** The cluster has broken a promise of the manual. */
 export class Violation extends Error {
   override readonly name = 'Violation'

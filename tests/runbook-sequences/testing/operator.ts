@@ -2,7 +2,7 @@ import { cpSync } from 'node:fs'
 import { basename } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Random } from '@quorate/core'
-import { type Deployment, type Member, Violation } from './deployment.ts'
+import { type Deployment, flagsOnCurrentHost, type Member, Violation } from './deployment.ts'
 import {
   canChangeMembers,
   type Order,
@@ -25,6 +25,10 @@ function flagsOf(style: Style, host: Host, list: readonly string[]): Flags {
     list: style === 'listen and join' ? undefined : list,
     join: style === 'list' ? undefined : list,
   }
+}
+
+function namesOnlyItself({ list, join }: Flags): boolean {
+  return list?.length === 1 && join === undefined
 }
 
 /** Carries out the steps as docs/run/operate.md describes them. */
@@ -69,7 +73,7 @@ export class Operator {
       case 'roll out':
         return this.#rollOut(this.#cluster.members, step)
       case 'restart with old flags':
-        return this.#restart(this.#cluster.members, step.pace, (member) => this.#oldFlags(member))
+        return this.#restart(this.#cluster.members, step.pace, (member) => this.oldFlags(member))
       case 'restore':
         return this.#restore(step)
       case 'recover':
@@ -80,8 +84,12 @@ export class Operator {
   }
 
   async #grow({ at, style }: StepOf<'grow'>): Promise<void> {
-    const { addresses } = this.#cluster
+    const { addresses, members, build } = this.#cluster
     const host = await this.#hostAt(at)
+    if (members.length === 1 && !build.growsWithLoneFlags)
+      await this.#restart(members, 'at once', ({ flags }) =>
+        flagsOf('list and join', flags.host, [...addresses, host.address]),
+      )
     // `--join` needs the address of only one running member.
     const flags =
       style === 'list and join'
@@ -148,11 +156,10 @@ export class Operator {
     return this.#restart(members, pace, ({ flags }) => flagsOf(style, flags.host, nextList()))
   }
 
-  /** Any flags with which the member has run on its current host. */
-  #oldFlags({ history, flags }: Member): Flags {
-    return this.#random.pick(
-      history.slice(history.findLastIndex(({ host }) => host !== flags.host) + 1),
-    )
+  /** Any flags with which the member has run on its current host, except those of a cluster of one. */
+  oldFlags(member: Member): Flags {
+    const usable = flagsOnCurrentHost(member).filter((flags) => !namesOnlyItself(flags))
+    return usable.length > 0 ? this.#random.pick(usable) : member.flags
   }
 
   async #restore({ member, style }: StepOf<'restore'>): Promise<void> {
@@ -203,7 +210,7 @@ export class Operator {
     this.#startCluster(hosts, directories, style)
   }
 
-  /** Writes the directory of a cluster of one, lets the others join with empty directories, and restarts the first. */
+  /** Writes the directory of a cluster of one, and lets the others join with empty directories. */
   async #rebuildFromOne(
     write: (directories: readonly string[]) => Promise<void>,
     { member, others, pace }: Omit<StepOf<'recover'>, 'kind'>,
@@ -213,7 +220,10 @@ export class Operator {
     const { host } = this.#member(member).flags
     const directory = cluster.newPath()
     await write([directory])
-    const first = cluster.startNew({ host, list: [host.address] }, directory)
+    const finalFlags = flagsOf('list and join', host, addresses)
+    const { growsWithLoneFlags } = cluster.build
+    const firstFlags = growsWithLoneFlags ? { host, list: [host.address] } : finalFlags
+    const first = cluster.startNew(firstFlags, directory)
     cluster.members = [first]
     await cluster.untilHealthy()
     for (const { flags } of old.toSpliced(member, 1)) {
@@ -225,8 +235,7 @@ export class Operator {
     }
     cluster.members = cluster.members.slice(1).toSpliced(member, 0, first)
     await cluster.untilHealthy()
-    const style = others === 'listen and join' ? others : 'list and join'
-    await this.#restart([first], 'in turn', () => flagsOf(style, host, addresses))
+    if (growsWithLoneFlags) await this.#restart([first], 'in turn', () => finalFlags)
   }
 
   /** A member hangs, and a copy of its directory starts on another host. The copy must exit once the member resumes. */

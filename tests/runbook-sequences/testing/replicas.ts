@@ -34,7 +34,6 @@ export class Replicas implements Subject {
     const options = {
       ...addresses,
       directory,
-      unanimousFirstElection: this.#setup.isUnanimous,
       parameters: parametersOf(this.#setup),
       timeoutMs: requestTimeoutMs,
     }

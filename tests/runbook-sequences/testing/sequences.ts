@@ -16,7 +16,7 @@ export const fixedSequences: { readonly [name: string]: Sequence } = {
   },
   'store-recover-old-flags': {
     seed: 1,
-    setup: { subject: 'store', ...raft, isUnanimous: true },
+    setup: { subject: 'store', ...raft },
     steps: [{ kind: 'recover', member: 2, others: 'old flags and join', pace: 'at once' }],
   },
   'replicas-moved-then-replaced': {
@@ -64,7 +64,6 @@ function randomSetup(subject: Setup['subject'], random: Random): Setup {
     protocol,
     size: protocol === 'raft' && !hasKeys ? random.pick([1, 3, 3, 3, 3, 3, 3, 4]) : 3,
     hasKeys,
-    isUnanimous: protocol === 'raft' && random.bernoulli(0.5),
     hasFrequentSnapshots: random.bernoulli(0.5),
   }
 }

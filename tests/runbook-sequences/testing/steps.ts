@@ -5,7 +5,6 @@ export interface Setup {
   /** The number of initial members. */
   readonly size: number
   readonly hasKeys?: boolean
-  readonly isUnanimous?: boolean
   /** With frequent snapshots, members learn of changes from a snapshot rather than from the log. */
   readonly hasFrequentSnapshots?: boolean
 }

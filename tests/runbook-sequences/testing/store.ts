@@ -30,14 +30,13 @@ export class Store implements Subject {
   }
 
   start(build: Build, flags: Flags, directory: string): Started {
-    const { protocol, hasKeys, isUnanimous } = this.#setup
+    const { protocol, hasKeys } = this.#setup
     const { clientPort } = flags.host
     const words = [
       `--protocol=${protocol}`,
       `--data=${directory}`,
       `--client-port=${clientPort}`,
       ...addressFlags(flags),
-      ...(isUnanimous ? ['--unanimous-first-election'] : []),
       ...(hasKeys ? [`--keys=${this.#publicKeys}`] : []),
       ...Object.entries(parametersOf(this.#setup)).map(
         ([name, value]) => `--param=${name}=${value}`,
