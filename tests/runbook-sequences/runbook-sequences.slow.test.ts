@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { hasCommit, previousRelease } from '@quorate/cluster/testing/earlier-release'
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
+import { fixedAccidents } from './testing/accidents/fixed-accidents.ts'
 import { type Build, bundleCommit, checkoutBuild } from './testing/builds.ts'
 import { judge } from './testing/judge.ts'
 import { fixedSequences } from './testing/sequences.ts'
@@ -13,13 +14,19 @@ vi.setConfig({ maxConcurrency: 3 })
 
 const options = { build: checkoutBuild, timeoutMs: 120_000 }
 
-// CI leaves out 'replicas-current-list', because 'store-current-list' has the same kinds of step.
+// CI leaves out 'replicas-current-list', because 'store-current-list' has the same kinds of step. It runs one accident
+// for each of Raft, Multi-Paxos and replicas.
+const runsInCi = (name: string) =>
+  name in fixedAccidents
+    ? ['store-old-copy', 'multi-paxos-emptied-majority', 'replicas-old-copy'].includes(name)
+    : name !== 'replicas-current-list'
+
 for (const name of Object.keys(fixedSequences))
   test.concurrent(
     `the cluster is healthy after the sequence ${name}`,
-    longUnless(name !== 'replicas-current-list'),
+    longUnless(runsInCi(name)),
     async () => {
-      expect((await judge(name, options))?.report).toBeUndefined()
+      expect((await judge(name, options)).failure?.report).toBeUndefined()
     },
   )
 
@@ -43,7 +50,7 @@ describe.runIf(hasCommit(release07))(
     const release = buildOf(release07)
 
     test.concurrent('a member of that release exits when the current list is rolled out', async () => {
-      const failure = await judge('store-current-list', { ...options, build: release() })
+      const { failure } = await judge('store-current-list', { ...options, build: release() })
       if (failure) rmSync(failure.folder, { recursive: true })
       expect(failure?.summary).toMatch(/^step 2, roll out .* exited with 2$/)
       expect(failure?.report).toContain('give each node a data directory of its own')
@@ -57,13 +64,23 @@ describe.runIf(hasCommit(previousRelease))(
   () => {
     const release = buildOf(previousRelease)
 
+    // The accident lasts for a fixed time, so these tests do not compete with each other for the processors.
+    test.for(['store-emptied-majority', 'multi-paxos-old-copy', 'replicas-old-copy'])(
+      'a read of that release lacks acknowledged writes in the sequence %s',
+      async (name) => {
+        const { failure } = await judge(name, { ...options, build: release() })
+        if (failure) rmSync(failure.folder, { recursive: true })
+        expect(failure?.summary).toMatch(/lacks \d+ of \d+ acknowledged writes/)
+      },
+    )
+
     test.concurrent('a roll-out of the current list can also upgrade the members', async () => {
       const mixed = {
         ...options,
         initialBuild: release(),
         buildFlags: ['--upgrade-from', previousRelease],
       }
-      expect((await judge('store-current-list', mixed))?.report).toBeUndefined()
+      expect((await judge('store-current-list', mixed)).failure?.report).toBeUndefined()
     })
   },
 )

@@ -2,12 +2,22 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Random } from '@quorate/core'
+import { Accident } from './accidents/accident.ts'
+import { emptyMembers } from './accidents/empty-members.ts'
+import { startOldCopy } from './accidents/old-copy.ts'
 import type { Build } from './builds.ts'
 import { Deployment } from './deployment.ts'
 import { Operator } from './operator.ts'
 import { Replicas } from './replicas.ts'
 import { fixedSequences, randomSequence } from './sequences.ts'
-import { canChangeMembers, describeSetup, describeStep, type Sequence } from './steps.ts'
+import {
+  canChangeMembers,
+  describeSetup,
+  describeStep,
+  type Sequence,
+  type Setup,
+  type Step,
+} from './steps.ts'
 import { Store } from './store.ts'
 
 export interface JudgeOptions {
@@ -28,6 +38,12 @@ export interface Failure {
   readonly folder: string
 }
 
+export interface Outcome {
+  /** Describes each accident that the sequence reached. */
+  readonly accidents: readonly string[]
+  readonly failure?: Failure
+}
+
 const logLines = 8
 
 /** @param name a seed, or the name of a fixed sequence */
@@ -36,7 +52,7 @@ export function sequenceNamed(name: string): Sequence {
 }
 
 /** Runs a sequence on real processes. A failure leaves its directories and logs in a temporary folder. */
-export async function judge(name: string, options: JudgeOptions): Promise<Failure | undefined> {
+export async function judge(name: string, options: JudgeOptions): Promise<Outcome> {
   const { build, initialBuild = build, timeoutMs, buildFlags = [] } = options
   const { seed, setup, steps } = sequenceNamed(name)
   const folder = mkdtempSync(join(tmpdir(), 'runbook-sequence-'))
@@ -44,15 +60,17 @@ export async function judge(name: string, options: JudgeOptions): Promise<Failur
     setup.subject === 'store' ? new Store(setup, build, folder) : new Replicas(setup, build)
   const cluster = new Deployment(subject, initialBuild, folder, timeoutMs)
   // Each step has its own random numbers, so that the timing of one step cannot change the choices of the next.
-  const operatorOf = (index: number) => new Operator(cluster, setup, new Random(seed).split(index))
+  const randomOf = (index: number) => new Random(seed).split(index)
+  const { accidents } = cluster
   let stage = 'the first start'
   try {
-    await operatorOf(0).bootstrap()
+    await new Operator(cluster, setup, randomOf(0)).bootstrap()
     cluster.build = build
     for (const [index, step] of steps.entries()) {
       stage = `step ${index + 1}, ${describeStep(step)}`
       cluster.note(stage)
-      await operatorOf(index + 1).perform(step)
+      await perform(step, cluster, setup, randomOf(index + 1))
+      await cluster.untilHealthy()
     }
     stage = 'the final check'
     cluster.note(stage)
@@ -74,11 +92,25 @@ export async function judge(name: string, options: JudgeOptions): Promise<Failur
       section('What the operator did', cluster.journal),
       ...logTails(cluster),
     ]
-    return { summary, folder, report: report.join('\n') }
+    return { accidents, failure: { summary, folder, report: report.join('\n') } }
   }
   await cluster.close()
   rmSync(folder, { recursive: true })
-  return undefined
+  return { accidents }
+}
+
+async function perform(
+  step: Step,
+  cluster: Deployment,
+  setup: Setup,
+  random: Random,
+): Promise<void> {
+  const operator = new Operator(cluster, setup, random)
+  if (step.kind !== 'empty' && step.kind !== 'old copy') return await operator.perform(step)
+  // The release before an upgrade does not protect against the accidents.
+  await operator.finishUpgrade()
+  const accident = new Accident(cluster, operator, step)
+  await (step.kind === 'empty' ? emptyMembers(accident, step) : startOldCopy(accident, step))
 }
 
 /** Kills each member in turn. The others must serve without it, and it must serve again after a restart. */

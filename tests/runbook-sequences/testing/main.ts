@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
+import { AccidentCounts } from './accidents/accident-counts.ts'
 import { bundleCheckout, bundleCommit } from './builds.ts'
 import { judge, sequenceNamed } from './judge.ts'
 import { fixedSequences } from './sequences.ts'
@@ -67,14 +68,17 @@ const names =
   flags.only ?? Array.from({ length: flags.sequences }, (_, index) => String(flags.seed + index))
 const queue = names.values()
 const summaries: string[] = []
+const counts = new AccidentCounts()
 
 async function work(): Promise<void> {
   for (const name of queue) {
     const beganMs = performance.now()
-    const failure = await judge(name, options)
+    const { setup } = sequenceNamed(name)
+    const { accidents, failure } = await judge(name, options)
+    counts.add(setup, accidents)
     const seconds = Math.round((performance.now() - beganMs) / 1_000)
     console.error(
-      `${name} (${describeSetup(sequenceNamed(name).setup)}) ${failure ? 'failed' : 'passed'} in ${seconds} s`,
+      `${name} (${describeSetup(setup)}) ${failure ? 'failed' : 'passed'} in ${seconds} s`,
     )
     if (failure === undefined) continue
     console.log(`${failure.report}\n`)
@@ -83,5 +87,6 @@ async function work(): Promise<void> {
 }
 
 await Promise.all(Array.from({ length: flags.jobs }, work))
+console.log(`${counts.table()}\n`)
 console.log([`${summaries.length} of ${names.length} sequences failed.`, ...summaries].join('\n'))
 process.exitCode = summaries.length > 0 ? 1 : 0

@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
+import type { Build } from './builds.ts'
 import type { Calls, Started } from './subject.ts'
 
 const children = new Set<ChildProcess>()
@@ -11,6 +12,7 @@ process.on('exit', () => {
 /** One run of a member, from its start to its exit. */
 export class MemberProcess {
   readonly name: string
+  readonly build: Build
   /** What the process has printed. */
   log = ''
   /** Set while the manual allows the process to exit by itself. */
@@ -20,8 +22,9 @@ export class MemberProcess {
   readonly #child: ChildProcess
   readonly #closed: Promise<unknown>
 
-  constructor(name: string, { child, calls }: Started) {
+  constructor(name: string, build: Build, { child, calls }: Started) {
     this.name = name
+    this.build = build
     this.#calls = calls
     this.#child = child
     children.add(child)
@@ -35,6 +38,10 @@ export class MemberProcess {
 
   get isRunning(): boolean {
     return this.#state === 'running' && children.has(this.#child)
+  }
+
+  get isStarting(): boolean {
+    return this.#state === 'starting' && children.has(this.#child)
   }
 
   /** @throws unless the process is running */

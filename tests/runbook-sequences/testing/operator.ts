@@ -1,20 +1,18 @@
-import { cpSync } from 'node:fs'
-import { basename } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Random } from '@quorate/core'
-import { type Deployment, flagsOnCurrentHost, type Member, Violation } from './deployment.ts'
+import { type Deployment, type Member, oldFlagsOf, Violation } from './deployment.ts'
 import {
   canChangeMembers,
   type Order,
   type Pace,
   type Place,
+  type RunbookStep,
   type Setup,
-  type Step,
   type Style,
 } from './steps.ts'
 import type { Calls, Flags, Host } from './subject.ts'
 
-type StepOf<Kind extends Step['kind']> = Extract<Step, { kind: Kind }>
+type StepOf<Kind extends RunbookStep['kind']> = Extract<RunbookStep, { kind: Kind }>
 
 /** How long the operator watches for something that need not happen. */
 const watchMs = 3_000
@@ -25,10 +23,6 @@ function flagsOf(style: Style, host: Host, list: readonly string[]): Flags {
     list: style === 'listen and join' ? undefined : list,
     join: style === 'list' ? undefined : list,
   }
-}
-
-function namesOnlyItself({ list, join }: Flags): boolean {
-  return list?.length === 1 && join === undefined
 }
 
 /** Carries out the steps as docs/run/operate.md describes them. */
@@ -53,12 +47,7 @@ export class Operator {
     await this.#cluster.untilHealthy()
   }
 
-  async perform(step: Step): Promise<void> {
-    await this.#dispatch(step)
-    await this.#cluster.untilHealthy()
-  }
-
-  #dispatch(step: Step): Promise<void> {
+  perform(step: RunbookStep): Promise<void> {
     switch (step.kind) {
       case 'grow':
         return this.#grow(step)
@@ -73,7 +62,9 @@ export class Operator {
       case 'roll out':
         return this.#rollOut(this.#cluster.members, step)
       case 'restart with old flags':
-        return this.#restart(this.#cluster.members, step.pace, (member) => this.oldFlags(member))
+        return this.#restart(this.#cluster.members, step.pace, (member) =>
+          this.#random.pick(oldFlagsOf(member)),
+        )
       case 'restore':
         return this.#restore(step)
       case 'recover':
@@ -126,13 +117,14 @@ export class Operator {
     const cluster = this.#cluster
     const moved = this.#member(member)
     const host = await this.#hostAt(at)
-    await this.#stop([moved])
-    await cluster.untilServing(this.#except(moved))
+    await this.stop([moved])
+    cluster.keepCopy(moved)
+    await cluster.untilServing(this.#cluster.except(moved))
     if (by !== 'flags') await this.#update(moved, host)
     cluster.startAgain(moved, flagsOf(style, host, cluster.addresses.with(member, host.address)))
     if (by !== 'flags') await cluster.untilServing()
     if (by !== 'update')
-      await this.#rollOut(this.#except(moved), { style, order: 'same', pace: 'in turn' })
+      await this.#rollOut(this.#cluster.except(moved), { style, order: 'same', pace: 'in turn' })
   }
 
   async #moveAll({ to, style, order }: StepOf<'move all'>): Promise<void> {
@@ -156,42 +148,89 @@ export class Operator {
     return this.#restart(members, pace, ({ flags }) => flagsOf(style, flags.host, nextList()))
   }
 
-  /** Any flags with which the member has run on its current host, except those of a cluster of one. */
-  oldFlags(member: Member): Flags {
-    const usable = flagsOnCurrentHost(member).filter((flags) => !namesOnlyItself(flags))
-    return usable.length > 0 ? this.#random.pick(usable) : member.flags
+  async #restore({ member, style }: StepOf<'restore'>): Promise<void> {
+    const restore = await this.backUp(this.#member(member), style)
+    await this.#cluster.untilServing()
+    await restore()
   }
 
-  async #restore({ member, style }: StepOf<'restore'>): Promise<void> {
+  /** Takes a backup from a member. @returns the function that stops all members, and restores that backup */
+  async backUp(from: Member, style: Style = 'list'): Promise<() => Promise<void>> {
     const cluster = this.#cluster
     const file = cluster.newPath('backup')
-    const { process } = this.#member(member)
+    const member = cluster.members.indexOf(from)
+    const { process } = from
     const rollBack = await cluster.writes.backUp(() =>
       cluster.until(`${process.name} is backed up`, () => process.calls.backup(file)),
     )
-    await cluster.untilServing()
-    await this.#stop(cluster.members)
-    rollBack()
-    cluster.note('restore the backup')
-    const write = (directories: readonly string[]) => cluster.subject.restore(file, directories)
-    if (this.#setup.subject === 'store') await this.#rebuildAll(write, style)
-    else await this.#rebuildFromOne(write, { member, others: 'listen and join', pace: 'at once' })
+    return async () => {
+      await this.stop(cluster.members)
+      rollBack()
+      cluster.note('restore the backup')
+      const write = (directories: readonly string[]) => cluster.subject.restore(file, directories)
+      if (this.#setup.subject === 'store') await this.#rebuildAll(write, style)
+      else await this.#rebuildFromOne(write, { member, others: 'listen and join', pace: 'at once' })
+    }
+  }
+
+  /** Replaces members that are down, each at its address, while the others serve. */
+  async replaceLost(lost: readonly Member[]): Promise<void> {
+    const cluster = this.#cluster
+    const helper = this.#random.pick(cluster.except(...lost))
+    if (!canChangeMembers(this.#setup)) {
+      await cluster.withoutWrites(async () => (await this.backUp(helper))())
+      return
+    }
+    for (const old of lost) {
+      const { host } = old.flags
+      const list = this.#setup.subject === 'store' ? old.flags.list : cluster.addresses
+      const member = cluster.startNew({ host, list, join: [helper.flags.host.address] })
+      cluster.substitute(old, member)
+      await cluster.untilVoter(member)
+    }
+  }
+
+  /** Stops all members, and recovers the cluster from the directories of `sources`. */
+  async recoverFrom(sources: readonly Member[]): Promise<void> {
+    await this.stop(this.#cluster.members)
+    await this.#rebuildFrom(sources, {
+      member: this.#random.below(this.#cluster.members.length),
+      others: this.#random.pick(['old flags and join', 'listen and join'] as const),
+      pace: 'at once',
+    })
+  }
+
+  /** Restarts the members that still run the build from before an upgrade. */
+  finishUpgrade(): Promise<void> {
+    const { members, build } = this.#cluster
+    const outdated = members.filter(({ process }) => process.build !== build)
+    return this.#restart(outdated, 'in turn', ({ flags }) => flags)
   }
 
   async #recover(step: StepOf<'recover'>): Promise<void> {
     const cluster = this.#cluster
     const first = this.#member(step.member)
     const minority = Math.floor(cluster.members.length / 2)
-    const survivors = [first, ...this.#random.shuffle(this.#except(first))].slice(
+    const survivors = [first, ...this.#random.shuffle(this.#cluster.except(first))].slice(
       0,
       1 + this.#random.below(minority),
     )
     // A recovery may lose what no survivor has. So the clients stop, and a survivor catches up with their last writes.
     await cluster.withoutWrites(async () => {
       await cluster.untilServing([first])
-      await Promise.all(this.#except(...survivors).map((lost) => cluster.stop(lost, 'SIGKILL')))
+      await Promise.all(
+        this.#cluster.except(...survivors).map((lost) => cluster.stop(lost, 'SIGKILL')),
+      )
       await Promise.all(survivors.map((survivor) => cluster.stop(survivor, 'SIGTERM')))
     })
+    await this.#rebuildFrom(survivors, step)
+  }
+
+  async #rebuildFrom(
+    survivors: readonly Member[],
+    step: Omit<StepOf<'recover'>, 'kind'>,
+  ): Promise<void> {
+    const cluster = this.#cluster
     cluster.note(`recover from ${survivors.map(({ process }) => process.name).join(' and ')}`)
     const from = survivors.map(({ directory }) => directory)
     const write = (directories: readonly string[]) => cluster.subject.recover(from, directories)
@@ -245,25 +284,17 @@ export class Operator {
     const host = await cluster.newHost()
     cluster.note(`SIGSTOP to ${original.process.name}`)
     original.process.pause()
-    await cluster.untilServing(this.#except(original))
-    const directory = cluster.newPath()
-    copyDirectory(original.directory, directory)
+    await cluster.untilServing(this.#cluster.except(original))
+    const directory = cluster.copyDirectory(original.directory)
     const flags = flagsOf(style, host, cluster.addresses.with(member, host.address))
     const copy = cluster.startNew(flags, directory)
     copy.process.mayExit = true
-    await cluster.until(
-      'the copy has started',
-      async () => copy.process.ownExit ?? copy.process.calls,
-    )
+    await cluster.untilStarted([copy])
     if (await succeedsSoon(() => cluster.serve(copy))) throw new Violation('the copy serves')
     cluster.note(`SIGCONT to ${original.process.name}`)
     original.process.resume()
     await cluster.untilServing()
-    await cluster.until('the copy exits with code 2', async () => {
-      const { name, ownExit } = copy.process
-      if (ownExit !== 2)
-        throw new Error(`${name} ${ownExit === undefined ? 'runs' : `exited with ${ownExit}`}`)
-    })
+    await cluster.untilRefused(copy)
   }
 
   #startCluster(hosts: readonly Host[], directories: readonly string[], style: Style): void {
@@ -282,13 +313,14 @@ export class Operator {
   ): Promise<void> {
     const shuffled = this.#random.shuffle([...members])
     for (const group of pace === 'at once' ? [shuffled] : shuffled.map((member) => [member])) {
-      await this.#stop(group)
+      await this.stop(group)
+      for (const member of group) this.#cluster.keepCopy(member)
       for (const member of group) this.#cluster.startAgain(member, flagsFor(member))
       await this.#cluster.untilServing(group)
     }
   }
 
-  async #stop(members: readonly Member[]): Promise<void> {
+  async stop(members: readonly Member[]): Promise<void> {
     const signal = this.#random.pick(['SIGTERM', 'SIGKILL'] as const)
     await Promise.all(members.map((member) => this.#cluster.stop(member, signal)))
   }
@@ -296,8 +328,8 @@ export class Operator {
   /** Stops a member for good, and takes it off the operator's list. */
   async #retire(index: number): Promise<Member> {
     const member = this.#member(index)
-    await this.#stop([member])
-    this.#cluster.members = this.#except(member)
+    await this.stop([member])
+    this.#cluster.members = this.#cluster.except(member)
     await this.#cluster.untilServing()
     return member
   }
@@ -355,15 +387,6 @@ export class Operator {
   #member(index: number): Member {
     return this.#cluster.members[index] as Member
   }
-
-  #except(...excluded: Member[]): Member[] {
-    return this.#cluster.members.filter((member) => !excluded.includes(member))
-  }
-}
-
-/** The copy is meant for another machine, where the original's lock would mean nothing. */
-function copyDirectory(from: string, to: string): void {
-  cpSync(from, to, { recursive: true, filter: (path) => !basename(path).startsWith('lock') })
 }
 
 async function succeedsSoon(attempt: () => Promise<unknown>): Promise<boolean> {

@@ -33,11 +33,11 @@ const replica = await createReplica({
 }).catch(fail)
 
 const calls: Calls = {
-  write: (key) => Promise.all([replica.put(key, ''), replica.run.add(key)]),
+  write: (key, value) => Promise.all([replica.put(key, value), replica.run.add(key)]),
   async read() {
     const inMachine = await replica.read((state) => state.keys)
     const { entries } = await replica.list(keyPrefix)
-    return entries.map(({ key }) => key).filter((key) => inMachine.has(key))
+    return entries.filter(({ key }) => inMachine.has(key)).map(({ key, value }) => [key, value])
   },
   id: async () => replica.status().id,
   members: async () =>
@@ -50,6 +50,7 @@ const calls: Calls = {
   remove: (id) => replica.removeMember(id),
   move: (id, address) => replica.moveMember(id, address),
   backup: (file) => replica.backup(file),
+  metrics: async () => replica.metrics(),
 }
 
 async function answer({ number, name, operands }: Request): Promise<Answer> {

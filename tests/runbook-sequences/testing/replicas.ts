@@ -57,6 +57,12 @@ export class Replicas implements Subject {
     const { recoverReplica }: typeof Cluster = await import(this.#tools.library)
     await recoverReplica({ from, others, directory, machine })
   }
+
+  async lastRevision(from: string, scratch: string): Promise<number> {
+    const { recoverReplica }: typeof Cluster = await import(this.#tools.library)
+    const { directories } = await recoverReplica({ from, directory: scratch, machine })
+    return directories[0]?.lastRevision ?? 0
+  }
 }
 
 function callsOf(child: ChildProcess): Calls {
@@ -86,5 +92,6 @@ function callsOf(child: ChildProcess): Calls {
     remove: remote('remove'),
     move: remote('move'),
     backup: remote('backup'),
+    metrics: remote('metrics'),
   }
 }

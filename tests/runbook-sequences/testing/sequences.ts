@@ -1,11 +1,20 @@
 import { Random } from '@quorate/core'
-import { canChangeMembers, type Sequence, type Setup, type Step, type Style } from './steps.ts'
+import { fixedAccidents } from './accidents/fixed-accidents.ts'
+import { randomAccident } from './accidents/random-accident.ts'
+import {
+  canChangeMembers,
+  type RunbookStep,
+  type Sequence,
+  type Setup,
+  type Step,
+  type Style,
+} from './steps.ts'
 
 const maxSize = 5
 const raft = { protocol: 'raft', size: 3 } as const
 
 /** Sequences after which the members of Quorate 0.7.0 could not find each other. */
-export const fixedSequences: { readonly [name: string]: Sequence } = {
+const fixedRunbookSequences: { readonly [name: string]: Sequence } = {
   'store-current-list': {
     seed: 1,
     setup: { subject: 'store', ...raft },
@@ -39,13 +48,25 @@ export const fixedSequences: { readonly [name: string]: Sequence } = {
   },
 }
 
-/** A few random steps, which end with at least three members. */
+export const fixedSequences: { readonly [name: string]: Sequence } = {
+  ...fixedRunbookSequences,
+  ...fixedAccidents,
+}
+
+/** A few random steps with one or two accidents among them, which end with at least three members. */
 export function randomSequence(seed: number): Sequence {
   const random = new Random(seed)
   const setup = randomSetup(seed % 5 < 3 ? 'store' : 'replicas', random)
   const steps: Step[] = []
   const length = canChangeMembers(setup) ? 3 + random.below(3) : 2 + random.below(2)
+  // An accident comes after the first step, so that there can be earlier flags and copies.
+  const drawPosition = () => 1 + random.below(length - 1)
+  const accidentPositions = [drawPosition(), ...(random.bernoulli(0.3) ? [drawPosition()] : [])]
   for (let size = setup.size; steps.length < length || size < 3; ) {
+    if (accidentPositions.includes(steps.length)) {
+      steps.push(randomAccident(setup, size, steps, random))
+      continue
+    }
     const mustGrow = size === 1 || steps.length >= length
     const kind = mustGrow ? 'grow' : random.pick(possibleKinds(setup, size))
     steps.push(randomStep(kind, setup, size, random))
@@ -57,8 +78,8 @@ export function randomSequence(seed: number): Sequence {
 
 function randomSetup(subject: Setup['subject'], random: Random): Setup {
   const variant = subject === 'store' ? random.below(6) : undefined
-  const protocol = variant === 0 ? 'multi-paxos' : 'raft'
-  const hasKeys = variant === 1
+  const protocol = variant === 0 || variant === 1 ? 'multi-paxos' : 'raft'
+  const hasKeys = variant === 2
   return {
     subject,
     protocol,
@@ -69,8 +90,8 @@ function randomSetup(subject: Setup['subject'], random: Random): Setup {
 }
 
 /** A kind that is listed twice is drawn twice as often. */
-function possibleKinds(setup: Setup, size: number): Step['kind'][] {
-  const kinds: Step['kind'][] = [
+function possibleKinds(setup: Setup, size: number): RunbookStep['kind'][] {
+  const kinds: RunbookStep['kind'][] = [
     'move all',
     'roll out',
     'roll out',
@@ -87,7 +108,12 @@ function possibleKinds(setup: Setup, size: number): Step['kind'][] {
   return kinds
 }
 
-function randomStep(kind: Step['kind'], setup: Setup, size: number, random: Random): Step {
+function randomStep(
+  kind: RunbookStep['kind'],
+  setup: Setup,
+  size: number,
+  random: Random,
+): RunbookStep {
   const canJoin = canChangeMembers(setup)
   const member = random.below(size)
   const style = canJoin

@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type Client, connect } from '@quorate/cluster'
@@ -48,7 +48,9 @@ export class Store implements Subject {
     const client = connect({ endpoints: [endpoint], timeoutMs: requestTimeoutMs })
     child.once('exit', () => void client.close())
     const backup = (file: string) => this.#run('backup', file, `--endpoints=${endpoint}`)
-    return { child, calls: { ...callsOf(client), backup }, settings: addressFlags(flags).join(' ') }
+    const metrics = async () => (await fetch(`http://${endpoint}/metrics`)).text()
+    const calls = { ...callsOf(client), backup, metrics }
+    return { child, calls, settings: addressFlags(flags).join(' ') }
   }
 
   async restore(file: string, directories: readonly string[]): Promise<void> {
@@ -80,6 +82,13 @@ export class Store implements Subject {
       renameSync(join(folder, `node-${id}`), directory)
   }
 
+  async lastRevision(directory: string, scratch: string): Promise<number> {
+    const report = await this.#run('recover', directory, `--data=${scratch}`)
+    const revision = /^Recovered .* up to revision ([\d,]+)/m.exec(report)?.[1]
+    if (revision === undefined) throw new Error(`recover printed no revision: ${report}`)
+    return Number(revision.replaceAll(',', ''))
+  }
+
   installKeys(directories: readonly string[]): void {
     if (!this.#setup.hasKeys) return
     const lines = directories.map((directory) => {
@@ -90,6 +99,10 @@ export class Store implements Subject {
       return `${publicKey.export({ format: 'jwk' }).x}\n`
     })
     writeFileSync(this.#publicKeys, lines.join(''))
+  }
+
+  copyKey(from: string, to: string): void {
+    if (this.#setup.hasKeys) cpSync(join(from, 'key.pem'), join(to, 'key.pem'))
   }
 
   async #run(...words: string[]): Promise<string> {
@@ -107,10 +120,10 @@ function addressFlags({ host, list, join: through, replaces }: Flags): string[] 
   ]
 }
 
-function callsOf(client: Client): Omit<Calls, 'backup'> {
+function callsOf(client: Client): Omit<Calls, 'backup' | 'metrics'> {
   return {
-    write: (key) => client.put(key, ''),
-    read: async () => (await client.list(keyPrefix)).entries.map(({ key }) => key),
+    write: (key, value) => client.put(key, value),
+    read: async () => (await client.list(keyPrefix)).entries.map(({ key, value }) => [key, value]),
     async id() {
       const [status] = await client.status()
       if (status === undefined || status.error !== undefined) throw new Error(status?.error)

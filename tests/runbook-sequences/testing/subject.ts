@@ -1,6 +1,7 @@
 import type { ChildProcess } from 'node:child_process'
 import type { Build } from './builds.ts'
 import type { Setup } from './steps.ts'
+import type { Entry } from './writes.ts'
 
 /** Where a member runs. */
 export interface Host {
@@ -28,14 +29,16 @@ export interface ListedMember {
 
 /** The calls that go through one member alone. */
 export interface Calls {
-  write(key: string): Promise<unknown>
+  write(key: string, value: string): Promise<unknown>
   /** A linearizable read of all keys that were written. */
-  read(): Promise<string[]>
+  read(): Promise<Entry[]>
   id(): Promise<string>
   members(): Promise<ListedMember[]>
   remove(id: string): Promise<void>
   move(id: string, address: string): Promise<void>
   backup(file: string): Promise<unknown>
+  /** The metrics, in the text format of Prometheus. */
+  metrics(): Promise<string>
 }
 
 export interface Started {
@@ -52,8 +55,12 @@ export interface Subject {
   restore(file: string, directories: readonly string[]): Promise<void>
   /** Writes the directories of a new cluster, in the order of its members. */
   recover(survivors: readonly string[], directories: readonly string[]): Promise<void>
+  /** The revision that a recovery from this directory alone reaches. The recovery writes to `scratch`. */
+  lastRevision(directory: string, scratch: string): Promise<number>
   /** Prepares the directories of a new cluster's initial members. */
   installKeys?(directories: readonly string[]): void
+  /** Gives an emptied member its private key again, without which it could not even start. */
+  copyKey?(from: string, to: string): void
 }
 
 export const requestTimeoutMs = 3_000
