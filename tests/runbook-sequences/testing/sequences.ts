@@ -83,7 +83,7 @@ function randomSetup(subject: Setup['subject'], random: Random): Setup {
   return {
     subject,
     protocol,
-    size: protocol === 'raft' && !hasKeys ? random.pick([1, 3, 3, 3, 3, 3, 3, 4]) : 3,
+    size: protocol === 'raft' && !hasKeys ? random.pick([1, 3, 3, 3, 3, 3, 5, 4]) : 3,
     hasKeys,
     hasFrequentSnapshots: random.bernoulli(0.5),
   }
