@@ -4,8 +4,6 @@ import type { AccidentStep } from '../steps.ts'
 
 /** How long a process gets to serve wrongly once it has started. That is enough for two elections. */
 const exposureMs = 2_000
-/** A process that waits for its peers need not become ready, so the wait for its start has a limit of its own. */
-const startMs = 3_000
 
 export const haveExited = (members: readonly Member[]) =>
   members.every(({ process }) => process.ownExit !== undefined)
@@ -46,7 +44,6 @@ export class Accident {
     const { cluster } = this
     cluster.note(description)
     cluster.accidents.push(description)
-    await cluster.watch(startMs, () => !wrong.some(({ process }) => process.isStarting))
     await cluster.watch(exposureMs, () => haveExited(wrong))
   }
 

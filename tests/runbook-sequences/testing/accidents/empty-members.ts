@@ -16,14 +16,20 @@ export async function emptyMembers(accident: Accident, step: EmptyStep): Promise
   const flags = victims.map((victim) =>
     step.flags === 'oldest' ? (flagsOnCurrentHost(victim)[0] as Flags) : victim.flags,
   )
-  const startEmptied = () =>
-    victims.map((victim, index) => startEmpty(cluster, victim, flags[index] as Flags))
+  const startEmptied = async () => {
+    const emptied = victims.map((victim, index) =>
+      startEmpty(cluster, victim, flags[index] as Flags),
+    )
+    // A member with `--join` is not ready until a majority has admitted it.
+    await cluster.untilStarted(emptied.filter((member) => !member.flags.join))
+    return emptied
+  }
 
   if (survivors.length === 0) {
     const restore = await operator.backUp(victims[0] as Member)
     await cluster.withoutWrites(async () => {
       await operator.stop(victims)
-      await accident.expose('exempt: all members emptied', startEmptied())
+      await accident.expose('exempt: all members emptied', await startEmptied())
       await restore()
     })
     return
@@ -39,8 +45,8 @@ export async function emptyMembers(accident: Accident, step: EmptyStep): Promise
     // Fewer members than a majority cannot have been the only ones with an acknowledged write.
     if (victims.length >= majority) giveUp()
     await accident.resume(lagging)
-    const emptied = startEmptied()
     const observe = async () => {
+      const emptied = await startEmptied()
       await accident.expose(`${what}, ${accident.describeOthers(survivors)}`, emptied)
       await accident.resume(down)
       for (const member of emptied) if (!member.flags.join) await cluster.untilRefused(member)

@@ -32,7 +32,7 @@ async function startOnOldHost(accident: Accident, copy: Copy): Promise<void> {
   const { cluster, operator, lagging, down } = accident
   await operator.stop(down)
   await accident.resume(lagging)
-  const old = startCopy(cluster, copy, copy.flags)
+  const old = await startCopy(cluster, copy, copy.flags)
   // No peer dials the old host, so the copy meets only the peers that have not moved.
   const findsPeer = cluster.members.some((peer) => copy.peers.get(peer) === peer.flags.host)
   await cluster.withReads(async () => {
@@ -58,7 +58,7 @@ async function startInPlace(
   const down = accident.down.filter((other) => other !== member)
   await operator.stop([member, ...down])
   await accident.resume(lagging)
-  const old = startCopy(cluster, copy, member.flags)
+  const old = await startCopy(cluster, copy, member.flags)
   await cluster.withReads(async () => {
     await accident.expose(`an old copy put back, ${accident.describeOthers(others)}`, [old])
     await accident.resume(down)
@@ -79,7 +79,7 @@ async function startUndatableCopy(accident: Accident, member: Member, copy: Copy
   const { cluster, operator, lagging } = accident
   await operator.stop(cluster.except(...lagging))
   await accident.resume(lagging)
-  const old = startCopy(cluster, copy, member.flags)
+  const old = await startCopy(cluster, copy, member.flags)
   cluster.accidents.push('exempt: an old copy that its majority cannot date')
   await cluster.until('the copy answers a read', () => old.process.calls.read())
   await operator.stop([old])
@@ -87,13 +87,18 @@ async function startUndatableCopy(accident: Accident, member: Member, copy: Copy
   cluster.startAgain(member)
   member.process.mayExit = true
   await expectRefusal(cluster, member, before)
-  await operator.recoverFrom(cluster.members)
+  await operator.recoverFrom(cluster.members).catch((error: Error) => {
+    // If the logs have been compacted, a recovery may be unable to see that no client has written beside the copy.
+    if (!error.message.includes('two histories')) throw error
+    return operator.recoverFrom(cluster.except(...lagging))
+  })
 }
 
 /** Runs a duplicate of the copy, so that the copy itself still shows what the directory held before. */
-function startCopy(cluster: Deployment, { directory }: Copy, flags: Flags): Member {
+async function startCopy(cluster: Deployment, { directory }: Copy, flags: Flags): Promise<Member> {
   const old = cluster.startNew(flags, cluster.copyDirectory(directory))
   old.process.mayExit = true
+  await cluster.untilStarted([old])
   return old
 }
 
