@@ -1,5 +1,5 @@
 import type { Random } from '@quorate/core'
-import { type AccidentStep, majorityOf, type Setup, type Step } from '../steps.ts'
+import { type AccidentStep, type EmptyStep, majorityOf, type Setup, type Step } from '../steps.ts'
 
 const positionsUpTo = (size: number) => Array.from({ length: size }, (_, position) => position)
 
@@ -10,10 +10,7 @@ export function randomAccident(
   earlier: readonly Step[],
   random: Random,
 ): AccidentStep {
-  if (random.bernoulli(0.5)) {
-    const members = randomVictims(setup, size, random)
-    return { kind: 'empty', members, ...randomCircumstances(size, members, random) }
-  }
+  if (random.bernoulli(0.5)) return randomEmptying(setup, size, random)
   const moved = earlier.findLast((step) => step.kind === 'move one')?.member
   const member = moved !== undefined && moved < size ? moved : random.below(size)
   const { lagging, down, flags } = randomCircumstances(size, [member], random)
@@ -31,11 +28,20 @@ export function randomAccident(
   }
 }
 
-function randomVictims(setup: Setup, size: number, random: Random): number[] {
+function randomEmptying(setup: Setup, size: number, random: Random): EmptyStep {
   // New members are appended, so the first ones are the founders, unless those have been replaced.
-  if (size > setup.size && random.bernoulli(0.5)) return positionsUpTo(setup.size)
+  if (size > setup.size && random.bernoulli(0.7)) {
+    const members = positionsUpTo(setup.size)
+    return {
+      kind: 'empty',
+      members,
+      ...randomCircumstances(size, members, random),
+      flags: 'oldest',
+    }
+  }
   const count = random.bernoulli(0.05) ? size : 1 + random.below(size - 1)
-  return random.shuffle(positionsUpTo(size)).slice(0, count)
+  const members = random.shuffle(positionsUpTo(size)).slice(0, count)
+  return { kind: 'empty', members, ...randomCircumstances(size, members, random) }
 }
 
 /** More than half of the accidents are dangerous: every other member that has all writes is down. */
@@ -47,8 +53,8 @@ function randomCircumstances(
   const others = random.shuffle(positionsUpTo(size).filter((other) => !victims.includes(other)))
   const isDangerous = random.bernoulli(0.6)
   const maxLagging = size - majorityOf(size)
-  // To serve wrongly, the victims need just enough lagging members for a majority.
-  const needed = Math.max(0, majorityOf(size) - victims.length)
+  // To serve wrongly, the victims need enough lagging members for a majority. One may run even if they need none.
+  const needed = Math.max(random.below(2), majorityOf(size) - victims.length)
   const count = isDangerous ? Math.min(needed, maxLagging) : random.below(maxLagging + 1)
   return {
     lagging: others.slice(0, count),
