@@ -27,7 +27,7 @@ const oldCopy: OldCopyStep = {
 
 const sequenceOf = (setup: Setup, ...steps: Step[]): Sequence => ({ seed: 1, setup, steps })
 
-/** All but the last of these sequences fail in Quorate 0.8.0. */
+/** These sequences fail in Quorate 0.8.0, except the last two, in which a running survivor must stop the founders. */
 export const fixedAccidents: { readonly [name: string]: Sequence } = {
   'store-emptied-majority': sequenceOf(raft, emptiedMajority),
   'multi-paxos-emptied-majority': sequenceOf(multiPaxos, emptiedMajority),
@@ -46,5 +46,10 @@ export const fixedAccidents: { readonly [name: string]: Sequence } = {
     { kind: 'grow', at: 'new', style: 'list and join' },
     { kind: 'grow', at: 'new', style: 'listen and join' },
     { kind: 'empty', members: [0], lagging: [1], down: [2], flags: 'oldest' },
+  ),
+  'replicas-founders-emptied': sequenceOf(
+    replicas,
+    { kind: 'grow', at: 'new', style: 'listen and join' },
+    { kind: 'empty', members: [0, 1, 2], lagging: [3], down: [], flags: 'oldest' },
   ),
 }
