@@ -27,7 +27,7 @@ const oldCopy: OldCopyStep = {
 
 const sequenceOf = (setup: Setup, ...steps: Step[]): Sequence => ({ seed: 1, setup, steps })
 
-/** These sequences fail in Quorate 0.8.0, except the last two, in which a running survivor must stop the founders. */
+/** All of these sequences fail in Quorate 0.8.0, except 'store-lone-founder-emptied'. */
 export const fixedAccidents: { readonly [name: string]: Sequence } = {
   'store-emptied-majority': sequenceOf(raft, emptiedMajority),
   'multi-paxos-emptied-majority': sequenceOf(multiPaxos, emptiedMajority),
