@@ -35,10 +35,10 @@ export async function emptyMembers(accident: Accident, step: EmptyStep): Promise
     return
   }
 
-  const isFoundingList = includeFoundingList(flags)
-  const isExempt = isFoundingList && down.length === survivors.length
+  const isBootstrapList = includeBootstrapList(flags)
+  const isExempt = isBootstrapList && down.length === survivors.length
   const share = victims.length < cluster.members.length / 2 ? 'a minority' : 'half or more'
-  const what = `${isExempt ? 'exempt: ' : ''}${isFoundingList ? 'a founding list' : share} emptied`
+  const what = `${isExempt ? 'exempt: ' : ''}${isBootstrapList ? 'a bootstrap list' : share} emptied`
   const happen = async () => {
     const giveUp = await catchUpSurvivors(accident, survivors)
     await operator.stop([...victims, ...down])
@@ -60,8 +60,8 @@ export async function emptyMembers(accident: Accident, step: EmptyStep): Promise
   else await operator.recoverFrom(survivors)
 }
 
-/** Whether one of these members would found a cluster whose listed members are all among them. */
-function includeFoundingList(members: readonly Flags[]): boolean {
+/** Whether one of these members would bootstrap a cluster whose listed members are all among them. */
+function includeBootstrapList(members: readonly Flags[]): boolean {
   const addresses = members.map(({ host }) => host.address)
   return members.some(
     ({ list, join }) => !join && list?.every((address) => addresses.includes(address)),

@@ -27,7 +27,7 @@ const oldCopy: OldCopyStep = {
 
 const sequenceOf = (setup: Setup, ...steps: Step[]): Sequence => ({ seed: 1, setup, steps })
 
-/** All of these sequences fail in Quorate 0.8.0, except 'store-lone-founder-emptied'. */
+/** All of these sequences fail in Quorate 0.8.0, except 'store-first-member-emptied'. */
 export const fixedAccidents: { readonly [name: string]: Sequence } = {
   'store-emptied-majority': sequenceOf(raft, emptiedMajority),
   'multi-paxos-emptied-majority': sequenceOf(multiPaxos, emptiedMajority),
@@ -41,13 +41,13 @@ export const fixedAccidents: { readonly [name: string]: Sequence } = {
     { ...oldCopy, flags: 'oldest' },
   ),
   'store-true-directory-refused': sequenceOf(raft, { ...oldCopy, copy: 'new', unaware: [1] }),
-  'store-lone-founder-emptied': sequenceOf(
+  'store-first-member-emptied': sequenceOf(
     { ...raft, size: 1 },
     { kind: 'grow', at: 'new', style: 'list and join' },
     { kind: 'grow', at: 'new', style: 'listen and join' },
     { kind: 'empty', members: [0], lagging: [1], down: [2], flags: 'oldest' },
   ),
-  'replicas-founders-emptied': sequenceOf(
+  'replicas-initial-members-emptied': sequenceOf(
     replicas,
     { kind: 'grow', at: 'new', style: 'listen and join' },
     { kind: 'empty', members: [0, 1, 2], lagging: [3], down: [], flags: 'oldest' },

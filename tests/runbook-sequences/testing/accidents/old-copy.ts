@@ -24,7 +24,7 @@ export async function startOldCopy(accident: Accident, step: OldCopyStep): Promi
   if (1 + unaware.length >= majorityOf(cluster.members.length))
     await cluster.withoutWrites(() => startUndatableCopy(accident, member, copy))
   else if (cluster.vacatedHosts.includes(copy.flags.host)) await startOnOldHost(accident, copy)
-  else await startInPlace(accident, member, copy, step)
+  else await startAsMember(accident, member, copy, step)
 }
 
 /** The machine from which the member has moved boots again. The remedy is only to stop that process. */
@@ -47,7 +47,7 @@ async function startOnOldHost(accident: Accident, copy: Copy): Promise<void> {
 }
 
 /** The copy takes the place of the member's directory, and every majority has a member that can date it. */
-async function startInPlace(
+async function startAsMember(
   accident: Accident,
   member: Member,
   copy: Copy,

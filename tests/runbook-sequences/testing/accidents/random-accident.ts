@@ -29,7 +29,7 @@ export function randomAccident(
 }
 
 function randomEmptying(setup: Setup, size: number, random: Random): EmptyStep {
-  // New members are appended, so the first ones are the founders, unless those have been replaced.
+  // New members are appended, so the first ones are the initial members, unless those have been replaced.
   if (size > setup.size && random.bernoulli(0.7)) {
     const members = positionsUpTo(setup.size)
     return {
