@@ -30,7 +30,7 @@ export interface JudgeOptions {
   readonly buildFlags?: readonly string[]
 }
 
-export interface Failure {
+interface Failure {
   /** One line that says what failed, and in which step. */
   readonly summary: string
   readonly report: string
