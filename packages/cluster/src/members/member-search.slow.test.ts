@@ -239,7 +239,7 @@ async function transferTo(nodes: LocalNodes, index: number): Promise<void> {
 }
 
 test.for([
-  ['a change of members leaves it at its old address', 4, [0, 1, 2, 4]],
+  ['a change of members records its new address', 4, [0, 1, 3, 4]],
   ['a node that joins at its new address replaces it', 3, [0, 1, 3]],
 ] as const)('if a member went down before its move was committed, %s', async ([, at, expected]) => {
   const { nodes, listing, recorded } = await stopped()

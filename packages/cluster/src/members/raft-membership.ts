@@ -65,8 +65,7 @@ export class RaftMembership implements Health {
   /** @throws MembershipError; with `no leader`, the change may be tried again */
   async change(change: Change): Promise<Changed> {
     if (!this.#leads) throw new MembershipError('no leader')
-    const moves = this.#moves(change.kind === 'join' ? change.address : undefined)
-    const changed = applyChange(this.#table(), change, this, moves)
+    const changed = applyChange(this.#table(), change, this, this.#search.moves())
     const outcome = await this.#commit(changed.table)
     if (outcome?.kind !== 'done') throw new MembershipError(outcome ? 'no leader' : 'timed out')
     return changed
@@ -80,7 +79,7 @@ export class RaftMembership implements Health {
     const { raft } = this
     const table = this.#table()
     if (!this.#leads) return
-    const moved = withMoves(table, this.#moves())
+    const moved = withMoves(table, this.#search.moves())
     if (moved) await this.#commit({ ...moved, version: table.version + 1 })
     if (moved || table.version === 0 || raft.isJoint || raft.commitIndex < raft.configurationIndex)
       return
@@ -103,15 +102,6 @@ export class RaftMembership implements Health {
   /** Whether this node leads, and has applied all that earlier leaders committed. */
   get #leads(): boolean {
     return this.raft.role === 'leader' && this.raft.lastApplied >= this.raft.termStart
-  }
-
-  /**
-   * A member that is down would not learn of its new address, and its directory would look left behind at the old one.
-   * So its move counts only if a node joins at the new address, which replaces that member.
-   */
-  #moves(joinsAt?: string): Map<NodeId, string> {
-    const moves = [...this.#search.moves()]
-    return new Map(moves.filter(([node, address]) => this.isRunning(node) || address === joinsAt))
   }
 
   #table(): MemberTable {
