@@ -213,6 +213,13 @@ test.each([
   ])
 })
 
+test.each(['--auth-token=jwt,priv-key=a.pem', '--bcrypt-cost=14'])(
+  '%s is ignored, since it leaves nothing open',
+  (flag) => {
+    expect(configure(flag).remarks).toMatchObject([{ level: 'info' }])
+  },
+)
+
 test('client certificates are refused if only the URL for metrics has TLS', () => {
   expect(() => configure('--client-cert-auth --listen-metrics-urls=https://127.0.0.1:1')).toThrow(
     'no URL for clients begins with https',
@@ -249,7 +256,6 @@ test.each([
 
 test.each([
   ['--auth-token=jwt,priv-key=a.pem,ttl=10m', /not supported: .*24 hours/],
-  ['--bcrypt-cost=14', /not supported: .*scrypt/],
   ['--force-new-cluster', /not supported: .*quorate recover/],
   [
     '--experimental-enable-distributed-tracing',

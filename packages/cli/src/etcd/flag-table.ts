@@ -132,6 +132,8 @@ const ignoredFlags = [
     'client-cert-file': 'text',
     'client-key-file': 'text',
   }),
+  ...ignored('a token is valid on every member, for 24 hours', { 'auth-token': 'text' }),
+  ...ignored('new passwords are hashed with scrypt', { 'bcrypt-cost': 'natural' }),
   ...ignored('latency histograms are always exported, and slow requests are not logged', {
     metrics: 'text',
     'warning-apply-duration': 'duration',
@@ -219,16 +221,6 @@ const refusedFlags = [
     'requests from web pages are always refused, so put a proxy in front for them',
     { cors: 'text' },
     '*',
-  ),
-  ...refused(
-    'every member accepts the same random tokens for 24 hours, so remove the setting',
-    { 'auth-token': 'text' },
-    'simple',
-  ),
-  ...refused(
-    'new passwords are hashed with scrypt, so remove the setting',
-    { 'bcrypt-cost': 'natural' },
-    '10',
   ),
   ...refused(
     'a token lasts 24 hours, or until its password changes',

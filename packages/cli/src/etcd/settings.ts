@@ -86,6 +86,11 @@ export class Settings {
     const value = normalised(support.type, text)
     if (value === undefined)
       throw new UsageError(`${source} is '${text}': write ${valueForms[support.type]}`)
+    // The kind of token makes no difference to its users, but its lifetime does.
+    if (flag === 'auth-token' && /,ttl=/.test(value))
+      throw new UsageError(
+        `${source} has a ttl, which is not supported: a token lasts 24 hours, so remove it`,
+      )
     if (support.kind === 'honoured') this.#values.set(flag, { flag, text: value, source })
     else if (support.kind === 'ignored')
       this.remarks.push({ level: 'info', message: `${source} has no effect: ${support.reason}` })
