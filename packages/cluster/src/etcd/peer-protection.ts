@@ -1,10 +1,10 @@
+import type { NodeId } from '@quorate/core/model'
 import {
   type PeerSecurity,
   UnprotectedPeersError,
   unprotectedPeersProblem,
 } from '../config/unprotected-peers.ts'
 import { MembershipError } from '../members/membership.ts'
-import type { Transport } from '../network/transport.ts'
 import { CallError, type Caller, codes } from '../wire/method.ts'
 import type { Authenticator } from './authenticator.ts'
 import type { Backend } from './backend.ts'
@@ -12,7 +12,7 @@ import type { Backend } from './backend.ts'
 /** How the node's peers connect to it. */
 export interface PeerPort {
   readonly options: PeerSecurity
-  readonly transport: Pick<Transport, 'plaintextPeers'>
+  readonly transport: { plaintextPeers(): NodeId[] }
 }
 
 /** Keeps the peer port from being a way around authentication. */

@@ -81,7 +81,9 @@ test('without a majority, a replica has a status, warns once of each cause, and 
     expect.stringMatching(
       /^cannot reach node 1 .* another list of members.* Check 'members' on both/,
     ),
-    expect.stringMatching(/^cannot reach node 2 .*ECONNREFUSED.* removeMember$/),
+    expect.stringMatching(
+      /^cannot reach node 2 .*ECONNREFUSED.* removeMember.* recoverReplica instead$/,
+    ),
   ])
   expect(alone.status()).toMatchObject({ role: 'follower', leader: undefined, alarms: [] })
   await Promise.all([alone.close(), stranger.close(), pending])
