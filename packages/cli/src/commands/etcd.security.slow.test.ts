@@ -19,7 +19,7 @@ client-transport-security:
   client-cert-auth: true`,
   )
   await expect(untilReady(members.launch('a', ['--config-file=etcd.yaml']))).rejects.toThrow(
-    /code 2.*cert-file in etcd.yaml would have no effect/,
+    /code 2.*client-cert-auth in etcd.yaml would have no effect/,
   )
 })
 
