@@ -9,6 +9,7 @@ import {
 } from '@quorate/core/members/known-members'
 import type { LogComparison } from '@quorate/core/members/log-comparison'
 import {
+  directoryIdOf,
   InitialCluster,
   type MemberEntry,
   MemberIdentity,
@@ -272,14 +273,11 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   }
 
   mustInform(peer: NodeId, identity: Uint8Array): boolean {
-    const { initialCluster, directories } = decode(MemberIdentity, identity)
-    // A peer shows no ids to a node that it does not know. It does not dial that node either.
-    const mayBeEmptied = initialCluster.backup === '' && directories.length === 0
-    const beganDifferently = !InitialCluster.equal(
-      initialCluster,
-      this.#known.identity.initialCluster,
-    )
-    return mayBeEmptied && beganDifferently && this.#search.mayIntroduceItselfTo(peer)
+    const theirs = decode(MemberIdentity, identity)
+    if (theirs.initialCluster.backup !== '' || theirs.table.version > 0) return false
+    // An emptied peer may not dial this node, which may have joined or moved since that peer's flags were written.
+    const known = directoryIdOf(this.#known.identity, peer)
+    return known !== directoryIdOf(theirs, peer) && this.#search.mayIntroduceItselfTo(peer)
   }
 
   standingOf(node: NodeId): PeerStanding {

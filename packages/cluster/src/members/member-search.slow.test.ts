@@ -111,6 +111,17 @@ describe.for(['raft', 'multi-paxos'] as const)('on %s', (protocol) => {
     expect(nodes.valueAt(1, 'b0')).toBe('0')
   })
 
+  test('a survivor that has moved stops an emptied member that lists its old address', async () => {
+    const { nodes, listing, recorded } = await stopped(protocol)
+    for (const member of [0, 1, 2])
+      await nodes.start(member, listing(member === 1 ? 3 : member, [0, 3, 2]))
+    await recorded([0, 3, 2])
+    for (const member of [0, 2]) await nodes.stop(member)
+    rmSync(nodes.directory(0), { recursive: true })
+    await nodes.start(0)
+    expect(await nodes.failureOf(0)).toContain('has lost its data')
+  })
+
   test('a member is not mistaken for a node of another cluster at its old address', async () => {
     const { nodes, listing, recorded } = await stopped(protocol)
     const other = await LocalNodes.prepare(protocol)

@@ -156,16 +156,14 @@ export class KnownMembers {
     if (InitialCluster.equal(initialCluster, theirs.initialCluster)) {
       if (this.#isSeparateRestoreFrom(theirs)) return false
       // This node does not dial a member that joined after the loss, so that member's incoming connection must count.
-      return isOutgoing || this.standingOf(peer) === 'unknown'
+      if (isOutgoing || this.standingOf(peer) === 'unknown') return true
+    } else if (isOutgoing) {
+      // An emptied member does not know which backup or how many members its cluster began with.
+      return initialCluster.backup === '' && table.version === 0
     }
-    // An emptied member does not know which backup or how many members its cluster began with.
-    if (initialCluster.backup !== '' || table.version > 0) return false
-    if (isOutgoing) return true
-    // The caller may have been restored from this node's own backup, so it stops only a node that has nothing to lose.
-    const mayBeSurvivor =
-      this.standingOf(peer) === 'unknown' &&
-      this.mayBeEmptiedMemberOf(theirs.initialCluster.cluster)
-    return mayBeSurvivor && !this.#events.hasData()
+    // Any other caller may be a copy, or restored from this node's own backup. But it may also be a survivor that has
+    // moved, so it stops a node that has nothing to lose.
+    return this.mayBeEmptiedMemberOf(theirs.initialCluster.cluster) && !this.#events.hasData()
   }
 
   /**

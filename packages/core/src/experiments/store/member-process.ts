@@ -76,7 +76,7 @@ export class MemberProcess {
       evicted: (why: Eviction) => {
         this.eviction ??= why
       },
-      // The answer matters only if a peer's cluster began differently, which is not simulated.
+      // The answer matters only if a peer has moved or was restored, which is not simulated.
       hasData: () => true,
     }
     this.known = new checks.KnownMembers(identity, events, newDirectoryId)
