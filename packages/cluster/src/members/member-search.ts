@@ -112,7 +112,7 @@ export class MemberSearch {
    */
   mayIntroduceItselfTo(node: NodeId): boolean {
     const entry = peersOf(this.#parts.identity()).find((peer) => peer.node === node)
-    return !(entry && this.#mayBeVacated(this.addressOf(entry))) || this.#verified.delete(node)
+    return !(entry && this.#mayBeVacated(entry)) || this.#verified.delete(node)
   }
 
   async occupantOf(address: string, node: NodeId): Promise<Occupant> {
@@ -201,10 +201,13 @@ export class MemberSearch {
     return [...options.addresses, ...peerPorts].map(addressText)
   }
 
-  /** Whether the flags suggest that a member has left this address: they lack it, and have one that no member has. */
-  #mayBeVacated(address: string): boolean {
+  /** Whether the flags suggest that a member has left its address: they lack it, and have one that no member has. */
+  #mayBeVacated(member: MemberEntry): boolean {
     const { options } = this.#parts
+    const address = this.addressOf(member)
     if (options.etcd || this.#given().includes(address)) return false
+    // A member that is being removed does not move with the others.
+    if (member.role === 'leaving') return true
     const recorded = this.#parts.identity().table.entries.map((entry) => entry.address)
     const listed = options.join?.knowsNoPeers ? [listeningAddress(options)] : this.#given()
     return listed.some((given) => !recorded.includes(given))
@@ -213,7 +216,7 @@ export class MemberSearch {
   async #lookAt(address: string): Promise<void> {
     for (const entry of this.#unreachable()) {
       const isDialled = this.addressOf(entry) === address
-      if (isDialled && !this.#mayBeVacated(address)) continue
+      if (isDialled && !this.#mayBeVacated(entry)) continue
       const occupant = await this.occupantOf(address, entry.node)
       if (occupant === 'other') continue
       if (occupant !== 'member') return
