@@ -33,7 +33,7 @@ import {
   howToRestoreAll,
 } from './remedies.ts'
 import { hasOnlyWaited } from './runs-file.ts'
-import { checkBeforeStart, isSoleMember } from './sole-member.ts'
+import { checkBeforeStart } from './sole-member.ts'
 
 /**
  * Determines the identity of a starting node: from its data directory, or else by joining, or else by
@@ -116,7 +116,7 @@ function resumedIdentity(saved: MemberIdentity, options: NodeOptions): MemberIde
 function mustStillJoin(saved: MemberIdentity, options: NodeOptions): boolean {
   const { directory, join } = options
   if (!canChangeMembers(options) || join?.isImplied) return false
-  if (hasOnlyWaited(directory, saved) && !isSoleMember(saved)) return true
+  if (hasOnlyWaited(directory, saved)) return true
   return hasNeverConnected(saved) && logFormatOf(directory) !== 1 && !hasRecords(directory)
 }
 

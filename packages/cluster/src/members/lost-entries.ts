@@ -14,6 +14,7 @@ import { Raft } from '@quorate/core/protocols/raft/raft'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
+import { afterMarking } from '../storage/marker-file.ts'
 import { lastCopyError, markAsLastCopy } from './last-copy.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { markAsOldCopy } from './old-copy.ts'
@@ -50,13 +51,7 @@ export function watchForLostEntries(
   }
   const stopAsLastCopy = (subject: string) => {
     const error = lastCopyError(subject, options)
-    try {
-      markAsLastCopy(options.directory)
-    } catch (cause) {
-      // The node must stop even if its disk is full.
-      error.cause = cause
-    }
-    stop(error)
+    stop(afterMarking(error, () => markAsLastCopy(options.directory)))
   }
   const comparison = comparisonOf(host, {
     request: (peer, request, done) => {

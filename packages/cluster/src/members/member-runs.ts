@@ -5,6 +5,7 @@ import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Transport } from '../network/transport.ts'
 import { hasValidChecksum } from '../storage/checksummed-file.ts'
+import { afterMarking } from '../storage/marker-file.ts'
 import { nameOf } from './member-table.ts'
 import { PeerRuns, RunReport } from './peer-runs.ts'
 import { markAsRefused, refusedDirectoryError } from './refused-directory.ts'
@@ -116,12 +117,6 @@ export class MemberRuns {
     if (!host.isRunning) return
     const name = nameOf(this.#known.identity.table, peer)
     const error = refusedDirectoryError(`its peer, ${name},`, options)
-    try {
-      markAsRefused(options.directory)
-    } catch (cause) {
-      // The node must stop even if its disk is full.
-      error.cause = cause
-    }
-    stop(error)
+    stop(afterMarking(error, () => markAsRefused(options.directory)))
   }
 }

@@ -11,6 +11,7 @@ import { isMediaError, readChecksummed, withChecksum } from '../storage/checksum
 import { LogDamageError } from '../storage/log-format.ts'
 import { logFormatOf, readableHead } from '../storage/log-head.ts'
 import { emptyHistory, Run, RunHistory, withNewRun } from './run-history.ts'
+import { isSoleMember } from './sole-member.ts'
 
 const Runs = struct({
   /** The id of the directory. A file with another id is left from an earlier member, and is ignored. */
@@ -60,11 +61,10 @@ export function firstRuns(identity: MemberIdentity): Runs {
 
 /** Whether the directory's node has only waited for the other members of a new cluster. */
 export function hasOnlyWaited(directory: string, identity: MemberIdentity): boolean {
+  if (isSoleMember(identity) || identity.initialCluster.backup !== '') return false
   const runs = readRuns(directory)
-  const isWaiting = runs?.start === 'waiting' && runs.directory === firstRuns(identity).directory
-  return (
-    isWaiting && identity.initialCluster.backup === '' && readableHead(directory)?.position === 0
-  )
+  const isOwn = runs?.directory === directoryIdOf(identity, identity.self)
+  return isOwn && runs?.start === 'waiting' && readableHead(directory)?.position === 0
 }
 
 export function writeRuns(directory: string, runs: Runs): void {

@@ -47,8 +47,7 @@ export async function resolveMember(
   checkDirectory(directory)
   const saved = savedIdentity(directory)
   const { listed, state, token } = initial
-  const mustJoin =
-    state === 'existing' && saved && !isSoleMember(saved) && hasOnlyWaited(directory, saved)
+  const mustJoin = state === 'existing' && saved && hasOnlyWaited(directory, saved)
   if (saved === undefined || ((hasNeverConnected(saved) || mustJoin) && listed)) {
     const { addresses, self } = numberMembers(initial)
     if (state === 'new') return { addresses, self, cluster: token }

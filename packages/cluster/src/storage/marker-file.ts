@@ -11,3 +11,13 @@ export function writeMarkerFile(path: string, text = ''): void {
   writeFileSync(path, text, { flush: true })
   syncDirectoryNow(dirname(path))
 }
+
+/** Writes the marker for the error that stops a node. The node must stop even if its disk is full, so this never throws. */
+export function afterMarking(error: Error, mark: () => void): Error {
+  try {
+    mark()
+  } catch (cause) {
+    error.cause = cause
+  }
+  return error
+}
