@@ -208,7 +208,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     this.#step(() => this.node.propose(command, request))
   }
 
-  /** @internal Ends the option `isHeld`. The node's timers count from now. */
+  /** @internal Lets a held node run. Its timers count from now. */
   release(): void {
     const held = this.#held ?? []
     this.#held = undefined

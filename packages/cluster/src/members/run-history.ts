@@ -45,7 +45,7 @@ export function lacksRun({ origin, dropped, ids }: RunHistory, runs: readonly Ru
   )
 }
 
-/** A peer's accepted runs with this one. Each history keeps its last run, since a copy may still have that history. */
+/** Adds a run to those accepted from a peer. Each history keeps its last run, since a copy may still have that history. */
 export function withAccepted(run: Run, runs: readonly Run[] = []): Run[] {
   return [...runs.filter(({ origin }) => origin !== run.origin), run].slice(-maxHistories)
 }
