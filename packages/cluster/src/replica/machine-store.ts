@@ -8,11 +8,12 @@ import {
   comparisonEntry,
   machineEntry,
   packing,
+  type SavedMachine,
   Settings,
   settingsPieces,
   unpacking,
 } from './machine/formats.ts'
-import { RunningMachine, type SavedMachine } from './machine/running-machine.ts'
+import { RunningMachine } from './machine/running-machine.ts'
 import type { StateReader } from './machine/state-readers.ts'
 import { versionsOf } from './machine/versions.ts'
 import type { Commands, Machine } from './machine.ts'

@@ -5,7 +5,7 @@ import { runMethod } from '../local-route.ts'
 import { copying } from '../values/decode.ts'
 import { copyOf } from '../values/read-only.ts'
 import { newSeed } from './current-command.ts'
-import { encodeEntry, type Outcome, resultOf, unpack } from './formats.ts'
+import { encodeEntry, type Outcome, unpack } from './formats.ts'
 import type { MachineCoordinator } from './machine-coordinator.ts'
 import { entryOf, type TranslatedCall, translate } from './until-switch.ts'
 import { type Version, versionsBetween } from './versions.ts'
@@ -44,7 +44,7 @@ export class CommandCalls {
       if (call) {
         const outcome = unpack(await this.#send(name, call, running)) as Outcome
         if (!(mayRetry && 'refused' in outcome))
-          return call.resultOf(resultOf(outcome, machine.errorPrototypes))
+          return call.resultOf(machine.outcomes.resultOf(outcome))
       }
       // Either the call must wait for the switch, or the switch or another first command has overtaken it.
       const mayGoOn = () =>

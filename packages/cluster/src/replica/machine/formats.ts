@@ -1,6 +1,4 @@
 import { bytes as byteString, encode, type Infer, natural, struct } from '@quorate/core/model'
-import { RefusedError } from '../../client/client-errors.ts'
-import { CommandError } from '../machine.ts'
 import { decodeValue, decoding } from '../values/decode.ts'
 import { encodeValue } from '../values/encode.ts'
 import { parseFlat, stringifyFlat } from '../values/flat-json.ts'
@@ -21,28 +19,39 @@ export const comparisonEntry = 65
 /** No JSON begins with these bytes. */
 const marker = Buffer.from('Quorate0.5')
 
-export type Entry =
-  | (Stamp & {
-      readonly kind?: undefined
-      readonly name: string
-      readonly arguments: unknown[]
-      /** The newest version that may run it. Release 0.4 leaves it out. */
-      readonly version?: number
-      /** The oldest version that may run it (default: 1). */
-      readonly minVersion?: number
-      /** The version with which the machine begins, if this is its first command (default: 1). */
-      readonly first?: number
-    })
-  | (Stamp & { readonly kind: 'migrate'; readonly from: number; readonly to: number })
-  /** The state as it was at `begin` comes in parts, since it may be larger than a message. */
-  | {
-      readonly kind: 'part'
-      readonly id: string
-      readonly index: number
-      readonly bytes: Uint8Array
-    }
-  | { readonly kind: 'begin'; readonly id: string }
-  | { readonly kind: 'replace'; readonly id: string; readonly parts: number }
+export type Entry = CommandEntry | MigrationEntry | TransferEntry
+
+export interface CommandEntry extends Stamp {
+  readonly kind?: undefined
+  readonly name: string
+  readonly arguments: unknown[]
+  /** The newest version that may run it. Release 0.4 leaves it out. */
+  readonly version?: number
+  /** The oldest version that may run it (default: 1). */
+  readonly minVersion?: number
+  /** The version with which the machine begins, if this is its first command (default: 1). */
+  readonly first?: number
+}
+
+export interface MigrationEntry extends Stamp {
+  readonly kind: 'migrate'
+  readonly from: number
+  readonly to: number
+}
+
+/** The state as it was at `begin` comes in parts, since it may be larger than a message. */
+export type TransferEntry = { readonly id: string } & (
+  | { readonly kind: 'begin' }
+  | { readonly kind: 'part'; readonly index: number; readonly bytes: Uint8Array }
+  | { readonly kind: 'replace'; readonly parts: number }
+)
+
+/** What a snapshot or a transfer holds. */
+export interface SavedMachine {
+  readonly version: number
+  readonly state: object
+  readonly timeMs?: number
+}
 
 export type Outcome =
   | { readonly result: unknown }
@@ -116,22 +125,4 @@ export function mayChangeWholeState(command: Uint8Array): boolean {
   if (command.length > 128 || command[1] !== marker[0]) return false
   const bytes = Buffer.from(command.buffer, command.byteOffset, command.length)
   return bytes.includes('migrate') || bytes.includes('replace')
-}
-
-/**
- * @param prototypes those of the errors that commands have thrown in this process, by the name of their class
- * @throws CommandError or RefusedError
- */
-export function resultOf(outcome: Outcome, prototypes: ReadonlyMap<string, object>): unknown {
-  if ('result' in outcome) return outcome.result
-  if ('refused' in outcome) throw new RefusedError(outcome.refused)
-  const { thrown, type, fields } = outcome
-  if (type === undefined) throw new CommandError(thrown)
-  const cause = Object.defineProperties(
-    new Error(thrown),
-    Object.getOwnPropertyDescriptors(fields ?? {}),
-  )
-  throw new CommandError(thrown, {
-    cause: Object.setPrototypeOf(cause, prototypes.get(type) ?? Error.prototype),
-  })
 }

@@ -14,20 +14,14 @@ import type { MachineStore, StoreCoordinator } from '../machine-store.ts'
 import { ClusterClock } from './cluster-clock.ts'
 import type { DeferredEntries } from './deferred-entries.ts'
 import type { DivergenceDetector } from './divergence-detector.ts'
-import {
-  comparisonEntry,
-  type Entry,
-  encodeEntry,
-  type Outcome,
-  resultOf,
-  unpack,
-} from './formats.ts'
+import { comparisonEntry, type Entry, encodeEntry, type Outcome, unpack } from './formats.ts'
 import { HashRounds } from './hash-rounds.ts'
 import { initialFieldsOf } from './initial-fields.ts'
 import { MachineFile } from './machine-file.ts'
 import { DivergedError } from './on-divergence.ts'
+import { largeResultBytes } from './outcomes.ts'
 import { Rollout } from './rollout.ts'
-import { largeResultBytes, type MachineObserver, type RunningMachine } from './running-machine.ts'
+import type { MachineObserver, RunningMachine } from './running-machine.ts'
 import { StateSender } from './state-sender.ts'
 import { VersionSwitch } from './version-switch.ts'
 
@@ -260,7 +254,7 @@ export class MachineCoordinator implements StoreCoordinator {
     const request = encodeEntry(entry)
     const call = { method: runMethod, request, effect: 'write', what } as const
     const outcome = unpack(await this.#options.channel.call(call)) as Outcome
-    return resultOf(outcome, this.machine.errorPrototypes)
+    return this.machine.outcomes.resultOf(outcome)
   }
 
   async #requestHash(what: string): Promise<void> {

@@ -3,11 +3,9 @@ import { decodeValue } from '../values/decode.ts'
 import { summarizing } from '../values/hash.ts'
 import { copyOf } from '../values/read-only.ts'
 import { CommandContext, runAsCommand } from './current-command.ts'
-import type { Entry } from './formats.ts'
+import type { CommandEntry } from './formats.ts'
 import { containerOf } from './state-shape.ts'
 import type { Version } from './versions.ts'
-
-type Call = Extract<Entry, { name: string }>
 
 /** Each check hashes the state twice, so only a command's first calls are checked, and only with a small state. */
 const maxChecksPerCommand = 16
@@ -30,7 +28,7 @@ export class ReducerDetector {
    */
   watch(
     version: Version,
-    call: Call,
+    call: CommandEntry,
     { state, timeMs }: { readonly state: object; readonly timeMs: number },
   ): ((result: unknown) => string | undefined) | undefined {
     const { name } = call
@@ -86,7 +84,12 @@ function differenceOf(
 }
 
 /** Repeats a call on a copy of the state, to see whether it goes through all entries, as `{ ...state }` does. */
-function copiesState({ commands }: Version, call: Call, state: object, timeMs: number): boolean {
+function copiesState(
+  { commands }: Version,
+  call: CommandEntry,
+  state: object,
+  timeMs: number,
+): boolean {
   let isListed = false
   const watched = new Proxy(copyOf(state), {
     ownKeys(target) {

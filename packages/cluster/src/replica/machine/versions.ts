@@ -124,6 +124,18 @@ function undeclaredChangesOf({ commands, previous, untilSwitch = {} }: AnyMachin
   )
 }
 
+/** @throws Error if this program lacks the version */
+export function versionNumbered(all: readonly Version[], number: number): Version {
+  const found = all.find((version) => version.number === number)
+  if (found) return found
+  const remedy = all.every((version) => version.number < number)
+    ? 'run the release that has it'
+    : "keep it as the machine's 'previous'"
+  throw new Error(
+    `the data is of version ${number} of the machine, which this program lacks: ${remedy}`,
+  )
+}
+
 /** The versions after `from`, up to `to`. */
 export function versionsBetween(all: readonly Version[], from: Version, to: Version): Version[] {
   return all.slice(all.indexOf(from) + 1, all.indexOf(to) + 1)
