@@ -2,13 +2,16 @@ import {
   type Answer,
   calls,
   decodeAnswer,
+  encodeAnswer,
   encodeCall,
   keptAside,
+  Refusal,
   rangeRequest,
 } from '@quorate/core/machines/etcd'
 import {
   bytes,
   decode,
+  type NodeId,
   natural,
   type Outcome,
   type Protocol,
@@ -52,6 +55,11 @@ const dummyRead = encodeCall({
 const openingCommand = encodeCall({ call: calls.leaseRevoke, request: openingRequest })
 /** Further writes wait for a session. Opening one for each write of a burst would expire those of other nodes. */
 const maxSessionsInUse = 2_048
+/**
+ * A larger result stays on the leader, since it would delay the heartbeats behind it. Only a command of a replica's
+ * machine can have one, and the follower computes that result too. A follower of 0.8 does not look for its own.
+ */
+const maxForwardedResultBytes = 1 << 20
 const noBytes = new Uint8Array()
 
 /**
@@ -99,7 +107,7 @@ export class Proposer {
           this.catchUp().catch(() => {})
       }, leaderSearchMs).unref()
     }
-    this.#serve('write', async (body) => {
+    this.#serve('write', async (body, from) => {
       const { client, sequence, command } = decode(ForwardedWrite, body)
       const requestId = { client, sequence }
       let outcome = await this.proposeHere(protocol.requests.write?.(command), requestId)
@@ -112,7 +120,8 @@ export class Proposer {
       // The result comes from this node's store.
       const comparing = guard.untilCompared(failures.timedOut)
       if (comparing) await comparing
-      return outcome
+      const isKept = outcome.kind === 'done' && outcome.result.length > maxForwardedResultBytes
+      return isKept && !peers.runsPreviousRelease(from) ? resultKeptAside : outcome
     })
     this.#serve('barrier', async () => {
       await this.catchUp()
@@ -334,9 +343,9 @@ export class Proposer {
       this.catchUp().catch(() => {})
   }
 
-  #serve(method: string, run: (body: Uint8Array) => Promise<Outcome>): void {
-    this.#peers.serve(method, async (body) => {
-      const outcome = this.#host.status.isLeader ? await run(body) : notTheLeader
+  #serve(method: string, run: (body: Uint8Array, from: NodeId) => Promise<Outcome>): void {
+    this.#peers.serve(method, async (body, from) => {
+      const outcome = this.#host.status.isLeader ? await run(body, from) : notTheLeader
       const applied = this.#host.status.appliedIndex
       return this.#encoder.encode(
         LeaderReply,
@@ -378,6 +387,10 @@ export class Proposer {
 }
 
 const notTheLeader: Outcome = { kind: 'refused', reason: 'not the leader', leader: undefined }
+const resultKeptAside: Outcome = {
+  kind: 'done',
+  result: encodeAnswer(0, new Refusal(keptAside, '')),
+}
 
 /** @throws CallError if the store refused */
 function checkedAnswer(result: Uint8Array): Answer {

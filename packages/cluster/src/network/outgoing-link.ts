@@ -78,6 +78,8 @@ export class OutgoingLink {
   }
   /** Whether the latest connection ended because either node refused the other. */
   wasRefused = false
+  /** Whether the peer spoke the previous wire version on the latest connection. */
+  isPreviousRelease = false
   readonly #options: OutgoingLinkOptions
   #address: Address
   #socket: Socket | undefined
@@ -309,6 +311,7 @@ export class OutgoingLink {
     if (refusal) return
     this.#state = 'open'
     this.wasRefused = false
+    this.isPreviousRelease = welcome.version < version
     this.#backoff.reset()
     this.#options.opened(clientPort)
     this.#flush()

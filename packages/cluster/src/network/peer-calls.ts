@@ -20,6 +20,11 @@ type Envelope = Infer<typeof Envelope>
 /** The first byte of an RPC frame. It cannot collide with a protocol message, which begins with a small tag. */
 export const callPrefix = 0xff
 
+/** A node disconnects a peer that sends a larger frame. */
+export const defaultMaxFrameBytes = 32 << 20
+/** The rest of a frame is enough for the envelope. */
+const maxResponseBytes = defaultMaxFrameBytes - 64
+
 const callFrame = {
   write(writer: Writer, envelope: Envelope): void {
     writer.byte(callPrefix)
@@ -42,6 +47,8 @@ export class PeerCallError extends Error {
 
 /** RPC between nodes. It uses the protocol's connections, and so is authenticated in the same way. */
 export class PeerCalls {
+  /** Whether a peer runs Quorate 0.8, as it may during an upgrade. */
+  readonly runsPreviousRelease: (peer: NodeId) => boolean
   readonly #send: (to: NodeId, frame: Uint8Array) => void
   readonly #isConnected: (peer: NodeId) => boolean
   readonly #encoder = new PooledEncoder()
@@ -53,7 +60,9 @@ export class PeerCalls {
   constructor(
     send: (to: NodeId, frame: Uint8Array) => void,
     isConnected: (peer: NodeId) => boolean,
+    runsPreviousRelease: (peer: NodeId) => boolean,
   ) {
+    this.runsPreviousRelease = runsPreviousRelease
     this.#send = send
     this.#isConnected = isConnected
   }
@@ -106,7 +115,9 @@ export class PeerCalls {
     try {
       const handler = this.#handlers.get(method)
       if (handler === undefined) throw new Error('the node does not know this call')
-      this.#post(from, { kind: 'response', call, body: await handler(body, from) })
+      const response = await handler(body, from)
+      if (response.length > maxResponseBytes) throw new Error('the response is too large to send')
+      this.#post(from, { kind: 'response', call, body: response })
     } catch (error) {
       this.#post(from, { kind: 'failure', call, reason: (error as Error).message })
     }

@@ -15,7 +15,7 @@ import {
 import { sendHandshake } from './handshake-request.ts'
 import { IncomingConnection } from './incoming-connection.ts'
 import { OutgoingLink, type PeerTraffic } from './outgoing-link.ts'
-import { callPrefix, PeerCalls } from './peer-calls.ts'
+import { callPrefix, defaultMaxFrameBytes, PeerCalls } from './peer-calls.ts'
 import type { RefusalKind } from './peer-refusal.ts'
 import { createPeerServer, type NodeTls } from './tls.ts'
 
@@ -61,7 +61,6 @@ interface Greeting {
   hasReturned: boolean
 }
 
-const defaultMaxFrameBytes = 32 << 20
 const defaultMaxQueueBytes = 64 << 20
 const defaultBanMs = 1_000
 const defaultSilenceMs = 10_000
@@ -83,6 +82,7 @@ export class Transport {
   readonly calls = new PeerCalls(
     (to, frame) => this.#links.get(to)?.send(frame),
     (peer) => this.#links.get(peer)?.isOpen === true,
+    (peer) => this.#links.get(peer)?.isPreviousRelease === true,
   )
   readonly #options: TransportOptions
   readonly #links = new Map<NodeId, OutgoingLink>()

@@ -1,9 +1,12 @@
-import { rangeRequest } from '@quorate/core/machines/etcd'
+import { type Answer, decodeAnswer, keptAside, rangeRequest } from '@quorate/core/machines/etcd'
+import type { RequestId } from '@quorate/core/model'
+import type { Raft } from '@quorate/core/protocols/raft/raft'
 import { type Failure, failureOf } from '../client/failures.ts'
 import type { CallOptions, OpenStream, StreamListener } from '../client/link.ts'
 import type { Route, Target } from '../client/retrying-channel.ts'
 import type { EtcdService } from '../etcd/etcd-service.ts'
 import { requestTimeoutMs } from '../etcd/leader-requests.ts'
+import { PendingResult } from '../etcd/pending-result.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { ClusterNode } from '../node/cluster-node.ts'
 import { callOnce } from '../wire/call-once.ts'
@@ -18,6 +21,7 @@ import {
   type StreamMethod,
 } from '../wire/method.ts'
 import type { DeferredEntries } from './machine/deferred-entries.ts'
+import { packOutcome } from './machine/formats.ts'
 
 /** The method for commands of the user's machine. It is not exposed on any port. */
 export const runMethod = 'run'
@@ -91,14 +95,17 @@ export class LocalRoute implements Route, Target {
         resolve(answer)
       }
       const deadlineMs = performance.now() + timeoutMs
-      const succeedOnceCaughtUp = (answer: Uint8Array) => {
+      const succeedOnceCaughtUp = (answerOf: () => Uint8Array) => {
         const { latest } = this.#deferred
-        if (latest) latest.settled(deadlineMs).then(() => succeed(answer), fail)
-        else succeed(answer)
+        if (latest) latest.settled(deadlineMs).then(() => succeed(answerOf()), fail)
+        else succeed(answerOf())
       }
       this.#waiting.add(fail)
       if (method === catchUpMethod) {
-        this.#callStore(methods.range, dummyRead, options).then(succeedOnceCaughtUp, fail)
+        this.#callStore(methods.range, dummyRead, options).then(
+          (answer) => succeedOnceCaughtUp(() => answer),
+          fail,
+        )
         return
       }
       if (method !== runMethod) {
@@ -108,10 +115,9 @@ export class LocalRoute implements Route, Target {
       const { leader, isLeader, term } = this.#host.status
       if (leader === undefined) return fail(failures.noLeader())
       this.#service.proposer.write(body, options.name).then((answer) => {
+        if (isLeader && this.#host.status.term === term) succeed(answer.body)
         // If another replica has answered, the caller's next read must still find the command in this replica's state.
-        if (this.#deferred.isEmpty || (isLeader && this.#host.status.term === term))
-          succeed(answer.body)
-        else succeedOnceCaughtUp(answer.body)
+        else succeedOnceCaughtUp(() => this.#ownOutcome(options.name, answer))
       }, fail)
     })
   }
@@ -129,6 +135,23 @@ export class LocalRoute implements Route, Target {
         handler.ended()
       },
     }
+  }
+
+  /**
+   * The outcome that this replica has computed. The leader may have another text of the command, and does not forward a
+   * large result. Its answer counts only if the session has expired meanwhile.
+   */
+  #ownOutcome(request: RequestId | undefined, forwarded: Answer): Uint8Array {
+    const session = request && (this.#host.node as Raft).sessions.get(request.client)
+    if (session !== undefined && session.sequence === request?.sequence) {
+      const { result } = session
+      return decodeAnswer(result instanceof PendingResult ? (result.result as Uint8Array) : result)
+        .body
+    }
+    if (forwarded.code !== keptAside) return forwarded.body
+    const thrown =
+      'the command was done, but its result is too large to forward from the leader. Return less, or raise maxSessions'
+    return packOutcome({ thrown }, '')
   }
 
   async #callStore(path: string, body: Uint8Array, options: CallOptions): Promise<Uint8Array> {

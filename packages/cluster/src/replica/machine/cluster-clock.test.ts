@@ -15,6 +15,7 @@ function clockAmong(aheadMs: readonly number[]) {
       new PeerCalls(
         (to, frame) => all[to]?.receive(node, Uint8Array.from(frame)),
         () => network.isUp,
+        () => false,
       ),
   )
   for (const [index, ms] of aheadMs.entries())
