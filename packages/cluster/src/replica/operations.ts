@@ -85,7 +85,7 @@ export class ReplicaOperations extends StoreWithMembers {
       await this.confirmBackup()
       return captured
     }
-    const { revision, bytes, kept } = await this.#calls.track(
+    const { revision, bytes, kept } = await this.track(
       writeBackup(path, this.initialFields(), capture),
     )
     if (kept) this.#report({ kind: 'storage', level: 'warning', message: kept.warning })
@@ -102,6 +102,11 @@ export class ReplicaOperations extends StoreWithMembers {
       .then(() => super.close())
       .then(() => this.#node.stop())
     return this.#closing
+  }
+
+  /** @internal Makes `close` wait for this work, as for a pending call. */
+  protected track<Result>(work: Promise<Result>): Promise<Result> {
+    return this.#calls.track(work)
   }
 
   /** @internal */

@@ -29,7 +29,7 @@ export interface RecoverReplicaOptions<State extends object, UserCommands extend
   /** The state machine that the replicas ran. */
   readonly machine?: Machine<State, UserCommands>
   /**
-   * What to do if replaying the log gives a different state than the survivor had. With `stop` (the default), recovery
+   * What to do if replaying the log gives a different state than the survivor had, or may do so. With `stop` (the default), recovery
    * fails. With `warn`, recovery continues with the state that the replay gave.
    */
   readonly onDivergence?: 'stop' | 'warn'
@@ -62,7 +62,8 @@ export interface RecoveryReport {
  * @throws LogDamageError if nothing can be recovered, or if the survivors belong to different clusters
  * @throws BadRequestError if the clock is behind the revision, and `bumpRevision` is not given
  * @throws RangeError if `directory` already holds data
- * @throws DivergedError if the commands give a different state than the survivor had
+ * @throws DivergedError if the commands give a different state than the survivor had, or if the text of a command has
+ * changed and no saved hash vouches for the result
  */
 export async function recoverReplica<
   State extends object = object,
@@ -83,14 +84,16 @@ export async function recoverReplica<
   })
   const { node, store, sessions, problems, warnings, mayHaveLostWrites, directories } = survivor
   const replay = (replays.get(store) as () => ReplayCheck)()
-  const changed = replay.difference
-  const difference = `the replay of ${changed} gives another state than ${node.directory} had`
+  const differing = replay.difference
+    ? [`the replay of ${replay.difference} gives another state than ${node.directory} had`]
+    : []
+  const objections = [...differing, ...(replay.unvouched ? [replay.unvouched] : [])]
   const damage =
     [
       ...problems,
       ...warnings,
       ...replay.problems,
-      ...(changed ? [difference] : []),
+      ...objections,
       ...(replay.isChecked
         ? []
         : ['the replay was not checked, since no directory has a hash of its state']),
@@ -99,9 +102,9 @@ export async function recoverReplica<
   // A program may ignore the result, and would then go on with its initial state.
   if (countWrites(store) === 0) throw new LogDamageError(`nothing can be recovered: ${damage}`)
   const { snapshot } = raiseRevision(snapshotOf(store), bump)
-  if (changed && !onlyWarns)
+  if (objections.length > 0 && !onlyWarns)
     throw new DivergedError(
-      `${difference}. Recover with the release, the environment, the time zone and the locale that the replica ran with. To accept the new state, pass onDivergence: 'warn'`,
+      `${objections.join('; ')}. Recover with the release, the environment, the time zone and the locale that the replica ran with. To accept the new state, pass onDivergence: 'warn'`,
     )
   await seedDataDirectory({
     directory,

@@ -8,7 +8,8 @@ import { replicaClosed } from './local-route.ts'
 import { CommandCalls } from './machine/command-calls.ts'
 import { initialFieldsOf } from './machine/initial-fields.ts'
 import type { MachineCoordinator } from './machine/machine-coordinator.ts'
-import { ReadCalls } from './machine/read-calls.ts'
+import { ReadCalls, type Selected } from './machine/read-calls.ts'
+import { VouchedAnswers } from './machine/vouched-answers.ts'
 import type { Commands, Runners } from './machine.ts'
 import { type OperationParts, ReplicaOperations } from './operations.ts'
 import type { ReplicaStatus } from './status.ts'
@@ -43,8 +44,9 @@ export class Replica<
   constructor(parts: OperationParts, coordinator: MachineCoordinator) {
     super(parts)
     this.#coordinator = coordinator
-    this.#reads = new ReadCalls(coordinator)
-    const calls = new CommandCalls(coordinator, this.channel)
+    const answers = new VouchedAnswers(coordinator, (work) => this.track(work))
+    this.#reads = new ReadCalls(coordinator, answers)
+    const calls = new CommandCalls(coordinator, this.channel, answers)
     const names = [...coordinator.machine.newest.commands.keys()]
     const runners = names.map((name) => [
       name,
@@ -56,13 +58,15 @@ export class Replica<
   /**
    * Waits until a majority of the replicas is running, and this replica has caught up and agrees with that majority.
    * There is no timeout.
+   * @throws RefusedError if this release has changed a command, and no member can vouch for the replayed state
    */
   async ready(): Promise<void> {
     for (;;) {
       try {
         return await this.catchUp('ready')
       } catch (error) {
-        if (this.#closing || !(error instanceof RefusedError)) throw error
+        const isFinal = this.#closing !== undefined || this.#coordinator.detector.isReplayRefused
+        if (isFinal || !(error instanceof RefusedError)) throw error
         await sleep(retryMs)
       }
     }
@@ -94,7 +98,7 @@ export class Replica<
   ): AsyncGenerator<Result, void> {
     const { changes } = this.#coordinator
     let isEnded = false
-    const read = () => this.#reads.selectIfDecided(select, options.previous)
+    const read = () => this.#reads.trySelect(select, options.previous)
     const values = this.#changesOf(read, () => isEnded || options.signal?.aborted === true)
     // A generator that is waiting would take `return` only after its next value.
     const end = values.return.bind(values)
@@ -107,7 +111,7 @@ export class Replica<
   }
 
   async *#changesOf<Result>(
-    read: () => Promise<{ readonly value: Result } | undefined>,
+    read: () => Promise<Selected<Result>>,
     isEnded: () => boolean,
   ): AsyncGenerator<Result, void> {
     const { changes, deferred, detector, machine } = this.#coordinator
@@ -127,7 +131,12 @@ export class Replica<
       seen = position
       try {
         const selected = await read()
-        if (selected === undefined) continue
+        // A later comparison may vouch for the same state.
+        if (selected === 'unvouched') {
+          seen = ''
+          await sleep(retryMs)
+        }
+        if (typeof selected === 'string') continue
         if (!(isOver() || isDeepStrictEqual(selected, last))) yield copyOf(selected.value)
         last = selected
         needed = deferred.latest
@@ -173,11 +182,11 @@ export class Replica<
   }
 
   override close(): Promise<void> {
-    const { deferred, rounds } = this.#coordinator
+    const { deferred, endHashes } = this.#coordinator
     this.#closing ??= super
       .close()
       .then(() => deferred.finished())
-      .then(() => rounds.close())
+      .then(() => endHashes.close())
     this.#coordinator.stop()
     return this.#closing
   }
@@ -205,9 +214,10 @@ export class Replica<
   /** @internal */
   protected override async confirmBackup(): Promise<void> {
     const coordinator = this.#coordinator
-    const { detector } = coordinator
+    const { detector, rounds } = coordinator
+    if (await coordinator.confirmState('now')) return
     // Comparisons stop when the replica closes, but a pending backup may still finish.
-    if ((await coordinator.confirmState('now')) || (this.#closing && detector.isUndisputed)) return
+    if (this.#closing && detector.isUndisputed && !rounds.hasUnvouchedChanges) return
     throw await coordinator.refusal('backup', detector.objection ?? 'the replicas differ')
   }
 

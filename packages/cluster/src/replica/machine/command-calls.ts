@@ -1,21 +1,25 @@
 import { withoutPauses } from '@quorate/core/machines/pieces'
 import type { Channel } from '../../client/channel.ts'
-import { RefusedError } from '../../client/client-errors.ts'
+import { RefusedError, UnknownOutcomeError } from '../../client/client-errors.ts'
 import { runMethod } from '../local-route.ts'
 import { copying } from '../values/decode.ts'
 import { copyOf } from '../values/read-only.ts'
 import { newSeed } from './current-command.ts'
+import type { Code } from './fingerprints.ts'
 import { encodeEntry, type Outcome, unpack } from './formats.ts'
 import type { MachineCoordinator } from './machine-coordinator.ts'
 import { entryOf, type TranslatedCall, translate } from './until-switch.ts'
 import { type Version, versionsBetween } from './versions.ts'
+import type { VouchedAnswers } from './vouched-answers.ts'
 
 /** The calls of `replica.run`. */
 export class CommandCalls {
   readonly #coordinator: MachineCoordinator
   readonly #channel: Channel
+  readonly #answers: VouchedAnswers
 
-  constructor(coordinator: MachineCoordinator, channel: Channel) {
+  constructor(coordinator: MachineCoordinator, channel: Channel, answers: VouchedAnswers) {
+    this.#answers = answers
     this.#coordinator = coordinator
     this.#channel = channel
   }
@@ -43,8 +47,10 @@ export class CommandCalls {
       const call = translate(later, name, later.length > 0 ? copyOf(operands) : operands)
       if (call) {
         const outcome = unpack(await this.#send(name, call, running)) as Outcome
-        if (!(mayRetry && 'refused' in outcome))
+        if (!(mayRetry && 'refused' in outcome)) {
+          if (this.#answers.mustWait) await this.#awaitVoucher(name)
           return call.resultOf(machine.outcomes.resultOf(outcome))
+        }
       }
       // Either the call must wait for the switch, or the switch or another first command has overtaken it.
       const mayGoOn = () =>
@@ -54,16 +60,25 @@ export class CommandCalls {
     }
   }
 
+  /** @throws UnknownOutcomeError */
+  async #awaitVoucher(what: string): Promise<void> {
+    if (await this.#answers.vouched()) return
+    const message = `'${what}' is in the log, but its result is not known: ${this.#answers.reason}`
+    throw await this.#coordinator.withFailure(new UnknownOutcomeError(message))
+  }
+
   /** @throws RefusedError if some member could not apply the command, and BadRequestError */
   #send(what: string, call: TranslatedCall, running: Version): Promise<Uint8Array> {
-    const { rollout, clock } = this.#coordinator
+    const { machine, rollout, clock } = this.#coordinator
     const reason = rollout.reasonToRefuse(call.name, running)
     if (reason) throw new RefusedError(`'${what}' was not done: ${reason}`)
-    const entry = entryOf(call, running, {
-      timeMs: clock.nowMs(),
-      seed: newSeed(),
-    })
-    const request = encodeEntry(entry)
+    const { commands, initialState } = running.code
+    const stamp = { timeMs: clock.nowMs(), seed: newSeed() }
+    const fingerprint = rollout.fingerprintFor(commands.get(call.name) as Code)
+    const entry = entryOf(call, running, stamp, fingerprint)
+    const request = encodeEntry(
+      machine.commandsRun > 0 ? entry : { ...entry, initialFingerprint: initialState.fingerprint },
+    )
     return this.#channel.call({ method: runMethod, request, effect: 'write', what })
   }
 }

@@ -23,22 +23,33 @@ const vote = (member: string, hash: number, more: Partial<HashVote> = {}): HashV
   agreedAt: 0,
   witnessedAt: 0,
   hasOtherOutcomes: false,
+  unvouched: [],
+  mayHaveAnswered: true,
   ...more,
 })
 
 /** A replica of three, whose state after ten commands has the hash 1. */
-function replica(saved: readonly SavedHash[] = []) {
+function replica(saved: readonly SavedHash[] = [], wasClosed = false) {
   const warnings: string[] = []
   const file = { saved }
   const detector = new DivergenceDetector({
     saved,
+    wasClosed,
     onlyWarns: false,
     report: ({ level, message }) => void (level === 'warning' && warnings.push(message)),
     save: (hashes) => Object.assign(file, { saved: hashes }),
     describe: (from, to) => `commands ${from + 1} to ${to}`,
   })
   const judge = (votes: HashVote[], more: Partial<HashRound> = {}, nowMs = 0) => {
-    const round = { commandsRun: 10, version: 1, own: summaryOf(1), isVoter: true, voters: 3 }
+    const round = {
+      commandsRun: 10,
+      version: 1,
+      own: summaryOf(1),
+      changes: [],
+      isVoter: true,
+      voters: 3,
+      peers: 2,
+    }
     return detector.judge({ ...round, votes, isIncomplete: false, ...more }, nowMs, 2_000)
   }
   return { detector, judge, warnings, file }
@@ -122,7 +133,9 @@ test('calls wait from the first vote that differs, until the silent peer has dec
     version: 1,
     own: summaryOf(1),
     isVoter: true,
+    changes: [],
     voters: 3,
+    peers: 2,
     isIncomplete: false,
   }
   detector.undecided({ ...round, votes: [] })
@@ -170,6 +183,68 @@ describe('a replay that differs from the saved hash', () => {
   })
 })
 
+describe('a state that changed code has made', () => {
+  const change = (fingerprint: number) => ({
+    key: '1 command add',
+    name: "the command 'add'",
+    fingerprint,
+    lastRunAt: 9,
+  })
+  const changes = [change(70)]
+  const changed = (member: string, hash: number, more: Partial<HashVote> = {}) =>
+    vote(member, hash, { unvouched: [70], ...more })
+
+  test.each<[string, HashVote[], string]>([
+    ['a peer with the logged text has it', [changed('a', 1), vote('b', 1)], 'agreed'],
+    ['a learner vouches', [changed('a', 1), vote('b', 1, { isVoter: false })], 'agreed'],
+    ['a peer has changed other code', [vote('a', 1, { unvouched: [71] })], 'agreed'],
+    ['all have the same change', [changed('a', 1), changed('b', 1)], 'no majority'],
+    ['the peer with the logged text differs', [changed('a', 1), vote('b', 2)], 'no majority'],
+    [
+      "that peer's own replay differs",
+      [changed('a', 1), vote('b', 1, { contradictedAt: 3 })],
+      'no majority',
+    ],
+    ['a majority has another state', [vote('a', 2), changed('b', 2)], 'differs'],
+  ])('is judged if %s', (_, votes, agreement) => {
+    const { detector, judge, file } = replica()
+    judge(votes, { changes })
+    expect(detector.agreement).toBe(agreement)
+    expect(detector.vouchedAt).toBe(agreement === 'agreed' ? 10 : 0)
+    expect(file.saved).toHaveLength(agreement === 'agreed' ? 1 : 0)
+    if (agreement !== 'agreed') expect(detector.objection).toContain("the command 'add'")
+  })
+
+  test.each([
+    [9, 'agreed'],
+    [8, 'no majority'],
+  ])('after a saved hash at command %i is: %s', (commandsRun, agreement) => {
+    const { detector, judge } = replica([{ commandsRun, hash: 4, kind: 'own' }])
+    detector.replayed(commandsRun, summaryOf(4))
+    judge([changed('a', 1)], { changes })
+    expect(detector.agreement).toBe(agreement)
+  })
+
+  test('does not outvote the replica that has the logged text', () => {
+    const { detector, judge } = replica()
+    expect(judge([changed('a', 2), changed('b', 2)])).toBe('open')
+    expect(detector.objection).toContain('a has another text of a command')
+  })
+
+  test('is accepted only if every member was closed before it ran those commands', () => {
+    const closed = (member: string) => changed(member, 1, { mayHaveAnswered: false })
+    const agreementOf = (wasClosed: boolean, votes: HashVote[]) => {
+      const { detector, judge } = replica([], wasClosed)
+      judge(votes, { changes })
+      return [detector.agreement, detector.isReplayRefused]
+    }
+    expect(agreementOf(true, [closed('a'), closed('b')])).toEqual(['agreed', false])
+    expect(agreementOf(true, [closed('a')])).toEqual(['no majority', false])
+    expect(agreementOf(true, [closed('a'), changed('b', 1)])).toEqual(['no majority', true])
+    expect(agreementOf(false, [closed('a'), closed('b')])).toEqual(['no majority', true])
+  })
+})
+
 test('a replica is a witness only of the commands that ran after it had caught up', () => {
   const { detector, judge, file } = replica()
   judge([vote('a', 1, { contradictedAt: 8 })])
@@ -181,11 +256,13 @@ test('a replica is a witness only of the commands that ran after it had caught u
 test('the latest agreement stays saved beside a later hash', () => {
   const { detector, judge, file } = replica()
   judge([vote('a', 1)])
-  detector.closing(12, summaryOf(5))
+  detector.saveOwn(12, summaryOf(5))
   expect(file.saved.map(({ commandsRun, kind }) => [commandsRun, kind])).toEqual([
     [10, 'agreed'],
     [12, 'own'],
   ])
+  judge([vote('a', 1)], { commandsRun: 11 })
+  expect(file.saved.map(({ commandsRun }) => commandsRun)).toEqual([11, 12])
 })
 
 test.each<[string, Partial<HashVote>]>([

@@ -1,6 +1,12 @@
 import { maxOf } from '@quorate/core/base/long-lists'
 import type { Report } from '../events.ts'
 import type { StateSummary } from '../values/hash.ts'
+import {
+  type ChangedCode,
+  type CodeReport,
+  describeChanges,
+  unvouchedAmong,
+} from './fingerprints.ts'
 
 // Decides whether a replica may answer. Like a protocol, it has no I/O and no clock: `HashRounds` feeds it.
 //
@@ -9,10 +15,12 @@ import type { StateSummary } from '../values/hash.ts'
 // another one. If some differ and no majority agrees, it refuses calls until an operator picks a state.
 //
 // A majority alone is not enough, since all replicas may restart with a changed command and agree on a history that
-// never happened. So each one saves its latest hashes, and its replay must pass through them.
+// never happened. So each one saves its latest hashes, and its replay must pass through them. After
+// the last of those hashes, a state that changed code has made counts only if a peer vouches for it: see
+// `fingerprints.ts`.
 
 /** What a replica says about its state after some number of commands. */
-export interface HashVote extends Pick<StateSummary, 'hash' | 'keyOrder'> {
+export interface HashVote extends Pick<StateSummary, 'hash' | 'keyOrder'>, CodeReport {
   /** Its address. */
   readonly member: string
   readonly isVoter: boolean
@@ -32,8 +40,11 @@ export interface HashRound {
   readonly commandsRun: number
   readonly version: number
   readonly own: StateSummary
+  readonly changes: readonly ChangedCode[]
   readonly isVoter: boolean
   readonly voters: number
+  /** The number of other members, with the learners. */
+  readonly peers: number
   readonly votes: readonly HashVote[]
   /** Whether a peer has answered that it has no such hash yet. */
   readonly isIncomplete: boolean
@@ -63,6 +74,8 @@ export type RoundVerdict =
 export interface DetectorOptions {
   /** What this replica saved before it started. */
   readonly saved: readonly SavedHash[]
+  /** Whether those hashes cover every state from which it has answered. */
+  readonly wasClosed: boolean
   readonly onlyWarns: boolean
   readonly report: Report
   save(hashes: readonly SavedHash[]): void
@@ -73,7 +86,7 @@ export interface DetectorOptions {
 /** Votes and agreements are kept this long, since they arrive in any order. */
 const keptRounds = 64
 const goBack =
-  'If its release has changed a command or the initial state, go back to the earlier one'
+  'If its release has changed a command or the initial state, go back to the earlier one, or make the change in a new version of the machine'
 
 /** Compares this replica's state with those of its peers, and with its own past. */
 export class DivergenceDetector {
@@ -84,6 +97,11 @@ export class DivergenceDetector {
   agreedAt = 0
   /** Up to here, this state is more than a replay: the replica had it before its restart, or saw it come about. */
   witnessedAt = 0
+  /** Up to here, this state is the one that the logged code gives, even if this replica has another text of that code. */
+  vouchedAt = 0
+  /** Whether every member has been asked, and none vouches for the replay. Waiting would not help. */
+  isReplayRefused = false
+  #hasServed = false
   #firstRoundAt: number | undefined
   /** Rounds before this point are void, since the state was replaced there. */
   #replacedAt = 0
@@ -124,8 +142,29 @@ export class DivergenceDetector {
     for (const saved of this.#expected.filter(isAt(commandsRun))) {
       this.#expected = this.#expected.filter((other) => other !== saved)
       if (saved.hash !== hash) this.#contradicted = [...this.#contradicted, saved]
-      else this.#witness(commandsRun, saved.kind === 'agreed')
+      else {
+        this.#witness(commandsRun, saved.kind === 'agreed')
+        this.vouchedAt = Math.max(this.vouchedAt, commandsRun)
+      }
     }
+  }
+
+  /** What this replica tells its peers about a state with these changes. */
+  reportOn(changes: readonly ChangedCode[]): CodeReport {
+    return {
+      unvouched: this.#unvouched(changes).map(({ fingerprint }) => fingerprint),
+      // Its first comparison comes after all that it ran before it started.
+      mayHaveAnswered: !(this.#options.wasClosed || this.#hasServed),
+    }
+  }
+
+  describeUnvouched(changes: readonly ChangedCode[]): string {
+    const unvouched = this.#unvouched(changes)
+    const lastRunAt = maxOf(
+      unvouched.map((one) => one.lastRunAt),
+      0,
+    )
+    return `${describeChanges(unvouched)}, and no saved hash or peer vouches for this replica's state after ${this.#options.describe(this.vouchedAt, lastRunAt)}`
   }
 
   /** The state after this many commands has come from a snapshot or from a peer, so earlier hashes say nothing about it. */
@@ -167,24 +206,27 @@ export class DivergenceDetector {
   judge(round: HashRound, nowMs: number, maxWaitMs: number): RoundVerdict {
     if (round.commandsRun < this.#replacedAt) return 'settled'
     this.#firstRoundAt ??= round.commandsRun
-    const { hasMajority, isOutvoted, different, doubting } = this.#tally(round)
-    if (hasMajority) return this.#agree(round)
+    const { hasMajority, isOutvoted, isVouched, different, doubting } = this.#tally(round)
     if (isOutvoted) return this.#differ(round, different)
+    if ((isVouched && dissentIn(round).length === 0) || hasMajority)
+      this.vouchedAt = Math.max(this.vouchedAt, round.commandsRun)
+    if (hasMajority) return this.#agree(round)
     const dissenting = dissentIn(round)
     this.#incompleteSinceMs ??= nowMs
     if (round.isIncomplete && nowMs < this.#incompleteSinceMs + maxWaitMs) {
       this.undecided(round)
       return 'waiting'
     }
-    const isReplaySound = this.contradictedAt === 0 && doubting.length === 0
+    const isReplaySound = isVouched && this.contradictedAt === 0 && doubting.length === 0
     if (isReplaySound && round.commandsRun > this.#firstRoundAt)
       this.#witness(round.commandsRun, false)
     // Without this, replicas that restart with a corrected command would agree on a state that none of them ever had.
     if (isReplaySound) this.#save(round.commandsRun, round.own, 'own')
     if (!isReplaySound || dissenting.length > 0)
-      this.#dispute(this.#causeOfDispute(round, dissenting, doubting))
+      this.#dispute(this.#causeOfDispute(round, isVouched, doubting))
     // A dispute does not end because the other side is down.
     else if (this.agreement !== 'no majority') this.#conclude('unchecked')
+    this.isReplayRefused = !(isVouched || this.#hasServed) && round.votes.length === round.peers
     return 'open'
   }
 
@@ -194,16 +236,39 @@ export class DivergenceDetector {
     this.#reviewVotes()
   }
 
-  /** Whether the final state is worth saving, so that the next start also checks its replay of the last commands. */
+  /** Whether the latest state is worth saving, so that the next start also checks its replay of the last commands. */
   get isUndisputed(): boolean {
     return this.objection === undefined && ['agreed', 'unchecked'].includes(this.agreement)
   }
 
-  closing(commandsRun: number, own: StateSummary): void {
+  /** Whether the replica may have answered from a state after its last saved hash. */
+  get hasUnsavedAnswers(): boolean {
+    return this.#hasServed || !this.#options.wasClosed
+  }
+
+  hasSaved(commandsRun: number): boolean {
+    return this.#saved.some(isAt(commandsRun))
+  }
+
+  saveOwn(commandsRun: number, own: StateSummary): void {
     this.#save(commandsRun, own, 'own')
   }
 
-  #tally({ own, isVoter, voters, votes }: HashRound) {
+  #unvouched(changes: readonly ChangedCode[]): ChangedCode[] {
+    return changes.filter(({ lastRunAt }) => lastRunAt > this.vouchedAt)
+  }
+
+  #isVouched({ own, changes, peers, votes }: HashRound): boolean {
+    const same = votes.filter((vote) => vote.contradictedAt === 0 && isSameState(own, vote))
+    const reports = [this.reportOn(changes), ...same]
+    // A clean stop under load can leave entries that no member has run. No caller has seen their results.
+    const isUnseen = same.length === peers && !reports.some((one) => one.mayHaveAnswered)
+    return isUnseen || unvouchedAmong(reports).length === 0
+  }
+
+  #tally(round: HashRound) {
+    const { own, isVoter, voters, votes } = round
+    const isVouched = this.#isVouched(round)
     const counted = votes.filter((vote) => vote.isVoter && vote.contradictedAt === 0)
     const same = counted.filter((vote) => isSameState(own, vote))
     const different = counted.filter((vote) => !isSameState(own, vote))
@@ -223,11 +288,16 @@ export class DivergenceDetector {
     return {
       different,
       doubting,
+      isVouched,
       hasMajority:
-        isConfirmed && doubting.length === 0 && isMajority(same.length + Number(isVoter)),
-      isOutvoted: different.some((one) =>
-        isMajority(different.filter((other) => isSameState(one, other)).length),
-      ),
+        isVouched &&
+        isConfirmed &&
+        doubting.length === 0 &&
+        isMajority(same.length + Number(isVoter)),
+      isOutvoted: different.some((one) => {
+        const group = different.filter((other) => isSameState(one, other))
+        return isMajority(group.length) && unvouchedAmong(group).length === 0
+      }),
     }
   }
 
@@ -255,7 +325,7 @@ export class DivergenceDetector {
       round.commandsRun === 0
         ? 'Give all replicas the same initial state, and set what differs between hosts with a command'
         : `${goBack}. Otherwise call keepThisState() on ${different[0]?.member}, and start this replica again`
-    const message = `${this.#difference(round, different)}. ${remedy}`
+    const message = `${this.#difference(round, different)}${this.#changesIn(round)}. ${remedy}`
     if (!this.#options.onlyWarns) {
       this.#conclude('differs', message)
       return 'stop'
@@ -271,16 +341,24 @@ export class DivergenceDetector {
     this.#conclude('no majority', this.#options.onlyWarns ? undefined : message)
   }
 
-  #causeOfDispute(
-    round: HashRound,
-    dissenting: readonly HashVote[],
-    [doubting]: readonly HashVote[],
-  ): string {
+  #causeOfDispute(round: HashRound, isVouched: boolean, [doubting]: readonly HashVote[]): string {
+    const dissenting = dissentIn(round)
     if (this.contradictedAt > 0)
-      return `this replica's replay of ${this.#options.describe(0, this.contradictedAt)} gives another state than before it started. ${goBack}`
+      return `this replica's replay of ${this.#options.describe(0, this.contradictedAt)} gives another state than before it started${this.#changesIn(round)}. ${goBack}`
     if (doubting)
-      return `this replica's replay gives the same state as that of ${doubting.member}, which had another state before it started. ${goBack}`
-    return `${this.#difference(round, dissenting)}, and no majority agrees. Start any replica that is down, with its old release`
+      return `this replica's replay gives the same state as that of ${doubting.member}, which had another state before it started${this.#changesIn(round)}. ${goBack}`
+    const startOthers = 'Start any replica that is down, with its old release'
+    if (!isVouched)
+      return `${this.describeUnvouched(round.changes)}. ${round.votes.length < round.peers ? `${startOthers}. Or go` : 'Go'} back to the earlier release, or make the change in a new version of the machine`
+    const changed = dissenting.find(({ unvouched }) => unvouched.length > 0)
+    if (changed)
+      return `${this.#difference(round, dissenting)}, and ${changed.member} has another text of a command. Take it back to the earlier release`
+    return `${this.#difference(round, dissenting)}, and no majority agrees. ${startOthers}`
+  }
+
+  #changesIn({ changes }: HashRound): string {
+    const unvouched = this.#unvouched(changes)
+    return unvouched.length === 0 ? '' : `, and ${describeChanges(unvouched)}`
   }
 
   #difference({ commandsRun, own }: HashRound, different: readonly HashVote[]): string {
@@ -337,7 +415,10 @@ export class DivergenceDetector {
     const earlier = this.#saved.filter(
       (saved) => kind === 'own' && saved.kind === 'agreed' && saved.commandsRun <= commandsRun,
     )
-    this.#saved = [...earlier, { commandsRun, hash, kind, ...(notPlain && { isNotPlain: true }) }]
+    // The verdict of a round may come after the replica has saved a later state.
+    const later = this.#saved.filter((saved) => this.#hasServed && saved.commandsRun > commandsRun)
+    const added: SavedHash = { commandsRun, hash, kind, ...(notPlain && { isNotPlain: true }) }
+    this.#saved = [...earlier, added, ...later]
     this.#options.save(this.#saved)
   }
 
@@ -350,6 +431,8 @@ export class DivergenceDetector {
     this.#incompleteSinceMs = undefined
     this.agreement = agreement
     this.objection = objection
+    this.isReplayRefused = false
+    this.#hasServed ||= objection === undefined
   }
 
   #warn(message: string): void {

@@ -12,7 +12,14 @@ test.each([0, 5, 600_000])('a state of %i bytes is written in pieces as it is wh
 test('a migration and a replacement are recognised without decoding them', () => {
   const large = Number.MAX_SAFE_INTEGER
   const entries = [
-    encodeEntry({ kind: 'migrate', from: large - 1, to: large, timeMs: large, seed: large }),
+    encodeEntry({
+      kind: 'migrate',
+      from: large - 1,
+      to: large,
+      timeMs: large,
+      seed: large,
+      fingerprint: 2 ** 32 - 1,
+    }),
     encodeEntry({ kind: 'replace', id: randomUUID(), parts: large }),
     encodeEntry({ name: 'add', arguments: [1], version: 2, first: 2 }),
   ]

@@ -31,12 +31,17 @@ export interface CommandEntry extends Stamp {
   readonly minVersion?: number
   /** The version with which the machine begins, if this is its first command (default: 1). */
   readonly first?: number
+  /** That of the command's text: see `fingerprints.ts`. */
+  readonly fingerprint?: number | undefined
+  /** That of the initial state, if this may be the first command. */
+  readonly initialFingerprint?: number
 }
 
 export interface MigrationEntry extends Stamp {
   readonly kind: 'migrate'
   readonly from: number
   readonly to: number
+  readonly fingerprint?: number
 }
 
 /** The state as it was at `begin` comes in parts, since it may be larger than a message. */

@@ -1,8 +1,10 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   bool,
   decode,
   encode,
   type Infer,
+  list,
   type NodeId,
   natural,
   option,
@@ -16,7 +18,9 @@ import {
   type HashVote,
   isComparable,
 } from './divergence-detector.ts'
+import type { CodeReport } from './fingerprints.ts'
 import type { MachineParts } from './machine-parts.ts'
+import type { Rollout } from './rollout.ts'
 import type { StateHash, StateHashes } from './state-hashes.ts'
 
 // The messages with which replicas compare their states.
@@ -24,8 +28,12 @@ import type { StateHash, StateHashes } from './state-hashes.ts'
 const timeoutMs = 10_000
 /** Once a peer has no hash yet, the others get this long to answer. A silent one must not delay asking that peer again. */
 const graceMs = 500
+/** A replica that is asked about an entry which it has not applied yet waits this long for it. */
+const maxLagMs = 50
 
-const method = 'machine.compare'
+const method = 'machine.vote'
+/** The same without the report on changed code, for peers of release 0.8. */
+const previousMethod = 'machine.compare'
 const Vote = struct({
   /** 0 for a replica without a machine. */
   version: natural,
@@ -43,7 +51,16 @@ type Vote = Infer<typeof Vote>
  * since a replica that differs may stop before anybody asks it.
  */
 const Question = struct({ from: natural, to: natural, vote: Vote })
-const Answer = struct({ vote: option(Vote), outcomes: option(natural) })
+type Question = Infer<typeof Question>
+const PreviousAnswer = struct({ vote: option(Vote), outcomes: option(natural) })
+const Answer = struct({
+  vote: option(Vote),
+  outcomes: option(natural),
+  unvouched: list(natural),
+  mayHaveAnswered: bool,
+})
+type Answer = Infer<typeof Answer>
+const noChanges: CodeReport = { unvouched: [], mayHaveAnswered: true }
 
 /** Compares only the outcomes. The other fields keep the encoding of release 0.8, which ignores them in this use. */
 const outcomesMethod = 'machine.hashes'
@@ -64,6 +81,7 @@ interface Span {
 export interface ExchangeParts extends MachineParts {
   readonly hashes: StateHashes
   readonly detector: DivergenceDetector
+  readonly rollout: Rollout
   /** Resolves once the detector knows how the replay so far compares with this replica's past. */
   checkReplay(): Promise<void>
 }
@@ -78,6 +96,11 @@ export class HashExchange {
     calls.serve(method, async (body, from) =>
       encode(Answer, await this.#answer(decode(Question, body), from)),
     )
+    calls.serve(previousMethod, async (body, from) => {
+      const { vote, outcomes, unvouched } = await this.#answer(decode(Question, body), from)
+      // The caller would take any vote as one that vouches.
+      return encode(PreviousAnswer, { vote: unvouched.length > 0 ? undefined : vote, outcomes })
+    })
     calls.serve(outcomesMethod, (body) => {
       const { from, to } = decode(OutcomesQuestion, body)
       const outcomes = parts.machine.history.hashOf(from, to)
@@ -103,24 +126,28 @@ export class HashExchange {
   /** Ends as soon as the verdict is certain, so that one slow peer holds nobody up. The detector hears the rest later. */
   collect(hash: StateHash, own: StateSummary): Promise<HashRound> {
     const { node, machine, detector } = this.#parts
-    const { commandsRun } = hash
+    const { commandsRun, changes } = hash
     const from = Math.min(commandsRun, Math.max(detector.comparedAt, machine.history.start))
     const question = { from, to: commandsRun, vote: this.#voteOn(hash, own) }
     const voters = node.members.list().filter(({ isLearner }) => !isLearner)
     const isVoter = voters.some((member) => member.node === node.host.self)
     const votes: HashVote[] = []
     const { version } = question.vote
+    const peers = peersOf(node)
     const round = {
       commandsRun,
       version,
       own,
+      changes,
       isVoter,
       voters: voters.length,
+      peers: peers.length,
       votes,
       isIncomplete: false,
     }
-    const peers = peersOf(this.#parts.node)
-    const awaited = new Set(peers.filter(({ isLearner }) => !isLearner))
+    // A learner has no say in the majority, but it can vouch.
+    const needsVoucher = detector.reportOn(changes).unvouched.length > 0
+    const awaited = new Set(peers.filter(({ isLearner }) => needsVoucher || !isLearner))
     return new Promise((resolve) => {
       let isOver = false
       const end = () => {
@@ -148,13 +175,23 @@ export class HashExchange {
     })
   }
 
-  async #ask(peer: MemberView, question: Infer<typeof Question>): Promise<PeerAnswer> {
-    const { calls } = this.#parts.node.transport
-    const answer = await calls.call(peer.node, method, encode(Question, question), timeoutMs)
-    const { vote, outcomes } = decode(Answer, answer)
+  async #ask(peer: MemberView, question: Question): Promise<PeerAnswer> {
+    const { vote, outcomes, ...report } = await this.#call(peer.node, encode(Question, question))
     if (vote === undefined) return 'not yet'
     if (!isComparable(question.to, vote.version, question.vote.version)) return 'no vote'
-    return voteOf(peer, question.to, vote, this.#hasOtherOutcomes(outcomes, question))
+    return voteOf(
+      peer,
+      question.to,
+      { ...vote, ...report },
+      this.#hasOtherOutcomes(outcomes, question),
+    )
+  }
+
+  async #call(peer: NodeId, body: Uint8Array): Promise<Answer> {
+    const { node, rollout } = this.#parts
+    const call = (name: string) => node.transport.calls.call(peer, name, body, timeoutMs)
+    if (rollout.hasFingerprints(peer)) return decode(Answer, await call(method))
+    return { ...decode(PreviousAnswer, await call(previousMethod)), ...noChanges }
   }
 
   async #askForOutcomes(peer: MemberView, { from, to }: Span): Promise<number | undefined> {
@@ -164,24 +201,20 @@ export class HashExchange {
       .outcomes
   }
 
-  async #answer(
-    { from, to, vote }: Infer<typeof Question>,
-    caller: NodeId,
-  ): Promise<Infer<typeof Answer>> {
-    const { machine, detector } = this.#parts
+  async #answer({ from, to, vote }: Question, caller: NodeId): Promise<Answer> {
+    const { machine, detector, hashes, until, checkReplay } = this.#parts
+    // The leader applies an entry, and asks about it, before its followers learn that the entry is committed.
+    const hasApplied = () => machine.commandsRun >= to
+    if (!hasApplied())
+      await Promise.race([until(hasApplied, performance.now() + maxLagMs), sleep(maxLagMs)])
     const outcomes = machine.history.hashOf(from, to)
-    const own = await this.#voteAt(to)
+    const hash = hashes.at(to)
+    const summary = await hash?.reader.result()
+    if (hash) await checkReplay()
     const peer = peersOf(this.#parts.node).find(({ node }) => node === caller)
-    if (peer) detector.hear(voteOf(peer, to, vote, false))
-    return { vote: own, outcomes }
-  }
-
-  async #voteAt(commandsRun: number): Promise<Vote | undefined> {
-    const hash = this.#parts.hashes.at(commandsRun)
-    if (hash === undefined) return undefined
-    const summary = await hash.reader.result()
-    await this.#parts.checkReplay()
-    return this.#voteOn(hash, summary)
+    if (peer) detector.hear(voteOf(peer, to, { ...vote, ...noChanges }, false))
+    if (!(hash && summary)) return { vote: undefined, outcomes, ...noChanges }
+    return { vote: this.#voteOn(hash, summary), outcomes, ...detector.reportOn(hash.changes) }
   }
 
   #voteOn({ version }: StateHash, { hash, keyOrder }: StateSummary): Vote {
@@ -209,7 +242,7 @@ type PeerAnswer = HashVote | 'not yet' | 'no vote'
 function voteOf(
   { address, isLearner }: MemberView,
   commandsRun: number,
-  vote: Vote,
+  vote: Vote & CodeReport,
   hasOtherOutcomes: boolean,
 ): HashVote {
   return { ...vote, member: address, isVoter: !isLearner, commandsRun, hasOtherOutcomes }

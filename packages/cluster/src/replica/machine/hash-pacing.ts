@@ -23,6 +23,11 @@ export function comparisonIntervalMs(
   return isLeader ? intervalMs : 2 * intervalMs
 }
 
+/** The interval while answers wait for a peer to vouch. Each of them waits anew, so there is no minimum. */
+export function vouchingIntervalMs(costMs: number): number {
+  return costMultiples.urgent * costMs
+}
+
 /** Without commands, only a bug in the program can change the state, so it is hashed a tenth as often. */
 export function idleIntervalMs(costMs: number): number {
   return 10 * Math.max(minIntervalMs, costMultiples.regular * costMs)

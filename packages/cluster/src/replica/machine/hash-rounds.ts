@@ -7,9 +7,11 @@ import {
   isOutcomeCheckDue,
   maxPeerWaitMs,
   minIntervalMs,
+  vouchingIntervalMs,
 } from './hash-pacing.ts'
 import type { MachineParts } from './machine-parts.ts'
 import { DivergedError } from './on-divergence.ts'
+import type { Rollout } from './rollout.ts'
 import { type StateHash, StateHashes } from './state-hashes.ts'
 import { shapeWarnings } from './state-shape.ts'
 import { notANumberWarnings, warnAboutState } from './state-warnings.ts'
@@ -39,9 +41,12 @@ export class HashRounds {
   readonly hashes: StateHashes
   /** The number of snapshots and backups that cannot wait for the next regular comparison. */
   urgentWaiters = 0
+  /** The number of reads and results that wait for a peer to vouch for the state. */
+  waitingAnswers = 0
   readonly #parts: MachineParts
   readonly #exchange: HashExchange
   #phase: 'catching up' | 'first comparison' | 'running' = 'catching up'
+  #advancing: Promise<void> | undefined
   #lastRound: FinishedRound | undefined
   #lastOutcomeCheckMs = 0
   /** The version with which the state's fields were compared; undefined if the state has been replaced since. */
@@ -50,12 +55,13 @@ export class HashRounds {
   /** The hashes of replayed states that the detector has not seen yet. The key is the number of commands run. */
   readonly #replayHashes = new Map<number, StateHash>()
 
-  constructor(parts: MachineParts, onlyWarns: boolean) {
+  constructor(parts: MachineParts, rollout: Rollout, onlyWarns: boolean) {
     this.#parts = parts
     const { machine, file, report } = parts
     this.hashes = new StateHashes(machine)
     this.detector = new DivergenceDetector({
       saved: file.savedHashes,
+      wasClosed: file.wasClosed,
       onlyWarns,
       report,
       save: (hashes) => file.saveHashes(hashes),
@@ -65,14 +71,19 @@ export class HashRounds {
     // The replay begins with this replica's snapshot, so it cannot reach any earlier state.
     detector.forgetBefore(machine.commandsRun)
     const checkReplay = () => this.#checkReplay()
-    this.#exchange = new HashExchange({ ...parts, hashes, detector, checkReplay })
+    this.#exchange = new HashExchange({ ...parts, hashes, detector, rollout, checkReplay })
+  }
+
+  /** Whether changed code has gone into the current state, and nothing has vouched for the result. */
+  get hasUnvouchedChanges(): boolean {
+    return this.#parts.machine.changes.lastRunAt > this.detector.vouchedAt
   }
 
   /** Called before the machine leaves its current state. Hashes that state if there is a saved hash to check it against. */
   leaving(): void {
     const { commandsRun } = this.#parts.machine
     if (this.detector.expects(commandsRun) && !this.#replayHashes.has(commandsRun))
-      this.#replayHashes.set(commandsRun, this.#currentHash())
+      this.#replayHashes.set(commandsRun, this.hashes.current ?? this.hashes.take())
   }
 
   /** Called when the replica applies a hash request. */
@@ -97,10 +108,18 @@ export class HashRounds {
   }
 
   /**
-   * Requests a hash and runs a round, if either is due. The coordinator calls this at each tick.
+   * Requests a hash and runs a round, if either is due. The coordinator calls this at each tick, and more often while
+   * answers wait.
    * @throws DivergedError, or the error of a hash request that could not be committed
    */
-  async advance(): Promise<void> {
+  advance(): Promise<void> {
+    this.#advancing ??= this.#advance().finally(() => {
+      this.#advancing = undefined
+    })
+    return this.#advancing
+  }
+
+  async #advance(): Promise<void> {
     const { node, requestHash } = this.#parts
     const { hashes } = this
     if (node.host.status.leader === undefined) return
@@ -134,23 +153,9 @@ export class HashRounds {
     return true
   }
 
-  /** Saves the hash of the final state, so that the next start also checks its replay of the last commands. */
-  async close(): Promise<void> {
-    const { machine, file } = this.#parts
-    const { commandsRun } = machine
-    if (this.detector.isUndisputed && commandsRun > 0) {
-      const { reader } = this.#currentHash()
-      this.detector.closing(commandsRun, await reader.result())
-    }
-    await file.close()
-  }
-
-  #currentHash(): StateHash {
-    return this.hashes.current ?? this.hashes.take()
-  }
-
   async #takeFirstHash(): Promise<void> {
-    const { requestHash } = this.#parts
+    const { file, requestHash } = this.#parts
+    await file.markRunning()
     // The first request only waits until this replica has caught up. The hashes that it takes meanwhile are too old to
     // compare, so a second request follows.
     await requestHash('compare')
@@ -172,6 +177,7 @@ export class HashRounds {
     const needsEntryForSnapshot = machine.isLogOutdated && isServing
     if (!(hasNewState || needsEntryForSnapshot)) return false
 
+    if (this.waitingAnswers > 0) return pace.sinceMs > vouchingIntervalMs(pace.costMs)
     const urgency = isServing && this.urgentWaiters === 0 ? 'regular' : 'urgent'
     const intervalMs = comparisonIntervalMs(pace.costMs, urgency, node.host.status.isLeader)
     if (pace.sinceMs > intervalMs) return true

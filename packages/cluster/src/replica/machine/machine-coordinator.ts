@@ -14,6 +14,7 @@ import type { MachineStore, StoreCoordinator } from '../machine-store.ts'
 import { ClusterClock } from './cluster-clock.ts'
 import type { DeferredEntries } from './deferred-entries.ts'
 import type { DivergenceDetector } from './divergence-detector.ts'
+import { EndHashes } from './end-hashes.ts'
 import { comparisonEntry, type Entry, encodeEntry, type Outcome, unpack } from './formats.ts'
 import { HashRounds } from './hash-rounds.ts'
 import { initialFieldsOf } from './initial-fields.ts'
@@ -24,6 +25,7 @@ import { Rollout } from './rollout.ts'
 import type { MachineObserver, RunningMachine } from './running-machine.ts'
 import { StateSender } from './state-sender.ts'
 import { VersionSwitch } from './version-switch.ts'
+import { versionNumbered } from './versions.ts'
 
 export interface CoordinatorOptions {
   readonly node: ClusterNode
@@ -56,7 +58,8 @@ export class MachineCoordinator implements StoreCoordinator {
   readonly rounds: HashRounds
   readonly detector: DivergenceDetector
   readonly sender: StateSender
-  /** Emits `change` whenever the node has committed something, or deferred entries have run. At each tick, it emits that and `tick`. */
+  readonly endHashes: EndHashes
+  /** Emits `change` whenever the node has committed something, or deferred entries have run. At each tick, it emits that and `tick`. It emits `hash` at each hash request. */
   readonly changes = new EventEmitter().setMaxListeners(0)
   readonly #options: CoordinatorOptions
   readonly #versionSwitch: VersionSwitch
@@ -76,12 +79,14 @@ export class MachineCoordinator implements StoreCoordinator {
       report: this.report,
       commit: (entry: Entry, what: string) => this.#commit(entry, what),
       requestHash: (what: string) => this.#requestHash(what),
+      until: (holds: () => boolean, deadlineMs: number) => this.until(holds, deadlineMs),
     }
     parts.file.initialFields = initialFieldsOf(this.machine.versions)
     this.clock = new ClusterClock(parts)
     this.rollout = new Rollout(parts)
     this.#versionSwitch = new VersionSwitch(parts, this.rollout, this.clock)
-    this.rounds = new HashRounds(parts, onlyWarns)
+    this.rounds = new HashRounds(parts, this.rollout, onlyWarns)
+    this.endHashes = new EndHashes(parts, this.rounds)
     this.detector = this.rounds.detector
     this.sender = new StateSender(parts)
     store.coordinator = this
@@ -125,6 +130,7 @@ export class MachineCoordinator implements StoreCoordinator {
 
   hashRequested(): void {
     this.rounds.hashRequested()
+    this.changes.emit('hash')
   }
 
   resultsSettled(): void {
@@ -153,6 +159,15 @@ export class MachineCoordinator implements StoreCoordinator {
 
   get isStopped(): boolean {
     return this.#stopped.signal.aborted
+  }
+
+  /** It stays true while a replica that closes finishes its pending calls. */
+  get isRunning(): boolean {
+    return this.#options.node.host.isRunning
+  }
+
+  get onlyWarns(): boolean {
+    return this.#options.onlyWarns
   }
 
   get timeoutMs(): number {
@@ -216,7 +231,11 @@ export class MachineCoordinator implements StoreCoordinator {
 
   refusal(what: string, reason: string): Promise<Error> {
     const cause = this.isStopped ? replicaClosed : reason
-    return this.#options.withFailure(new RefusedError(`'${what}' was not done: ${cause}`))
+    return this.withFailure(new RefusedError(`'${what}' was not done: ${cause}`))
+  }
+
+  withFailure(error: Error): Promise<Error> {
+    return this.#options.withFailure(error)
   }
 
   /**
@@ -225,7 +244,7 @@ export class MachineCoordinator implements StoreCoordinator {
    */
   async confirmState(urgency: 'now' | 'soon', signal?: AbortSignal): Promise<boolean> {
     const { detector, rounds } = this
-    if (this.#options.onlyWarns) return true
+    if (this.onlyWarns) return true
     signal?.addEventListener('abort', () => this.#wakeAll())
     const { commandsRun } = this.machine
     const startMs = performance.now()
@@ -237,7 +256,19 @@ export class MachineCoordinator implements StoreCoordinator {
     rounds.urgentWaiters += 1
     const isDecided = await this.until(isKnown, startMs + maxConfirmationMs, 'tick')
     rounds.urgentWaiters -= 1
-    return isDecided ? isAgreed() : !this.isStopped && detector.objection === undefined
+    if (isDecided) return isAgreed()
+    return !this.isStopped && detector.objection === undefined && !rounds.hasUnvouchedChanges
+  }
+
+  /** Goes on with the comparisons, without waiting for the next tick. */
+  async compare(): Promise<void> {
+    await this.rounds.advance().catch((error: Error) => {
+      if (this.#isFatal(error)) this.fail(error)
+    })
+  }
+
+  #isFatal(error: unknown): boolean {
+    return error instanceof DivergedError || !(isOutage(error) || this.isStopped)
   }
 
   stop(): void {
@@ -251,10 +282,16 @@ export class MachineCoordinator implements StoreCoordinator {
   }
 
   async #commit(entry: Entry, what: string): Promise<unknown> {
-    const request = encodeEntry(entry)
+    const request = encodeEntry(this.#withFingerprint(entry))
     const call = { method: runMethod, request, effect: 'write', what } as const
     const outcome = unpack(await this.#options.channel.call(call)) as Outcome
     return this.machine.outcomes.resultOf(outcome)
+  }
+
+  #withFingerprint(entry: Entry): Entry {
+    if (entry.kind !== 'migrate') return entry
+    const { code } = versionNumbered(this.machine.versions, entry.to)
+    return { ...entry, fingerprint: this.rollout.fingerprintFor(code.migrate) }
   }
 
   async #requestHash(what: string): Promise<void> {
@@ -269,7 +306,7 @@ export class MachineCoordinator implements StoreCoordinator {
       try {
         await this.#tick()
       } catch (error) {
-        if (error instanceof DivergedError || !(isOutage(error) || this.isStopped)) throw error
+        if (this.#isFatal(error)) throw error
       }
       this.#wakeAll()
       const isStarting = detector.objection !== undefined && detector.agreement === 'unchecked'
@@ -296,7 +333,7 @@ export class MachineCoordinator implements StoreCoordinator {
     try {
       await this.#versionSwitch.switchIfPossible()
     } catch (error) {
-      if (!(isOutage(error) || this.isStopped)) this.fail(error as Error)
+      if (this.#isFatal(error)) this.fail(error as Error)
     }
     this.#isSwitching = false
   }

@@ -19,6 +19,8 @@ export type Capabilities = { readonly [version: string]: readonly string[] }
 
 interface Content {
   readonly hashes?: readonly SavedHash[]
+  /** The replica has stopped, and `hashes` covers every state from which it has answered. */
+  readonly isClosed?: true | undefined
   /** By node: what each member had when it was last reachable. */
   readonly members: { [node: string]: Capabilities }
 }
@@ -98,6 +100,23 @@ export class MachineFile {
   saveHashes(hashes: readonly SavedHash[]): void {
     this.#content = { hashes, members: this.members }
     this.save()
+  }
+
+  get wasClosed(): boolean {
+    return this.#content.isClosed === true
+  }
+
+  markClosed(): void {
+    this.#content = { ...this.#content, isClosed: true }
+    this.save()
+  }
+
+  /** The replica must not answer before this has resolved. */
+  async markRunning(): Promise<void> {
+    if (!this.wasClosed) return
+    this.#content = { ...this.#content, isClosed: undefined }
+    this.save()
+    await this.#writing
   }
 
   /** Writes in the background. The file is synced, since a power loss and a new release often come together. */

@@ -14,4 +14,6 @@ export interface MachineParts {
   commit(entry: Entry, what: string): Promise<unknown>
   /** Commits an entry at which all replicas hash their state. @throws what `get` throws */
   requestHash(what: string): Promise<void>
+  /** Checks the condition after each entry. @returns false if the deadline passes first, or the replica closes */
+  until(holds: () => boolean, deadlineMs: number): Promise<boolean>
 }

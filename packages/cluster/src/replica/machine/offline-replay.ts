@@ -2,6 +2,7 @@ import { maxOf } from '@quorate/core/base/long-lists'
 import { withoutPauses } from '@quorate/core/machines/pieces'
 import type { InitialFields } from '../../storage/backup-file.ts'
 import type { SavedHash } from './divergence-detector.ts'
+import { describeChanges } from './fingerprints.ts'
 import { MachineFile } from './machine-file.ts'
 import type { RunningMachine } from './running-machine.ts'
 import { StateHashes } from './state-hashes.ts'
@@ -10,6 +11,8 @@ import { StateHashes } from './state-hashes.ts'
 export interface ReplayCheck {
   /** Names the commands that gave another state than the replicas had, if any did. */
   readonly difference: string | undefined
+  /** Names the changed code that ran after the last hash which the replay has passed through, if any did. */
+  readonly unvouched: string | undefined
   /** False if commands were replayed, and no directory has a hash of the state after any of them. */
   readonly isChecked: boolean
   /** What is wrong with each file of hashes that was ignored. */
@@ -58,7 +61,17 @@ export function watchReplay(
       differences.map(({ commandsRun }) => commandsRun),
       0,
     )
+    const vouchedAt = maxOf(
+      compared.flatMap(({ isSame, commandsRun }) => (isSame ? [commandsRun] : [])),
+      loadedAt,
+    )
+    const changes = machine.changes.list().filter(({ lastRunAt }) => lastRunAt > vouchedAt)
+    const end = machine.history.describe(vouchedAt, machine.commandsRun)
     return {
+      unvouched:
+        changes.length > 0
+          ? `${describeChanges(changes)}, and no saved hash vouches for the replay of ${end}`
+          : undefined,
       difference: differsAt > 0 ? machine.history.describe(0, differsAt) : undefined,
       isChecked:
         machine.commandsRun === loadedAt ||

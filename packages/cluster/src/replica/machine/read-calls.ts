@@ -4,8 +4,12 @@ import { selectFrom } from '../values/read-only.ts'
 import type { MachineCoordinator } from './machine-coordinator.ts'
 import { Previews } from './previews.ts'
 import type { Version } from './versions.ts'
+import type { VouchedAnswers } from './vouched-answers.ts'
 
 type Select<Result> = (state: never) => Result
+
+/** A reader's value, or why it has none: it depends on a switch that is yet to come, or nothing vouches for the state. */
+export type Selected<Result> = { readonly value: Result } | 'undecided' | 'unvouched'
 
 /**
  * Runs readers. Until the cluster has switched to this release's version, a reader without a function for the old state
@@ -14,8 +18,10 @@ type Select<Result> = (state: never) => Result
 export class ReadCalls {
   readonly #coordinator: MachineCoordinator
   readonly #previews: Previews
+  readonly #answers: VouchedAnswers
 
-  constructor(coordinator: MachineCoordinator) {
+  constructor(coordinator: MachineCoordinator, answers: VouchedAnswers) {
+    this.#answers = answers
     this.#coordinator = coordinator
     this.#previews = new Previews(coordinator)
   }
@@ -32,8 +38,9 @@ export class ReadCalls {
     let deadlineMs: number | undefined
     for (;;) {
       const { version } = machine
-      const selected = await this.selectIfDecided(select, previous)
-      if (selected) return selected.value
+      const selected = await this.trySelect(select, previous)
+      if (selected === 'unvouched') throw await coordinator.refusal('read', this.#answers.reason)
+      if (selected !== 'undecided') return selected.value
       deadlineMs ??= performance.now() + coordinator.timeoutMs
       if (!(await coordinator.until(() => machine.version !== version, deadlineMs)))
         throw await coordinator.refusal(
@@ -43,31 +50,42 @@ export class ReadCalls {
     }
   }
 
-  /** Like `select`, but returns undefined if the value depends on the time or the seed of a switch that is yet to come. */
-  async selectIfDecided<Result>(
+  /** Like `select`, but does not wait for a switch. */
+  async trySelect<Result>(
     select: Select<Result>,
     previous?: Select<Result>,
-  ): Promise<{ readonly value: Result } | undefined> {
+  ): Promise<Selected<Result>> {
     if (typeof select !== 'function')
       throw new BadRequestError(
         'read and observe need a function that selects from the state, such as (state) => state',
       )
+    const selectNow = () => this.#selectNow(select, previous)
+    if (!this.#answers.mustWait) return await selectNow()
+    return (await this.#answers.read(selectNow))?.value ?? 'unvouched'
+  }
+
+  async #selectNow<Result>(
+    select: Select<Result>,
+    previous?: Select<Result>,
+  ): Promise<Selected<Result>> {
     const { machine } = this.#coordinator
     const needed = machine.commandsRun
-    for (;;) {
+    for (let hasWaited = false; ; hasWaited = true) {
       const isEarly = previous !== undefined && machine.version !== machine.newest
       const target = isEarly ? (machine.versions.at(-2) as Version) : machine.newest
       const states = this.#previews.statesAt(target, needed)
-      if (states) return this.#commonValue(states, isEarly ? previous : select)
+      if (states) {
+        const selected = this.#commonValue(states, isEarly ? previous : select)
+        // The preview may be of a later state than the one at which the reader was called.
+        const mustWait = hasWaited && this.#answers.mustWait
+        return mustWait && !(await this.#answers.vouched()) ? 'unvouched' : selected
+      }
       await this.#previews.copy(target)
     }
   }
 
   /** What the reader picks from each of the states, if that is the same. @throws if it throws for all of them */
-  #commonValue<Result>(
-    states: readonly object[],
-    select: Select<Result>,
-  ): { readonly value: Result } | undefined {
+  #commonValue<Result>(states: readonly object[], select: Select<Result>): Selected<Result> {
     const errors: unknown[] = []
     const values: Result[] = []
     for (const state of states) {
@@ -80,7 +98,7 @@ export class ReadCalls {
     if (values.length === 0) throw errors[0]
     const value = values[0] as Result
     const isCommon = errors.length === 0 && values.every((one) => isDeepStrictEqual(one, value))
-    return isCommon ? { value } : undefined
+    return isCommon ? { value } : 'undecided'
   }
 
   readonly #warnOfChange = (): void => {

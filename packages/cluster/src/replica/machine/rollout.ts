@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { checkShape } from '@quorate/core/base/json-shape'
 import type { NodeId } from '@quorate/core/model'
 import { type MemberView, peersOf } from '../status.ts'
+import type { Code } from './fingerprints.ts'
 import { type Capabilities, capabilitiesShape } from './machine-file.ts'
 import type { MachineParts } from './machine-parts.ts'
 import type { Version } from './versions.ts'
@@ -9,6 +10,16 @@ import type { Version } from './versions.ts'
 const method = 'machine.capabilities'
 const timeoutMs = 5_000
 const maxWaitMs = 500
+/** With this body, the answer has the property `fingerprints` too. Release 0.8 ignores the body. */
+const withFingerprints = Uint8Array.of(1)
+const fingerprintsShape = { type: 'object', additionalProperties: { type: 'integer' } }
+
+/** What a peer has said since it connected. */
+interface Question {
+  isAnswered: boolean
+  /** By the key of the code. */
+  fingerprints?: ReadonlyMap<string, number>
+}
 
 /** Knows which commands and versions the members have. It keeps out of the log what one of them could not apply. */
 export class Rollout {
@@ -16,15 +27,22 @@ export class Rollout {
   answers: Promise<void> | undefined
   readonly #parts: MachineParts
   /** The connected peers. */
-  readonly #asked = new Map<NodeId, { isAnswered: boolean }>()
+  readonly #asked = new Map<NodeId, Question>()
   /** By name: why a command is refused, or the empty text. It spares each call a look at all members. */
   readonly #reasons = new Map<string, string>()
+  /** The same for `fingerprintFor`. */
+  readonly #fingerprints = new Map<Code, number>()
 
   constructor(parts: MachineParts) {
     this.#parts = parts
-    const own = parts.machine.versions.map(({ number, commands }) => [number, [...commands.keys()]])
-    parts.node.transport.calls.serve(method, () =>
-      Buffer.from(JSON.stringify(Object.fromEntries(own))),
+    const { versions } = parts.machine
+    const own = Object.fromEntries(
+      versions.map(({ number, commands }) => [number, [...commands.keys()]]),
+    )
+    const allCode = versions.flatMap(({ code }) => [...code.commands.values(), code.migrate])
+    const fingerprints = Object.fromEntries(allCode.map((one) => [one.key, one.fingerprint]))
+    parts.node.transport.calls.serve(method, (body) =>
+      Buffer.from(JSON.stringify(body.length > 0 ? { ...own, fingerprints } : own)),
     )
   }
 
@@ -39,32 +57,59 @@ export class Rollout {
   }
 
   async refresh(): Promise<void> {
-    this.#reasons.clear()
+    this.#forgetConclusions()
     const peers = this.#parts.node.transport.connected().filter((peer) => !this.#asked.has(peer))
     const ask = async (peer: NodeId) => {
-      const question = { isAnswered: false }
+      const question: Question = { isAnswered: false }
       this.#asked.set(peer, question)
-      question.isAnswered = await this.#ask(peer)
+      question.isAnswered = await this.#ask(peer, question)
       if (!question.isAnswered && this.#asked.get(peer) === question) this.#asked.delete(peer)
-      this.#reasons.clear()
+      this.#forgetConclusions()
     }
     await Promise.all(peers.map(ask))
   }
 
-  async #ask(peer: NodeId): Promise<boolean> {
+  #forgetConclusions(): void {
+    this.#reasons.clear()
+    this.#fingerprints.clear()
+  }
+
+  async #ask(peer: NodeId, question: Question): Promise<boolean> {
     const { node, file } = this.#parts
     const { members } = file
     const before = JSON.stringify(members[peer])
     try {
-      const answer = await node.transport.calls.call(peer, method, new Uint8Array(), timeoutMs)
-      const capabilities = JSON.parse(Buffer.from(answer).toString())
+      const answer = await node.transport.calls.call(peer, method, withFingerprints, timeoutMs)
+      const { fingerprints, ...capabilities } = JSON.parse(Buffer.from(answer).toString())
       checkShape(capabilities, capabilitiesShape, 'the answer')
+      checkShape(fingerprints ?? {}, fingerprintsShape, 'the answer')
+      if (fingerprints) question.fingerprints = new Map(Object.entries(fingerprints))
       members[peer] = capabilities
     } catch {
       return false
     }
     if (JSON.stringify(members[peer]) !== before) file.save()
     return true
+  }
+
+  /** Whether a peer is known to check the fingerprints in the log. */
+  hasFingerprints(peer: NodeId): boolean {
+    return this.#asked.get(peer)?.fingerprints !== undefined
+  }
+
+  /**
+   * The fingerprint for an entry that runs this code: the one that most of the connected replicas have, and in a tie
+   * this replica's. So a single replica with a wrong edit is the one that differs, even for its own calls.
+   */
+  fingerprintFor(code: Code): number {
+    const known = this.#fingerprints.get(code)
+    if (known !== undefined) return known
+    const theirs = [...this.#asked.values()].flatMap((one) => one.fingerprints?.get(code.key) ?? [])
+    const all = [code.fingerprint, ...theirs]
+    const count = (fingerprint: number) => all.filter((one) => one === fingerprint).length
+    const common = all.reduce((best, one) => (count(one) > count(best) ? one : best))
+    this.#fingerprints.set(code, common)
+    return common
   }
 
   /** The version that runs now, or with which the machine would begin. */

@@ -1,5 +1,6 @@
 import { decodeValue } from '../values/decode.ts'
 import { CommandContext, runAsCommand } from './current-command.ts'
+import { type Code, CodeChanges } from './fingerprints.ts'
 import {
   type CommandEntry,
   type Entry,
@@ -48,6 +49,7 @@ export class RunningMachine {
   observer: MachineObserver = {}
   readonly readers = new StateReaders()
   readonly history = new History()
+  changes = new CodeChanges()
   readonly reducers = new ReducerDetector()
   readonly usedCommands = new Set<string>()
   readonly outcomes = new Outcomes()
@@ -77,6 +79,7 @@ export class RunningMachine {
   adopt(saved: SavedMachine, commandsRun: number): void {
     this.commandsRun = commandsRun
     this.history.startAfter(commandsRun)
+    this.changes = new CodeChanges()
     this.transfer = undefined
     this.#next.forget()
     this.needsPrevious = false
@@ -128,8 +131,9 @@ export class RunningMachine {
     if (this.commandsRun === 0) {
       const first = versionNumbered(this.versions, entry.first ?? 1)
       this.#become(first, decodeValue(first.initialState) as object)
+      this.changes.ran(first.code.initialState, entry.initialFingerprint, 1)
     }
-    const { number, commands } = this.version
+    const { number, commands, code } = this.version
     if ((entry.version ?? 1) < number || number < (entry.minVersion ?? 1))
       return {
         refused: `'${entry.name}' was not done: the machine has changed to version ${number}`,
@@ -140,6 +144,7 @@ export class RunningMachine {
         `the log has the command '${entry.name}', which this program's machine lacks in version ${number}: run a release that has it there`,
       )
     this.usedCommands.add(entry.name)
+    this.changes.ran(code.commands.get(entry.name) as Code, entry.fingerprint, this.commandsRun + 1)
     const check = this.reducers.watch(this.version, entry, this)
     const context = new CommandContext(entry, this.timeMs)
     let result: unknown
@@ -170,6 +175,7 @@ export class RunningMachine {
 
   #replace(transfer: StateTransfer): void {
     this.#load(this.#next.received(transfer))
+    this.changes = new CodeChanges()
     for (const command of transfer.commandsSince) this.#outcomeOf(unpack(command, 1) as Entry)
     this.observer.replaced?.(this.commandsRun + 1)
   }
@@ -189,6 +195,7 @@ export class RunningMachine {
         { cause },
       )
     }
+    this.changes.ran(version.code.migrate, entry.fingerprint, this.commandsRun + 1)
     this.observer.migrated?.(to)
     return { result: undefined }
   }

@@ -1,5 +1,7 @@
 import { type StateSummary, summarizing } from '../values/hash.ts'
 import { mix } from '../values/murmur.ts'
+import type { Steps } from '../values/steps.ts'
+import type { ChangedCode } from './fingerprints.ts'
 import type { RunningMachine } from './running-machine.ts'
 import type { StateReader } from './state-readers.ts'
 import type { Version } from './versions.ts'
@@ -8,6 +10,7 @@ import type { Version } from './versions.ts'
 export interface StateHash {
   readonly commandsRun: number
   readonly version: Version
+  readonly changes: readonly ChangedCode[]
   readonly reader: StateReader<StateSummary>
 }
 
@@ -53,10 +56,10 @@ export class StateHashes {
   }
 
   take(): StateHash {
-    const { commandsRun, readers, state, version } = this.#machine
+    const { commandsRun, readers, state, version, changes } = this.#machine
     this.#startedMs = performance.now()
-    const reader = readers.start(this.#summarizing(state, version.number))
-    const hash = { commandsRun, version, reader }
+    const reader = readers.start(this.#summarizing(state, version))
+    const hash = { commandsRun, version, changes: changes.list(), reader }
     if (this.#hashes.push(hash) > keptHashes) this.#hashes.shift()
     return hash
   }
@@ -67,9 +70,15 @@ export class StateHashes {
     return this.#hashes.findLast((hash) => hash.commandsRun === commandsRun)
   }
 
-  *#summarizing(state: object, version: number): Generator<void, StateSummary> {
-    const summary = yield* summarizing(state)
+  *#summarizing(state: object, version: Version): Steps<StateSummary> {
+    const summary = yield* hashingState(state, version)
     this.sizeBytes = summary.sizeBytes
-    return { ...summary, hash: mix(version, summary.hash) >>> 0 }
+    return summary
   }
+}
+
+/** The summary of a state, whose hash includes the number of its version. */
+export function* hashingState(state: object, { number }: Version): Steps<StateSummary> {
+  const summary = yield* summarizing(state)
+  return { ...summary, hash: mix(number, summary.hash) >>> 0 }
 }

@@ -1,7 +1,7 @@
 import { BadRequestError } from '../../client/client-errors.ts'
 import { CommandError, type OldCommand } from '../machine.ts'
 import type { Stamp } from './current-command.ts'
-import type { Entry } from './formats.ts'
+import type { CommandEntry } from './formats.ts'
 import type { Version } from './versions.ts'
 
 // How a release calls its commands while the cluster still runs an earlier version of the machine.
@@ -61,8 +61,9 @@ export function entryOf(
   { name, operands }: TranslatedCall,
   { number: version }: Version,
   { timeMs, seed }: Required<Stamp>,
-): Entry {
-  const entry = { name, arguments: operands, version, timeMs, seed }
+  fingerprint?: number,
+): CommandEntry {
+  const entry = { name, arguments: operands, version, timeMs, seed, fingerprint }
   // Another caller's first command may begin the machine with an earlier version.
   return version === 1 ? entry : { ...entry, first: version, minVersion: version }
 }

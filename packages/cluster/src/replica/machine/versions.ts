@@ -6,6 +6,7 @@ import { copying } from '../values/decode.ts'
 import { encoding } from '../values/encode.ts'
 import { copyingLeniently } from '../values/lenient-copy.ts'
 import { type CommandContext, runAsCommand } from './current-command.ts'
+import { type Code, codeOf } from './fingerprints.ts'
 import { SourceHints } from './source-hints.ts'
 
 type SwitchRule = 'same arguments' | 'wait' | OldCommand
@@ -15,6 +16,12 @@ export interface Version {
   readonly number: number
   readonly initialState: Uint8Array
   readonly commands: ReadonlyMap<string, (state: object, ...operands: unknown[]) => unknown>
+  /** The fingerprints of its parts. */
+  readonly code: {
+    readonly commands: ReadonlyMap<string, Code>
+    readonly migrate: Code
+    readonly initialState: Code
+  }
   readonly hints: SourceHints
   readonly migrate: ((state: object) => unknown) | undefined
   /** The fields of the initial state, which a migration must not leave out, with their values. */
@@ -64,6 +71,7 @@ export function versionsOf(machine: AnyMachine): Version[] {
       number: version,
       initialState,
       commands: new Map(bound),
+      code: fingerprintsOf(machine, initialState),
       hints: new SourceHints([...Object.values(commands), migrate]),
       migrate: toThis,
       fields: new Map(Object.entries(state).filter(([, value]) => value !== undefined)),
@@ -71,6 +79,25 @@ export function versionsOf(machine: AnyMachine): Version[] {
       undeclaredChanges: undeclaredChangesOf(machine),
     },
   ]
+}
+
+function fingerprintsOf(
+  { commands, migrate, version = 1 }: AnyMachine,
+  initialState: Uint8Array,
+): Version['code'] {
+  const ofVersion = version === 1 ? '' : ` of version ${version}`
+  const named = Object.entries(commands).map(
+    ([name, command]) =>
+      [
+        name,
+        codeOf(`${version} command ${name}`, `the command '${name}'${ofVersion}`, String(command)),
+      ] as const,
+  )
+  return {
+    commands: new Map(named),
+    migrate: codeOf(`${version} migrate`, `the migration to version ${version}`, String(migrate)),
+    initialState: codeOf(`${version} state`, `the initial state${ofVersion}`, initialState),
+  }
 }
 
 /** The validated `untilSwitch` of a machine. @throws BadRequestError */
