@@ -1,10 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import {
-  DivergenceDetector,
-  type HashRound,
-  type HashVote,
-  type SavedHash,
-} from './divergence-detector.ts'
+import { DivergenceDetector } from './divergence-detector.ts'
+import type { HashRound, HashVote, SavedHash } from './votes.ts'
 
 const summaryOf = (hash: number) => ({
   hash,

@@ -1,12 +1,16 @@
 import { maxOf } from '@quorate/core/base/long-lists'
 import type { Report } from '../events.ts'
 import type { StateSummary } from '../values/hash.ts'
+import { type ChangedCode, type CodeReport, describeChanges } from './fingerprints.ts'
 import {
-  type ChangedCode,
-  type CodeReport,
-  describeChanges,
-  unvouchedAmong,
-} from './fingerprints.ts'
+  type HashRound,
+  type HashVote,
+  isComparable,
+  isSameState,
+  type SavedHash,
+  type Tally,
+  tallyOf,
+} from './votes.ts'
 
 // Decides whether a replica may answer. Like a protocol, it has no I/O and no clock: `HashRounds` feeds it.
 //
@@ -15,49 +19,8 @@ import {
 // another one. If some differ and no majority agrees, it refuses calls until an operator picks a state.
 //
 // A majority alone is not enough, since all replicas may restart with a changed command and agree on a history that
-// never happened. So each one saves its latest hashes, and its replay must pass through them. After
-// the last of those hashes, a state that changed code has made counts only if a peer vouches for it: see
-// `fingerprints.ts`.
-
-/** What a replica says about its state after some number of commands. */
-export interface HashVote extends Pick<StateSummary, 'hash' | 'keyOrder'>, CodeReport {
-  /** Its address. */
-  readonly member: string
-  readonly isVoter: boolean
-  readonly commandsRun: number
-  readonly version: number
-  /** Where its replay has differed from its own past, or 0. After such a replay its state is no evidence. */
-  readonly contradictedAt: number
-  /** These two are as in `DivergenceDetector`. */
-  readonly agreedAt: number
-  readonly witnessedAt: number
-  /** Whether its commands have returned other results than this replica's. */
-  readonly hasOtherOutcomes: boolean
-}
-
-/** This replica's state after some number of commands, and what its peers have said about theirs. */
-export interface HashRound {
-  readonly commandsRun: number
-  readonly version: number
-  readonly own: StateSummary
-  readonly changes: readonly ChangedCode[]
-  readonly isVoter: boolean
-  readonly voters: number
-  /** The number of other members, with the learners. */
-  readonly peers: number
-  readonly votes: readonly HashVote[]
-  /** Whether a peer has answered that it has no such hash yet. */
-  readonly isIncomplete: boolean
-}
-
-/** A hash that a later replay must pass through. */
-export interface SavedHash {
-  readonly commandsRun: number
-  readonly hash: number
-  /** `agreed` by a majority, or only this replica's `own`. */
-  readonly kind: 'agreed' | 'own'
-  readonly isNotPlain?: true
-}
+// never happened. So each one saves its latest hashes, and its replay must pass through them. After the last of those
+// hashes, a state that changed code has made counts only if a peer vouches for it: see `fingerprints.ts`.
 
 export type AgreementStatus = 'agreed' | 'unchecked' | 'no majority' | 'differs'
 
@@ -196,7 +159,8 @@ export class DivergenceDetector {
   /** Makes calls wait from the first vote that differs, since the peer that would decide may be cut off for long. */
   undecided(round: HashRound): void {
     if (this.#options.onlyWarns || round.commandsRun < this.#replacedAt) return
-    if (dissentIn(round).length + this.#tally(round).doubting.length > 0)
+    const { dissenting, doubting } = this.#tally(round)
+    if (dissenting.length + doubting.length > 0)
       this.objection ??= 'the replicas are comparing their states'
   }
 
@@ -206,12 +170,12 @@ export class DivergenceDetector {
   judge(round: HashRound, nowMs: number, maxWaitMs: number): RoundVerdict {
     if (round.commandsRun < this.#replacedAt) return 'settled'
     this.#firstRoundAt ??= round.commandsRun
-    const { hasMajority, isOutvoted, isVouched, different, doubting } = this.#tally(round)
+    const tally = this.#tally(round)
+    const { hasMajority, isOutvoted, isVouched, dissenting, different, doubting } = tally
     if (isOutvoted) return this.#differ(round, different)
-    if ((isVouched && dissentIn(round).length === 0) || hasMajority)
+    if (hasMajority || (isVouched && dissenting.length === 0))
       this.vouchedAt = Math.max(this.vouchedAt, round.commandsRun)
     if (hasMajority) return this.#agree(round)
-    const dissenting = dissentIn(round)
     this.#incompleteSinceMs ??= nowMs
     if (round.isIncomplete && nowMs < this.#incompleteSinceMs + maxWaitMs) {
       this.undecided(round)
@@ -222,8 +186,7 @@ export class DivergenceDetector {
       this.#witness(round.commandsRun, false)
     // Without this, replicas that restart with a corrected command would agree on a state that none of them ever had.
     if (isReplaySound) this.#save(round.commandsRun, round.own, 'own')
-    if (!isReplaySound || dissenting.length > 0)
-      this.#dispute(this.#causeOfDispute(round, isVouched, doubting))
+    if (!isReplaySound || dissenting.length > 0) this.#dispute(this.#causeOfDispute(round, tally))
     // A dispute does not end because the other side is down.
     else if (this.agreement !== 'no majority') this.#conclude('unchecked')
     this.isReplayRefused = !(isVouched || this.#hasServed) && round.votes.length === round.peers
@@ -258,47 +221,12 @@ export class DivergenceDetector {
     return changes.filter(({ lastRunAt }) => lastRunAt > this.vouchedAt)
   }
 
-  #isVouched({ own, changes, peers, votes }: HashRound): boolean {
-    const same = votes.filter((vote) => vote.contradictedAt === 0 && isSameState(own, vote))
-    const reports = [this.reportOn(changes), ...same]
-    // A clean stop under load can leave entries that no member has run. No caller has seen their results.
-    const isUnseen = same.length === peers && !reports.some((one) => one.mayHaveAnswered)
-    return isUnseen || unvouchedAmong(reports).length === 0
-  }
-
-  #tally(round: HashRound) {
-    const { own, isVoter, voters, votes } = round
-    const isVouched = this.#isVouched(round)
-    const counted = votes.filter((vote) => vote.isVoter && vote.contradictedAt === 0)
-    const same = counted.filter((vote) => isSameState(own, vote))
-    const different = counted.filter((vote) => !isSameState(own, vote))
-    // A replay may differ on the way, and still end in the right state. Only a peer that was there can confirm that.
-    const isConfirmed = this.#contradicted.every(({ kind, commandsRun }) =>
-      same.some((vote) => (kind === 'agreed' ? vote.agreedAt : vote.witnessedAt) >= commandsRun),
-    )
-    // A replica that was down has no hash of the commands that it missed. A peer with the same state may have one.
-    const witnessedAt = maxOf(
-      same.map((vote) => vote.witnessedAt),
-      this.witnessedAt,
-    )
-    const doubting = votes.filter(
-      (vote) => vote.contradictedAt > witnessedAt && isSameState(own, vote),
-    )
-    const isMajority = (count: number) => 2 * count > voters
-    return {
-      different,
-      doubting,
-      isVouched,
-      hasMajority:
-        isVouched &&
-        isConfirmed &&
-        doubting.length === 0 &&
-        isMajority(same.length + Number(isVoter)),
-      isOutvoted: different.some((one) => {
-        const group = different.filter((other) => isSameState(one, other))
-        return isMajority(group.length) && unvouchedAmong(group).length === 0
-      }),
-    }
+  #tally(round: HashRound): Tally {
+    return tallyOf(round, {
+      contradicted: this.#contradicted,
+      witnessedAt: this.witnessedAt,
+      report: this.reportOn(round.changes),
+    })
   }
 
   #agree({ commandsRun, version, own }: HashRound): 'settled' {
@@ -341,15 +269,19 @@ export class DivergenceDetector {
     this.#conclude('no majority', this.#options.onlyWarns ? undefined : message)
   }
 
-  #causeOfDispute(round: HashRound, isVouched: boolean, [doubting]: readonly HashVote[]): string {
-    const dissenting = dissentIn(round)
+  #causeOfDispute(
+    round: HashRound,
+    { isVouched, dissenting, doubting: [doubting] }: Tally,
+  ): string {
     if (this.contradictedAt > 0)
       return `this replica's replay of ${this.#options.describe(0, this.contradictedAt)} gives another state than before it started${this.#changesIn(round)}. ${goBack}`
     if (doubting)
       return `this replica's replay gives the same state as that of ${doubting.member}, which had another state before it started${this.#changesIn(round)}. ${goBack}`
     const startOthers = 'Start any replica that is down, with its old release'
-    if (!isVouched)
-      return `${this.describeUnvouched(round.changes)}. ${round.votes.length < round.peers ? `${startOthers}. Or go` : 'Go'} back to the earlier release, or make the change in a new version of the machine`
+    if (!isVouched) {
+      const go = round.votes.length < round.peers ? `${startOthers}. Or go` : 'Go'
+      return `${this.describeUnvouched(round.changes)}. ${go} back to the earlier release, or make the change in a new version of the machine`
+    }
     const changed = dissenting.find(({ unvouched }) => unvouched.length > 0)
     if (changed)
       return `${this.#difference(round, dissenting)}, and ${changed.member} has another text of a command. Take it back to the earlier release`
@@ -440,21 +372,4 @@ export class DivergenceDetector {
   }
 }
 
-/**
- * Before the first command, each version has its own initial state. Replicas may assume different ones for a moment, and
- * some have no machine yet while a release that adds one is deployed.
- */
-export function isComparable(commandsRun: number, one: number, other: number): boolean {
-  return commandsRun > 0 || one === other
-}
-
 const isAt = (commandsRun: number) => (saved: SavedHash) => saved.commandsRun === commandsRun
-
-/** A peer whose replay differs outvotes nobody. But it may be the leader, which computes the results that callers get here. */
-function dissentIn({ own, votes }: HashRound): HashVote[] {
-  return votes.filter((vote) => vote.isVoter && !isSameState(own, vote))
-}
-
-function isSameState(one: Pick<HashVote, 'hash'>, other: Pick<HashVote, 'hash'>): boolean {
-  return one.hash === other.hash
-}

@@ -12,16 +12,12 @@ import {
 } from '@quorate/core/model'
 import { type MemberView, peersOf } from '../status.ts'
 import type { StateSummary } from '../values/hash.ts'
-import {
-  type DivergenceDetector,
-  type HashRound,
-  type HashVote,
-  isComparable,
-} from './divergence-detector.ts'
+import type { DivergenceDetector } from './divergence-detector.ts'
 import type { CodeReport } from './fingerprints.ts'
 import type { MachineParts } from './machine-parts.ts'
 import type { Rollout } from './rollout.ts'
 import type { StateHash, StateHashes } from './state-hashes.ts'
+import { type HashRound, type HashVote, isComparable } from './votes.ts'
 
 // The messages with which replicas compare their states.
 

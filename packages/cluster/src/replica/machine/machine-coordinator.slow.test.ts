@@ -64,7 +64,7 @@ describe('replicas that differ', () => {
     expect(await corrected.read(itemsOf)).toEqual([10])
   })
 
-  test('a healthy one does not answer beside only a peer whose replay differs, since that peer may lead', async () => {
+  test('a healthy one does not answer beside only a peer whose replay differs', async () => {
     const { start, startThree } = await prepareReplicas(3, list)
     const all = await startThree()
     await all[0].run.push(1)

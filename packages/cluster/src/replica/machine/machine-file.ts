@@ -8,7 +8,7 @@ import { writeFileAtomically } from '../../storage/atomic-file.ts'
 import type { InitialFields } from '../../storage/backup-file.ts'
 import { isMediaError } from '../../storage/checksummed-file.ts'
 import { Disk } from '../../storage/disk.ts'
-import type { SavedHash } from './divergence-detector.ts'
+import type { SavedHash } from './votes.ts'
 
 // The file is JSON. Its last property is the CRC-32 of the JSON without that property, and a line break ends the file.
 // Releases up to 0.6 wrote no line break. Only that tells their files apart, because they may have changed the content

@@ -1,11 +1,11 @@
 import { maxOf } from '@quorate/core/base/long-lists'
 import { withoutPauses } from '@quorate/core/machines/pieces'
 import type { InitialFields } from '../../storage/backup-file.ts'
-import type { SavedHash } from './divergence-detector.ts'
 import { describeChanges } from './fingerprints.ts'
 import { MachineFile } from './machine-file.ts'
 import type { RunningMachine } from './running-machine.ts'
 import { StateHashes } from './state-hashes.ts'
+import type { SavedHash } from './votes.ts'
 
 /** What the saved hashes say about a replay. */
 export interface ReplayCheck {
