@@ -306,6 +306,7 @@ export const stages: { readonly [name: string]: Stage } = {
     description: "replicas inside a user's program",
     owns: [
       ...cluster('replica'),
+      'tests/changed-code/',
       'tests/replica-search/',
       'tests/runbook-sequences/',
       'tests/storage-sweep/',
