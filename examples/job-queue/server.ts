@@ -48,6 +48,7 @@ const routes = new Map<string, (body: string) => unknown>([
   ['POST /finish', (id) => replica.run.finish(Number(id))],
   ['GET /admin/status', () => replica.status()],
   ['POST /admin/remove', (address) => replica.removeMember(address)],
+  ['POST /admin/keep-this-state', () => replica.keepThisState()],
   ['POST /admin/backup', () => replica.backup(`${directory}.backup`)],
 ])
 if ('retry' in replica.run) routes.set('POST /retry', () => replica.run.retry())
