@@ -44,7 +44,7 @@ export class Deployment {
 
   start(indexes: readonly number[], release: 'old' | 'new'): ReplicaProcess[] {
     const { library, folder, members } = this.#site
-    const parameters = this.#plan.hasSnapshots ? { snapshotEntries: 40 } : undefined
+    const tuning = this.#plan.hasSnapshots ? { parameters: { snapshotEntries: 40 } } : {}
     return indexes.map((self) => {
       const name = `replica ${self} (${release} code, process ${++this.#startCount})`
       this.log(`start ${name}`)
@@ -53,7 +53,7 @@ export class Deployment {
         release: pathToFileURL(join(folder, `${release}.mjs`)).href,
         serial: this.#startCount,
         commands: this.#commands,
-        options: { members, self, directory: join(folder, `data-${self}`), parameters },
+        options: { members, self, directory: join(folder, `data-${self}`), ...tuning },
       }
       this.replicas[self] = new ReplicaProcess(name, setup, this.ledger, this.log)
       return this.replicas[self]

@@ -57,10 +57,10 @@ export class ReplicaProcess {
   /** Only one action may be under way at a time. */
   ask<Name extends keyof Actions>(name: Name, ...operands: Parameters<Actions[Name]>) {
     return new Promise<Awaited<ReturnType<Actions[Name]>>>((resolve, reject) => {
-      const fail = (reason: unknown) =>
+      const fail = (reason: string) =>
         reject(new Error(`${name} failed on ${this.name}: ${reason}`))
       this.#onAnswer = ({ result, error }) => (error ? fail(error) : resolve(result as never))
-      this.#child.send([name, ...operands], (error) => error && fail(error))
+      this.#child.send([name, ...operands], (error) => error && fail(error.message))
     })
   }
 

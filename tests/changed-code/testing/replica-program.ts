@@ -51,7 +51,7 @@ const replica = await createReplica({
     const isComplaint = level === 'warning' && (kind === 'machine' || kind === 'divergence')
     void send({ kind: isComplaint ? 'complaint' : 'event', text: message })
   },
-  onFailure: fail,
+  onFailure: (error) => void fail(error),
 }).catch(fail)
 
 let { commands } = setup
@@ -102,24 +102,25 @@ const actions = {
   },
 }
 
-process.on(
-  'SIGTERM',
-  () =>
-    void replica
-      .close()
-      .then(() => send({ kind: 'event', text: 'closed' }))
-      .then(() => process.exit()),
-)
-process.on('message', async ([name, operand]: [keyof Actions | 'load', never]) => {
-  if (name === 'load') {
-    commands = operand
-    return
-  }
+async function close(): Promise<void> {
+  await replica.close()
+  // Messages keep their order, so the parent then has every value that this process has seen.
+  await send({ kind: 'event', text: 'closed' })
+  process.exit()
+}
+
+async function answer(name: keyof Actions, operand: never): Promise<void> {
   try {
     await send({ kind: 'answer', result: await actions[name](operand) })
   } catch (error) {
     await send({ kind: 'answer', error: String(error) })
   }
+}
+
+process.on('SIGTERM', () => void close())
+process.on('message', ([name, operand]: [keyof Actions | 'load', never]) => {
+  if (name === 'load') commands = operand
+  else void answer(name, operand)
 })
 // Nothing waits for `ready()`, because a replica must not answer wrongly before it either.
 void repeat(5, () => {
