@@ -61,7 +61,7 @@ function flatten(value: unknown, flat: unknown[], seen: Numbering<unknown>, dept
   if (!isObject) return index
   const listing = partsOf(value)
   const parts = typeof listing === 'string' || 'kind' in listing ? listing : withoutPauses(listing)
-  if (typeof parts === 'string' || depth > maxDepth || !Object.isExtensible(value))
+  if (typeof parts === 'string' || parts.flaw || depth > maxDepth || !Object.isExtensible(value))
     return unsupported
   const { kind, keys, items } = parts
   if (kind !== 'Object' && kind !== 'Array') return unsupported

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { withoutPauses } from '@quorate/core/machines/pieces'
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { decodeValue } from './decode.ts'
 import { encodeValue } from './encode.ts'
 import { parseFlat } from './flat-json.ts'
@@ -222,7 +222,10 @@ describe('the hash', () => {
 describe('a URL from another version of Node.js', () => {
   /** Such a URL may have a text that this version never produces. */
   function written(href: string): URL {
-    const bytes = encodeValue(Object.assign(new URL('x:'), { toString: () => href }), 'state')
+    const prototype = URL.prototype as unknown as Record<string, () => string>
+    const text = vi.spyOn(prototype, 'toString').mockReturnValue(href)
+    const bytes = encodeValue(new URL('x:'), 'state')
+    text.mockRestore()
     return decodeValue(bytes) as URL
   }
 

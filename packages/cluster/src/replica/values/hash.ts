@@ -152,8 +152,10 @@ class Hasher implements Visitor {
     return true
   }
 
-  notPlain(value: object, what: string, refusal: () => Error): Listing {
+  notPlain(value: object, what: string, refusal: () => Error, rest?: Parts): Listing {
     this.#notPlain ??= refusal().message
+    // A placeholder would not match the hashes that Quorate 0.8 has stored for the same state.
+    if (rest) return rest
     this.#isSubstituteNext = true
     // One key '__proto__' must not hide all other entries of a table from the comparison.
     if (what !== replacedPrototype) return named(value, 'Object', [], [])

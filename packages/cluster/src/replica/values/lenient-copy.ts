@@ -1,7 +1,7 @@
 import { types } from 'node:util'
 import { decoding } from './decode.ts'
 import { Encoder } from './encode.ts'
-import { type Listing, named, type Parts, replacedPrototype } from './parts.ts'
+import { hiddenKey, type Listing, named, type Parts, replacedPrototype } from './parts.ts'
 import { forEachInSteps, type Steps } from './steps.ts'
 import { Walk } from './walk.ts'
 
@@ -27,7 +27,8 @@ class LenientEncoder extends Encoder {
   readonly given = new Map<number, object>()
 
   notPlain(value: object, what: string): Listing {
-    if (what === replacedPrototype || hasOnlyProperties(value)) return this.#listingInstance(value)
+    if (what === replacedPrototype || what === hiddenKey || hasOnlyProperties(value))
+      return this.#listingInstance(value)
     this.given.set(this.objectCount, value)
     return named(value, 'Object', [], [])
   }

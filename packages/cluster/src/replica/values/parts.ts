@@ -1,4 +1,9 @@
-import { inspect, isDeepStrictEqual, types } from 'node:util'
+import { isDeepStrictEqual, types } from 'node:util'
+import {
+  arrayHasProperties,
+  showsOnlyElements,
+  typedArrayHasProperties,
+} from './named-properties.ts'
 import { itemsPerStep, type Steps } from './steps.ts'
 import { ForeignUrl } from './url.ts'
 
@@ -29,6 +34,11 @@ export interface Parts {
   /** A Map has all keys, then all values. A Date or the like has the primitives that it can be made from. */
   readonly items: readonly unknown[]
   readonly bytes: Uint8Array | undefined
+  /**
+   * What the object is, if it has properties that these parts leave out. Such an object is not plain data. It still has
+   * parts because Quorate 0.8 overlooked those properties, and stored hashes of the rest.
+   */
+  readonly flaw: string | undefined
   /** The index of the next item to visit. */
   next: number
 }
@@ -37,13 +47,12 @@ export interface Parts {
 export type Listing = Parts | string | Steps<Parts | string>
 
 export const replacedPrototype = 'an object whose prototype was replaced'
-const hiddenKey = 'an object with a symbol or a hidden property as a key'
+export const hiddenKey = 'an object with a symbol or a hidden property as a key'
 
-/**
- * V8 lists the keys of an object in one call, and takes three times as long if the list includes the keys that are
- * not enumerable. A larger object is therefore not searched for those.
- */
-const maxKeysToFindHidden = 20_000
+/** Quorate 0.8 overlooked the hidden properties of an object with more keys: see `Parts.flaw`. */
+const maxKeysWithoutFlaw = 20_000
+
+const maxShortLength = 8
 
 const none: readonly never[] = []
 
@@ -73,26 +82,38 @@ function isData(prototype: object): boolean {
 }
 
 function unnamed(object: object, kind: Kind, items: Parts['items'], bytes?: Uint8Array): Parts {
-  return { object, kind, keys: undefined, items, bytes, next: 0 }
+  return { object, kind, keys: undefined, items, bytes, flaw: undefined, next: 0 }
 }
 
 export function named(object: object, kind: Kind, keys: string[], items: unknown[]): Parts {
-  return { object, kind, keys, items, bytes: undefined, next: 0 }
+  return { object, kind, keys, items, bytes: undefined, flaw: undefined, next: 0 }
+}
+
+const withProperties = (kind: Kind) => `a ${kind} with properties`
+
+function viewOf(view: ArrayBufferView, kind: Kind): Parts | string {
+  const parts = unnamed(
+    view,
+    kind,
+    none,
+    new Uint8Array(view.buffer, view.byteOffset, view.byteLength),
+  )
+  const array = view as Uint8Array
+  if (kind === 'DataView' ? Reflect.ownKeys(view).length === 0 : !typedArrayHasProperties(array))
+    return parts
+  const hasEnumerable = kind !== 'DataView' && !isDeepStrictEqual(array, array.subarray())
+  return hasEnumerable ? withProperties(kind) : { ...parts, flaw: withProperties(kind) }
 }
 
 function contentsOf(object: object, kind: Kind): Listing {
-  if (ArrayBuffer.isView(object)) {
-    const bytes = new Uint8Array(object.buffer, object.byteOffset, object.byteLength)
-    const isBare =
-      kind === 'DataView' || isDeepStrictEqual(object, (object as Uint8Array).subarray())
-    return isBare ? unnamed(object, kind, none, bytes) : `a ${kind} with properties`
-  }
-  if (
-    kind !== 'String' &&
-    Reflect.ownKeys(object).length > (kind === 'RegExp' ? 1 : 0) &&
-    !kind.startsWith('URL')
-  )
-    return `a ${kind} with properties`
+  if (ArrayBuffer.isView(object)) return viewOf(object, kind)
+  // A String has a key for each character, and `length`. A RegExp has `lastIndex`.
+  const builtInKeys =
+    kind === 'String' ? (object as ArrayLike<string>).length + 1 : kind === 'RegExp' ? 1 : 0
+  if (Reflect.ownKeys(object).length > builtInKeys)
+    return kind === 'String' || kind.startsWith('URL')
+      ? { ...unnamed(object, kind, itemsOf(object, kind)), flaw: withProperties(kind) }
+      : withProperties(kind)
   if (kind === 'ArrayBuffer')
     return unnamed(object, kind, none, new Uint8Array(object as ArrayBuffer))
   if ((kind === 'Map' || kind === 'Set') && (object as Set<unknown>).size > itemsPerStep)
@@ -134,15 +155,25 @@ function* listingEntries(
 
 /** The own properties of an object, whatever its prototype is. */
 export function propertiesOf(object: object, kind: Kind): Listing {
-  const keys = Object.keys(object)
+  if (Object.getOwnPropertySymbols(object).length > 0) return hiddenKey
+  // For a large object, this call takes three times as long as `Object.keys`. Nothing else finds a hidden property.
+  const keys = Object.getOwnPropertyNames(object)
+  if (kind === 'sparse') keys.splice(keys.lastIndexOf('length'), 1)
   if (keys.length > itemsPerStep) return listingProperties(object, kind, keys)
-  if (hasHiddenKey(object, kind, keys)) return hiddenKey
   const parts = named(object, kind, keys, new Array(keys.length))
   return readProperties(parts, 0, keys.length) ?? parts
 }
 
 function* listingProperties(object: object, kind: Kind, keys: string[]): Steps<Parts | string> {
-  if (hasHiddenKey(object, kind, keys)) return hiddenKey
+  const all = yield* readingProperties(object, kind, keys)
+  if (all !== hiddenKey) return all
+  const enumerable = Object.keys(object)
+  if (enumerable.length <= maxKeysWithoutFlaw) return hiddenKey
+  const rest = yield* readingProperties(object, kind, enumerable)
+  return typeof rest === 'string' ? rest : { ...rest, flaw: hiddenKey }
+}
+
+function* readingProperties(object: object, kind: Kind, keys: string[]): Steps<Parts | string> {
   yield
   const isFrozen = Object.isFrozen(object)
   const parts = named(object, kind, keys, new Array(keys.length))
@@ -153,12 +184,6 @@ function* listingProperties(object: object, kind: Kind, keys: string[]): Steps<P
     if (problem) return problem
   }
   return parts
-}
-
-function hasHiddenKey(object: object, kind: Kind, keys: readonly string[]): boolean {
-  if (Object.getOwnPropertySymbols(object).length > 0) return true
-  if (keys.length > maxKeysToFindHidden) return false
-  return Object.getOwnPropertyNames(object).length > keys.length + (kind === 'sparse' ? 1 : 0)
 }
 
 /** Fills in a range of the items. @returns what the object is, if it is not plain data */
@@ -172,7 +197,11 @@ function readProperties(
   const values = items as unknown[]
   for (let i = start; i < end; i += 1) {
     const key = keys[i] as string
-    const { value, writable } = Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor
+    const { value, writable, enumerable } = Object.getOwnPropertyDescriptor(
+      object,
+      key,
+    ) as PropertyDescriptor
+    if (!enumerable) return hiddenKey
     // The test for a frozen object reads all of its properties.
     if (!writable) isFrozen ||= Object.isFrozen(object)
     if (!writable && (writable === undefined || !isFrozen))
@@ -184,12 +213,20 @@ function readProperties(
 
 function elementsOf(array: unknown[]): Listing {
   if (array.length > itemsPerStep) return listingElements(array)
-  return isDense(array) ? unnamed(array, 'Array', array) : propertiesOf(array, 'sparse')
+  return isDense(array) ? denseElementsOf(array) : propertiesOf(array, 'sparse')
 }
 
-/** Listing the keys of a long array would make a string of each index. */
+function denseElementsOf(array: unknown[]): Parts {
+  const parts = unnamed(array, 'Array', array)
+  return array.length > maxShortLength && arrayHasProperties(array)
+    ? { ...parts, flaw: hiddenKey }
+    : parts
+}
+
+/** Whether an array has no holes and no named properties. Beyond `maxShortLength`, it may miss a hidden property. */
 function isDense(array: unknown[]): boolean {
-  if (array.length > 8 && !array.includes(undefined)) return isDeepStrictEqual(array, array.slice())
+  if (array.length > maxShortLength && !array.includes(undefined))
+    return isDeepStrictEqual(array, array.slice())
   const keys = Reflect.ownKeys(array)
   return keys.length === array.length + 1 && keys[array.length] === 'length'
 }
@@ -203,10 +240,9 @@ function* listingElements(array: unknown[]): Steps<Parts | string> {
     if (end === start) break
   }
   if (end === array.length && (showsOnlyElements(array) || isDense(array)))
-    return unnamed(array, 'Array', array)
-  const keys = Object.keys(array)
-  yield
-  return yield* listingProperties(array, 'sparse', keys)
+    return denseElementsOf(array)
+  const listing = propertiesOf(array, 'sparse')
+  return typeof listing === 'string' || 'kind' in listing ? listing : yield* listing
 }
 
 /** @returns `end` if there is no hole before it */
@@ -214,12 +250,6 @@ function firstHole(array: unknown[], start: number, end: number): number {
   let index = start
   while (index < end && (array[index] !== undefined || index in array)) index += 1
   return index
-}
-
-/** `inspect` is the only public way to find the named properties of an array without a pass over its elements. */
-function showsOnlyElements(array: unknown[]): boolean {
-  const shown = inspect(array, { maxArrayLength: 0, depth: 0, customInspect: false, colors: false })
-  return shown === `[ ... ${array.length} more items ]`
 }
 
 const kindsByPrototype = new Map<object | null, Kind | undefined>([

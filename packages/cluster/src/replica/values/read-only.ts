@@ -126,7 +126,7 @@ class ReadOnlyViews {
     const known = this.#objectOf(value) ?? copies.get(value)
     if (known) return known
     const parts = partsOf(value)
-    if (typeof parts === 'string' || !('kind' in parts))
+    if (typeof parts === 'string' || !('kind' in parts) || parts.flaw)
       throw new TypeError('a new value is large, or is not plain data')
     const copy = emptyContainers[parts.kind]?.()
     if (copy === undefined) return value

@@ -21,8 +21,11 @@ export interface Visitor {
    * @returns true if the object has been visited completely, and false if it is to be opened
    */
   smallObject?(parts: Parts, isRecord: boolean): boolean
-  /** Gives the parts to visit in place of a value that is not plain data. Without this method, the walk throws. */
-  notPlain?(value: object, what: string, refusal: () => Error): Listing
+  /**
+   * Gives the parts to visit in place of a value that is not plain data. Without this method, the walk throws.
+   * @param rest the value's parts, if it has any despite its flaw
+   */
+  notPlain?(value: object, what: string, refusal: () => Error, rest?: Parts): Listing
 }
 
 export const minLargeObjects = 10_000
@@ -106,6 +109,11 @@ export class Walk {
   #open(object: object, listing: Listing): Steps | undefined {
     if (typeof listing === 'string') return this.#open(object, this.#substitute(object, listing))
     if (!('kind' in listing)) return this.#opening(object, listing)
+    if (listing.flaw !== undefined)
+      return this.#open(
+        object,
+        this.#substitute(object, listing.flaw, { ...listing, flaw: undefined }),
+      )
     this.#workBytes += listing.bytes?.length ?? listing.items.length * bytesPerItem
     this.#stack.push(listing)
     return this.#visitor.open(listing)
@@ -117,10 +125,10 @@ export class Walk {
     if (unfinished) yield* unfinished
   }
 
-  #substitute(object: object, what: string): Listing {
+  #substitute(object: object, what: string, rest?: Parts): Listing {
     const error = () => refusal(this.#name, this.#stack, what)
     if (!this.#visitor.notPlain) throw error()
-    return this.#visitor.notPlain(object, what, error)
+    return this.#visitor.notPlain(object, what, error, rest)
   }
 }
 
