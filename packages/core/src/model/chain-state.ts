@@ -15,7 +15,7 @@ export interface StateAtBlock {
   get(key: string): string | undefined
   /** The entries whose keys are `first` or later, in the order of their keys. */
   entriesFrom(first: string): Iterable<readonly [key: string, json: string]>
-  /** A hash of all keys and values, in hexadecimal. Only the first call on a node reads the whole state. */
+  /** A hash of all keys and values, in hexadecimal. It reads only the keys that have changed since a block that was hashed. */
   hash(): string
 }
 
@@ -23,6 +23,8 @@ export interface StateAtBlock {
 export interface ChainStateAccess<N = AnyNode> {
   /** Undefined unless the node has the block. */
   stateAfter(node: N, block: string): StateAtBlock | undefined
+  /** It works before the node has started. @throws RuleError if the rules refuse a stored block */
+  stateAtHead(node: N): StateAtBlock
   /** How the states after two of the node's blocks differ, in at most `maxKeys` keys: `alice 10 → 5, bob absent → 5`. */
   changesText(node: N, before: string, after: string, maxKeys: number): string
   /** Whether the transaction is in the node's mempool or on its chain. */

@@ -3,6 +3,7 @@ import { genesisBlock, idOf, type NodeBlock, sealedOf } from '../messages.ts'
 import type { RuleError, Rules } from '../rules.ts'
 import { deleted } from './draft.ts'
 import { type PersistentMap, valueAt, withEntry, withoutKey } from './persistent-map.ts'
+import { stateHash } from './state-hash.ts'
 import { quoted, StateTransition, textOf } from './state-transition.ts'
 import { jsonOf } from './stored-value.ts'
 
@@ -36,6 +37,7 @@ export function withChanges(before: State, changes: ReadonlyMap<string, string>)
 export class BlockStates {
   readonly #rules: Rules
   readonly #states = new Map<string, State>()
+  readonly #hashes = new Map<string, string>()
   /** The blocks in `#states` that have a transaction, by the transaction's text. */
   readonly #blocksWith = new Map<string | undefined, NodeBlock[]>()
 
@@ -47,6 +49,17 @@ export class BlockStates {
   /** The state after a block for which `execute` has succeeded. */
   after(block: NodeBlock): State {
     return this.#states.get(idOf(block))
+  }
+
+  /** The hash of that state. It begins with the nearest ancestor that has been hashed, and reads only what has changed. */
+  hashAfter(block: NodeBlock): string {
+    let ancestor = block
+    while (ancestor.height > 0 && !this.#hashes.has(idOf(ancestor))) ancestor = ancestor.parent
+    const known = this.#hashes.get(idOf(ancestor))
+    const base = known === undefined ? undefined : { state: this.after(ancestor), hash: known }
+    const hash = stateHash(this.after(block), base)
+    this.#hashes.set(idOf(block), hash)
+    return hash
   }
 
   /**

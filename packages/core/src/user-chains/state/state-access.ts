@@ -1,14 +1,14 @@
-import type { ChainStateAccess } from '../../model/chain-state.ts'
+import type { ChainStateAccess, StateAtBlock } from '../../model/chain-state.ts'
 import type { ClientContext } from '../../model/index.ts'
 import { ProtocolError, thrownText } from '../../model/protocol-error.ts'
 import { isOnChain } from '../../protocols/chains/active-chain.ts'
 import { transactionIdOf } from '../../protocols/chains/mempool.ts'
 import type { ChainDeclaration } from '../declaration.ts'
+import { idOf, type NodeBlock } from '../messages.ts'
 import { type Rules, wrongResult } from '../rules.ts'
 import { exampleTransaction } from './example-transaction.ts'
 import { differences, entriesFrom, valueAt } from './persistent-map.ts'
-import { stateHash } from './state-hash.ts'
-import type { StateNode } from './state-node.ts'
+import { type StateNode, statesOf } from './state-node.ts'
 import { changesText } from './state-words.ts'
 import { refusalOf } from './valid-mempool.ts'
 
@@ -18,17 +18,8 @@ export function stateAccessOf(
 ): ChainStateAccess<StateNode> {
   const draw = chain.transactions && ((context: ClientContext) => drawTransaction(chain, context))
   return {
-    stateAfter(node, id) {
-      if (!node.blockOf(id)) return undefined
-      const block = node.linked(id)
-      const state = node.stateAfter(block)
-      return {
-        block: { id, height: block.height },
-        get: (key) => valueAt(state, key),
-        entriesFrom: (first) => entriesFrom(state, first),
-        hash: () => stateHash(state),
-      }
-    },
+    stateAfter: (node, id) => node.blockOf(id) && stateAt(node, node.linked(id)),
+    stateAtHead: (node) => stateAt(node, node.head),
     changesText(node, before, after, maxKeys) {
       const stateAfter = (id: string) => node.stateAfter(node.linked(id))
       return changesText(differences(stateAfter(before), stateAfter(after)), maxKeys)
@@ -46,6 +37,16 @@ export function stateAccessOf(
     appliedTransactions: ({ blocks }) =>
       [...blocks.values()].reduce((sum, { transactions }) => sum + transactions.length, 0),
     exampleTransaction: (index) => exampleTransaction(defaultRules, draw ?? (() => 'tx'), index),
+  }
+}
+
+function stateAt(node: StateNode, block: NodeBlock): StateAtBlock {
+  const state = node.stateAfter(block)
+  return {
+    block: { id: idOf(block), height: block.height },
+    get: (key) => valueAt(state, key),
+    entriesFrom: (first) => entriesFrom(state, first),
+    hash: () => statesOf(node).hashAfter(block),
   }
 }
 

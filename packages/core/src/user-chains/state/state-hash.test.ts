@@ -26,16 +26,18 @@ test('the hash depends on the entries, and not on the order of the changes', () 
   expect(stateHash(withoutKey(withEntry(state, 'key5a', '0'), 'key5a'))).toBe(hash)
   const swapped = withEntry(withEntry(state, 'key1', '2'), 'key2', '1')
   const others = [swapped, withoutKey(state, 'key7'), withEntry(state, 'key7', '"7"')]
-  expect(new Set([hash, ...others.map(stateHash)]).size).toBe(4)
+  expect(new Set([hash, ...others.map((one) => stateHash(one))]).size).toBe(4)
 })
 
-test('after one change, the hash reads only the entries near the path to that key', () => {
+test('from an earlier state, the hash reads only the entries that have changed', () => {
   let reads = 0
   const counted = () => ({ toString: () => `${reads++ && 0}` }) as unknown as string
   const state = stateOf(entries.map(([key]) => [key, counted()]))
-  stateHash(state)
+  const base = { state, hash: stateHash(state) }
   expect(reads).toBe(entries.length)
   reads = 0
-  stateHash(withEntry(state, 'key500', '1'))
-  expect(reads).toBeLessThan(30)
+  const changed = withoutKey(withEntry(withEntry(state, 'key500', '1'), 'new', '2'), 'key7')
+  const hash = stateHash(changed, base)
+  expect(reads).toBe(2)
+  expect(hash).toBe(stateHash(changed))
 })
