@@ -44,6 +44,7 @@ import { asOwnerOf, checkAccepted, keepRunning, restartSeconds } from '../servic
 import { withPartitionRequests } from '../service/partition-requests.ts'
 import { ensurePeerCertificates } from '../service/peer-certificates.ts'
 import { portsOf, refuseOverlappingPorts } from '../service/ports.ts'
+import { untilStoreReplayed } from '../service/store-replay.ts'
 import { warnOfImpureState } from '../user-files/named-protocols.ts'
 
 interface UpFlags {
@@ -190,6 +191,7 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
           throw error
         })
         writeClusterSettings(folder, { ...settings, peerPorts: ports.peerPorts, hasRun: true })
+        if (loaded.protocol.shape === 'log') await untilStoreReplayed(cluster, folder)
         if (saved) await checkAccepted(cluster)
         const running = keepRunning(cluster, { folder, restart: flags.restart, signal })
         process.stdout.write(announcement(cluster, settings, options, flags))

@@ -44,7 +44,7 @@ export interface ConnectionFlags {
 }
 
 /** What the help of the store's commands says about `--timeout` and the exit codes, and the limit of `--timeout`. */
-const storeTerms = {
+export const storeTerms = {
   timeout: 'request timeout (default: 10s)',
   maxTimeoutMinutes: 60,
   exitCodes: `Exit codes: 0 success, 1 not found, 2 invalid usage or permission denied, 3 the
@@ -127,7 +127,7 @@ export function listedEndpoints({
   )
 }
 
-function connectOptions(flags: ConnectionFlags): ConnectOptions {
+export function connectOptions(flags: ConnectionFlags): ConnectOptions {
   const folder = flags.data ?? defaultFolder
   const listed = listedEndpoints(flags)
   if (!listed || flags.data !== undefined) refuseNetworkFolder(folder)

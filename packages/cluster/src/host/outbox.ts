@@ -1,9 +1,10 @@
 import type { LogPosition, NodeId, Outcome, RequestId } from '@quorate/core/model'
 
-/** An outgoing message to a peer, or a reply to a client. */
+/** An outgoing message to a peer, a reply to a client, or something else that must wait for the disk. */
 export type OutboxItem =
   | { readonly kind: 'message'; readonly to: NodeId; readonly frame: Uint8Array }
   | { readonly kind: 'reply'; readonly request: RequestId; readonly outcome: Outcome }
+  | { readonly kind: 'action'; run(): void }
 
 interface Held {
   readonly position: LogPosition

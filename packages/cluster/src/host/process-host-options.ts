@@ -11,6 +11,7 @@ import type { Disk } from '../storage/disk.ts'
 import type { FileOwner } from '../storage/file-label.ts'
 import type { SnapshotGuard, StorageEvent } from '../storage/snapshot-files.ts'
 import type { FinalityReversal } from './output-summary.ts'
+import type { ReplayCheck } from './replay-check.ts'
 
 /** The network interface that a host needs. In a cluster it is a `Transport`. */
 export interface Network {
@@ -39,6 +40,8 @@ export interface ProcessHostOptions {
   readonly keys?: NodeKeys | undefined
   readonly hashesPerSecond?: number | undefined
   readonly snapshotGuard?: SnapshotGuard | undefined
+  /** @internal With this, the directory gets the file `final-state`. */
+  readonly replayCheck?: ReplayCheck | undefined
   readonly disk?: Disk | undefined
   /** Added to the clock that the node reads. Timers keep their lengths. */
   readonly clockOffsetMicros?: (() => Micros) | undefined

@@ -29,6 +29,7 @@ import { PooledEncoder } from '../runtime/pooled-encoder.ts'
 import { secureRandom } from '../runtime/secure-random.ts'
 import { Disk } from '../storage/disk.ts'
 import type { FileOwner } from '../storage/file-label.ts'
+import { FinalStateFile } from '../storage/final-state-file.ts'
 import { NodeStorage } from '../storage/node-storage.ts'
 import { Outbox, type OutboxItem } from './outbox.ts'
 import { OutputSummary } from './output-summary.ts'
@@ -70,6 +71,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   readonly #answers = new PendingReplies()
   readonly #warningLimit = new WarningLimit()
   readonly #storage: NodeStorage
+  readonly #finalStateFile: FinalStateFile
   #node: AnyNode | undefined
   #state: 'starting' | 'running' | 'stopped' = 'starting'
   /** The timers and messages that wait for `release`; undefined if the node is not held. */
@@ -88,11 +90,13 @@ export class ProcessHost implements Host<unknown, unknown, string> {
    */
   static async start(options: ProcessHostOptions): Promise<ProcessHost> {
     const host = new ProcessHost(options)
-    const { protocol, parameters } = options
+    const { protocol, parameters, replayCheck } = options
     const node = await host.#storage.open(() => new protocol.node(host, parameters as never))
     host.#node = node
     host.#state = 'running'
     const error = host.#attempt(() => {
+      const reportDamage = (path: string) => options.report?.({ kind: 'damaged', path })
+      replayCheck?.begin(host.#finalStateFile.read(reportDamage), node)
       node.start()
       host.outputs.head ??= storedHeadOf(protocol, node)
     })
@@ -128,6 +132,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
       failed: (error) => this.fail(error),
     })
     this.snapshots = this.#storage.snapshots
+    this.#finalStateFile = new FinalStateFile(options.directory, (error) => this.fail(error))
     this.#timers = new Timers((name) => this.#step(() => this.node.timeout(name)))
     this.#outbox = new Outbox((item) => this.#dispatch(item))
     this.#proofOfWork = new ProofOfWork({
@@ -271,10 +276,23 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     await this.#storage.replayInto(machine, this.node, this.#options.parameters)
   }
 
+  /** @internal It runs after each step. The record waits for the log, because a restart must be able to reach its state. */
+  recordFinalState(): void {
+    if (!this.isRunning) return
+    const state = this.#options.replayCheck?.nextRecord(this.node, this.outputs)
+    if (state) this.#enqueue({ kind: 'action', run: () => this.#finalStateFile.save(state) })
+  }
+
+  /** @internal Resolves once a restart after `kill -9` would find all that the node has done so far. */
+  untilDurable(): Promise<void> {
+    return new Promise((run) => this.#enqueue({ kind: 'action', run }))
+  }
+
   /** Stops the node cleanly: everything persisted so far reaches the disk. */
   async stop(): Promise<void> {
     this.#halt()
     await this.#proofOfWork.close()
+    await this.#finalStateFile.close()
     await this.#storage.close()
   }
 
@@ -394,6 +412,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     this.#stepTime = undefined
     try {
       action()
+      this.recordFinalState()
       return undefined
     } catch (error) {
       return error instanceof Error ? error : new Error(String(error))
@@ -448,6 +467,9 @@ export class ProcessHost implements Host<unknown, unknown, string> {
       case 'message':
         if (item.to === this.self) setImmediate(() => this.receive(item.to, item.frame))
         else this.#options.network.send(item.to, item.frame)
+        break
+      case 'action':
+        item.run()
         break
       case 'reply':
         this.#answers.take(item.request)?.(item.outcome)

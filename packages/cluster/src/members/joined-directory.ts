@@ -25,7 +25,9 @@ type Location = Pick<NodeOptions, 'directory' | 'disk'>
 /** The files that belong to one member. */
 export function memberFilesIn(directory: string): string[] {
   return readdirSync(directory).filter((name) =>
-    /^(member|runs|old-copy|machine\.json|log|(log|checkpoint|snapshot)-\d+)$/.test(name),
+    /^(member|runs|old-copy|machine\.json|final-state|log|(log|checkpoint|snapshot)-\d+)$/.test(
+      name,
+    ),
   )
 }
 

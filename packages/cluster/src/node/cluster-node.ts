@@ -1,6 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KeyValueStore } from '@quorate/core/machines'
-import { EtcdStore } from '@quorate/core/machines/etcd'
 import type { Eviction } from '@quorate/core/members/known-members'
 import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import type { NodeId, Output, ParameterValues } from '@quorate/core/model'
@@ -39,6 +37,7 @@ import { headPath } from '../storage/log-head.ts'
 import { NumberedFiles } from '../storage/numbered-files.ts'
 import type { StorageEvent } from '../storage/snapshot-files.ts'
 import { withClientKeys } from '../wire/client-keys.ts'
+import { applicationOf } from './application.ts'
 import { KeyFile } from './key-file.ts'
 import { checkMaxSessions, saveMaxSessions } from './max-sessions-file.ts'
 import { exchangeParameters } from './parameter-exchange.ts'
@@ -361,9 +360,7 @@ async function startHost(
     fileOwner: protocol.shape === 'chain' ? undefined : fileOwnerOf(identity),
     isHeld: runs?.start === 'waiting',
     network: networkOf(transport, clientSide),
-    // A chain rolls back commands in a reorg, which the MVCC store cannot do.
-    application:
-      options.application ?? (protocol.shape === 'log' ? new EtcdStore() : new KeyValueStore()),
+    ...applicationOf(options),
     snapshotGuard: {
       untilWritable: (signal) =>
         clientSide()?.etcd?.comparison.snapshotGuard?.untilWritable(signal),

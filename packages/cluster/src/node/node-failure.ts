@@ -1,6 +1,7 @@
 import type { NodeOptions } from '../config/node-options.ts'
 import { UnprotectedPeersError } from '../config/unprotected-peers.ts'
 import { CorruptStoreError } from '../etcd/comparison/corrupt-file.ts'
+import { ChangedStateError } from '../host/replay-check.ts'
 import { NotAMemberError } from '../members/member-identity.ts'
 import { NodeKeysError } from '../network/node-keys.ts'
 import { DirectoryInUseError } from '../storage/directory-lock.ts'
@@ -14,6 +15,7 @@ const explained = [
   NodeKeysError,
   NotAMemberError,
   CorruptStoreError,
+  ChangedStateError,
   UnprotectedPeersError,
 ]
 const pathCodes = [

@@ -7,6 +7,7 @@ import {
   nodeUsage,
   parseNodeOptions,
 } from '../config/node-options.ts'
+import { ChangedStateError } from '../host/replay-check.ts'
 import { NotAMemberError } from '../members/member-identity.ts'
 import { isLoopback } from '../network/address.ts'
 import { ClusterNode } from './cluster-node.ts'
@@ -20,7 +21,8 @@ const readyPollMs = 50
 function fail(log: Logger, error: unknown, options: NodeOptions | undefined): never {
   // If the user can fix the error, one line is enough. Otherwise the stack is needed.
   const known = options && explainFailure(error, options)
-  const kind = error instanceof NotAMemberError ? error.kind : undefined
+  const hasKind = error instanceof NotAMemberError || error instanceof ChangedStateError
+  const kind = hasKind ? error.kind : undefined
   if (known) log.fatal({ kind }, known.line)
   else log.fatal({ err: error }, 'the node cannot go on')
   process.exit(known?.exitCode ?? exitCodes.internal)

@@ -4,6 +4,7 @@ import { withoutPauses } from '@quorate/core/machines/pieces'
 import { hashing } from '../etcd/comparison/store-hash.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { CombinedLog } from './combined-log.ts'
+import { RecordedStores } from './recorded-stores.ts'
 import { defaultMaxSessions, type SalvagedNode } from './salvaged-node.ts'
 
 /** How to replay a log, and to tell whether clients had written to it. */
@@ -45,7 +46,7 @@ interface ComparedStore {
 /**
  * @param nodes at least one, with the most up-to-date first
  * @param sharedIndex an entry that other candidates have too
- * @throws LogDamageError if a node's own log gives another state than the snapshot has
+ * @throws LogDamageError if a node's own log gives another state than the snapshot has, or than the node had
  */
 export function replay<Store extends EtcdStore>(
   nodes: readonly SalvagedNode[],
@@ -78,12 +79,15 @@ export function replay<Store extends EtcdStore>(
   const store = stores.create([node.directory, ...others])
   const maxSessions = maxSessionsFor(node, nodes, stores) ?? defaultMaxSessions(node.protocol)
   let sharedWrites = 0
+  const recorded = new RecordedStores(nodes)
   const sessions = log.replayInto(store, maxSessions, (index) => {
+    recorded.compare(store, index === log.snapshotIndex)
     if (index === log.snapshotIndex && compared.size > 0)
       checkSnapshot(log, comparedStore(store, stores), compared)
     if (index === sharedIndex) sharedWrites = stores.countWrites(store)
     for (const one of alike) if (one.lastIndex === index) revisions.set(one, store.revision)
   })
+  recorded.demandAllReached()
   const holdsWrites = isDamaged || stores.countWrites(store) > sharedWrites
   return { nodes, log, best: { node, store, sessions }, revisions, holdsWrites }
 }

@@ -43,7 +43,7 @@ export function chainMethods(
     .set(
       readStateMethod,
       state
-        ? unary(async (request) => readState(host, state, request))
+        ? unary((request) => readState(host, state, request))
         : refusing(`${protocol.title} is a chain without a state: give it the rule apply`),
     )
     .set(

@@ -6,11 +6,11 @@ import { readStateRequest, readStateResponse } from '../wire/state-messages.ts'
 const maxPageCharacters = 100_000
 
 /** Serves `readStateMethod`. @throws CallError */
-export function readState(
+export async function readState(
   host: ProcessHost,
   access: ChainStateAccess,
   request: Uint8Array,
-): Uint8Array {
+): Promise<Uint8Array> {
   const { key, isPrefix, readsFinal, blockId, firstKey } = readStateRequest.decode(request)
   const { protocol, outputs, node, self } = host
   if (readsFinal && protocol.finality === 'none')
@@ -31,6 +31,8 @@ export function readState(
     : { entries: json === undefined ? [] : [{ key, json }] }
   const { block } = state
   const isFinal = block.height <= finalHeight && chain[block.height] === id
+  // The hash of a final state must be on disk before a client sees that state.
+  if (isFinal) await host.untilDurable()
   return readStateResponse.encode({ node: self, block, isFinal, ...page })
 }
 

@@ -42,9 +42,12 @@ export class TransactionSubmitter {
       reply = (await this.#reply(transaction, 'final', deadlineMs)) ?? reply
     const { blockId, refusal = '' } = reply ?? {}
     const block = blockId === undefined ? undefined : outputs.blockOnChain(blockId)
+    const isFinal = block !== undefined && block.height <= (outputs.finalised?.height ?? -1)
+    // The hash of a final state must be on disk before a client relies on that state.
+    if (isFinal) await this.#host.untilDurable()
     return submitResponse.encode({
       block,
-      isFinal: block !== undefined && block.height <= (outputs.finalised?.height ?? -1),
+      isFinal,
       intervalMs: this.#intervalMs,
       refusal,
       undoneBlock: state?.undoneBlockOf(node, transaction),

@@ -16,6 +16,7 @@ import { ChainOutputs, type NodeReversal } from './chain-outputs.ts'
 import { ChainWorkload } from './chain-workload.ts'
 import { ChaosCluster, outputsPathOf } from './chaos-cluster.ts'
 import type { ChaosOptions, InjectedFault } from './chaos-run.ts'
+import { exitKindIn } from './exit-kind.ts'
 import { faultDeck } from './fault-deck.ts'
 import { type ChainFaultKind, faults, isChainFault } from './faults.ts'
 import { StateComparisons } from './state-comparisons.ts'
@@ -187,6 +188,9 @@ class ChainRun {
     } catch (error) {
       if (!(error instanceof NodeStartError)) throw error
       this.#nodeFailure = error.message
+      const { nodes, processes } = this.#cluster
+      const refused = nodes.find((node) => exitKindIn(processes.logOf(node)) === 'changed state')
+      if (refused !== undefined) this.#states?.noteRefusedStart(refused)
     }
     this.#maxFaultMs = Math.max(this.#maxFaultMs, performance.now() - beganMs)
   }

@@ -2,9 +2,9 @@
 import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NodeStartError } from '@quorate/cluster'
-import type { NotAMemberError } from '@quorate/cluster/members/member-identity'
 import type { NodeId } from '@quorate/core/model'
 import type { ChaosCluster } from './chaos-cluster.ts'
+import { exitKindIn } from './exit-kind.ts'
 import type { Round } from './round.ts'
 
 /** Long enough for an election with the default timeouts. */
@@ -30,23 +30,11 @@ export async function startUntilRefused(
     () => processes.processOf(victim) === undefined,
     `node ${victim} kept running after it had lost its data`,
   )
-  if (processes.processOf(victim) !== undefined || endsWithEviction(processes.logOf(victim))) return
+  const kind = exitKindIn(processes.logOf(victim))
+  if (processes.processOf(victim) !== undefined || kind === 'lost data' || kind === 'removed')
+    return
   const reason = processes.lastLogLineOf(victim)
   throw new NodeStartError(`node ${victim} did not say that it had lost its data: ${reason}`)
-}
-
-/** A node's last line has the `kind` of the error with which it has exited. */
-function endsWithEviction(log: string): boolean {
-  try {
-    const { kind } = JSON.parse(log.trimEnd().split('\n').at(-1) ?? '') as Pick<
-      NotAMemberError,
-      'kind'
-    >
-    return kind === 'lost data' || kind === 'removed'
-  } catch {
-    // Node.js does not write JSON when it crashes.
-    return false
-  }
 }
 
 /** Does what the refusal says: starts the node with an empty directory and `--join`. */

@@ -45,6 +45,11 @@ export class StateComparisons {
     this.#earlier = nodes.map(({ states }) => states.find((one) => one.height === height))
   }
 
+  /** A node compares its last final state itself, and does not start if that state has changed. */
+  noteRefusedStart(node: NodeId): void {
+    this.difference ??= `node ${node} did not start again, because its blocks no longer gave the state that it had before a fault. ${causeOfDifferentStates}`
+  }
+
   /** If all nodes restart, an impure rule can give all of them the same new state. */
   #changeIn(nodes: readonly NodeStates<NodeId>[]): string | undefined {
     for (const { name, states } of nodes) {

@@ -16,6 +16,7 @@ import type { PeerCalls } from '../../network/peer-calls.ts'
 import type { SnapshotGuard } from '../../storage/snapshot-files.ts'
 import { CallError } from '../../wire/method.ts'
 import type { Proposer } from '../proposer.ts'
+import { CheckedStore } from './checked-store.ts'
 import { HashExchange } from './hash-exchange.ts'
 import type { StoreGuard } from './store-guard.ts'
 import { hasMajority, type Verdict } from './verdict.ts'
@@ -108,7 +109,9 @@ export class StoreComparison {
       failed: (error) => host.fail(error),
     })
     const isAlone = members.list().every(({ node }) => node === host.self)
-    if (isAlone || corruptionChecks.atStart === false) guard.standing = 'trusted'
+    const skipsCheck = isAlone || corruptionChecks.atStart === false
+    // Even a sole member must catch up before its replay counts as complete.
+    if (skipsCheck && !(store instanceof CheckedStore)) guard.standing = 'trusted'
   }
 
   start(): void {
@@ -234,6 +237,12 @@ export class StoreComparison {
   }
 
   #trust(): void {
+    const { store, host } = this.#options
+    // The members also agree if an edit of their protocol has made all of them lose the same writes.
+    if (store instanceof CheckedStore) {
+      store.confirm()
+      host.recordFinalState()
+    }
     this.#differing = []
     this.#hasWarnedOfSnapshot = false
     this.#guard.standing = 'trusted'
