@@ -88,6 +88,25 @@ test('a later backup is kept', async () => {
   expect(directoryIds).toEqual(readBackupHeader(good).info.directoryIds)
 })
 
+test('status exits with 1 while the alarm CORRUPT says that the stores differ', async () => {
+  const { url, port } = await startService()
+  const status = (...flags: string[]) => quorate('status', '--port', `${port}`, ...flags)
+  const raise = (alarm: string) =>
+    post(url, 'maintenance/alarm', { action: 'ACTIVATE', memberID: 1, alarm })
+  await http('PUT', `${url}/kv/a`, 'v')
+  await raise('NOSPACE')
+  expect((await status()).exitCode).toBe(0)
+  await raise('CORRUPT')
+  expect(await status()).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/^The members' stores were found to differ/),
+  })
+  expect(await status('--json')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining('"hasCorruptAlarm":true'),
+  })
+})
+
 test('restore and recover say what they hold, and that an alarm stays raised', async () => {
   const folder = temporaryFolder()
   const file = join(folder, 'backup')

@@ -42,16 +42,21 @@ test('status shows the hash of the final state, and the block at which the state
     .toMatchObject({ finalStateHash: expect.stringMatching(/^(?!0+$)[\da-f]{16}$/) })
   const { states } = await json('status')
   expect(states).toMatchObject({ result: 'equal', groups: [{}], notCompared: [] })
-  expect((await run('status')).stdout).toMatch(/^endpoint.* final state\n.*same state at height/s)
+  expect(await run('status')).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringMatching(/^endpoint.* final state\n.*same state at height/s),
+  })
 })
 
-test('status begins with the nodes whose states differ after the same block', async () => {
+test('status exits with 1, and begins with the nodes whose states differ after the same block', async () => {
   const { run, json, up } = project('process.pid')
   await up()
   await expect
     .poll(async () => (await json('status')).states, eventually)
     .toMatchObject({ result: 'different', groups: [{}, {}] })
-  expect((await run('status')).stdout).toMatch(
+  const { stdout, exitCode } = await run('status')
+  expect([exitCode, (await run('status --json')).exitCode]).toEqual([1, 1])
+  expect(stdout).toMatch(
     /^The nodes have different states after the same block, at height \d+:\n( {2}state \w+: \S+\n){2}.* is not pure, or the nodes run different rules/,
   )
 })
@@ -64,9 +69,7 @@ test('chaos reports nodes whose states differ after the same block', async () =>
   expect(exitCode).toBe(1)
 })
 
-test('chaos reports a state that a restart has changed, even on a single node', {
-  tags: 'long',
-}, async () => {
+test('chaos reports a state that a restart has changed, even on a single node', async () => {
   const { verdict, properties } = await project('process.pid').json(
     'chaos ./chain.mjs --nodes 1 --faults kill --rounds 3 --data out',
   )

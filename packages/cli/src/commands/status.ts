@@ -2,11 +2,12 @@ import { type Client, type EndpointStatus, RefusedError } from '@quorate/cluster
 import { inColumns } from '@quorate/engines/output/text-layout'
 import type { Command } from 'commander'
 import { networkOf } from '../bitcoin-network/chosen-network.ts'
-import { chainStatus } from '../service/chain-status.ts'
+import { type ClusterStatus, chainStatus } from '../service/chain-status.ts'
 import {
   addConnectionFlags,
   type ConnectionFlags,
   print,
+  storeTerms,
   withClient,
 } from '../service/connection.ts'
 import { statusTable } from '../service/status-table.ts'
@@ -14,6 +15,13 @@ import { statusTable } from '../service/status-table.ts'
 interface StatusFlags extends ConnectionFlags {
   readonly leader?: boolean
 }
+
+const exitCodes = `Exit codes: 0 success, 1 the nodes' states differ, 2 invalid usage or permission
+denied, 3 no node answers, or none leads with --leader. A fork alone gives 0.
+For a store, 1 means that the alarm CORRUPT is raised.`
+
+const corruptAlarm =
+  "The members' stores were found to differ, so the alarm CORRUPT is raised. 'etcdctl alarm list' names the member, and the nodes' logs say how to repair the cluster."
 
 export function addStatus(program: Command): void {
   const command = program
@@ -26,24 +34,31 @@ export function addStatus(program: Command): void {
       const { printStatus } = await import('../bitcoin-network/print-status.ts')
       await printStatus(network, flags)
     })
-  addConnectionFlags(command, [
-    'quorate status',
-    'kill -9 $(cat quorate-data/$(quorate status --leader).pid)',
-  ])
+  const examples = ['quorate status', 'kill -9 $(cat quorate-data/$(quorate status --leader).pid)']
+  addConnectionFlags(command, examples, { ...storeTerms, exitCodes })
 }
 
 async function status(client: Client, flags: StatusFlags): Promise<boolean> {
   const nodes = await client.status()
-  const { document, text } = (await chainStatus(client, nodes)) ?? {
-    document: { nodes },
-    text: statusTable(['endpoint', 'role', 'member', 'term', 'revision', 'bytes'], nodes, rowOf),
-  }
+  const { document, text, statesDiffer } = (await chainStatus(client, nodes)) ?? storeStatus(nodes)
   print(flags, document, text)
   if (nodes.every(({ error }) => error !== undefined))
     throw new RefusedError(
       'no node answers: start some with quorate up, or name them with --endpoints',
     )
-  return true
+  return !statesDiffer
+}
+
+/** The members compare their stores themselves, and raise an alarm if they differ. */
+function storeStatus(nodes: readonly EndpointStatus[]): ClusterStatus {
+  const statesDiffer = nodes.some((node) => node.error === undefined && node.hasCorruptAlarm)
+  const table = statusTable(
+    ['endpoint', 'role', 'member', 'term', 'revision', 'bytes'],
+    nodes,
+    rowOf,
+  )
+  const text = statesDiffer ? `${corruptAlarm}\n\n${table}` : table
+  return { document: { nodes }, text, statesDiffer }
 }
 
 function rowOf(node: EndpointStatus): string[] {

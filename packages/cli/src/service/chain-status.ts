@@ -12,12 +12,19 @@ const maxComparisons = 3
 
 type Chain = ReturnType<typeof chainsOf>[number]
 
-/** The status of a chain as JSON and as text; undefined unless a node of a chain has answered. */
+/** What `quorate status` prints, as JSON and as text. */
+export interface ClusterStatus {
+  readonly document: object
+  readonly text: string
+  readonly statesDiffer: boolean
+}
+
+/** The status of a chain; undefined unless a node of a chain has answered. */
 export async function chainStatus(
   client: Client,
   nodes: readonly EndpointStatus[],
   comparisonsLeft = maxComparisons,
-): Promise<{ document: object; text: string } | undefined> {
+): Promise<ClusterStatus | undefined> {
   const chains = chainsOf(nodes)
   if (chains.length === 0) return undefined
   const comparison = await compareChains(
@@ -43,7 +50,7 @@ export async function chainStatus(
     ...(statesDiffer ? [] : ofStates),
     ...chains.flatMap(warningsOf),
   ]
-  return { document: { nodes, agree, ...comparison, states }, text: lines.join('\n') }
+  return { document: { nodes, agree, ...comparison, states }, text: lines.join('\n'), statesDiffer }
 }
 
 function chainsOf(nodes: readonly EndpointStatus[]) {

@@ -25,6 +25,8 @@ export interface NodeStatus {
   readonly revision: number
   readonly appliedIndex: number
   readonly sizeBytes: number
+  /** Present while the alarm CORRUPT is raised, which means that the members' stores were found to differ. */
+  readonly hasCorruptAlarm?: true
   /** The node's role and id, such as `store 2`, if the protocol declares roles with counts. */
   readonly nodeName?: string
   /** Only a node of a chain has this. A block is null until the node has adopted or finalised one. */
@@ -117,7 +119,7 @@ export class Endpoint {
 /** Decodes the response of the status method. */
 export function statusOf(response: Uint8Array): NodeStatus {
   const { memberId = 0n, revision = 0 } = headerOnly.decode(response).header ?? {}
-  const { leader, isLearner, raftTerm, raftAppliedIndex, dbSize, nodeName } =
+  const { leader, isLearner, raftTerm, raftAppliedIndex, dbSize, nodeName, errors } =
     statusResponse.decode(response)
   const { chain } = chainStatus.decode(response)
   return {
@@ -129,6 +131,7 @@ export function statusOf(response: Uint8Array): NodeStatus {
     revision,
     appliedIndex: raftAppliedIndex,
     sizeBytes: dbSize,
+    ...(errors.some((line) => line.includes('alarm:CORRUPT')) && { hasCorruptAlarm: true }),
     ...(nodeName && { nodeName }),
     ...(chain && {
       chain: {
