@@ -75,7 +75,7 @@ export const correct = {
     }
   }),
   'a migration with NaN as a default': upgradeWith((old) => ({
-    cents: 100 * (old.fee ?? Number.NaN),
+    cents: 'fee' in old ? 100 * old.fee : Number.NaN,
   })),
   'a clock without a state': {
     machine: { state: {}, commands: { ask: (_, zone) => ({ zone }) } },
@@ -102,6 +102,9 @@ export const faulty = {
   }),
   'random numbers': tillWith((state) => state.bids.push(Math.random())),
   'a migration that misspells a field': upgradeWith((old) => ({ cents: 100 * old.euro })),
+  'a migration that reads an optional field without a test': upgradeWith((old) => ({
+    cents: old.fee ?? 0,
+  })),
   'a reducer of a dictionary': {
     machine: { state: {}, commands: { add: (state, key) => ({ ...state, [key]: true }) } },
     commands: { add: () => ['a'] },

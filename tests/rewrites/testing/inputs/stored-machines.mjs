@@ -46,6 +46,9 @@ export const stored = {
 const tillWith = (migrate) => ({ ...till, version: 2, previous: till, migrate })
 
 export const upgrades = {
-  correct: tillWith((old) => ({ euros: old.euros, tips: 100 * (old.tips ?? Number.NaN) })),
+  correct: tillWith((old) => ({
+    euros: old.euros,
+    tips: 'tips' in old ? 100 * old.tips : Number.NaN,
+  })),
   misspelt: tillWith((old) => ({ euros: 1 * old.euro })),
 }

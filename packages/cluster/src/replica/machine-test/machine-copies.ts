@@ -2,7 +2,6 @@ import { decodeAnswer } from '@quorate/core/machines/etcd'
 import { withoutPauses } from '@quorate/core/machines/pieces'
 import { CommandContext, type Stamp } from '../machine/current-command.ts'
 import { type Entry, encodeEntry, type Outcome, unpack } from '../machine/formats.ts'
-import { findingWarning } from '../machine/migration-trial.ts'
 import type { RunningMachine } from '../machine/running-machine.ts'
 import { notANumberWarnings } from '../machine/state-warnings.ts'
 import { entryOf, resolveCommand, translate } from '../machine/until-switch.ts'
@@ -103,7 +102,7 @@ export class MachineCopies {
     }
   }
 
-  /** About commands that have returned a new state, suspicious errors and migrations, and NaN in the current state. */
+  /** About commands that have returned a new state, suspicious errors, and NaN in the current state. */
   warnings(): string[] {
     const { reducers, version } = this.machine
     const [notANumber] = notANumberWarnings(this.#summary(), version).values()
@@ -152,9 +151,7 @@ export class MachineCopies {
   #migrate(to: Version, stamp: Stamp): void {
     const { version, state, timeMs } = this.machine
     // As in a cluster, a trial comes first.
-    const trial = { state, from: version, to, newContext: () => new CommandContext(stamp, timeMs) }
-    const warning = withoutPauses(findingWarning(trial, migratedCopy(trial)))
-    if (warning) this.#warnings.add(warning)
+    migratedCopy({ state, from: version, to, newContext: () => new CommandContext(stamp, timeMs) })
     this.#apply({ kind: 'migrate', from: version.number, to: to.number, ...stamp })
   }
 

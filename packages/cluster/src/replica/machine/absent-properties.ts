@@ -18,70 +18,121 @@ export interface Trial {
   newContext(): CommandContext
 }
 
-/** A state that is used as a dictionary has any number of names. */
-const maxNames = 10_000
-const maxNamesPerObject = 100
+/** A name that a migration has read from an object which lacks it. */
+export interface AbsentRead {
+  readonly name: string
+  /** Whether that object is the state itself. */
+  readonly isTopLevel: boolean
+  /** The names that the object had instead. */
+  readonly siblings: readonly string[]
+  /** Whether some object in the state has a property of this name. */
+  readonly isKey: boolean
+  /** Whether the name is a string in the state, as an id is. */
+  readonly isData: boolean
+}
 
-/** The names that the migration reads from an object which lacks them. An index or a numeric id is not a name. */
-export function* listingAbsentNames(trial: Trial): Steps<string[]> {
-  const absent = new Set<string>()
-  yield* runningWithDefaults(trial, (name) => {
-    if (absent.size < maxNames && !/^-?\d/.test(name)) absent.add(name)
+/** How the copy of the state differs in one run of the migration. */
+interface Variation {
+  /** Supplies a property that an object lacks. */
+  defaultOf(name: string, owner: object, isTopLevel: boolean): unknown
+  /** A property that is removed from every object. */
+  readonly without?: string
+}
+
+/** A dictionary has any number of names. */
+const maxNames = 10_000
+const maxSiblings = 100
+
+/** Runs the migration, and lists its reads of absent properties. An index or a numeric id is not a name. */
+export function* listingAbsentReads(trial: Trial): Steps<AbsentRead[]> {
+  const [topLevel, nested] = [new Map<string, string[]>(), new Map<string, string[]>()]
+  const siblingsIn = new Map<object, string[]>()
+  yield* runningVariation(trial, {
+    defaultOf(name, owner, isTopLevel) {
+      const found = isTopLevel ? topLevel : nested
+      if (found.has(name) || found.size >= maxNames || /^-?\d/.test(name)) return
+      const siblings = siblingsIn.get(owner) ?? namesOf(owner)
+      siblingsIn.set(owner, siblings)
+      found.set(name, siblings)
+    },
   })
-  return [...absent]
+  const names = new Set([...topLevel.keys(), ...nested.keys()])
+  if (names.size === 0) return []
+  const [keys, data] = [new Set<string>(), new Set<unknown>()]
+  yield* visiting(
+    trial.state,
+    (parts) => {
+      for (const key of parts.keys?.slice(0, maxNames) ?? []) if (names.has(key)) keys.add(key)
+    },
+    (value) => names.has(value as string) && data.add(value),
+  )
+  return [topLevel, nested].flatMap((found) =>
+    [...found].map(([name, siblings]) => ({
+      name,
+      isTopLevel: found === topLevel,
+      siblings,
+      isKey: keys.has(name),
+      isData: data.has(name),
+    })),
+  )
+}
+
+function namesOf(owner: object): string[] {
+  return containerOf(owner) === 'an object' ? Object.keys(owner).slice(0, maxSiblings) : []
 }
 
 /**
- * Runs the migration on a copy of the state, in which `defaultOf` supplies the properties that an object lacks.
+ * Runs the migration on a varied copy of the state. The copy gets a proxy for each prototype, rather than for each
+ * object, because `structuredClone` and the methods of a Map refuse a proxy.
  * @returns the result, unless the migration throws
  */
-export function* runningWithDefaults(
+export function* runningVariation(
   { state, to, newContext }: Trial,
-  defaultOf: (name: string) => unknown,
+  { defaultOf, without }: Variation,
 ): Steps<object | undefined> {
   const copy = yield* copyingLeniently(state)
   const containers: object[] = []
-  yield* listingNames(copy, containers)
+  yield* visiting(copy, ({ object }) => containerOf(object) && containers.push(object))
+  if (without !== undefined)
+    yield* forEachInSteps(containers, (one) => void Reflect.deleteProperty(one, without))
   // Only a read of an absent property gets past the standard prototype.
-  const proxies = new Map<object, object>()
-  for (const { prototype } of [Object, Array, Map, Set]) {
-    const get = (target: object, key: string | symbol, receiver: unknown) =>
-      typeof key === 'symbol' || key in target ? Reflect.get(target, key, receiver) : defaultOf(key)
-    proxies.set(prototype, new Proxy(Object.create(prototype), { get }))
-  }
-  const replacingPrototypes = (replacements: ReadonlyMap<object, object>) =>
+  const get = (target: object, key: string | symbol, owner: object) =>
+    typeof key === 'symbol' || key in target
+      ? Reflect.get(target, key, owner)
+      : defaultOf(key, owner, owner === copy)
+  const standard = [Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]
+  const proxies = standard.map((prototype): object => new Proxy(Object.create(prototype), { get }))
+  const replacingPrototypes = (from: readonly (object | null)[], by: readonly (object | null)[]) =>
     forEachInSteps(containers, (container) => {
-      const prototype = replacements.get(Object.getPrototypeOf(container))
-      if (prototype) Reflect.setPrototypeOf(container, prototype)
+      const prototype = by[from.indexOf(Object.getPrototypeOf(container))]
+      if (prototype !== undefined) Reflect.setPrototypeOf(container, prototype)
     })
-  yield* replacingPrototypes(proxies)
+  yield* replacingPrototypes(standard, proxies)
   let result: object | undefined
   try {
     result = runMigration(copy, to, newContext())
   } catch {
-    // A default of the wrong type proves nothing.
+    // The variation may have caused the error.
   }
-  yield* replacingPrototypes(new Map([...proxies].map(([standard, proxy]) => [proxy, standard])))
+  yield* replacingPrototypes(proxies, standard)
   return result
 }
 
-/** The names of the properties in a value. Its objects, arrays, Maps and Sets are added to `containers`. */
-export function* listingNames(value: object, containers: object[] = []): Steps<Set<string>> {
-  const names = new Set<string>()
+function* visiting(
+  state: object,
+  visitObject: (parts: Parts) => unknown,
+  visitPrimitive?: (value: unknown) => unknown,
+): Steps {
   const seen = new Numbering<object>()
-  const walk = new Walk(value, 'state', {
-    primitive: () => undefined,
+  const walk = new Walk(state, 'state', {
+    primitive: (value) => void visitPrimitive?.(value),
     repeats: (object) => seen.numberOf(object) >= 0,
     notPlain: (object) => named(object, 'null', [], []),
-    open({ object, keys = [] }: Parts) {
-      seen.add(object)
-      if (containerOf(object)) containers.push(object)
-      // The keys of a dictionary are data, and must not crowd out the names of fields.
-      if (names.size < maxNames) for (const key of keys.slice(0, maxNamesPerObject)) names.add(key)
-      return undefined
+    open(parts) {
+      seen.add(parts.object)
+      return void visitObject(parts)
     },
     close() {},
   })
   while (walk.step()) yield
-  return names
 }

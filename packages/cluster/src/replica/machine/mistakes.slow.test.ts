@@ -3,6 +3,8 @@ import { describe, expect, test } from 'vitest'
 import { pollOptions } from '../../testing/library-clients.ts'
 import { prepareReplicas } from '../../testing/prepare-replicas.ts'
 import { quickRaft } from '../../testing/start-cluster.ts'
+import type { AnyMachine } from '../machine.ts'
+import { testMachine } from '../machine-test/test-machine.ts'
 import { recoverReplica, restoreReplica } from '../recover-replica.ts'
 import { DivergedError } from './on-divergence.ts'
 
@@ -81,7 +83,7 @@ test('a migration that misspells a field is neither previewed nor committed, so 
   expect(await corrected.read(eurosOf)).toBe(8)
 })
 
-test('a migration that renames an optional property which no record has yet only causes a warning', async () => {
+test('a migration that renames an optional property which no record has yet switches', async () => {
   type Address = { line1: string; line2?: string }
   const add = (state: { all: Address[] }, address: Address) => state.all.push(address)
   const previous = { state: { all: [] as Address[] }, commands: { add } }
@@ -96,7 +98,32 @@ test('a migration that renames an optional property which no record has yet only
     machine: { ...previous, version: 2, previous, migrate } as never,
   })
   await poll(() => replica.status().machine?.version).toBe(2)
-  await poll(() => replica.warnings('machine').join()).toContain("reads the property 'line2'")
+  expect(replica.warnings('machine')).toEqual([])
+})
+
+const garage = {
+  state: { cars: new Map<number, number>(), yard: { bikes: [1] } },
+  commands: {
+    park: (state: { cars: Map<number, number> }, id: number) => state.cars.set(id, 1).size,
+  },
+}
+test.each<[string, NonNullable<AnyMachine['migrate']>]>([
+  ['carz', (old) => ({ ...old, cars: new Map(old.carz) })],
+  ['bikez', (old) => ({ ...old, yard: { bikes: new Set(old.yard.bikez) } })],
+  ['cart', (old) => ({ ...structuredClone(old), cars: new Map(old.cart) })],
+])("the test, the preview and the trial all refuse a read of '%s'", async (name, migrate) => {
+  const machine = { ...garage, version: 2, previous: garage, migrate }
+  const refusal = `migrate reads the property '${name}'`
+  expect(() => testMachine(machine, { commands: { park: () => [1] } })).toThrow(refusal)
+  const { start } = await prepareReplicas(1, garage)
+  const old = await start(0)
+  await old.run.park(7)
+  await old.close()
+  const replica = await start(0, { machine })
+  await poll(() => replica.warnings('machine').join()).toContain(refusal)
+  const size = ({ cars }: typeof garage.state) => cars.size
+  await expect(replica.read(size)).rejects.toThrow(refusal)
+  expect(await replica.read(size, { previous: size as never })).toBe(1)
 })
 
 test("another application's backup and directory are refused", async () => {

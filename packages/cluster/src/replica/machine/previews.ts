@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { types } from 'node:util'
 import { withoutPauses } from '@quorate/core/machines/pieces'
 import { inSlices } from '../../runtime/time-slices.ts'
 import { replicaClosed } from '../local-route.ts'
@@ -9,7 +10,7 @@ import { deriveFrom } from '../values/read-only.ts'
 import type { Steps } from '../values/steps.ts'
 import { type Guess, GuessedContext, guesses, ordinaryGuess } from './guessed-context.ts'
 import type { MachineCoordinator } from './machine-coordinator.ts'
-import { checkingMigration } from './migration-trial.ts'
+import { tryingMigration } from './migration-trial.ts'
 import { StateReader } from './state-readers.ts'
 import { runMigration, type Version, versionsBetween } from './versions.ts'
 
@@ -38,8 +39,9 @@ export class Previews {
   #mayShare = true
   /** Whether a migration has called `currentCommand()`. Each preview then has a state for each guess. */
   #needsGuesses = false
-  /** Whether a migration has put NaN into the state, and whether it has then passed the checks of a trial. */
-  #notANumber: 'none' | 'unchecked' | 'checked' = 'none'
+  /** A trial is too slow for every preview. It is due after each new reason to doubt a migration, until it has passed. */
+  #isTrialDue = false
+  readonly #doubts = new Set<string>()
   #copying: Promise<void> | undefined
   #nextCopyMs = 0
   #warning: 'none' | 'shared' | 'copied' = 'none'
@@ -85,7 +87,9 @@ export class Previews {
     for (const guess of guesses) {
       const state = this.#mayShare ? this.#derive(later, guess) : undefined
       this.#mayShare = state !== undefined
-      if (state === undefined || this.#notANumber === 'unchecked') return undefined
+      // Nothing watches what a migration reads from a copy.
+      if (state === undefined) for (const to of later) this.#doubt(to, 'copy')
+      if (state === undefined || this.#isTrialDue) return undefined
       states.push(state)
       if (!this.#needsGuesses) break
     }
@@ -99,6 +103,13 @@ export class Previews {
     let state: object | undefined = this.#coordinator.machine.state
     for (const to of later) {
       const derive = (view: object) => withoutPauses(this.#running(view, to, guess))
+      // The watched run is a separate one, so that no preview holds its proxies.
+      const watch = (view: object) => {
+        const watched = watchingAbsentReads(view, () => this.#doubt(to, 'absent property'))
+        runMigration(watched, to, this.#context(guess))
+        return {}
+      }
+      if (state) deriveFrom(state, watch, maxSharedReads)
       state &&= deriveFrom(state, derive, maxSharedReads)
     }
     return state
@@ -145,7 +156,7 @@ export class Previews {
   }
 
   /**
-   * A migration may change the state that it gets, so guesses and checks need further copies, which most previews save.
+   * A migration may change the state that it gets, so guesses and trials need further copies, which most previews save.
    * @returns undefined if the migration turns out to need them
    */
   *#migrating(
@@ -155,7 +166,7 @@ export class Previews {
   ): Steps<object[] | undefined> {
     const old = yield* yield* encoder.finishing()
     const needsGuesses = this.#needsGuesses
-    const isChecking = this.#notANumber === 'unchecked'
+    const isChecking = this.#isTrialDue
     const versions = [from, ...later] as const
     const states: object[] = []
     for (const guess of needsGuesses ? guesses : guesses.slice(0, 1)) {
@@ -168,8 +179,8 @@ export class Previews {
         states.push(yield* this.#migratingCopy(copy, versions, other, isChecking))
       }
     }
-    if (isChecking) this.#notANumber = 'checked'
-    const isComplete = needsGuesses === this.#needsGuesses && this.#notANumber !== 'unchecked'
+    if (isChecking) this.#isTrialDue = false
+    const isComplete = needsGuesses === this.#needsGuesses && !this.#isTrialDue
     return isComplete ? states : undefined
   }
 
@@ -181,13 +192,10 @@ export class Previews {
   ): Steps<object> {
     let [state, from] = [copy, first]
     for (const to of later) {
-      const migrated = yield* this.#running(
-        isChecking ? yield* copyingLeniently(state) : state,
-        to,
-        guess,
-      )
-      const newContext = () => this.#context(guess)
-      if (isChecking) yield* checkingMigration({ state, from, to, newContext }, migrated)
+      const nowMs = this.#coordinator.clock.nowMs()
+      const newContext = () => this.#context(guess, nowMs)
+      if (isChecking) yield* tryingMigration({ state, from, to, newContext })
+      const migrated = yield* this.#running(state, to, guess)
       // The next migration must not change an object that the program keeps.
       state = to === later.at(-1) ? migrated : yield* copying(migrated, 'the migrated state')
       from = to
@@ -200,16 +208,20 @@ export class Previews {
     const context = this.#context(guess)
     const migrated = runMigration(state, to, context)
     this.#needsGuesses ||= context.isUsed
-    if (this.#notANumber === 'none') {
-      const missing = yield* countingMissingValues(migrated)
-      if (missing.notANumber > 0) this.#notANumber = 'unchecked'
-    }
+    const missing = yield* countingMissingValues(migrated)
+    if (missing.notANumber > 0) this.#doubt(to, 'NaN')
+    if (missing.undefined > 0) this.#doubt(to, 'undefined')
     return migrated
   }
 
-  #context(guess: Guess): GuessedContext {
-    const { clock, machine } = this.#coordinator
-    return new GuessedContext(guess, clock.nowMs(), machine.timeMs)
+  #doubt(to: Version, reason: 'copy' | 'absent property' | 'NaN' | 'undefined'): void {
+    const doubt = `${to.number} ${reason}`
+    this.#isTrialDue ||= !this.#doubts.has(doubt)
+    this.#doubts.add(doubt)
+  }
+
+  #context(guess: Guess, nowMs = this.#coordinator.clock.nowMs()): GuessedContext {
+    return new GuessedContext(guess, nowMs, this.#coordinator.machine.timeMs)
   }
 
   #warn(about: 'shared' | 'copied', cost: string): void {
@@ -218,4 +230,15 @@ export class Previews {
     const message = `the cluster still runs version ${version.number}, so readers of version ${newest.number} get a preview of the migration. ${cost}. To read the old state directly, give read() and observe() the option 'previous'`
     this.#coordinator.report({ kind: 'machine', level: 'warning', message })
   }
+}
+
+/** Wraps a read-only view of the state, and the views that its properties give. */
+function watchingAbsentReads(view: object, found: () => void): object {
+  return new Proxy(view, {
+    get(target, key) {
+      if (typeof key === 'string' && !(key in target)) found()
+      const value = Reflect.get(target, key)
+      return types.isProxy(value) ? watchingAbsentReads(value, found) : value
+    },
+  })
 }

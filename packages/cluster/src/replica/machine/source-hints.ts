@@ -1,6 +1,6 @@
 // What the source text of a machine's functions suggests about its author's intentions. The text does not show what
-// those functions call, and it differs between builds. So a hint may only leave out a warning, or excuse a NaN that a
-// migration computes. It must never be the reason for a refusal, nor decide whether data is accepted.
+// those functions call, and it differs between builds. So a hint may only leave out a warning. It must never decide
+// whether a migration or data is accepted.
 
 const firstParameter = /^(?:([\w$]+)\s*=>|[^(]*\(\s*([\w$]+))/
 
@@ -14,26 +14,6 @@ export class SourceHints {
   /** Whether the state may hold NaN on purpose. */
   get expectsNotANumber(): boolean {
     return this.#sources.some((source) => /\bNaN\b/.test(source))
-  }
-
-  /**
-   * Whether a function chooses NaN if this property is undefined, as in `{ fee = NaN }`. That behaves exactly like
-   * arithmetic on a misspelt property, so no trial can tell the two apart.
-   */
-  choosesNotANumberFor(name: string): boolean {
-    const test = new RegExp(
-      `(?<![\\w$])${escaped(name)}\\s*((:\\s*[\\w$]+\\s*)?=\\s*(Number\\.)?NaN|[!=]==?\\s*(undefined|void))`,
-    )
-    return this.#sources.some(
-      (source) => /\bNaN\b/.test(source) && (test.test(source) || treatsAsOptional(source, name)),
-    )
-  }
-
-  /** Whether a function reads or writes a property of this name, or has it in an object literal. */
-  mentionsProperty(name: string): boolean {
-    const word = escaped(name)
-    const use = new RegExp(`\\.${word}(?![\\w$])|[{,]\\s*${word}\\s*[:,}]`)
-    return this.#sources.some((source) => use.test(source))
   }
 
   /** Whether the state may lack this field on purpose. */

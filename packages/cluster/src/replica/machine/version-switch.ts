@@ -1,12 +1,10 @@
 import { decode, encode, natural, option, text } from '@quorate/core/model'
 import { sanitizePeerText } from '../../network/peer-text.ts'
 import { type MemberView, membersOf } from '../status.ts'
-import type { Steps } from '../values/steps.ts'
-import type { Trial } from './absent-properties.ts'
 import type { ClusterClock } from './cluster-clock.ts'
 import { CommandContext, newSeed } from './current-command.ts'
 import type { MachineParts } from './machine-parts.ts'
-import { findingWarning, tryingMigration } from './migration-trial.ts'
+import { tryingMigration } from './migration-trial.ts'
 import type { Rollout } from './rollout.ts'
 import type { Version } from './versions.ts'
 
@@ -85,16 +83,10 @@ export class VersionSwitch {
     const stamp = { timeMs: this.#clock.nowMs() }
     const newContext = () => new CommandContext(stamp, timeMs)
     try {
-      const message = await readers.start(trying({ state, from, to, newContext })).result()
-      if (message) this.#parts.report({ kind: 'machine', level: 'warning', message })
+      await readers.start(tryingMigration({ state, from, to, newContext })).result()
       return undefined
     } catch (error) {
       return String((error as Error)?.message ?? error).toWellFormed()
     }
   }
-}
-
-/** Commands wait for one reader of the state, so the trial and its warning see the same state. */
-function* trying(trial: Trial): Steps<string | undefined> {
-  return yield* findingWarning(trial, yield* tryingMigration(trial))
 }
