@@ -1,5 +1,7 @@
 import { decodeAnswer } from '@quorate/core/machines/etcd'
 import { withoutPauses } from '@quorate/core/machines/pieces'
+import { checkSendable } from '../../client/failures.ts'
+import { runMethod } from '../local-route.ts'
 import { CommandContext, type Stamp } from '../machine/current-command.ts'
 import { type Entry, encodeEntry, type Outcome, unpack } from '../machine/formats.ts'
 import type { RunningMachine } from '../machine/running-machine.ts'
@@ -8,6 +10,7 @@ import { entryOf, resolveCommand, translate } from '../machine/until-switch.ts'
 import { type Version, versionsBetween } from '../machine/versions.ts'
 import type { AnyMachine } from '../machine.ts'
 import { MachineStore } from '../machine-store.ts'
+import { copying } from '../values/decode.ts'
 import { type StateSummary, summarizing } from '../values/hash.ts'
 import { copyOf } from '../values/read-only.ts'
 import { checkSame, DifferenceError } from './compared-values.ts'
@@ -127,7 +130,11 @@ export class MachineCopies {
     else if (step.kind === 'snapshot') [this.#snapshot, this.#log] = [this.#other.snapshot(), []]
     else if (step.kind === 'restart') this.#restart()
     checkSame('the replicas have different states', this.machine.state, this.#other.machine.state)
-    const holds = this.#options.invariant?.(this.newestState())
+    const { invariant } = this.#options
+    // A cluster may try its migration in any state.
+    if (!invariant && this.later.length === 0) return
+    const state = this.newestState()
+    const holds = invariant?.(state)
     if (holds instanceof Promise) {
       holds.catch(() => {})
       throw new Error('the invariant must not be async')
@@ -139,9 +146,11 @@ export class MachineCopies {
     const { version: running } = this.machine
     const [next, ...rest] = this.later
     const state = next && copyOf(this.machine.state)
-    const call = translate(this.later, name, copyOf(operands))
+    // `copyOf` would turn an instance of a class into plain data, which a replica does not do.
+    const call = translate(this.later, name, withoutPauses(copying(operands, `${name}.arguments`)))
     const before = this.hasChangedState ? undefined : this.#summary()
-    if (call) this.#apply(entryOf(call, running, stamp))
+    const outcome = call && this.#apply(entryOf(call, running, stamp))
+    if (outcome && 'result' in outcome) call.resultOf(outcome.result)
     this.hasChangedState ||= before?.hash !== this.#summary().hash
     const nextCall = translate(rest, name, copyOf(operands))
     if (next && state && nextCall && !this.#options.inexact.includes(name))
@@ -163,8 +172,13 @@ export class MachineCopies {
     })
   }
 
-  #apply(entry: Entry & Stamp): void {
+  #apply(entry: Entry & Stamp): Outcome {
     const bytes = encodeEntry(entry)
+    const what = entry.kind ?? entry.name
+    checkSendable(
+      { method: runMethod, request: bytes, effect: 'write', what },
+      Number.POSITIVE_INFINITY,
+    )
     this.#latestStamp = { timeMs: entry.timeMs ?? 0 }
     this.#log.push(bytes)
     const one = applyTo(this.#live, bytes)
@@ -179,6 +193,7 @@ export class MachineCopies {
     if (isOfEngine !== false) this.#judge(one.thrown as Error, isOfEngine)
     if ('result' in one.outcome || 'result' in other.outcome)
       checkSame('the replicas have different results', one.outcome, other.outcome)
+    return one.outcome
   }
 
   /** @throws Error if a command's error shows a bug */

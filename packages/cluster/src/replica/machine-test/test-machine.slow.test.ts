@@ -246,6 +246,37 @@ test('a migration that reads a misspelt field fails, although no command has cha
   expect(() => testMachine(machine, { commands })).toThrow("migrate reads the property 'size'")
 })
 
+test('a migration is tried although every call waits for the switch', () => {
+  const previous = queueWith((state, job) => state.jobs.push(job))
+  const migrate = (old: Queue) => ({ jobs: [...new Set<unknown>(Reflect.get(old, 'job'))] })
+  const untilSwitch = { add: 'wait', take: 'wait' }
+  const machine = { ...previous, version: 2, previous, migrate, untilSwitch }
+  expect(() => testMachine(machine, { commands })).toThrow("migrate reads the property 'job'")
+})
+
+test.each<[string, () => unknown, string]>([
+  ['an instance of a class', () => new (class Job {})(), 'add.arguments[0] is not plain data'],
+  ['a function', () => () => 1, 'add.arguments[0] is not plain data'],
+  ['too large', () => Buffer.alloc(3 << 20), 'request is too large'],
+])('an argument that is %s fails, as in a cluster', (_, draw, message) => {
+  const options = { commands: { ...commands, add: () => [draw() as number] as const }, runs: 1 }
+  expect(() =>
+    testMachine(
+      queueWith(() => {}),
+      options,
+    ),
+  ).toThrow(message)
+})
+
+test('a conversion of a result that throws fails, even for an inexact command', () => {
+  const previous = queueWith(() => {})
+  const untilSwitch = { add: { result: ({ id }: { id: number }) => id } }
+  const machine = { ...previous, version: 2, previous, migrate: (old: Queue) => old, untilSwitch }
+  expect(() => testMachine(machine, { commands, inexact: ['add'] })).toThrow(
+    'untilSwitch.add.result has thrown',
+  )
+})
+
 test('a mistake in the options is named', () => {
   const machine = queueWith(() => {})
   const misspelt = { ad: commands.add, take: commands.take } as never

@@ -52,6 +52,7 @@ const attemptsPerCause = 20
  * The test checks that:
  * - the two copies stay equal;
  * - the invariant holds;
+ * - a cluster would refuse no argument, result, state or migration;
  * - a changed command behaves the same before and after the switch to a new version.
  *
  * A likely mistake that a correct machine may show too, such as NaN in the state, causes a warning on stderr.
