@@ -3,6 +3,7 @@ import type { Channel } from '../client/channel.ts'
 import { wholeNumber } from '../client/entries.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
 import { methods } from '../wire/etcd-api.ts'
+import { checkDirectoryRecord, saveDirectoryRecord } from './directory-record.ts'
 import { isolated, printWarning } from './events.ts'
 import { localChannel } from './local-channel.ts'
 import { MachineCoordinator } from './machine/machine-coordinator.ts'
@@ -32,8 +33,9 @@ export interface ReplicaOptions<
 /**
  * Starts one replica inside this process. The call resolves once the replica is listening. It does not wait for the
  * other replicas.
- * @throws BadRequestError or NodeOptionsError if an option is wrong, LogDamageError if the log is damaged,
- * NodeKeysError if the keys cannot be read, and an Error with a one-line message if the directory or the port cannot be used
+ * @throws BadRequestError or NodeOptionsError if an option is wrong, BadRequestError if the directory holds another
+ * machine's data, LogDamageError if the log is damaged, NodeKeysError if the keys cannot be read, and an Error with a
+ * one-line message if the directory or the port cannot be used
  */
 export async function createReplica<
   State extends object = object,
@@ -58,6 +60,8 @@ export async function createReplica<
   const failure = new Failure(onFailure)
   let coordinator: MachineCoordinator | undefined
   const member = nodeOptionsOf(nodeOptions)
+  const { versions } = store.machine
+  await checkDirectoryRecord(member.directory, versions)
   const node = await ClusterNode.start(
     { ...member, application: store },
     {
@@ -70,6 +74,10 @@ export async function createReplica<
       failed: (error) => failure.report(error),
     },
   ).catch((error: Error) => Promise.reject(withOptionNames(error)))
+  // No command runs before there is a coordinator, so a crash cannot leave commands without a record of their machine.
+  await saveDirectoryRecord(member.directory, versions).catch((error: Error) =>
+    failure.report(error),
+  )
   if (failure.error) {
     await node.stop()
     throw failure.error

@@ -1,5 +1,5 @@
 import { EtcdStore, encodeAnswer } from '@quorate/core/machines/etcd'
-import { readingSnapshot } from '@quorate/core/machines/etcd/snapshot'
+import { readingSnapshot, type StoreState } from '@quorate/core/machines/etcd/snapshot'
 import { PieceReader } from '@quorate/core/machines/pieces'
 import { bytes, decode, encode } from '@quorate/core/model'
 import type { SnapshotTiming } from '../storage/snapshot-files.ts'
@@ -140,20 +140,28 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   }
 
   override *restoring(pieces: Iterable<Uint8Array>): Generator<void, () => void> {
-    const saved = yield* readingSnapshot(pieces)
-    const { store, commandsRun, state } = decode(Settings, saved.settings)
-    const found = yield* unpacking(state)
-    // Releases up to 0.8 may have written devalue's JSON, which has the state alone.
-    const machine =
-      state[0] === '['.charCodeAt(0)
-        ? { version: 1, state: found as object }
-        : (found as SavedMachine)
+    const { store, commandsRun, machine } = yield* readingMachineSnapshot(pieces)
     return () => {
       this.machine.adopt(machine, commandsRun)
       this.deferred.discard()
-      this.adopt({ ...saved, settings: store })
+      this.adopt(store)
     }
   }
+}
+
+/** Parses a replica's snapshot, whichever machine has written it. */
+export function* readingMachineSnapshot(
+  pieces: Iterable<Uint8Array>,
+): Steps<{ store: StoreState; commandsRun: number; machine: SavedMachine }> {
+  const saved = yield* readingSnapshot(pieces)
+  const { store, commandsRun, state } = decode(Settings, saved.settings)
+  const found = yield* unpacking(state)
+  // Releases up to 0.8 may have written devalue's JSON, which has the state alone.
+  const machine =
+    state[0] === '['.charCodeAt(0)
+      ? { version: 1, state: found as object }
+      : (found as SavedMachine)
+  return { store: { ...saved, settings: store }, commandsRun, machine }
 }
 
 function* asEmptyChunks<T>(steps: Steps<T>): Generator<Uint8Array, T> {

@@ -31,8 +31,9 @@ async function prepare(count: number) {
   onTestFinished(() => starts.mockRestore())
   const { start: startReplica, ...rest } = await prepareReplicas(count, list)
   const start = async (...given: Parameters<typeof startReplica>) => {
-    const call = starts.mock.calls.length
     const replica = await startReplica(...given)
+    const own = given[1]?.directory ?? `${rest.folder}/${given[0]}`
+    const call = starts.mock.calls.findLastIndex(([{ directory }]) => directory === own)
     const node = (await starts.mock.results[call]?.value) as ClusterNode
     const { proposer, store } = node.clientSide.etcd as EtcdService
     const { machine, deferred } = store as MachineStore<object>
