@@ -9,6 +9,7 @@ import { findSurvivor } from '../recovery/survivor.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import { readReplicaBackup } from './backup.ts'
 import { checkStore } from './check-store.ts'
+import { saveDirectoryRecord } from './directory-record.ts'
 import { printWarning } from './events.ts'
 import { type ReplayCheck, watchReplay } from './machine/offline-replay.ts'
 import { DivergedError, parseOnDivergence } from './machine/on-divergence.ts'
@@ -114,6 +115,7 @@ export async function recoverReplica<
     snapshot,
     sessions,
   })
+  await saveDirectoryRecord(directory, store.machine.versions, replay.initialFields)
   return { damage, mayHaveLostWrites, directories }
 }
 
@@ -178,4 +180,5 @@ export async function restoreReplica<
   const { snapshot } = raiseRevision(saved, bump)
   const protocol = protocolNamed('raft') as Protocol
   await seedDataDirectory({ directory, protocol, self: 0, nodes: 1, snapshot })
+  await saveDirectoryRecord(directory, store.machine.versions, [initialFields])
 }

@@ -81,7 +81,7 @@ export class MachineCoordinator implements StoreCoordinator {
       requestHash: (what: string) => this.#requestHash(what),
       until: (holds: () => boolean, deadlineMs: number) => this.until(holds, deadlineMs),
     }
-    parts.file.initialFields = initialFieldsOf(this.machine.versions)
+    parts.file.initialFields ??= initialFieldsOf(this.machine.versions)
     this.clock = new ClusterClock(parts)
     this.rollout = new Rollout(parts)
     this.#versionSwitch = new VersionSwitch(parts, this.rollout, this.clock)
