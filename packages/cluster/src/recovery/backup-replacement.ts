@@ -214,6 +214,12 @@ async function removeAbandonedFiles(path: string): Promise<void> {
   )
 }
 
+/** @returns undefined if the file is missing or unreadable, or does not begin like a backup */
+export async function readBackupFileHead(path: string): Promise<BackupHead | undefined> {
+  const head = await reading(path, readHead)
+  return head === 'unreadable' ? undefined : head
+}
+
 /** @returns undefined if the file is missing */
 async function reading<Result>(
   path: string,

@@ -14,6 +14,7 @@ import { MachineStore } from './machine-store.ts'
 import { type MemberOptions, nodeOptionsOf, withOptionNames } from './member-options.ts'
 import { Monitor } from './monitor.ts'
 import { Replica } from './replica.ts'
+import { SwitchBackups } from './switch-backups.ts'
 
 /** The options of `createReplica`. */
 export interface ReplicaOptions<
@@ -60,6 +61,7 @@ export async function createReplica<
   const failure = new Failure(onFailure)
   let coordinator: MachineCoordinator | undefined
   const member = nodeOptionsOf(nodeOptions)
+  store.switchBackups = new SwitchBackups(member.directory, report)
   const { versions } = store.machine
   await checkDirectoryRecord(member.directory, versions)
   const node = await ClusterNode.start(

@@ -7,7 +7,8 @@ export interface ReplicaEvent {
    * - `network`: a member has been unreachable for 5 s, or is reachable again.
    * - `members`: a member has joined, was removed, has caught up, or stays behind.
    * - `leader`: a leader was elected, or there has been none for 5 s.
-   * - `storage`: a damaged file is being repaired, a snapshot has failed, or `backup` has kept the earlier file.
+   * - `storage`: a damaged file is being repaired, a snapshot has failed, `backup` has kept the earlier file, or the
+   *   backup from before a switch was written or has failed.
    * - `space`: the store is full or has room again, or the machine's state is near its size limit.
    * - `settings`: options or clocks disagree, or the initial members have not all met yet.
    * - `machine`: the machine breaks a rule, or the cluster has switched to another version.

@@ -6,17 +6,22 @@ import type { SnapshotTiming } from '../storage/snapshot-files.ts'
 import { DeferredEntries } from './machine/deferred-entries.ts'
 import {
   comparisonEntry,
+  type Entry,
   machineEntry,
+  mayChangeWholeState,
   packing,
   type SavedMachine,
   Settings,
   settingsPieces,
+  unpack,
   unpacking,
 } from './machine/formats.ts'
+import { initialFieldsOf } from './machine/initial-fields.ts'
 import { RunningMachine } from './machine/running-machine.ts'
 import type { StateReader } from './machine/state-readers.ts'
 import { versionsOf } from './machine/versions.ts'
 import type { Commands, Machine } from './machine.ts'
+import type { SwitchBackups } from './switch-backups.ts'
 import { capturing, type Encoder } from './values/encode.ts'
 import type { Steps } from './values/steps.ts'
 
@@ -39,11 +44,22 @@ export interface StoreCoordinator {
   confirmState(urgency: 'soon', signal: AbortSignal): Promise<boolean>
 }
 
+/** A `migrate` entry that has not run yet, with the keys as they were at its place in the log. */
+interface PendingSwitch {
+  readonly from: number
+  readonly to: number
+  readonly revision: number
+  readonly keys: Iterable<Uint8Array>
+}
+
 /** Combines the MVCC store and a user's state machine into one, with one log and one snapshot. */
 export class MachineStore<State extends object> extends EtcdStore implements SnapshotTiming {
   readonly machine: RunningMachine
   readonly deferred: DeferredEntries
   coordinator: StoreCoordinator | undefined
+  /** Only a running replica keeps them. */
+  switchBackups: SwitchBackups | undefined
+  readonly #pendingSwitches = new WeakMap<Uint8Array, PendingSwitch>()
   #retrySnapshotAtMs = 0
 
   /** @throws BadRequestError */
@@ -51,9 +67,7 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
     super()
     this.machine = new RunningMachine(versionsOf(machine))
     this.deferred = new DeferredEntries(this.machine, {
-      // Without a coordinator, this is a replay from files, which defers nothing.
-      isReady: (command) =>
-        command[0] === comparisonEntry || !this.coordinator || this.machine.prepare(command),
+      isReady: (command) => this.#isReady(command),
       run: (command, revision) => this.#run(command, revision),
       emptied: () => this.coordinator?.resultsSettled(),
       progressed: () => this.coordinator?.deferredEntriesRan(),
@@ -76,10 +90,49 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   }
 
   override apply(command: Uint8Array): Uint8Array {
+    if (command[0] === machineEntry) this.#noteSwitch(command)
     if (command[0] === machineEntry || command[0] === comparisonEntry)
       return this.deferred.apply(command, this.revision)
     this.deferred.countStoreEntry()
     return super.apply(command)
+  }
+
+  /** The keys are captured at once, because the store's entries overtake an entry that is deferred. */
+  #noteSwitch(command: Uint8Array): void {
+    if (!(this.switchBackups && mayChangeWholeState(command))) return
+    const entry = unpack(command, 1) as Entry
+    if (entry.kind === 'migrate')
+      this.#pendingSwitches.set(command, {
+        ...entry,
+        revision: this.revision,
+        keys: super.pieces(),
+      })
+  }
+
+  /** Called once all earlier entries of the machine have run. */
+  #isReady(command: Uint8Array): boolean {
+    // Without a coordinator, this is a replay from files, which defers nothing.
+    if (command[0] === comparisonEntry || !this.coordinator) return true
+    const pending = this.#pendingSwitches.get(command)
+    if (pending) {
+      this.#pendingSwitches.delete(command)
+      this.#backUp(pending)
+    }
+    return this.machine.prepare(command)
+  }
+
+  #backUp({ from, to, revision, keys }: PendingSwitch): void {
+    const { version, versions, commandsRun } = this.machine
+    // Two leaders may each commit the switch. The second entry has no effect.
+    if (version.number !== from) return
+    const initialFields = initialFieldsOf(versions)
+    this.switchBackups?.save({
+      to,
+      revision,
+      commandsRun,
+      initialFields,
+      snapshot: this.#snapshotWith(keys),
+    })
   }
 
   #run(command: Uint8Array, revision: number): Uint8Array {
@@ -102,7 +155,10 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   }
 
   async approveSnapshot(signal: AbortSignal): Promise<boolean> {
-    return (await this.coordinator?.confirmState('soon', signal)) ?? true
+    const isConfirmed = (await this.coordinator?.confirmState('soon', signal)) ?? true
+    // After this snapshot, no replay could write a backup that a crash has interrupted.
+    await this.switchBackups?.finished()
+    return isConfirmed
   }
 
   logReplaced(): void {
@@ -112,31 +168,30 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   /** It yields empty chunks while it serializes the state, and then may throw BadRequestError. */
   override pieces(): Generator<Uint8Array, void> {
     if (!this.canSave) throw new Error('the state was saved while commands were deferred')
-    const { readers, saved, commandsRun } = this.machine
-    const reader = readers.start(capturing(saved, ''))
-    return this.#withState(new PieceReader(super.pieces()), commandsRun, reader)
+    return withEmptyChunks(this.#snapshotWith(super.pieces()))
   }
 
-  *#withState(
-    store: PieceReader,
+  /** Captures the state now. The steps serialize it, and return the chunks of a snapshot with these keys. */
+  #snapshotWith(keys: Iterable<Uint8Array>): Steps<Iterable<Uint8Array>> {
+    const { readers, saved, commandsRun } = this.machine
+    return this.#serializing(keys, commandsRun, readers.start(capturing(saved, '')))
+  }
+
+  *#serializing(
+    keys: Iterable<Uint8Array>,
     commandsRun: number,
     reader: StateReader<Encoder>,
-  ): Generator<Uint8Array, void> {
-    let state: Uint8Array
+  ): Steps<Iterable<Uint8Array>> {
     try {
-      yield noBytes
-      const encoder = yield* asEmptyChunks(reader.finishing())
+      yield
+      const encoder = yield* reader.finishing()
       // Commands need not wait for the remaining steps.
-      const encoded = yield* asEmptyChunks(encoder.finishing())
-      state = yield* asEmptyChunks(packing(encoded))
+      const state = yield* packing(yield* encoder.finishing())
+      return withState(new PieceReader(keys), commandsRun, state)
     } catch (error) {
       this.#retrySnapshotAtMs = performance.now() + Math.max(retrySnapshotMs, 20 * reader.costMs)
       throw error
     }
-    yield Uint8Array.of(store.byte())
-    yield encode(bytes, store.bytes())
-    yield* settingsPieces({ store: store.bytes(), commandsRun, state })
-    yield* store.rest()
   }
 
   override *restoring(pieces: Iterable<Uint8Array>): Generator<void, () => void> {
@@ -164,10 +219,22 @@ export function* readingMachineSnapshot(
   return { store: { ...saved, settings: store }, commandsRun, machine }
 }
 
-function* asEmptyChunks<T>(steps: Steps<T>): Generator<Uint8Array, T> {
+function* withState(
+  store: PieceReader,
+  commandsRun: number,
+  state: Uint8Array,
+): Generator<Uint8Array, void> {
+  yield Uint8Array.of(store.byte())
+  yield encode(bytes, store.bytes())
+  yield* settingsPieces({ store: store.bytes(), commandsRun, state })
+  yield* store.rest()
+}
+
+/** Yields an empty chunk for each step, and then the chunks that the steps return. */
+function* withEmptyChunks(steps: Steps<Iterable<Uint8Array>>): Generator<Uint8Array, void> {
   for (;;) {
     const { done, value } = steps.next()
-    if (done) return value
+    if (done) return yield* value
     yield noBytes
   }
 }
