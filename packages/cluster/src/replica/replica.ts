@@ -186,6 +186,7 @@ export class Replica<
     this.#closing ??= super
       .close()
       .then(() => deferred.finished())
+      .then(() => this.#coordinator.backupsFinished())
       .then(() => endHashes.close())
     this.#coordinator.stop()
     return this.#closing

@@ -271,6 +271,11 @@ export class MachineCoordinator implements StoreCoordinator {
     return error instanceof DivergedError || !(isOutage(error) || this.isStopped)
   }
 
+  /** Resolves once the backup from before a switch is on disk, if one is being written. */
+  async backupsFinished(): Promise<void> {
+    await this.#options.store.switchBackups?.finished()
+  }
+
   stop(): void {
     this.#stopped.abort()
     this.#wakeAll()
