@@ -41,7 +41,7 @@ export interface StoreCoordinator {
   /** False while the state may differ from that of the others. A snapshot would make that permanent, and spread it. */
   readonly maySnapshot: boolean
   /** Waits for a comparison of the current state. Resolves to false if that state must not be saved. */
-  confirmState(urgency: 'soon', signal: AbortSignal): Promise<boolean>
+  confirmState(urgency: 'soon', signal?: AbortSignal): Promise<boolean>
 }
 
 /** A `migrate` entry that has not run yet, with the keys as they were at its place in the log. */
@@ -122,16 +122,18 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
   }
 
   #backUp({ from, to, revision, keys }: PendingSwitch): void {
-    const { version, versions, commandsRun } = this.machine
+    const { version, versions, commandsRun, changes } = this.machine
     // Two leaders may each commit the switch. The second entry has no effect.
     if (version.number !== from) return
     const initialFields = initialFieldsOf(versions)
+    const hasChanges = changes.lastRunAt > 0
     this.switchBackups?.save({
       to,
       revision,
       commandsRun,
       initialFields,
       snapshot: this.#snapshotWith(keys),
+      isVouched: async () => !hasChanges || (await this.coordinator?.confirmState('soon')) === true,
     })
   }
 

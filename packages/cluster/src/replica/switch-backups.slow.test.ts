@@ -165,3 +165,15 @@ test.each<[string, AnyMachine, (directory: string) => void]>([
   expect(store.machine.version.number).toBe(2)
   expect(await store.approveSnapshot(new AbortController().signal)).toBe(true)
 })
+
+test('a state that a changed command has made is kept only if something vouches for it', async () => {
+  const directory = temporaryDirectory()
+  const log = [encodeEntry({ name: 'push', arguments: [1], fingerprint: 7 }), migrate(2)]
+  const refused = storeIn(directory)
+  Object.assign(refused.store.coordinator as object, { confirmState: async () => false })
+  await refused.run(...log)
+  expect(readdirSync(directory)).toEqual([])
+  expect(refused.events[0]?.message).toContain('nothing has vouched')
+  await storeIn(directory).run(...log)
+  expect(readdirSync(directory)).toEqual([name])
+})

@@ -16,6 +16,8 @@ export interface BeforeSwitch {
   readonly initialFields: InitialFields
   /** Serializes the state, and returns the chunks of the snapshot. @throws BadRequestError */
   readonly snapshot: Steps<Iterable<Uint8Array>>
+  /** Resolves to false if changed code has made the state, and nothing vouches for it. */
+  isVouched(): Promise<boolean>
 }
 
 const fileName = /^before-version-(\d+)\.backup/
@@ -56,6 +58,8 @@ export class SwitchBackups {
     // A replay may run changed commands, so the first file stays. A file from another point of the log is of an earlier
     // cluster, which was restored into this directory.
     if (head?.revision !== revision || head.commandsRun !== commandsRun) {
+      if (!(await before.isVouched()))
+        throw new Error('the text of a command has changed, and nothing has vouched for the state')
       const info = { cluster: '', isLocal: false, isReplica: true, initialFields } as const
       const chunks = backupFile(info, await inSlices(before.snapshot))
       await writeFileAtomically(this.#disk, path, chunks)

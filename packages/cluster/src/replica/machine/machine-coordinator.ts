@@ -25,7 +25,6 @@ import { Rollout } from './rollout.ts'
 import type { MachineObserver, RunningMachine } from './running-machine.ts'
 import { StateSender } from './state-sender.ts'
 import { VersionSwitch } from './version-switch.ts'
-import { versionNumbered } from './versions.ts'
 
 export interface CoordinatorOptions {
   readonly node: ClusterNode
@@ -287,16 +286,10 @@ export class MachineCoordinator implements StoreCoordinator {
   }
 
   async #commit(entry: Entry, what: string): Promise<unknown> {
-    const request = encodeEntry(this.#withFingerprint(entry))
+    const request = encodeEntry(entry)
     const call = { method: runMethod, request, effect: 'write', what } as const
     const outcome = unpack(await this.#options.channel.call(call)) as Outcome
     return this.machine.outcomes.resultOf(outcome)
-  }
-
-  #withFingerprint(entry: Entry): Entry {
-    if (entry.kind !== 'migrate') return entry
-    const { code } = versionNumbered(this.machine.versions, entry.to)
-    return { ...entry, fingerprint: this.rollout.fingerprintFor(code.migrate) }
   }
 
   async #requestHash(what: string): Promise<void> {

@@ -61,7 +61,11 @@ export class VersionSwitch {
     // A member may have been rolled back meanwhile.
     if (!this.#rollout.haveAll(to)) return
     const stamp = { timeMs: this.#clock.nowMs(), seed: newSeed() }
-    await commit({ kind: 'migrate', from: from.number, to: to.number, ...stamp }, 'migrate')
+    const fingerprint = this.#rollout.fingerprintFor(to.code.migrate)
+    await commit(
+      { kind: 'migrate', from: from.number, to: to.number, fingerprint, ...stamp },
+      'migrate',
+    )
   }
 
   async #tryAt({ node }: MemberView, to: Version): Promise<string | undefined> {
