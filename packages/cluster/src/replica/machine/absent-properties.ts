@@ -29,14 +29,16 @@ export interface AbsentRead {
   readonly isKey: boolean
   /** Whether the name is a string in the state, as an id is. */
   readonly isData: boolean
+  /** The objects from which it was read, by their places among the containers of the state. */
+  owners(): number[]
 }
 
 /** How the copy of the state differs in one run of the migration. */
 interface Variation {
   /** Supplies a property that an object lacks. */
   defaultOf(name: string, owner: object, isTopLevel: boolean): unknown
-  /** A property that is removed from every object. */
-  readonly without?: string
+  /** Gets the copy's objects, arrays, Maps and Sets before the migration runs. Their order is the same in each run. */
+  prepare?(containers: readonly object[]): Steps
 }
 
 /** A dictionary has any number of names. */
@@ -45,15 +47,22 @@ const maxSiblings = 100
 
 /** Runs the migration, and lists its reads of absent properties. An index or a numeric id is not a name. */
 export function* listingAbsentReads(trial: Trial): Steps<AbsentRead[]> {
-  const [topLevel, nested] = [new Map<string, string[]>(), new Map<string, string[]>()]
+  type Found = Map<string, { siblings: string[]; owners: Set<object> }>
+  const [topLevel, nested]: [Found, Found] = [new Map(), new Map()]
   const siblingsIn = new Map<object, string[]>()
+  let containers: readonly object[] = []
   yield* runningVariation(trial, {
+    *prepare(all) {
+      containers = all
+      yield
+    },
     defaultOf(name, owner, isTopLevel) {
       const found = isTopLevel ? topLevel : nested
+      found.get(name)?.owners.add(owner)
       if (found.has(name) || found.size >= maxNames || /^-?\d/.test(name)) return
       const siblings = siblingsIn.get(owner) ?? namesOf(owner)
       siblingsIn.set(owner, siblings)
-      found.set(name, siblings)
+      found.set(name, { siblings, owners: new Set([owner]) })
     },
   })
   const names = new Set([...topLevel.keys(), ...nested.keys()])
@@ -67,12 +76,13 @@ export function* listingAbsentReads(trial: Trial): Steps<AbsentRead[]> {
     (value) => names.has(value as string) && data.add(value),
   )
   return [topLevel, nested].flatMap((found) =>
-    [...found].map(([name, siblings]) => ({
+    [...found].map(([name, { siblings, owners }]) => ({
       name,
       isTopLevel: found === topLevel,
       siblings,
       isKey: keys.has(name),
       isData: data.has(name),
+      owners: () => containers.flatMap((one, index) => (owners.has(one) ? [index] : [])),
     })),
   )
 }
@@ -88,13 +98,12 @@ function namesOf(owner: object): string[] {
  */
 export function* runningVariation(
   { state, to, newContext }: Trial,
-  { defaultOf, without }: Variation,
+  { defaultOf, prepare }: Variation,
 ): Steps<object | undefined> {
-  const copy = yield* copyingLeniently(state)
+  const copy = extensible(yield* copyingLeniently(state))
   const containers: object[] = []
   yield* visiting(copy, ({ object }) => containerOf(object) && containers.push(object))
-  if (without !== undefined)
-    yield* forEachInSteps(containers, (one) => void Reflect.deleteProperty(one, without))
+  if (prepare) yield* prepare(containers)
   // Only a read of an absent property gets past the standard prototype.
   const get = (target: object, key: string | symbol, owner: object) =>
     typeof key === 'symbol' || key in target
@@ -116,6 +125,12 @@ export function* runningVariation(
   }
   yield* replacingPrototypes(proxies, standard)
   return result
+}
+
+/** The prototype of a frozen or sealed state could not be replaced. */
+function extensible(state: object): object {
+  if (Object.isExtensible(state) || containerOf(state) !== 'an object') return state
+  return Object.setPrototypeOf({ ...state }, Object.getPrototypeOf(state))
 }
 
 function* visiting(

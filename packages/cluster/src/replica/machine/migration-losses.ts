@@ -1,7 +1,7 @@
 import { nearestName } from '@quorate/core/base/nearest-name'
 import { summarizing } from '../values/hash.ts'
 import { countingMissingValues } from '../values/missing-values.ts'
-import type { Steps } from '../values/steps.ts'
+import { forEachInSteps, type Steps } from '../values/steps.ts'
 import { type AbsentRead, runningVariation, type Trial } from './absent-properties.ts'
 import type { Version } from './versions.ts'
 
@@ -113,7 +113,13 @@ function* findingDroppedProperty(
     const defaultOf = (name: string) => {
       isRead ||= name === without
     }
-    const result = yield* runningVariation(trial, { defaultOf, without })
+    // Other objects may have a property of that name, and keep it.
+    const prepare = (containers: readonly object[]) =>
+      forEachInSteps(
+        read.owners(),
+        (index) => void Reflect.deleteProperty(containers[index] as object, without),
+      )
+    const result = yield* runningVariation(trial, { defaultOf, prepare })
     if (result === undefined || isRead) continue
     if ((yield* summarizing(result)).hash === (yield* summarizing(migrated)).hash)
       return { reads: [read], effect: `drops '${without}'` }

@@ -78,7 +78,7 @@ describe('a state that is not a record', () => {
       old[old[id].friend],
       old[`${id}:settings`],
       old[7],
-      Object.keys(old[id].seen).map((other) => old[other]),
+      Object.keys(old[id].seen).map((other) => other in old && old[other]),
     ]),
   })
 
@@ -117,6 +117,24 @@ test.each<[string, Migrate, string]>([
   ['a list that is dropped', (old) => ({ tips: new Set(old.till.tipz) }), "and drops 'tips'"],
 ])('a trial fails for an absent nested property: %s', (_, migrate, message) => {
   expect(() => trial(migrate)).toThrow(message)
+})
+
+test('a trial fails for a misspelt property whose name other records keep', () => {
+  const state = { users: [{ name: 'ann' }], teams: [{ name: 'red' }] }
+  const migrate: Migrate = (old) => ({
+    ...old,
+    users: old.users.map((user: Car) => ({ name: user.nmae })),
+  })
+  expect(() => trial(migrate, state)).toThrow("and drops 'name'")
+})
+
+test.each([
+  ['is sealed', Object.seal({ lot: { cars: [1] } }), { lot: {} }],
+  ['is frozen', Object.freeze({ lot: { cars: [1] } }), { lot: {} }],
+  ['has gained a field', { lot: { cars: [1] }, fines: 1 }, { lot: {} }],
+  ['began empty', { lot: { cars: [1] } }, {}],
+])('a trial fails for an absent top-level property of a state that %s', (_, state, first) => {
+  expect(() => trial((old) => ({ cars: new Set(old.cars) }), state, first)).toThrow("'cars'")
 })
 
 test('a NaN that the state holds on purpose does not hide a misspelt property', () => {

@@ -50,8 +50,8 @@ function* findingUnknownFields(
 }
 
 /** Whether the migration may have computed the name from the data, as in `old[user.friend]`. */
-function mayBeId({ name, isKey, isData }: AbsentRead): boolean {
-  return isKey || isData || !identifier.test(name) || name === 'undefined' || name === 'null'
+function mayBeId({ name, isData }: AbsentRead): boolean {
+  return isData || !identifier.test(name) || name === 'undefined' || name === 'null'
 }
 
 function refusal({ from }: Trial, reads: readonly AbsentRead[], effect: string): BadRequestError {
