@@ -69,7 +69,7 @@ export class ChainReplayCheck implements ReplayCheck {
 
   #refusal({ at }: FinalState, headHeight = at): ChangedStateError {
     return new ChangedStateError(
-      `the rules of ${this.#protocol.name} now give another state after the final block at height ${formatInteger(at)} in ${this.#directory}: they have changed, or are not pure. The data is kept. Go back to the old rules and parameters, make the change apply only above height ${formatInteger(headHeight)}, or use a new, empty directory. To accept the new states, delete ${finalStatePath(this.#directory)}, and the same file of each other node`,
+      `the rules of ${this.#protocol.name} now give another state after the final block at height ${formatInteger(at)} in ${this.#directory}: they have changed, or are not pure. The data is kept. Go back to the old rules and parameters, make the change apply only above the heads of all nodes (this one is at height ${formatInteger(headHeight)}), or use a new, empty directory. To accept the new states, delete ${finalStatePath(this.#directory)}, and the same file of each other node`,
     )
   }
 }

@@ -79,6 +79,14 @@ test('another machine is refused the log that a crash leaves after the first com
   expect(await add(crashed)).toBe(2)
 })
 
+test('another machine that shares a field is refused, since it has none of the commands', async () => {
+  const { add, directory } = await prepare()
+  await add(directory)
+  const other = { state: { stock: 0, cars: 0 }, commands: { park: () => {} } }
+  await expect(add(directory, other)).rejects.toThrow("it has commands such as 'add'")
+  expect(await add(directory)).toBe(2)
+})
+
 test('another machine is refused a restored and a recovered directory', async () => {
   const { start, expectRefusal, directory, folder } = await prepare()
   const replica = await start(0)

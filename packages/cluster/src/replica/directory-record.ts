@@ -11,12 +11,13 @@ import { LogDamageError } from '../storage/log-format.ts'
 import { machineBytesOf } from '../storage/snapshot-format.ts'
 import { type Entry, machineEntry, unpack } from './machine/formats.ts'
 import { initialFieldsOf, isOfOtherMachine } from './machine/initial-fields.ts'
-import { MachineFile } from './machine/machine-file.ts'
+import { type Capabilities, MachineFile } from './machine/machine-file.ts'
 import { reasonToRejectState } from './machine/state-shape.ts'
-import type { Version } from './machine/versions.ts'
+import { commandNamesOf, type Version } from './machine/versions.ts'
 import { readingMachineSnapshot } from './machine-store.ts'
 
-// A data directory records the initial fields of its machine in `machine.json`, so that another machine does not open it.
+// A data directory records the initial fields and the commands of its machine in `machine.json`, so that another machine
+// does not open it.
 
 /**
  * Reads a directory before its node starts. It changes nothing, and runs no command.
@@ -27,14 +28,17 @@ export async function checkDirectoryRecord(
   versions: readonly Version[],
 ): Promise<void> {
   const path = join(directory, 'machine.json')
-  const record = existsSync(path) ? new MachineFile(directory).initialFields : undefined
+  const { initialFields: record, commands = {} } = existsSync(path)
+    ? new MachineFile(directory)
+    : {}
   if (record === undefined) return
   const recorded = versions.filter(({ number }) => record[number])
   const differing = recorded.filter((version) =>
     isOfOtherMachine(stateOf(record[version.number]), version, [record]),
   )
   const isUnrelated = differing.length === recorded.length
-  if (differing.length === 0 && !isUnrelated) return
+  const hasOtherCommands = versions.some((version) => reasonToRejectCommands(version, commands))
+  if (differing.length === 0 && !isUnrelated && !hasOtherCommands) return
   // The record may be of a machine that never ran a command, or of a version that was rolled back before the switch.
   for (const [number, saved] of await versionsIn(directory)) {
     const version =
@@ -42,12 +46,25 @@ export async function checkDirectoryRecord(
     const fields = record[number]
     if (!(version && fields)) continue
     const state = { ...stateOf(fields), ...saved }
-    const reason = reasonToRejectState(state, version, [{ [version.number]: fields }])
+    const reason =
+      reasonToRejectState(state, version, [{ [version.number]: fields }]) ??
+      reasonToRejectCommands(version, commands)
     if (reason === undefined) continue
     throw new BadRequestError(
       `cannot open ${directory}: ${reason}. If this machine did write the data, delete ${path}`,
     )
   }
+}
+
+/** Two machines may share a field such as `revision`. A machine without commands can change no data. */
+function reasonToRejectCommands(
+  { number, commands }: Version,
+  record: Capabilities,
+): string | undefined {
+  const [recorded, [own]] = [record[number] ?? [], commands.keys()]
+  if (own === undefined || recorded.length === 0 || recorded.some((name) => commands.has(name)))
+    return undefined
+  return `the data is of another machine: it has commands such as '${recorded[0]}', and version ${number} of this machine has none of them. Pass the machine that wrote the data. If this release has renamed the commands, give it a new version, with the old machine as 'previous'`
 }
 
 /** Stands in for the recorded machine's initial state. */
@@ -95,8 +112,11 @@ export async function saveDirectoryRecord(
   const record: InitialFields = Object.assign({}, ...inherited, file.initialFields)
   const own = versions.filter(({ number, fields }) => fields.size > 0 || !record[number])
   const updated = { ...record, ...initialFieldsOf(own) }
-  if (isDeepStrictEqual(updated, file.initialFields)) return
+  const named = versions.filter(({ commands }) => commands.size > 0)
+  const commands = { ...file.commands, ...commandNamesOf(named) }
+  if (isDeepStrictEqual([updated, commands], [file.initialFields, file.commands])) return
   file.initialFields = updated
+  file.commands = commands
   file.save()
   await file.close()
 }

@@ -58,7 +58,7 @@ export class Replica<
   /**
    * Waits until a majority of the replicas is running, and this replica has caught up and agrees with that majority.
    * There is no timeout.
-   * @throws RefusedError if this release has changed a command, and no member can vouch for the replayed state
+   * @throws RefusedError if this release has changed the text of a command, and no member can vouch for the replayed state
    */
   async ready(): Promise<void> {
     for (;;) {
@@ -77,7 +77,7 @@ export class Replica<
    * acknowledged. `select` cannot change the state.
    * @param options with `stale`, the call reads this replica's own state, and asks no other replica. That state is at
    * least as recent as any key or lock that this replica has returned. A stale read works without a majority, provided
-   * that the replica has caught up since it started.
+   * that the replica has caught up since it started, and runs the same text of the commands as its peers.
    */
   async read<Result>(
     select: (state: Readonly<State>) => Result,

@@ -46,9 +46,10 @@ export class CommandCalls {
       // A conversion may change the arguments, which another attempt needs as they were.
       const call = translate(later, name, later.length > 0 ? copyOf(operands) : operands)
       if (call) {
-        const outcome = unpack(await this.#send(name, call, running)) as Outcome
+        const seed = newSeed()
+        const outcome = unpack(await this.#send(name, call, running, seed)) as Outcome
         if (!(mayRetry && 'refused' in outcome)) {
-          if (this.#answers.mustWait) await this.#awaitVoucher(name)
+          if (this.#answers.mustCheckResults) await this.#awaitVoucher(name, seed)
           return call.resultOf(machine.outcomes.resultOf(outcome))
         }
       }
@@ -61,19 +62,20 @@ export class CommandCalls {
   }
 
   /** @throws UnknownOutcomeError */
-  async #awaitVoucher(what: string): Promise<void> {
-    if (await this.#answers.vouched()) return
-    const message = `'${what}' is in the log, but its result is not known: ${this.#answers.reason}`
+  async #awaitVoucher(what: string, seed: number): Promise<void> {
+    const reason = await this.#answers.objectionToResult(seed)
+    if (reason === undefined) return
+    const message = `'${what}' is in the log, but its result is not known: ${reason}`
     throw await this.#coordinator.withFailure(new UnknownOutcomeError(message))
   }
 
   /** @throws RefusedError if some member could not apply the command, and BadRequestError */
-  #send(what: string, call: TranslatedCall, running: Version): Promise<Uint8Array> {
+  #send(what: string, call: TranslatedCall, running: Version, seed: number): Promise<Uint8Array> {
     const { machine, rollout, clock } = this.#coordinator
     const reason = rollout.reasonToRefuse(call.name, running)
     if (reason) throw new RefusedError(`'${what}' was not done: ${reason}`)
     const { commands, initialState } = running.code
-    const stamp = { timeMs: clock.nowMs(), seed: newSeed() }
+    const stamp = { timeMs: clock.nowMs(), seed }
     const fingerprint = rollout.fingerprintFor(commands.get(call.name) as Code)
     const entry = entryOf(call, running, stamp, fingerprint)
     const request = encodeEntry(

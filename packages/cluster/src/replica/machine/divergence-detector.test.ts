@@ -30,7 +30,7 @@ function replica(saved: readonly SavedHash[] = [], wasClosed = false) {
   const file = { saved }
   const detector = new DivergenceDetector({
     saved,
-    wasClosed,
+    mayHaveAnswered: () => !wasClosed,
     onlyWarns: false,
     report: ({ level, message }) => void (level === 'warning' && warnings.push(message)),
     save: (hashes) => Object.assign(file, { saved: hashes }),

@@ -37,19 +37,21 @@ export type RoundVerdict =
 export interface DetectorOptions {
   /** What this replica saved before it started. */
   readonly saved: readonly SavedHash[]
-  /** Whether those hashes cover every state from which it has answered. */
-  readonly wasClosed: boolean
   readonly onlyWarns: boolean
   readonly report: Report
   save(hashes: readonly SavedHash[]): void
+  /** See `CodeReport`. */
+  mayHaveAnswered(fingerprints: readonly number[]): boolean
   /** The commands after `from` and up to `to`, in words. */
   describe(from: number, to: number): string
 }
 
 /** Votes and agreements are kept this long, since they arrive in any order. */
 const keptRounds = 64
-const goBack =
-  'If its release has changed a command or the initial state, go back to the earlier one, or make the change in a new version of the machine'
+/** The release that ran the commands may be an earlier one or, after a rollback, a later one. */
+const startOriginal =
+  'start the release that ran these commands first, and make any change in a new version of the machine'
+const goBack = `If a command, a function that it calls, or the initial state has changed, ${startOriginal}`
 
 /** Compares this replica's state with those of its peers, and with its own past. */
 export class DivergenceDetector {
@@ -114,11 +116,8 @@ export class DivergenceDetector {
 
   /** What this replica tells its peers about a state with these changes. */
   reportOn(changes: readonly ChangedCode[]): CodeReport {
-    return {
-      unvouched: this.#unvouched(changes).map(({ fingerprint }) => fingerprint),
-      // Its first comparison comes after all that it ran before it started.
-      mayHaveAnswered: !(this.#options.wasClosed || this.#hasServed),
-    }
+    const unvouched = this.#unvouched(changes).map(({ fingerprint }) => fingerprint)
+    return { unvouched, mayHaveAnswered: this.#options.mayHaveAnswered(unvouched) }
   }
 
   describeUnvouched(changes: readonly ChangedCode[]): string {
@@ -204,11 +203,6 @@ export class DivergenceDetector {
     return this.objection === undefined && ['agreed', 'unchecked'].includes(this.agreement)
   }
 
-  /** Whether the replica may have answered from a state after its last saved hash. */
-  get hasUnsavedAnswers(): boolean {
-    return this.#hasServed || !this.#options.wasClosed
-  }
-
   hasSaved(commandsRun: number): boolean {
     return this.#saved.some(isAt(commandsRun))
   }
@@ -264,7 +258,7 @@ export class DivergenceDetector {
   }
 
   #dispute(cause: string): void {
-    const message = `${cause}. Otherwise call keepThisState() on the replica whose state is right, before you restart it`
+    const message = `${cause}. Otherwise call keepThisState() on the replica whose state is right, before you restart it. That call discards every other state for good`
     if (this.agreement !== 'no majority') this.#warn(message)
     this.#conclude('no majority', this.#options.onlyWarns ? undefined : message)
   }
@@ -279,12 +273,12 @@ export class DivergenceDetector {
       return `this replica's replay gives the same state as that of ${doubting.member}, which had another state before it started${this.#changesIn(round)}. ${goBack}`
     const startOthers = 'Start any replica that is down, with its old release'
     if (!isVouched) {
-      const go = round.votes.length < round.peers ? `${startOthers}. Or go` : 'Go'
-      return `${this.describeUnvouched(round.changes)}. ${go} back to the earlier release, or make the change in a new version of the machine`
+      const others = round.votes.length < round.peers ? `${startOthers}. ` : ''
+      return `${this.describeUnvouched(round.changes)}. ${others}To keep the acknowledged data, start the release that ran these commands first. You can deploy a harmless edit once it has run and stopped cleanly, and any other edit as a new version of the machine`
     }
     const changed = dissenting.find(({ unvouched }) => unvouched.length > 0)
     if (changed)
-      return `${this.#difference(round, dissenting)}, and ${changed.member} has another text of a command. Take it back to the earlier release`
+      return `${this.#difference(round, dissenting)}, and ${changed.member} has another text of a command. Give it this replica's release`
     return `${this.#difference(round, dissenting)}, and no majority agrees. ${startOthers}`
   }
 
@@ -320,7 +314,7 @@ export class DivergenceDetector {
       if (this.#differing.has(member)) return
       this.#differing.add(member)
       this.#warn(
-        `the state of ${member} differs from that of the majority ${this.#when(commandsRun)}. If its release has changed the machine, go back to the earlier one. Otherwise call keepThisState() on a replica of the majority`,
+        `the state of ${member} differs from that of the majority ${this.#when(commandsRun)}. If its release has other code, give it the release of the majority. Otherwise call keepThisState() on a replica of the majority`,
       )
       return
     }

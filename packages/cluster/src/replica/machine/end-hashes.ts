@@ -34,11 +34,11 @@ export class EndHashes {
     clearInterval(this.#timer)
     this.#isStopped = true
     const { machine, file } = this.#parts
-    const { detector, hashes } = this.#rounds
-    const maySave = this.#maySave
-    if (maySave)
+    const { answerRecord, detector, hashes } = this.#rounds
+    if (this.#maySave) {
       detector.saveOwn(machine.commandsRun, await (hashes.current ?? hashes.take()).reader.result())
-    if (maySave || !detector.hasUnsavedAnswers) file.markClosed()
+      answerRecord.closed()
+    }
     await file.close()
   }
 

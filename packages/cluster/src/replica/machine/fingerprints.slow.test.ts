@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { RefusedError, UnknownOutcomeError } from '../../client/client-errors.ts'
 import { pollOptions } from '../../testing/library-clients.ts'
@@ -23,7 +24,7 @@ const closeAll = (replicas: { close(): Promise<void> }[]) =>
 /** Leaves a log of which no hash covers any command, as a crash right after the commands does. */
 const forgetHashes = (directory: string) => rmSync(`${directory}/machine.json`)
 const refusal =
-  /the text of the command 'add' has changed.*earlier release.*new version.*keepThisState/
+  /the text of the command 'add' has changed.*release that ran these commands.*new version.*keepThisState/
 
 describe('a replay that no hash covers', () => {
   async function afterCrash() {
@@ -92,6 +93,10 @@ describe('a replay that no hash covers', () => {
     const warning = await start(0, { machine: changed, onDivergence: 'warn' })
     expect(await warning.read(totalOf)).toBe(500)
     expect(warning.warnings('divergence').join()).toMatch(refusal)
+    // A look at the state, with several comparisons, does not make it the right one.
+    await sleep(1_000)
+    await warning.close()
+    expect(await (await start(0)).read(totalOf)).toBe(5)
   })
 
   test('waits for the one replica that has the old code, which vouches only for a harmless edit', async () => {
@@ -142,6 +147,40 @@ describe('a running replica with another text of a command', () => {
     await canary.close()
     expect(await pending).toBe(22)
     expect(canary.warnings('divergence')).toEqual([])
+  })
+
+  test('gives no caller a result that its peers have not computed, although the states are equal', async () => {
+    type Jobs = { jobs: string[] }
+    const queueWith = (takeAll: (state: Jobs) => string[]) => ({
+      state: { jobs: [] } as Jobs,
+      commands: { add: ({ jobs }: Jobs, job: string) => jobs.push(job), takeAll },
+    })
+    const { startThree } = await prepareReplicas(
+      3,
+      queueWith(({ jobs }) => jobs.splice(0)),
+    )
+    const machine = queueWith(({ jobs }) => jobs.splice(0).reverse())
+    const [, , canary] = await startThree((index) => (index === 2 ? { machine } : {}))
+    for (const job of ['a', 'b']) await canary.run.add(job)
+    const [taken, added] = [canary.run.takeAll(), canary.run.add('c')]
+    await expect(taken).rejects.toThrow('a peer has computed another result')
+    expect([1, 3]).toContain(await added)
+  })
+
+  test('sets the fingerprint in a tie if it has started last, so that the other one can get the edit next', async () => {
+    const { start, folder } = await prepareReplicas(2, original)
+    const old = await start(0)
+    await sleep(5)
+    const both = [old, await start(1, { machine: renamed })]
+    for (const one of both) await one.ready()
+    await old.run.add(5)
+    await closeAll(both)
+    for (const index of [0, 1]) forgetHashes(`${folder}/${index}`)
+    const [again] = await Promise.all([
+      start(0, { machine: renamed }),
+      start(1, { machine: renamed }),
+    ])
+    expect(await again.read(totalOf)).toBe(5)
   })
 
   test.each(['follower', 'leader'])('shows no wrong value as a %s, and stops', async (role) => {

@@ -47,7 +47,7 @@ export class CodeChanges {
 export interface CodeReport {
   /** The logged fingerprints of the changed code for whose result nothing has vouched. */
   readonly unvouched: number[]
-  /** Whether it may have answered with the logged code, and crashed before it saved a hash of that state. */
+  /** Whether a caller may have seen a result of the logged code that no saved hash covers: see `AnswerRecord`. */
   readonly mayHaveAnswered: boolean
 }
 

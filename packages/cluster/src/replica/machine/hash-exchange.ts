@@ -119,6 +119,17 @@ export class HashExchange {
     return answers.some((outcomes) => this.#hasOtherOutcomes(outcomes, span))
   }
 
+  /** Whether each of these members confirms this replica's outcomes of the commands. */
+  async outcomesAgree(span: Span, addresses: readonly string[]): Promise<boolean> {
+    const { node, machine } = this.#parts
+    const own = machine.history.hashOf(span.from, span.to)
+    const peers = peersOf(node).filter(({ address }) => addresses.includes(address))
+    const answers = await Promise.all(
+      peers.map((peer) => this.#askForOutcomes(peer, span).catch(() => undefined)),
+    )
+    return own !== undefined && answers.every((outcomes) => outcomes === own)
+  }
+
   /** Ends as soon as the verdict is certain, so that one slow peer holds nobody up. The detector hears the rest later. */
   collect(hash: StateHash, own: StateSummary): Promise<HashRound> {
     const { node, machine, detector } = this.#parts

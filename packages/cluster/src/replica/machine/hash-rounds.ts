@@ -1,4 +1,5 @@
 import type { StateSummary } from '../values/hash.ts'
+import { AnswerRecord } from './answer-record.ts'
 import { DivergenceDetector, type RoundVerdict } from './divergence-detector.ts'
 import { HashExchange } from './hash-exchange.ts'
 import {
@@ -16,6 +17,7 @@ import { type StateHash, StateHashes } from './state-hashes.ts'
 import { shapeWarnings } from './state-shape.ts'
 import { notANumberWarnings, warnAboutState } from './state-warnings.ts'
 import type { Version } from './versions.ts'
+import { isSameState } from './votes.ts'
 
 interface FinishedRound {
   readonly hash: StateHash
@@ -39,6 +41,7 @@ const maxNotANumberWarnings = 5
 export class HashRounds {
   readonly detector: DivergenceDetector
   readonly hashes: StateHashes
+  readonly answerRecord: AnswerRecord
   /** The number of snapshots and backups that cannot wait for the next regular comparison. */
   urgentWaiters = 0
   /** The number of reads and results that wait for a peer to vouch for the state. */
@@ -49,6 +52,8 @@ export class HashRounds {
   #advancing: Promise<void> | undefined
   #lastRound: FinishedRound | undefined
   #lastOutcomeCheckMs = 0
+  /** The latest round in which peers vouched for the state but had other results, and their addresses. */
+  #otherOutcomes = { upTo: 0, members: [] as string[] }
   /** The version with which the state's fields were compared; undefined if the state has been replaced since. */
   #shapeCheckedFor: Version | undefined
   readonly #fieldsWithNotANumber = new Set<string>()
@@ -59,9 +64,10 @@ export class HashRounds {
     this.#parts = parts
     const { machine, file, report } = parts
     this.hashes = new StateHashes(machine)
+    this.answerRecord = new AnswerRecord(parts)
     this.detector = new DivergenceDetector({
       saved: file.savedHashes,
-      wasClosed: file.wasClosed,
+      mayHaveAnswered: (fingerprints) => this.answerRecord.mayHaveAnswered(fingerprints),
       onlyWarns,
       report,
       save: (hashes) => file.saveHashes(hashes),
@@ -105,6 +111,11 @@ export class HashRounds {
     this.#shapeCheckedFor = undefined
     // A replica that is starting may only be replaying that command, and still needs its first comparison.
     if (this.#phase === 'running' && this.#lastRound) this.detector.endDispute()
+  }
+
+  /** Whether a peer that has vouched for the state has ever had other results. */
+  get hasSeenOtherOutcomes(): boolean {
+    return this.#otherOutcomes.upTo > 0
   }
 
   /**
@@ -153,9 +164,22 @@ export class HashRounds {
     return true
   }
 
+  /**
+   * Whether the peers that have vouched for the state also had this replica's outcome of one command. Equal states do not
+   * prove that: two commands may have taken the last two items of a list in the other order.
+   */
+  async hasSameOutcome(commandNumber: number): Promise<boolean> {
+    const { upTo, members } = this.#otherOutcomes
+    if (commandNumber > upTo) return true
+    return await this.#exchange.outcomesAgree(
+      { from: commandNumber - 1, to: commandNumber },
+      members,
+    )
+  }
+
   async #takeFirstHash(): Promise<void> {
-    const { file, requestHash } = this.#parts
-    await file.markRunning()
+    const { requestHash } = this.#parts
+    await this.answerRecord.starting()
     // The first request only waits until this replica has caught up. The hashes that it takes meanwhile are too old to
     // compare, so a second request follows.
     await requestHash('compare')
@@ -205,9 +229,15 @@ export class HashRounds {
     await this.#checkReplay()
     const round = await this.#exchange.collect(hash, summary)
     const endedMs = performance.now()
+    const needsVoucher = detector.reportOn(hash.changes).unvouched.length > 0
     const verdict = detector.judge(round, endedMs, maxPeerWaitMs(hash.reader.costMs))
     this.#lastRound = { hash, verdict, endedMs }
     if (verdict === 'stop') throw new DivergedError(detector.objection)
+    const others = round.votes.filter((vote) => vote.hasOtherOutcomes && isSameState(summary, vote))
+    if (needsVoucher && others.length > 0)
+      this.#otherOutcomes = { upTo: hash.commandsRun, members: others.map(({ member }) => member) }
+    if (verdict === 'settled' && detector.agreedAt >= hash.commandsRun)
+      this.answerRecord.compared(this.hasUnvouchedChanges)
     warnAboutState(summary, this.#parts.report)
     this.#warnOfMistakes(summary, hash.version)
   }

@@ -2,9 +2,10 @@ import { mix } from '../values/murmur.ts'
 
 const keptCommands = 1 << 16
 
-/** The names and the hashed outcomes of the latest commands, by their number from 1. */
+/** The names, the seeds and the hashed outcomes of the latest commands, by their number from 1. */
 export class History {
   readonly #sums = new Int32Array(keptCommands)
+  readonly #seeds = new Float64Array(keptCommands)
   readonly #names: string[] = []
   #first = 0
   #last = 0
@@ -15,11 +16,19 @@ export class History {
     this.#last = count
   }
 
-  add(name: string, outcomeHash: number): void {
+  add(name: string, outcomeHash: number, seed = 0): void {
     const sum = (this.#sums[this.#last % keptCommands] as number) + mix(this.#last + 1, outcomeHash)
     this.#last += 1
     this.#sums[this.#last % keptCommands] = sum
     this.#names[this.#last % keptCommands] = name
+    this.#seeds[this.#last % keptCommands] = seed
+  }
+
+  /** The number of the command whose entry has this seed; undefined if the history lacks it. */
+  numberOf(seed: number): number | undefined {
+    for (let number = this.#last; number > this.start; number -= 1)
+      if (this.#seeds[number % keptCommands] === seed) return number
+    return undefined
   }
 
   /** The history begins after this command. */

@@ -17,10 +17,17 @@ import type { SavedHash } from './votes.ts'
 /** The names of a program's commands, by the version of its machine. */
 export type Capabilities = { readonly [version: string]: readonly string[] }
 
+/** See `AnswerRecord`. */
+export interface Answers {
+  /** Those of the code with which this replica may have answered. */
+  readonly fingerprints: readonly number[]
+  /** The ids of the members at that time. */
+  readonly members: readonly string[]
+}
+
 interface Content {
   readonly hashes?: readonly SavedHash[]
-  /** The replica has stopped, and `hashes` covers every state from which it has answered. */
-  readonly isClosed?: true | undefined
+  readonly answers?: Answers | undefined
   /** By node: what each member had when it was last reachable. */
   readonly members: { [node: string]: Capabilities }
 }
@@ -30,6 +37,7 @@ interface StoredContent extends Content {
   readonly directory?: string | undefined
   /** Those of the machine that last ran in the directory. */
   readonly initialFields?: InitialFields | undefined
+  readonly commands?: Capabilities | undefined
   readonly checksum?: number
 }
 
@@ -50,6 +58,12 @@ const shape = {
     hashes: { type: 'array', items: hashShape },
     members: { type: 'object', additionalProperties: capabilitiesShape },
     initialFields: capabilitiesShape,
+    commands: capabilitiesShape,
+    answers: {
+      type: 'object',
+      required: ['fingerprints', 'members'],
+      properties: { fingerprints: { type: 'array' }, members: { type: 'array' } },
+    },
   },
 }
 
@@ -57,8 +71,9 @@ const shape = {
 export class MachineFile {
   /** What was wrong with the file when it was opened. Its content was then ignored. */
   readonly damage: string | undefined
-  /** What the next write records. Until it is set, it is what the file had. */
+  /** The next write records these two. Until they are set, they are what the file had. */
   initialFields: InitialFields | undefined
+  commands: Capabilities | undefined
   #content: Content = { members: {} }
   /** What the file should hold; undefined if it has never been written. */
   #text: string | undefined
@@ -81,10 +96,10 @@ export class MachineFile {
       this.damage = `${this.#path} is damaged`
       return
     }
-    const { directory: owner, checksum: _, initialFields, ...content } = stored
+    const { directory: owner, checksum: _, initialFields, commands, ...content } = stored
     if (owner && this.#directoryId && owner !== this.#directoryId)
       this.damage = `${this.#path} belongs to another data directory`
-    else [this.#content, this.initialFields] = [content, initialFields]
+    else [this.#content, this.initialFields, this.commands] = [content, initialFields, commands]
   }
 
   /** Call `save` after a change. */
@@ -98,24 +113,21 @@ export class MachineFile {
   }
 
   saveHashes(hashes: readonly SavedHash[]): void {
-    this.#content = { hashes, members: this.members }
+    this.#content = { hashes, answers: this.answers, members: this.members }
     this.save()
   }
 
-  get wasClosed(): boolean {
-    return this.#content.isClosed === true
+  get answers(): Answers | undefined {
+    return this.#content.answers
   }
 
-  markClosed(): void {
-    this.#content = { ...this.#content, isClosed: true }
+  saveAnswers(answers: Answers): void {
+    this.#content = { ...this.#content, answers }
     this.save()
   }
 
-  /** The replica must not answer before this has resolved. */
-  async markRunning(): Promise<void> {
-    if (!this.wasClosed) return
-    this.#content = { ...this.#content, isClosed: undefined }
-    this.save()
+  /** Resolves once all that was saved so far is on disk. */
+  async written(): Promise<void> {
     await this.#writing
   }
 
@@ -126,8 +138,13 @@ export class MachineFile {
     this.#writing = this.#writing
       .then(async () => {
         this.#isQueued = false
-        const { initialFields } = this
-        const text = textOf({ ...this.#content, directory: this.#directoryId, initialFields })
+        const { initialFields, commands } = this
+        const text = textOf({
+          ...this.#content,
+          directory: this.#directoryId,
+          initialFields,
+          commands,
+        })
         await writeFileAtomically(this.#disk, this.#path, [Buffer.from(text)])
         this.#text = text
       })
@@ -156,7 +173,7 @@ export class MachineFile {
   /** Another replica may use the directory afterwards. */
   async close(): Promise<void> {
     this.#isClosed = true
-    await this.#writing
+    await this.written()
   }
 }
 

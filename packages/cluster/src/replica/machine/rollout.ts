@@ -5,20 +5,33 @@ import { type MemberView, peersOf } from '../status.ts'
 import type { Code } from './fingerprints.ts'
 import { type Capabilities, capabilitiesShape } from './machine-file.ts'
 import type { MachineParts } from './machine-parts.ts'
-import type { Version } from './versions.ts'
+import { allCodeOf, commandNamesOf, type Version } from './versions.ts'
 
 const method = 'machine.capabilities'
 const timeoutMs = 5_000
 const maxWaitMs = 500
-/** With this body, the answer has the property `fingerprints` too. Release 0.8 ignores the body. */
-const withFingerprints = Uint8Array.of(1)
-const fingerprintsShape = { type: 'object', additionalProperties: { type: 'integer' } }
+/** With this body, the answer has the property `release` too. Release 0.8 ignores the body. */
+const withRelease = Uint8Array.of(1)
+const releaseShape = {
+  type: 'object',
+  required: ['fingerprints', 'startedMs'],
+  properties: {
+    fingerprints: { type: 'object', additionalProperties: { type: 'integer' } },
+    startedMs: { type: 'number' },
+  },
+}
+
+/** The code that a replica runs, and since when. */
+interface Release {
+  /** By the key of the code. */
+  readonly fingerprints: { readonly [key: string]: number }
+  readonly startedMs: number
+}
 
 /** What a peer has said since it connected. */
 interface Question {
   isAnswered: boolean
-  /** By the key of the code. */
-  fingerprints?: ReadonlyMap<string, number>
+  release?: Release
 }
 
 /** Knows which commands and versions the members have. It keeps out of the log what one of them could not apply. */
@@ -26,6 +39,7 @@ export class Rollout {
   /** Resolves once the peers that have just connected have answered; undefined if there are none. */
   answers: Promise<void> | undefined
   readonly #parts: MachineParts
+  readonly #release: Release
   /** The connected peers. */
   readonly #asked = new Map<NodeId, Question>()
   /** By name: why a command is refused, or the empty text. It spares each call a look at all members. */
@@ -36,13 +50,11 @@ export class Rollout {
   constructor(parts: MachineParts) {
     this.#parts = parts
     const { versions } = parts.machine
-    const own = Object.fromEntries(
-      versions.map(({ number, commands }) => [number, [...commands.keys()]]),
-    )
-    const allCode = versions.flatMap(({ code }) => [...code.commands.values(), code.migrate])
-    const fingerprints = Object.fromEntries(allCode.map((one) => [one.key, one.fingerprint]))
+    const own = commandNamesOf(versions)
+    const fingerprints = allCodeOf(versions).map(({ key, fingerprint }) => [key, fingerprint])
+    this.#release = { fingerprints: Object.fromEntries(fingerprints), startedMs: Date.now() }
     parts.node.transport.calls.serve(method, (body) =>
-      Buffer.from(JSON.stringify(body.length > 0 ? { ...own, fingerprints } : own)),
+      Buffer.from(JSON.stringify(body.length > 0 ? { ...own, release: this.#release } : own)),
     )
   }
 
@@ -79,11 +91,11 @@ export class Rollout {
     const { members } = file
     const before = JSON.stringify(members[peer])
     try {
-      const answer = await node.transport.calls.call(peer, method, withFingerprints, timeoutMs)
-      const { fingerprints, ...capabilities } = JSON.parse(Buffer.from(answer).toString())
+      const answer = await node.transport.calls.call(peer, method, withRelease, timeoutMs)
+      const { release, ...capabilities } = JSON.parse(Buffer.from(answer).toString())
       checkShape(capabilities, capabilitiesShape, 'the answer')
-      checkShape(fingerprints ?? {}, fingerprintsShape, 'the answer')
-      if (fingerprints) question.fingerprints = new Map(Object.entries(fingerprints))
+      if (release !== undefined) checkShape(release, releaseShape, 'the answer')
+      question.release = release
       members[peer] = capabilities
     } catch {
       return false
@@ -94,18 +106,21 @@ export class Rollout {
 
   /** Whether a peer is known to check the fingerprints in the log. */
   hasFingerprints(peer: NodeId): boolean {
-    return this.#asked.get(peer)?.fingerprints !== undefined
+    return this.#asked.get(peer)?.release !== undefined
   }
 
   /**
-   * The fingerprint for an entry that runs this code: the one that most of the connected replicas have, and in a tie
-   * this replica's. So a single replica with a wrong edit is the one that differs, even for its own calls.
+   * The fingerprint for an entry that runs this code: the one that most of the connected replicas have. So a single
+   * replica with a wrong edit is the one that differs, even for its own calls. A tie goes to the replica that started
+   * last, because a deployment stops the other one next, and nobody could then vouch for its text.
    */
   fingerprintFor(code: Code): number {
     const known = this.#fingerprints.get(code)
     if (known !== undefined) return known
-    const theirs = [...this.#asked.values()].flatMap((one) => one.fingerprints?.get(code.key) ?? [])
-    const all = [code.fingerprint, ...theirs]
+    const theirs = [...this.#asked.values()].flatMap(({ release }) => release ?? [])
+    const all = [this.#release, ...theirs]
+      .sort((one, other) => other.startedMs - one.startedMs)
+      .flatMap(({ fingerprints }) => fingerprints[code.key] ?? [])
     const count = (fingerprint: number) => all.filter((one) => one === fingerprint).length
     const common = all.reduce((best, one) => (count(one) > count(best) ? one : best))
     this.#fingerprints.set(code, common)

@@ -118,7 +118,7 @@ export class RunningMachine {
     if (entry.kind === 'begin' || entry.kind === 'part') return packed.bytes
     if (entry.kind !== 'replace') this.transfer?.commandsSince.push(Uint8Array.from(command))
     this.commandsRun += 1
-    this.history.add(name, packed.hash)
+    this.history.add(name, packed.hash, entry.kind === undefined ? entry.seed : 0)
     return packed.bytes
   }
 

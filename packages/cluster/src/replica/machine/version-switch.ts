@@ -55,7 +55,7 @@ export class VersionSwitch {
     if (index >= 0) {
       const pauseMs = retryPauseFactor * Math.min(minRetryMs, performance.now() - startMs)
       this.#retryAtMs = performance.now() + Math.max(minRetryMs, pauseMs)
-      const message = `the migration to version ${to.number} fails at ${members[index]?.address}, so version ${from.number} goes on. Correct it on every replica, or roll back: ${failures[index]}`
+      const message = `the migration to version ${to.number} fails at ${members[index]?.address}, so version ${from.number} goes on. It is tried again, and may pass with later data. Correct it on every replica, or roll back: ${failures[index]}`
       return report({ kind: 'machine', level: 'warning', message })
     }
     // A member may have been rolled back meanwhile.

@@ -42,10 +42,9 @@ export function versionsOf(machine: AnyMachine): Version[] {
       'a machine is { state, commands }, and its state is an object such as { count: 0 }',
     )
   }
-  for (const [name, command] of Object.entries({ ...commands, ...(migrate && { migrate }) })) {
-    if (typeof command !== 'function' || types.isAsyncFunction(command))
-      throw new BadRequestError(`the command '${name}' must be a function that is not async`)
-  }
+  for (const [name, command] of Object.entries(commands))
+    checkFunction(command, `the command '${name}'`)
+  if (migrate) checkFunction(migrate, 'migrate')
   if (!Number.isSafeInteger(version) || version < 1)
     throw new BadRequestError(
       `a machine's version is a whole number from 1, not ${inspect(version)}`,
@@ -81,6 +80,11 @@ export function versionsOf(machine: AnyMachine): Version[] {
   ]
 }
 
+function checkFunction(given: unknown, what: string): void {
+  if (typeof given !== 'function' || types.isAsyncFunction(given))
+    throw new BadRequestError(`${what} must be a function that is not async`)
+}
+
 function fingerprintsOf(
   { commands, migrate, version = 1 }: AnyMachine,
   initialState: Uint8Array,
@@ -98,6 +102,20 @@ function fingerprintsOf(
     migrate: codeOf(`${version} migrate`, `the migration to version ${version}`, String(migrate)),
     initialState: codeOf(`${version} state`, `the initial state${ofVersion}`, initialState),
   }
+}
+
+/** The names of the commands, by the number of the version. */
+export function commandNamesOf(versions: readonly Version[]): Record<string, string[]> {
+  return Object.fromEntries(versions.map(({ number, commands }) => [number, [...commands.keys()]]))
+}
+
+/** The commands and the migrations of these versions, and their initial states. */
+export function allCodeOf(versions: readonly Version[]): Code[] {
+  return versions.flatMap(({ code }) => [
+    ...code.commands.values(),
+    code.migrate,
+    code.initialState,
+  ])
 }
 
 /** The validated `untilSwitch` of a machine. @throws BadRequestError */

@@ -82,7 +82,7 @@ export function tallyOf(round: HashRound, standing: Standing): Tally {
   )
   const doubting = equal.filter((vote) => vote.contradictedAt > witnessedAt)
   const reports = [standing.report, ...equal.filter((vote) => vote.contradictedAt === 0)]
-  // A clean stop under load can leave entries that no member has run. No caller has seen their results.
+  // Changed code may run the entries whose results no caller has seen.
   const isUnseen = reports.length > round.peers && !reports.some((one) => one.mayHaveAnswered)
   const isVouched = isUnseen || unvouchedAmong(reports).length === 0
   const isSound = isVouched && isConfirmed && doubting.length === 0

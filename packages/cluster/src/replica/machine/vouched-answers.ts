@@ -26,6 +26,12 @@ export class VouchedAnswers {
     return !this.#coordinator.onlyWarns && this.#coordinator.rounds.hasUnvouchedChanges
   }
 
+  /** Whether a result needs `objectionToResult`. The comparison that covers it may have ended before the call did. */
+  get mustCheckResults(): boolean {
+    const { onlyWarns, rounds } = this.#coordinator
+    return !onlyWarns && (rounds.hasUnvouchedChanges || rounds.hasSeenOtherOutcomes)
+  }
+
   /** Why a wait has failed. */
   get reason(): string {
     const { detector, machine } = this.#coordinator
@@ -46,6 +52,16 @@ export class VouchedAnswers {
       () => isReplaced() || detector.vouchedAt >= lastRunAt,
     )
     return isVouched && !isReplaced()
+  }
+
+  /** Why the caller must not get this replica's result of the entry with this seed; undefined once a peer confirms it. */
+  async objectionToResult(seed: number): Promise<string | undefined> {
+    const { machine, rounds } = this.#coordinator
+    // Without a number, the result has come with a snapshot.
+    const number = machine.history.numberOf(seed)
+    if (!(await this.vouched())) return this.reason
+    if (number === undefined || (await this.#track(rounds.hasSameOutcome(number)))) return undefined
+    return "a peer has computed another result, since this replica has another text of a command. Give the machine a new version if a command's result changes"
   }
 
   /**

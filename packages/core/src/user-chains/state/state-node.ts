@@ -78,7 +78,7 @@ export function withState<Class extends typeof RulesNode>(base: Class): Class {
       const flaw = execute(this, block)
       if (flaw === undefined) return statesOf(this).after(block)
       throw new RuleError(
-        `the block at height ${block.height} that this node has made or stored is invalid: ${flaw}. If you have changed the rules, go back to the old rules, make the change apply only above height ${this.head.height}, or start with an empty data directory. Otherwise check that the rule apply is pure`,
+        `the block at height ${block.height} that this node has made or stored is invalid: ${flaw}. If you have changed the rules, go back to the old rules, make the change apply only above the heads of all nodes (this one is at height ${this.head.height}), or start with an empty data directory. Otherwise check that the rule apply is pure`,
       )
     }
   } as unknown as Class
