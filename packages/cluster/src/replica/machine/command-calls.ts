@@ -47,9 +47,11 @@ export class CommandCalls {
       const call = translate(later, name, later.length > 0 ? copyOf(operands) : operands)
       if (call) {
         const seed = newSeed()
+        const { vouchedAt } = detector
         const outcome = unpack(await this.#send(name, call, running, seed)) as Outcome
         if (!(mayRetry && 'refused' in outcome)) {
-          if (this.#answers.mustCheckResults) await this.#awaitVoucher(name, seed)
+          // A comparison may have vouched for the state meanwhile, but that says nothing about a result.
+          if (machine.changes.lastRunAt > vouchedAt) await this.#awaitVoucher(name, seed)
           return call.resultOf(machine.outcomes.resultOf(outcome))
         }
       }

@@ -24,7 +24,7 @@ const closeAll = (replicas: { close(): Promise<void> }[]) =>
 /** Leaves a log of which no hash covers any command, as a crash right after the commands does. */
 const forgetHashes = (directory: string) => rmSync(`${directory}/machine.json`)
 const refusal =
-  /the text of the command 'add' has changed.*release that ran these commands.*new version.*keepThisState/
+  /the text of the command 'add' is not the one.*release that ran these commands.*new version.*keepThisState/
 
 describe('a replay that no hash covers', () => {
   async function afterCrash() {
@@ -54,7 +54,7 @@ describe('a replay that no hash covers', () => {
     expect(run(String(original.commands.add), 'run.add(5)').stdout).toBe('5\n')
     const { status, stdout, stderr } = run(String(changed.commands.add), 'read((s) => s.total)')
     expect([status, stdout]).toEqual([1, ''])
-    expect(stderr).toContain("the text of the command 'add' has changed")
+    expect(stderr).toContain("the text of the command 'add' is not the one")
     expect(await (await start(0)).read(totalOf)).toBe(5)
   })
 
@@ -82,13 +82,13 @@ describe('a replay that no hash covers', () => {
   test('is refused with another initial state', async () => {
     const { start } = await afterCrash()
     const replica = await start(0, { machine: { ...original, state: { total: 100 } } })
-    await expect(replica.ready()).rejects.toThrow('the text of the initial state has changed')
+    await expect(replica.ready()).rejects.toThrow('the text of the initial state is not the one')
   })
 
   test("is refused in a recovery, and accepted with onDivergence: 'warn'", async () => {
     const { start, folder } = await afterCrash()
     const recovery = { from: `${folder}/0`, directory: `${folder}/new`, machine: changed }
-    await expect(recoverReplica(recovery)).rejects.toThrow("the command 'add' has changed")
+    await expect(recoverReplica(recovery)).rejects.toThrow("the command 'add' is not the one")
     await recoverReplica({ ...recovery, machine: original })
     const warning = await start(0, { machine: changed, onDivergence: 'warn' })
     expect(await warning.read(totalOf)).toBe(500)
@@ -198,7 +198,7 @@ describe('a running replica with another text of a command', () => {
     await expect(canary.read(totalOf)).rejects.toThrow(RefusedError)
     await expect(own).rejects.toThrow(UnknownOutcomeError)
     await poll(() => errors).toEqual([expect.any(DivergedError)])
-    expect(errors[0]?.message).toContain("the text of the command 'add' has changed")
+    expect(errors[0]?.message).toContain("the text of the command 'add' is not the one")
     expect(await healthy.read(totalOf)).toBe(5)
   })
 })

@@ -61,8 +61,8 @@ export function unvouchedAmong([first, ...others]: readonly CodeReport[]): numbe
   )
 }
 
-/** The beginning of a message: `the text of the command 'add' has changed`. */
+/** The beginning of a message: `the text of the command 'add' is not the one that the cluster ran`. */
 export function describeChanges(changes: readonly ChangedCode[]): string {
   const names = new Set(changes.map(({ name }) => name))
-  return `the text of ${[...names].join(' and of ')} has changed`
+  return `the text of ${[...names].join(' and of ')} is not the one that the cluster ran`
 }

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import {
   bool,
   decode,
@@ -15,6 +14,7 @@ import type { StateSummary } from '../values/hash.ts'
 import type { DivergenceDetector } from './divergence-detector.ts'
 import type { CodeReport } from './fingerprints.ts'
 import type { MachineParts } from './machine-parts.ts'
+import type { Span } from './outcome-exchange.ts'
 import type { Rollout } from './rollout.ts'
 import type { StateHash, StateHashes } from './state-hashes.ts'
 import { type HashRound, type HashVote, isComparable } from './votes.ts'
@@ -24,8 +24,6 @@ import { type HashRound, type HashVote, isComparable } from './votes.ts'
 const timeoutMs = 10_000
 /** Once a peer has no hash yet, the others get this long to answer. A silent one must not delay asking that peer again. */
 const graceMs = 500
-/** A replica that is asked about an entry which it has not applied yet waits this long for it. */
-const maxLagMs = 50
 
 const method = 'machine.vote'
 /** The same without the report on changed code, for peers of release 0.8. */
@@ -58,22 +56,6 @@ const Answer = struct({
 type Answer = Infer<typeof Answer>
 const noChanges: CodeReport = { unvouched: [], mayHaveAnswered: true }
 
-/** Compares only the outcomes. The other fields keep the encoding of release 0.8, which ignores them in this use. */
-const outcomesMethod = 'machine.hashes'
-const OutcomesQuestion = struct({ from: natural, to: natural, wantsState: bool })
-const OutcomesAnswer = struct({
-  isBehind: bool,
-  abstains: bool,
-  state: option(natural),
-  outcomes: option(natural),
-})
-
-/** The commands after `from` and up to `to`. */
-interface Span {
-  readonly from: number
-  readonly to: number
-}
-
 export interface ExchangeParts extends MachineParts {
   readonly hashes: StateHashes
   readonly detector: DivergenceDetector
@@ -97,37 +79,6 @@ export class HashExchange {
       // The caller would take any vote as one that vouches.
       return encode(PreviousAnswer, { vote: unvouched.length > 0 ? undefined : vote, outcomes })
     })
-    calls.serve(outcomesMethod, (body) => {
-      const { from, to } = decode(OutcomesQuestion, body)
-      const outcomes = parts.machine.history.hashOf(from, to)
-      return encode(OutcomesAnswer, {
-        isBehind: false,
-        abstains: false,
-        state: undefined,
-        outcomes,
-      })
-    })
-  }
-
-  /** Whether a peer has other outcomes for these commands. It costs no hash of the state. */
-  async outcomesDiffer(span: Span): Promise<boolean> {
-    const answers = await Promise.all(
-      peersOf(this.#parts.node).map((peer) =>
-        this.#askForOutcomes(peer, span).catch(() => undefined),
-      ),
-    )
-    return answers.some((outcomes) => this.#hasOtherOutcomes(outcomes, span))
-  }
-
-  /** Whether each of these members confirms this replica's outcomes of the commands. */
-  async outcomesAgree(span: Span, addresses: readonly string[]): Promise<boolean> {
-    const { node, machine } = this.#parts
-    const own = machine.history.hashOf(span.from, span.to)
-    const peers = peersOf(node).filter(({ address }) => addresses.includes(address))
-    const answers = await Promise.all(
-      peers.map((peer) => this.#askForOutcomes(peer, span).catch(() => undefined)),
-    )
-    return own !== undefined && answers.every((outcomes) => outcomes === own)
   }
 
   /** Ends as soon as the verdict is certain, so that one slow peer holds nobody up. The detector hears the rest later. */
@@ -201,19 +152,9 @@ export class HashExchange {
     return { ...decode(PreviousAnswer, await call(previousMethod)), ...noChanges }
   }
 
-  async #askForOutcomes(peer: MemberView, { from, to }: Span): Promise<number | undefined> {
-    const { calls } = this.#parts.node.transport
-    const body = encode(OutcomesQuestion, { from, to, wantsState: false })
-    return decode(OutcomesAnswer, await calls.call(peer.node, outcomesMethod, body, timeoutMs))
-      .outcomes
-  }
-
   async #answer({ from, to, vote }: Question, caller: NodeId): Promise<Answer> {
-    const { machine, detector, hashes, until, checkReplay } = this.#parts
-    // The leader applies an entry, and asks about it, before its followers learn that the entry is committed.
-    const hasApplied = () => machine.commandsRun >= to
-    if (!hasApplied())
-      await Promise.race([until(hasApplied, performance.now() + maxLagMs), sleep(maxLagMs)])
+    const { machine, detector, hashes, briefWaitFor, checkReplay } = this.#parts
+    await briefWaitFor(to)
     const outcomes = machine.history.hashOf(from, to)
     const hash = hashes.at(to)
     const summary = await hash?.reader.result()

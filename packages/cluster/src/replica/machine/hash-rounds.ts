@@ -12,12 +12,12 @@ import {
 } from './hash-pacing.ts'
 import type { MachineParts } from './machine-parts.ts'
 import { DivergedError } from './on-divergence.ts'
+import { OutcomeExchange } from './outcome-exchange.ts'
 import type { Rollout } from './rollout.ts'
 import { type StateHash, StateHashes } from './state-hashes.ts'
 import { shapeWarnings } from './state-shape.ts'
 import { notANumberWarnings, warnAboutState } from './state-warnings.ts'
 import type { Version } from './versions.ts'
-import { isSameState } from './votes.ts'
 
 interface FinishedRound {
   readonly hash: StateHash
@@ -41,6 +41,7 @@ const maxNotANumberWarnings = 5
 export class HashRounds {
   readonly detector: DivergenceDetector
   readonly hashes: StateHashes
+  readonly outcomes: OutcomeExchange
   readonly answerRecord: AnswerRecord
   /** The number of snapshots and backups that cannot wait for the next regular comparison. */
   urgentWaiters = 0
@@ -52,8 +53,6 @@ export class HashRounds {
   #advancing: Promise<void> | undefined
   #lastRound: FinishedRound | undefined
   #lastOutcomeCheckMs = 0
-  /** The latest round in which peers vouched for the state but had other results, and their addresses. */
-  #otherOutcomes = { upTo: 0, members: [] as string[] }
   /** The version with which the state's fields were compared; undefined if the state has been replaced since. */
   #shapeCheckedFor: Version | undefined
   readonly #fieldsWithNotANumber = new Set<string>()
@@ -76,6 +75,7 @@ export class HashRounds {
     const { hashes, detector } = this
     // The replay begins with this replica's snapshot, so it cannot reach any earlier state.
     detector.forgetBefore(machine.commandsRun)
+    this.outcomes = new OutcomeExchange(parts, detector)
     const checkReplay = () => this.#checkReplay()
     this.#exchange = new HashExchange({ ...parts, hashes, detector, rollout, checkReplay })
   }
@@ -111,11 +111,6 @@ export class HashRounds {
     this.#shapeCheckedFor = undefined
     // A replica that is starting may only be replaying that command, and still needs its first comparison.
     if (this.#phase === 'running' && this.#lastRound) this.detector.endDispute()
-  }
-
-  /** Whether a peer that has vouched for the state has ever had other results. */
-  get hasSeenOtherOutcomes(): boolean {
-    return this.#otherOutcomes.upTo > 0
   }
 
   /**
@@ -164,19 +159,6 @@ export class HashRounds {
     return true
   }
 
-  /**
-   * Whether the peers that have vouched for the state also had this replica's outcome of one command. Equal states do not
-   * prove that: two commands may have taken the last two items of a list in the other order.
-   */
-  async hasSameOutcome(commandNumber: number): Promise<boolean> {
-    const { upTo, members } = this.#otherOutcomes
-    if (commandNumber > upTo) return true
-    return await this.#exchange.outcomesAgree(
-      { from: commandNumber - 1, to: commandNumber },
-      members,
-    )
-  }
-
   async #takeFirstHash(): Promise<void> {
     const { requestHash } = this.#parts
     await this.answerRecord.starting()
@@ -212,7 +194,7 @@ export class HashRounds {
     if (!isOutcomeCheckDue(nowMs - this.#lastOutcomeCheckMs, intervalMs)) return false
     this.#lastOutcomeCheckMs = nowMs
     const from = Math.max(latest?.commandsRun ?? 0, machine.history.start)
-    return await this.#exchange.outcomesDiffer({ from, to: machine.commandsRun })
+    return await this.outcomes.differ({ from, to: machine.commandsRun })
   }
 
   #needsRound(hash: StateHash): boolean {
@@ -229,13 +211,9 @@ export class HashRounds {
     await this.#checkReplay()
     const round = await this.#exchange.collect(hash, summary)
     const endedMs = performance.now()
-    const needsVoucher = detector.reportOn(hash.changes).unvouched.length > 0
     const verdict = detector.judge(round, endedMs, maxPeerWaitMs(hash.reader.costMs))
     this.#lastRound = { hash, verdict, endedMs }
     if (verdict === 'stop') throw new DivergedError(detector.objection)
-    const others = round.votes.filter((vote) => vote.hasOtherOutcomes && isSameState(summary, vote))
-    if (needsVoucher && others.length > 0)
-      this.#otherOutcomes = { upTo: hash.commandsRun, members: others.map(({ member }) => member) }
     if (verdict === 'settled' && detector.agreedAt >= hash.commandsRun)
       this.answerRecord.compared(this.hasUnvouchedChanges)
     warnAboutState(summary, this.#parts.report)

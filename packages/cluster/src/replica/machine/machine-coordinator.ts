@@ -39,6 +39,7 @@ export interface CoordinatorOptions {
 }
 
 const tickMs = 100
+const briefWaitMs = 50
 /** While calls wait for the first comparison. */
 const startTickMs = 10
 /** A warning that still holds is repeated this often. */
@@ -78,7 +79,7 @@ export class MachineCoordinator implements StoreCoordinator {
       report: this.report,
       commit: (entry: Entry, what: string) => this.#commit(entry, what),
       requestHash: (what: string) => this.#requestHash(what),
-      until: (holds: () => boolean, deadlineMs: number) => this.until(holds, deadlineMs),
+      briefWaitFor: (commandNumber: number) => this.#briefWaitFor(commandNumber),
     }
     parts.file.initialFields ??= initialFieldsOf(this.machine.versions)
     this.clock = new ClusterClock(parts)
@@ -160,9 +161,10 @@ export class MachineCoordinator implements StoreCoordinator {
     return this.#stopped.signal.aborted
   }
 
-  /** It stays true while a replica that closes finishes its pending calls. */
-  get isRunning(): boolean {
-    return this.#options.node.host.isRunning
+  /** Whether a peer could still answer. While the replica closes, no further peer is waited for. */
+  get mayHearFromPeers(): boolean {
+    const { host, transport } = this.#options.node
+    return host.isRunning && !(this.isStopped && transport.connected().length === 0)
   }
 
   get onlyWarns(): boolean {
@@ -226,6 +228,13 @@ export class MachineCoordinator implements StoreCoordinator {
       await once(this.changes, event)
     }
     return true
+  }
+
+  async #briefWaitFor(commandNumber: number): Promise<void> {
+    const hasRun = () => this.machine.commandsRun >= commandNumber
+    // `until` could miss the deadline, because a tick may wait for a leader.
+    if (!hasRun())
+      await Promise.race([this.until(hasRun, performance.now() + briefWaitMs), sleep(briefWaitMs)])
   }
 
   refusal(what: string, reason: string): Promise<Error> {

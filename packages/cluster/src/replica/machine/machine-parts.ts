@@ -14,6 +14,9 @@ export interface MachineParts {
   commit(entry: Entry, what: string): Promise<unknown>
   /** Commits an entry at which all replicas hash their state. @throws what `get` throws */
   requestHash(what: string): Promise<void>
-  /** Checks the condition after each entry. @returns false if the deadline passes first, or the replica closes */
-  until(holds: () => boolean, deadlineMs: number): Promise<boolean>
+  /**
+   * Waits a moment for the command with this number. A leader runs a command, and asks its peers about it, before they
+   * learn that it is committed.
+   */
+  briefWaitFor(commandNumber: number): Promise<void>
 }

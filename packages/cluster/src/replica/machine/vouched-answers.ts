@@ -1,12 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MachineCoordinator } from './machine-coordinator.ts'
+import type { OutcomeComparison, Span } from './outcome-exchange.ts'
 
-/** The pause after a comparison that has not vouched for the state. */
+/** The pause before the peers are asked again. */
 const retryMs = 2
+const maxRetryMs = 100
 
 /**
  * Holds back the answers of a running replica that has another text of a command than the log asks for, as one has
- * during a deployment. Each answer waits for a comparison, in which a peer with the logged text vouches for the state.
+ * during a deployment. A peer with the logged text must have the same result, or vouch for the state that is read.
  */
 export class VouchedAnswers {
   readonly #coordinator: MachineCoordinator
@@ -24,12 +26,6 @@ export class VouchedAnswers {
   /** Whether the current state must not be shown yet. */
   get mustWait(): boolean {
     return !this.#coordinator.onlyWarns && this.#coordinator.rounds.hasUnvouchedChanges
-  }
-
-  /** Whether a result needs `objectionToResult`. The comparison that covers it may have ended before the call did. */
-  get mustCheckResults(): boolean {
-    const { onlyWarns, rounds } = this.#coordinator
-    return !onlyWarns && (rounds.hasUnvouchedChanges || rounds.hasSeenOtherOutcomes)
   }
 
   /** Why a wait has failed. */
@@ -56,12 +52,21 @@ export class VouchedAnswers {
 
   /** Why the caller must not get this replica's result of the entry with this seed; undefined once a peer confirms it. */
   async objectionToResult(seed: number): Promise<string | undefined> {
-    const { machine, rounds } = this.#coordinator
+    const { machine, onlyWarns } = this.#coordinator
+    const to = machine.history.numberOf(seed)
     // Without a number, the result has come with a snapshot.
-    const number = machine.history.numberOf(seed)
-    if (!(await this.vouched())) return this.reason
-    if (number === undefined || (await this.#track(rounds.hasSameOutcome(number)))) return undefined
-    return "a peer has computed another result, since this replica has another text of a command. Give the machine a new version if a command's result changes"
+    if (onlyWarns || to === undefined) return undefined
+    const compare = () => this.#track(this.#compareOutcomes({ from: to - 1, to }))
+    let comparison = await compare()
+    // When the majority's text changes, each replica has run some entries with another text, and none is certain.
+    if (comparison?.isSame && !comparison.isCertain) {
+      if (!(await this.vouched())) return this.reason
+      comparison = await compare()
+    }
+    if (comparison?.isSame) return undefined
+    return comparison
+      ? "this replica has another text of a command, and a peer has computed another result. Give the machine a new version if a command's result changes"
+      : 'this replica has another text of a command, and no peer confirms its result'
   }
 
   /**
@@ -89,6 +94,17 @@ export class VouchedAnswers {
     return vouched && { value: await vouched }
   }
 
+  async #compareOutcomes(span: Span): Promise<OutcomeComparison | undefined> {
+    const coordinator = this.#coordinator
+    const deadlineMs = performance.now() + coordinator.timeoutMs
+    for (let pauseMs = retryMs; ; pauseMs = Math.min(2 * pauseMs, maxRetryMs)) {
+      const comparison = await coordinator.rounds.outcomes.compare(span)
+      if (comparison || !coordinator.mayHearFromPeers || performance.now() > deadlineMs)
+        return comparison
+      await sleep(pauseMs)
+    }
+  }
+
   #compareUntil(isDone: () => boolean): Promise<boolean> {
     const coordinator = this.#coordinator
     const { detector, rounds } = coordinator
@@ -96,7 +112,8 @@ export class VouchedAnswers {
     const compare = async () => {
       for (let attempt = 0; !isDone(); attempt += 1) {
         const isDisputed = detector.agreement === 'no majority' || detector.agreement === 'differs'
-        if (isDisputed || !coordinator.isRunning || performance.now() > deadlineMs) return false
+        if (isDisputed || !coordinator.mayHearFromPeers || performance.now() > deadlineMs)
+          return false
         if (attempt > 0) await sleep(retryMs)
         await coordinator.compare()
       }
