@@ -40,6 +40,8 @@ export interface StoreCoordinator {
   fail(error: Error): void
   /** False while the state may differ from that of the others. A snapshot would make that permanent, and spread it. */
   readonly maySnapshot: boolean
+  /** Whether a majority has another state, or this replica had another one before it started. */
+  readonly isStateWrong: boolean
   /** Waits for a comparison of the current state. Resolves to false if that state must not be saved. */
   confirmState(urgency: 'soon', signal?: AbortSignal): Promise<boolean>
 }
@@ -127,13 +129,15 @@ export class MachineStore<State extends object> extends EtcdStore implements Sna
     if (version.number !== from) return
     const initialFields = initialFieldsOf(versions)
     const hasChanges = changes.lastRunAt > 0
+    const isConfirmed = async () => (await this.coordinator?.confirmState('soon')) === true
     this.switchBackups?.save({
       to,
       revision,
       commandsRun,
       initialFields,
       snapshot: this.#snapshotWith(keys),
-      isVouched: async () => !hasChanges || (await this.coordinator?.confirmState('soon')) === true,
+      isVouched: async () => !hasChanges || (await isConfirmed()),
+      isStateWrong: async () => !(await isConfirmed()) && this.coordinator?.isStateWrong === true,
     })
   }
 

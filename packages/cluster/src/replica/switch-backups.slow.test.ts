@@ -46,6 +46,7 @@ function storeIn(directory: string, machine: AnyMachine = after(list)) {
     deferredEntriesRan: () => {},
     fail: (error) => expect.unreachable(error.message),
     maySnapshot: true,
+    isStateWrong: false,
     confirmState: async () => true,
   }
   const run = async (...log: Uint8Array[]) => {
@@ -175,5 +176,22 @@ test('a state that a changed command has made is kept only if something vouches 
   expect(readdirSync(directory)).toEqual([])
   expect(refused.events[0]?.message).toContain('nothing has vouched')
   await storeIn(directory).run(...log)
+  expect(readdirSync(directory)).toEqual([name])
+})
+
+test('a replica whose state is wrong removes the backup that it has just written, and no earlier one', async () => {
+  const directory = temporaryDirectory()
+  const runWrong = () => {
+    const { store, run } = storeIn(directory)
+    Object.assign(store.coordinator as object, {
+      confirmState: async () => false,
+      isStateWrong: true,
+    })
+    return run(push(1), migrate(2))
+  }
+  await runWrong()
+  expect(readdirSync(directory)).toEqual([])
+  await storeIn(directory).run(push(1), migrate(2))
+  await runWrong()
   expect(readdirSync(directory)).toEqual([name])
 })

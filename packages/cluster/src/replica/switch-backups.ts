@@ -18,6 +18,8 @@ export interface BeforeSwitch {
   readonly snapshot: Steps<Iterable<Uint8Array>>
   /** Resolves to false if changed code has made the state, and nothing vouches for it. */
   isVouched(): Promise<boolean>
+  /** Waits for the next comparison, and resolves to true if it shows that the state is wrong. */
+  isStateWrong(): Promise<boolean>
 }
 
 const fileName = /^before-version-(\d+)\.backup/
@@ -63,6 +65,8 @@ export class SwitchBackups {
       const info = { cluster: '', isLocal: false, isReplica: true, initialFields } as const
       const chunks = backupFile(info, await inSlices(before.snapshot))
       await writeFileAtomically(this.#disk, path, chunks)
+      // The replica takes no snapshot then, so a replay with the right code writes the file again.
+      if (await before.isStateWrong()) return await this.#disk.remove(path)
       const message = `the state and the keys from just before the switch to version ${to} are saved in ${path}, which restoreReplica can read`
       this.#report({ kind: 'storage', level: 'info', message })
     }

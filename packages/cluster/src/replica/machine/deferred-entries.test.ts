@@ -30,6 +30,7 @@ function newStore() {
     deferredEntriesRan: () => {},
     fail: (error) => expect.unreachable(error.message),
     maySnapshot: true,
+    isStateWrong: false,
     confirmState: async () => true,
   }
   return Object.assign(store, { hashedAt })

@@ -157,6 +157,10 @@ export class MachineCoordinator implements StoreCoordinator {
     return this.detector.objection === undefined
   }
 
+  get isStateWrong(): boolean {
+    return this.detector.agreement === 'differs' || this.detector.contradictedAt > 0
+  }
+
   get isStopped(): boolean {
     return this.#stopped.signal.aborted
   }
