@@ -63,9 +63,14 @@ export class EndHashes {
   }
 
   async #hashWhileIdle(): Promise<StateSummary | undefined> {
+    const { machine } = this.#parts
+    const { commandsRun } = machine
+    const { hashes } = this.#rounds
     const reader = new StateReader(this.#hashingWhileIdle())
     const summary = await reader.result()
     this.#budgetMs -= reader.costMs
+    if (summary && machine.commandsRun === commandsRun && !hashes.current)
+      hashes.offer(reader as StateReader<StateSummary>, summary)
     return summary
   }
 

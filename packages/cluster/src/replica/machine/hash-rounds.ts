@@ -142,7 +142,7 @@ export class HashRounds {
    * so. Such a change can be detected only if no command has run since the latest hash.
    */
   async hasChangedByItself(): Promise<boolean> {
-    const before = this.hashes.current
+    const before = this.hashes.current ?? (this.hashes.hasOffer ? this.hashes.take() : undefined)
     if (before === undefined) return false
     const after = this.hashes.take()
     if ((await before.reader.result()).hash === (await after.reader.result()).hash) {

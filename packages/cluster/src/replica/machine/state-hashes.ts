@@ -27,6 +27,7 @@ export class StateHashes {
   sizeBytes = 0
   readonly #machine: RunningMachine
   readonly #hashes: StateHash[] = []
+  #offered: { commandsRun: number; reader: StateReader<StateSummary> } | undefined
   #startedMs = Number.NEGATIVE_INFINITY
 
   constructor(machine: RunningMachine) {
@@ -50,6 +51,16 @@ export class StateHashes {
     return { sinceMs: performance.now() - this.#startedMs, costMs: this.latest?.reader.costMs ?? 0 }
   }
 
+  /** Takes a finished hash of the current state, which spares the next `take` its walk if no command runs before. */
+  offer(reader: StateReader<StateSummary>, { sizeBytes }: StateSummary): void {
+    this.#offered = { commandsRun: this.#machine.commandsRun, reader }
+    this.sizeBytes = sizeBytes
+  }
+
+  get hasOffer(): boolean {
+    return this.#offered?.commandsRun === this.#machine.commandsRun
+  }
+
   takeUnlessBusy(): void {
     const { sinceMs, costMs } = this.pace
     if (sinceMs > (1 + pauseFactor) * costMs) this.take()
@@ -58,7 +69,9 @@ export class StateHashes {
   take(): StateHash {
     const { commandsRun, readers, state, version, changes } = this.#machine
     this.#startedMs = performance.now()
-    const reader = readers.start(this.#summarizing(state, version))
+    const offered = this.hasOffer ? this.#offered?.reader : undefined
+    this.#offered = undefined
+    const reader = offered ?? readers.start(this.#summarizing(state, version))
     const hash = { commandsRun, version, changes: changes.list(), reader }
     if (this.#hashes.push(hash) > keptHashes) this.#hashes.shift()
     return hash
