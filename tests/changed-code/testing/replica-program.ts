@@ -37,6 +37,11 @@ function noteRefusal(error: Error): void {
   if (error.name === 'RefusedError') void send({ kind: 'complaint', text: String(error) })
 }
 
+function noteRefusalAndRetry(error: Error): true {
+  noteRefusal(error)
+  return true
+}
+
 process.on('disconnect', () => process.exit())
 const setup: Setup = JSON.parse(process.argv[2] ?? '')
 const { createReplica }: typeof Cluster = await import(setup.library)
@@ -130,4 +135,6 @@ void repeat(5, () => {
 })
 void repeat(50, () => read(false))
 void repeat(20, () => read(true))
-replica.ready().then(() => send({ kind: 'ready' }), noteRefusal)
+// `ready()` fails if nothing vouches for an edit, and succeeds again after `keepThisState()`.
+while (await replica.ready().then(() => false, noteRefusalAndRetry)) await sleep(100)
+await send({ kind: 'ready' })
