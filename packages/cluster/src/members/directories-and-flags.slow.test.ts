@@ -229,7 +229,7 @@ async function checkTable(program: Program): Promise<void> {
   const [, second, third] = await startThree()
   await Promise.all([second.stop(), third.stop()])
   copy(1, 'copied')
-  await start(1, 'list')
+  const peer = await start(1, 'list')
 
   for (const [kind, row] of Object.entries(table)) {
     for (const [column, how] of ways.entries()) {
@@ -240,6 +240,7 @@ async function checkTable(program: Program): Promise<void> {
       const expected = row[column] as string | RegExp
       await node.expectOutcome(expected, `${program}, ${kind}, ${how}`)
       await node.stop()
+      expect(peer.outcome(), `machine 1 after ${program}, ${kind}, ${how}`).toMatch(/^\d peers$/)
       // A refusal does not count as the first start of a restored directory.
       if (kind === 'restored' && expected !== 'alone')
         expect(readFileSync(memberPath(path(2)))).toEqual(readFileSync(memberPath(path(kind))))
