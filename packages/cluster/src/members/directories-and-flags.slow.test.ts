@@ -226,7 +226,9 @@ async function checkTable(program: Program): Promise<void> {
   await restore('restored')
   copy('restored', 'ran alone')
   await run('alone', 'ran alone')
-  const [, second, third] = await startThree()
+  const [first, second, third] = await startThree()
+  // A member without data would give way to a restored node that it happens to dial.
+  for (const node of [first, second]) await eventually(node.put)
   await Promise.all([second.stop(), third.stop()])
   copy(1, 'copied')
   const peer = await start(1, 'list')

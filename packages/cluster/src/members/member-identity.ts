@@ -70,7 +70,9 @@ export function readableIdentity(directory: string): MemberIdentity | undefined 
   try {
     return readIdentity(directory)
   } catch (error) {
-    if (error instanceof LogDamageError) return undefined
+    // A node that has just been refused removes the file in the background.
+    const isRemoved = (error as NodeJS.ErrnoException).code === 'ENOENT'
+    if (isRemoved || error instanceof LogDamageError) return undefined
     throw error
   }
 }
