@@ -74,7 +74,7 @@ export class EndHashes {
     return summary
   }
 
-  /** No command waits for this walk. If one runs, the walk is given up. */
+  /** Commands do not wait for this walk. The walk is abandoned as soon as a command runs. */
   *#hashingWhileIdle(): Steps<StateSummary | undefined> {
     const { machine } = this.#parts
     const { commandsRun, state, version } = machine

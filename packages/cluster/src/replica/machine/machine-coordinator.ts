@@ -59,7 +59,10 @@ export class MachineCoordinator implements StoreCoordinator {
   readonly detector: DivergenceDetector
   readonly sender: StateSender
   readonly endHashes: EndHashes
-  /** Emits `change` whenever the node has committed something, or deferred entries have run. At each tick, it emits that and `tick`. It emits `hash` at each hash request. */
+  /**
+   * Emits `change` whenever the node has committed something, or deferred entries have run. It emits `change` and `tick`
+   * at each tick, and `hash` at each hash request.
+   */
   readonly changes = new EventEmitter().setMaxListeners(0)
   readonly #options: CoordinatorOptions
   readonly #versionSwitch: VersionSwitch
@@ -165,7 +168,7 @@ export class MachineCoordinator implements StoreCoordinator {
     return this.#stopped.signal.aborted
   }
 
-  /** Whether a peer could still answer. While the replica closes, no further peer is waited for. */
+  /** Whether a peer could still answer. A replica that is closing does not wait for a peer to connect. */
   get mayHearFromPeers(): boolean {
     const { host, transport } = this.#options.node
     return host.isRunning && !(this.isStopped && transport.connected().length === 0)

@@ -44,7 +44,7 @@ export class Rollout {
   readonly #asked = new Map<NodeId, Question>()
   /** By name: why a command is refused, or the empty text. It spares each call a look at all members. */
   readonly #reasons = new Map<string, string>()
-  /** The same for `fingerprintFor`. */
+  /** Caches the results of `fingerprintFor`. */
   readonly #fingerprints = new Map<Code, number>()
 
   constructor(parts: MachineParts) {

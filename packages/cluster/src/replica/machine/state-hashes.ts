@@ -51,7 +51,7 @@ export class StateHashes {
     return { sinceMs: performance.now() - this.#startedMs, costMs: this.latest?.reader.costMs ?? 0 }
   }
 
-  /** Takes a finished hash of the current state, which spares the next `take` its walk if no command runs before. */
+  /** Keeps a finished hash of the current state. The next `take` reuses that hash, unless a command runs first. */
   offer(reader: StateReader<StateSummary>, { sizeBytes }: StateSummary): void {
     this.#offered = { commandsRun: this.#machine.commandsRun, reader }
     this.sizeBytes = sizeBytes
