@@ -1,5 +1,5 @@
+import { plainReason } from '@quorate/core/base/error-text'
 import { setProtocolHint } from '@quorate/core/user-protocols/name-hint'
-import { plainReason } from '@quorate/engines/error-text'
 import { withoutRedisPassword } from '@quorate/engines/input/redis-address'
 import { isCodeStopped } from '@quorate/engines/process/watchdog/code-stopped'
 import { oneLine } from '@quorate/engines/usage-error'

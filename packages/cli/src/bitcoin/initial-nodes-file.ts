@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { replaceFile } from '@quorate/bitcoin/storage/replace-file'
-import { firstLine, plainReason } from '@quorate/engines/error-text'
+import { firstLine, plainReason } from '@quorate/core/base/error-text'
 import { readText } from '@quorate/engines/input/text-file'
 import { UsageError } from '@quorate/engines/usage-error'
 

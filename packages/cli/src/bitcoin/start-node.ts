@@ -1,5 +1,5 @@
 import type { Regtest, RegtestOptions } from '@quorate/bitcoin'
-import { plainReason } from '@quorate/engines/error-text'
+import { plainReason } from '@quorate/core/base/error-text'
 import { UsageError } from '@quorate/engines/usage-error'
 
 /** Errors that tell the user what to correct. */

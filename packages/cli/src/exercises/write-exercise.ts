@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { plainReason } from '@quorate/engines/error-text'
+import { plainReason } from '@quorate/core/base/error-text'
 import { UsageError } from '@quorate/engines/usage-error'
 
 export const exerciseNames = ['paxos', 'raft'] as const

@@ -9,7 +9,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
-import { plainReason } from '@quorate/engines/error-text'
+import { plainReason } from '@quorate/core/base/error-text'
 import { openFolder } from '@quorate/engines/service/empty-folder'
 import { UsageError } from '@quorate/engines/usage-error'
 

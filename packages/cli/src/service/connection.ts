@@ -8,8 +8,8 @@ import {
 } from '@quorate/cluster'
 import { readPasswordFile } from '@quorate/cluster/config/password-file'
 import { hasClientKey } from '@quorate/cluster/wire/client-keys'
+import { firstLine } from '@quorate/core/base/error-text'
 import { protocolNamed } from '@quorate/core/protocols'
-import { firstLine } from '@quorate/engines/error-text'
 import { readText } from '@quorate/engines/input/text-file'
 import {
   type ClusterSettings,

@@ -3,9 +3,9 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { plainReason } from '@quorate/core/base/error-text'
 import type { NodeId } from '@quorate/core/model'
 import { ProxiedLinks } from '@quorate/engines/chaos/proxied-links'
-import { plainReason } from '@quorate/engines/error-text'
 import { UsageError } from '@quorate/engines/usage-error'
 import { hasOwner } from './local-cluster.ts'
 

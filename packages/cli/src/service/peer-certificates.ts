@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { NodeOptionsError } from '@quorate/cluster/config/node-options'
 import { readTlsFiles } from '@quorate/cluster/config/tls-flags'
 import { writeSecretFile } from '@quorate/cluster/runtime/secret-file'
-import { plainReason } from '@quorate/engines/error-text'
+import { plainReason } from '@quorate/core/base/error-text'
 import { UsageError } from '@quorate/engines/usage-error'
 import { certificateFiles } from './certificate-files.ts'
 

@@ -1,6 +1,6 @@
+import { firstLine } from '@quorate/core/base/error-text'
 import { repeatedKey } from '@quorate/core/checkers/linearizability'
 import { isNode, LineCounter, parseDocument } from 'yaml'
-import { firstLine } from '../error-text.ts'
 import { UsageError } from '../usage-error.ts'
 import { withoutRows, withRows } from './number-rows.ts'
 

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
-import { plainReason } from '../error-text.ts'
+import { plainReason } from '@quorate/core/base/error-text'
 import { UsageError } from '../usage-error.ts'
 
 /**

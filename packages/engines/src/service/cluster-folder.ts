@@ -1,8 +1,8 @@
 import { existsSync, realpathSync, writeFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { firstLine, plainReason } from '@quorate/core/base/error-text'
 import { wholeNumberIn } from '@quorate/core/settings'
-import { firstLine, plainReason } from '../error-text.ts'
 import { readText } from '../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { plainReason } from '../error-text.ts'
+import { plainReason } from '@quorate/core/base/error-text'
 import { UsageError } from '../usage-error.ts'
 
 /**

@@ -9,8 +9,8 @@ import { type RevisionBump, raiseRevision } from '@quorate/cluster/recovery/new-
 import { isLockFile } from '@quorate/cluster/storage/directory-lock'
 import { Disk } from '@quorate/cluster/storage/disk'
 import { hasRestoreMarker, withRestoreMarker } from '@quorate/cluster/storage/restore-marker'
+import { plainReason } from '@quorate/core/base/error-text'
 import type { Protocol } from '@quorate/core/model'
-import { plainReason } from '../error-text.ts'
 import { UsageError } from '../usage-error.ts'
 import {
   type ClusterSettings,

@@ -9,8 +9,8 @@ import {
   truncateSync,
 } from 'node:fs'
 import { promisify } from 'node:util'
+import { plainReason } from '@quorate/core/base/error-text'
 import { ScenarioError, type SweepPlan } from '@quorate/core/experiments'
-import { plainReason } from '../error-text.ts'
 import { UsageError } from '../usage-error.ts'
 import { type Result, resultFrom } from './task.ts'
 

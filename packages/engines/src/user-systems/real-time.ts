@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
+import { plainReason } from '@quorate/core/base/error-text'
 import {
   type NodeProcess,
   type NodeUnderTest,
@@ -8,7 +9,6 @@ import {
   TestRun,
 } from '@quorate/core/user-systems/index'
 import { endOfProcess } from '@quorate/core/user-systems/protocol/lockstep'
-import { plainReason } from '../error-text.ts'
 import { deferred } from '../process/deferred.ts'
 import { UsageError } from '../usage-error.ts'
 import { emptyDirectory, NodeDirectory } from './node-directory.ts'

@@ -1,8 +1,8 @@
 import { lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { plainReason } from '@quorate/core/base/error-text'
 import { type HistoryEvent, jsonText, type TestRun } from '@quorate/core/user-systems/index'
-import { plainReason } from '../error-text.ts'
 import { UsageError } from '../usage-error.ts'
 import type { Shard } from './shard.ts'
 

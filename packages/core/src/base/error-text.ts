@@ -1,6 +1,6 @@
 /** Why a file could not be read or written, in words. */
 export function plainReason(error: unknown): string {
-  switch ((error as NodeJS.ErrnoException).code) {
+  switch ((error as { readonly code?: string }).code) {
     case 'ENOENT':
       return 'there is no such file or folder'
     case 'EACCES':
