@@ -354,6 +354,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...cli('bitcoin', 'bitcoind'),
       ...commands('bitcoind'),
       'scripts/oracles/btcd-judge/',
+      'tests/payment-faults/',
     ],
     uses: [
       ...everyCommand,
