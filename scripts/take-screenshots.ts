@@ -108,7 +108,7 @@ async function takeNetwork(): Promise<void> {
     await untilAll((other) => other.node.tip.id === node.tip.id)
   }
   const pay = async (payer: NetworkNode, payee: NetworkNode, coins: number) => {
-    const { id } = payer.pay(payee.address, coins * 100_000_000)
+    const { id } = await payer.pay(payee.address, coins * 100_000_000)
     await untilAll((node) => node.payment(id))
     return id
   }

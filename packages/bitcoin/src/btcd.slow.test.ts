@@ -88,7 +88,7 @@ async function payThroughReorgs() {
 
   // The two branches cross a retarget, and bob's payment is only in the shorter branch.
   alice.setOnline(false)
-  const minedTwice = bob.pay(stranger, 123 * satoshisPerCoin).id
+  const minedTwice = (await bob.pay(stranger, 123 * satoshisPerCoin)).id
   mineBlocks(bob, 2)
   const lostBranch = [bob.node.tip.id, bob.node.tip.header.previous]
   mineBlocks(alice, 3)
@@ -111,7 +111,7 @@ async function mineInvalidBlocks() {
   const { alice, bob, mineTo } = await startNodes()
   await mineTo(alice, 35, 4)
   alice.setOnline(false)
-  alice.pay(stranger, satoshisPerCoin)
+  await alice.pay(stranger, satoshisPerCoin)
   mineBlocks(alice, 1)
   const { header, transactions } = alice.node.machine.bodyOf(alice.node.tip)!
   const [coinbase, payment] = transactions as [Transaction, Transaction]
@@ -159,7 +159,8 @@ async function startNodes() {
 
 async function payWithMinerThread(payer: NetworkNode, miner: NetworkNode): Promise<void> {
   // The second payment can spend the change of the first.
-  const ids = [5, 7].map((coins) => payer.pay(miner.address, coins * satoshisPerCoin).id)
+  const ids: string[] = []
+  for (const coins of [5, 7]) ids.push((await payer.pay(miner.address, coins * satoshisPerCoin)).id)
   await until(() => ids.every((id) => miner.payment(id)))
   miner.setHashRate(10_000)
   await until(() => ids.every((id) => miner.payment(id)?.state === 'confirmed'))
@@ -169,7 +170,7 @@ async function payWithMinerThread(payer: NetworkNode, miner: NetworkNode): Promi
 
 /** Returns the hash of the block that had the payment. */
 async function payAndTakeBack(payer: NetworkNode, payee: NetworkNode): Promise<string> {
-  const { id } = payer.pay(payee.address, 20 * satoshisPerCoin)
+  const { id } = await payer.pay(payee.address, 20 * satoshisPerCoin)
   await until(() => payee.payment(id))
   mineBlocks(payee, 1)
   const block = payee.node.tip.id

@@ -1,6 +1,14 @@
 import { expect, test } from 'vitest'
+import { parseCoins } from './network/coin-amount.ts'
 import { NetworkClient } from './network/network-client.ts'
-import { agreed, mineBlocks, startNetwork, startNode } from './testing/private-network.ts'
+import { bootstrapBackdated } from './testing/backdated-network.ts'
+import {
+  agreed,
+  mineBlocks,
+  newDirectory,
+  startNetwork,
+  startNode,
+} from './testing/private-network.ts'
 import { coin, eventually, someone } from './testing/started.ts'
 
 const names = ['alice', 'bob']
@@ -9,7 +17,7 @@ test('every initial node can spend at once, and the first difficulty fits three 
   for (const node of await startNetwork({ targetSpacingSeconds: 2 })) {
     const { balance, pace } = node.status()
     expect([balance.confirmed, pace.hashesPerBlock]).toEqual([150 * coin, 6_000])
-    expect(node.pay(someone, 49 * coin)).toMatchObject({
+    expect(await node.pay(someone, 49 * coin)).toMatchObject({
       from: { name: node.name },
       amount: 49 * coin,
     })
@@ -29,12 +37,12 @@ test('equal payments at the same moment all count, and survive a restart of the 
 
 test('a refusal says what is missing', async () => {
   const [alice] = await startNetwork({ names: ['alice'] })
-  expect(() => alice.pay(someone, 60 * coin)).toThrow(
+  await expect(alice.pay(someone, 60 * coin)).rejects.toThrow(
     'only 50 coins can be spent now; 250 are rewards that need 5 blocks',
   )
-  expect(() => alice.pay(someone, 50 * coin)).toThrow('too little for the fee')
-  expect(() => alice.pay(someone, 1)).toThrow('so small')
-  expect(() => alice.pay('bob', coin)).toThrow(RangeError)
+  await expect(alice.pay(someone, 50 * coin)).rejects.toThrow('too little for the fee')
+  await expect(alice.pay(someone, 1)).rejects.toThrow('so small')
+  await expect(alice.pay('bob', coin)).rejects.toThrow(RangeError)
 })
 
 test("the RPC wallet is the node's one address", async () => {
@@ -58,8 +66,8 @@ test.each([0, 2])(
   'a payment with %i confirmations is taken back, and its parent stays',
   async (depth) => {
     const [alice, bob] = await startNetwork({ names })
-    const parent = alice.pay(someone, 60 * coin)
-    const { id } = alice.pay(bob.address, coin)
+    const parent = await alice.pay(someone, 60 * coin)
+    const { id } = await alice.pay(bob.address, coin)
     await eventually(() => bob.payment(id)).toBeDefined()
     mineBlocks(bob, depth)
     await agreed(alice, bob)
@@ -79,7 +87,7 @@ test.each([0, 2])(
 
 test('an attacker who comes online too early is behind again, and can give up', async () => {
   const [alice, bob] = await startNetwork({ names })
-  const { id } = alice.pay(bob.address, coin)
+  const { id } = await alice.pay(bob.address, coin)
   mineBlocks(alice, 1)
   await agreed(alice, bob)
   alice.setOnline(false)
@@ -117,7 +125,7 @@ test('a payment to two payees shows each their own part', async () => {
 test('two nodes never draft the same transaction for two equal payments', async () => {
   const [alice, bob] = await startNetwork({ names })
   bob.setOnline(false)
-  const first = alice.pay(someone, coin)
+  const first = await alice.pay(someone, coin)
   await new NetworkClient(bob.directory).pay(alice.directory, someone, coin)
   mineBlocks(bob, 1)
   bob.setOnline(true)
@@ -150,7 +158,7 @@ test('after a reorg, payments beyond the limit of the mempool keep their coins a
 test('an attack that has succeeded does not start again when its branch loses', async () => {
   const [alice, bob, carol] = await startNetwork()
   carol.setOnline(false)
-  alice.takeBack(alice.pay(bob.address, coin).id)
+  alice.takeBack((await alice.pay(bob.address, coin)).id)
   mineBlocks(alice, 1)
   await eventually(() => alice.status().takeBack?.state).toBe('succeeded')
   mineBlocks(carol, 2)
@@ -161,9 +169,9 @@ test('an attack that has succeeded does not start again when its branch loses', 
 test('the RPC wallet and the page also know of a payment that waits for room in the mempool', async () => {
   const [alice, bob] = await startNetwork({ names })
   bob.setOnline(false)
-  for (let i = 0; i < 25; i += 1) bob.pay(someone, coin)
+  for (let i = 0; i < 25; i += 1) await bob.pay(someone, coin)
   mineBlocks(bob, 1)
-  const { id } = bob.pay(someone, 60 * coin)
+  const { id } = await bob.pay(someone, 60 * coin)
   mineBlocks(bob, 1)
   mineBlocks(alice, 3)
   bob.setOnline(true)
@@ -173,4 +181,14 @@ test('the RPC wallet and the page also know of a payment that waits for room in 
   expect(await (await fetch(`${bob.url}/tx/${id}`)).text()).toContain(
     'waits for room in the mempool',
   )
+})
+
+test('a miner with too many rewards for one transaction learns the most that it can pay', async () => {
+  const directory = newDirectory()
+  await bootstrapBackdated({ directory, name: 'dave', height: 1_600 })
+  const dave = await startNode({ directory })
+  const refusal = await dave.pay(someone, 79_000 * coin).catch(String)
+  const largest = parseCoins(/at most ([\d.]+) coins/.exec(String(refusal))?.[1] ?? '')
+  await expect(dave.pay(someone, largest + 1)).rejects.toThrow('at most')
+  expect(await dave.pay(someone, largest)).toMatchObject({ amount: largest, state: 'pending' })
 })

@@ -25,7 +25,7 @@ function mempoolOf({ node }: TestNode): Transaction[] {
 /** Makes a payment, and perhaps bumps it. @returns the txid of the version that counts */
 async function pay(payer: TestNode, random: Random): Promise<string> {
   if (mempoolOf(payer).length >= 20) mine(payer, mempoolOf(payer))
-  const { id } = payer.pay(someone, coin / 10)
+  const { id } = await payer.pay(someone, coin / 10)
   if (random.next() < 0.4) return id
   const beforeBump = mempoolOf(payer)
   const { txid } = await payer.rpc<Answer>('bumpfee', id)
@@ -40,7 +40,7 @@ test.for([1, 2, 3])(
     const random = new Random(seed)
     const [alice] = await startNetwork({ names: ['alice', 'bob'] })
     let payer = await joinNetwork(alice)
-    alice.pay(payer.address, 45 * coin)
+    await alice.pay(payer.address, 45 * coin)
     mineBlocks(alice, 1)
     await agreed(alice, payer)
     payer.setOnline(false)
@@ -79,9 +79,9 @@ test.for(['a fee bump', 'a version with dust'])(
   async (kind) => {
     const [alice, bob] = await startNetwork({ names: ['alice', 'bob'] })
     bob.setOnline(false)
-    for (let i = 0; i < 25; i += 1) bob.pay(someone, coin)
+    for (let i = 0; i < 25; i += 1) await bob.pay(someone, coin)
     mineBlocks(bob, 1)
-    const { id } = bob.pay(someone, 60 * coin)
+    const { id } = await bob.pay(someone, 60 * coin)
     const txid =
       kind === 'a fee bump'
         ? (await bob.rpc<Answer>('bumpfee', id)).txid
@@ -98,7 +98,7 @@ test.for(['a fee bump', 'a version with dust'])(
 test('a version that only a block would take does not keep the original out of the mempool', async () => {
   const [alice, bob] = await startNetwork({ names: ['alice', 'bob'] })
   bob.setOnline(false)
-  const { id } = bob.pay(someone, coin)
+  const { id } = await bob.pay(someone, coin)
   await mineWithDust(bob, id)
   expect(bob.payment(id)?.state).toBe('undone')
   await loseTo(alice, bob)

@@ -74,7 +74,7 @@ test("after a week's pause, a node joins, relays a payment and mines it", async 
   const alice = await startBackdated(20, 7 * 86_400)
   expect(noticeOf(alice, 'slow-blocks')).toBeUndefined()
   const dave = await joinNetwork(alice, { name: 'dave', hashesPerSecond: 10 })
-  await stateAt(alice, alice.pay(dave.address, coin).id).toBe('confirmed')
+  await stateAt(alice, (await alice.pay(dave.address, coin)).id).toBe('confirmed')
   expect(alice.minerOf(alice.node.tip)).toEqual({ name: 'dave', address: dave.address })
 })
 
@@ -102,7 +102,7 @@ test('neither an undone reward nor the payment that spent it counts', async () =
   const dave = await joinNetwork(alice)
   dave.setOnline(false)
   mineBlocks(dave, 6)
-  const { id } = dave.pay(someone, coin)
+  const { id } = await dave.pay(someone, coin)
   mineBlocks(dave, 1)
   mineBlocks(alice, 8)
   dave.setOnline(true)
@@ -127,7 +127,7 @@ test.each([
 ])('a payment that was %s reaches the others', async (_how, blocks) => {
   const [alice, bob] = await startNetwork({ names: ['alice', 'bob'] })
   bob.setOnline(false)
-  const { id } = bob.pay(someone, coin)
+  const { id } = await bob.pay(someone, coin)
   mineBlocks(bob, blocks)
   mineBlocks(alice, 2)
   bob.setOnline(true)
@@ -139,7 +139,7 @@ test.each([
 test('if a double spend is undone in its turn, one of the two payments is pending again', async () => {
   const [alice, bob, carol] = await startNetwork()
   for (const node of [bob, carol]) node.setOnline(false)
-  const first = alice.pay(bob.address, coin)
+  const first = await alice.pay(bob.address, coin)
   const second = await new NetworkClient(bob.directory).pay(alice.directory, carol.address, coin)
   for (const [i, node] of [alice, bob, carol].entries()) mineBlocks(node, i + 1)
   bob.setOnline(true)
@@ -167,7 +167,7 @@ test('a joiner does not mine while its first peer stalls, drops that peer, and f
     'it does not send the blocks that it has announced',
   )
   expect(dave.status()).toMatchObject({ download: { height: 50 }, staleBlocks: 0 })
-  expect(() => dave.pay(someone, coin)).toThrow('still downloading')
+  await expect(dave.pay(someone, coin)).rejects.toThrow('still downloading')
   bob.setOnline(true)
   await eventually(() => dave.lines.find((line) => line.startsWith('Mined'))).toBe(
     'Mined block 201.',

@@ -45,22 +45,22 @@ function statusOf({ port }: TestNode, route: string, headers = {}): Promise<numb
 }
 
 /** A payment of the node's, whose amount was changed after it was signed. */
-function forgedPayment(node: TestNode): Transaction {
+async function forgedPayment(node: TestNode): Promise<Transaction> {
   const { mempool } = node.node.machine
-  const { id } = node.pay(someone, coin)
+  const { id } = await node.pay(someone, coin)
   const payment = node.node.transaction(id) as Transaction
   for (const entry of mempool.pool.values()) mempool.evict(entry)
   const outputs = payment.outputs.map((output) => ({ ...output, value: output.value - 10_000 }))
   return new Transaction({ ...payment, outputs })
 }
 
-test.each<[string, (node: TestNode) => WireMessage | Frame]>([
-  ['a forged payment', (node) => ({ kind: 'tx', transaction: forgedPayment(node) })],
+test.each<[string, (node: TestNode) => Promise<WireMessage> | WireMessage | Frame]>([
+  ['a forged payment', async (node) => ({ kind: 'tx', transaction: await forgedPayment(node) })],
   [
     'a block with a forged payment',
-    (node) => ({
+    async (node) => ({
       kind: 'block',
-      block: node.node.makeBlock({ transactions: [forgedPayment(node)] }),
+      block: node.node.makeBlock({ transactions: [await forgedPayment(node)] }),
     }),
   ],
   [
@@ -75,7 +75,7 @@ test.each<[string, (node: TestNode) => WireMessage | Frame]>([
   const alice = await startAlone()
   const { tip } = alice.node
   const { connection } = await scriptedPeer(alice)
-  connection.send(messageFor(alice))
+  connection.send(await messageFor(alice))
   await eventually(() => alice.lines.join()).toMatch(/from mallory.*(consensus rule|malformed)/)
   expect(alice.node.tip).toBe(tip)
 })

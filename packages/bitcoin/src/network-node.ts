@@ -26,6 +26,7 @@ import { jsonText } from './rpc/json-text.ts'
 import { methodsWithoutControls } from './rpc/methods/index.ts'
 import type { RpcContext } from './rpc/rpc-context.ts'
 import { chosenWallet } from './rpc/wallet-selection.ts'
+import { Shutdown } from './shutdown.ts'
 
 export interface NetworkNodeOptions {
   readonly directory: string
@@ -51,14 +52,13 @@ const features: Features = { ...allFeatures, electrum: false, peerBlockFilters: 
 
 /** A node of a private network, with its two ports: one for its peers, and one for its owner. */
 export class NetworkNode extends Participant {
-  /** Resolves when the node has stopped, including by the `stop` RPC. */
+  /** Resolves when the node has stopped, including by the `stop` RPC. It rejects if the disk has failed. */
   readonly ended: Promise<void>
   readonly #bind: string
   readonly #credentials: Credentials
-  readonly #jsonRpc = new JsonRpc(methodsWithoutControls())
+  readonly #jsonRpc = new JsonRpc(methodsWithoutControls(), (call) => this.sender.whenIdle(call))
+  readonly #shutdown: Shutdown
   #http: HttpServer | undefined
-  #stopped: Promise<void> | undefined
-  #markEnded: () => void = () => {}
 
   /**
    * Resolves when the ports are open. A new node then downloads the chain, and mines after that.
@@ -95,9 +95,8 @@ export class NetworkNode extends Participant {
     super(stored, new PeerNetwork(stored, manager, known, bind, log), log)
     this.#bind = bind
     this.#credentials = new Credentials(user, password)
-    this.ended = new Promise((resolve) => {
-      this.#markEnded = resolve
-    })
+    this.#shutdown = new Shutdown(() => this.#close(), stored.directory.logs)
+    this.ended = this.#shutdown.ended
   }
 
   get port(): number {
@@ -128,8 +127,7 @@ export class NetworkNode extends Participant {
   }
 
   async stop(): Promise<void> {
-    this.#stopped ??= this.#close()
-    await this.#stopped
+    await this.#shutdown.stop()
   }
 
   async #openPorts({ port, peerPort }: NetworkNodeOptions): Promise<void> {
@@ -175,7 +173,6 @@ export class NetworkNode extends Participant {
     await this.network.manager.close()
     this.network.known.saveIfChanged()
     await this.stored.close()
-    this.#markEnded()
   }
 }
 

@@ -16,7 +16,7 @@ async function afterReorg(count: number) {
   const [alice, bob] = await startNetwork({ names: ['alice', 'bob'] })
   const { username: user, password } = new URL(bob.rpcUrl)
   const shop = await newWallet({ rpc: bob.rpc.bind(bob), url: bob.url, user, password }, 'shop')
-  alice.pay(await shop('getnewaddress'), 45 * coin)
+  await alice.pay(await shop('getnewaddress'), 45 * coin)
   mineBlocks(alice, 1)
   await agreed(alice, bob)
   bob.setOnline(false)
@@ -83,18 +83,20 @@ for (const count of [50, 1_050])
   test(`${count - 25} waiting payments keep their coins`, longUnless(count === 50), async () => {
     const [alice] = await startNetwork({ names: ['alice', 'bob'] })
     const carol = await joinNetwork(alice)
-    alice.pay(carol.address, 45 * coin)
+    await alice.pay(carol.address, 45 * coin)
     mineBlocks(alice, 1)
     await agreed(alice, carol)
     carol.setOnline(false)
     for (let i = 1; i <= count; i += 1) {
-      carol.pay(someone, coin / 100)
+      await carol.pay(someone, coin / 100)
       // These blocks reward nobody here, so each payment spends the change of the one before.
       const transactions = Array.from(carol.node.machine.pool.values(), (one) => one.transaction)
       if (i % 25 === 0) carol.node.submitBlock(carol.node.makeBlock({ transactions }))
     }
     await loseTo(alice, carol)
-    expect(() => carol.pay(someone, coin)).toThrow('payments that wait for room in the mempool')
+    await expect(carol.pay(someone, coin)).rejects.toThrow(
+      'payments that wait for room in the mempool',
+    )
     expect(await carol.rpc('getbalance')).toBe(0)
     expect(carol.ownPayments().filter((one) => one.waitsForMempool)).toHaveLength(count - 25)
     expect(await (await fetch(carol.url)).text()).not.toContain('take-back?id=')

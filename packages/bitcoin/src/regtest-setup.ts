@@ -49,8 +49,10 @@ async function partsIn(
     maxTipAgeSeconds: options.maxTipAgeSeconds,
     time: time ?? (asked === undefined ? undefined : timeOfSeeds),
   })
-  const wallets = new Wallets(node, directory && new WalletLog(directory.walletLogPath), wallet)
-  const transactions = directory && new TransactionLog(directory.transactionLogPath, node)
+  const walletLog = directory && new WalletLog(directory.walletLogPath, directory.logs)
+  const wallets = new Wallets(node, walletLog, wallet)
+  const transactions =
+    directory && new TransactionLog(directory.transactionLogPath, directory.logs, node)
   const log = directory && (await keepOnDisk(node, directory))
   node.start()
   transactions?.start(options.persistMempool ?? true)

@@ -24,6 +24,7 @@ import { generate } from './rpc/methods/mining.ts'
 import { sendTransaction } from './rpc/methods/transactions.ts'
 import type { RegtestContext, Rpc } from './rpc/rpc-context.ts'
 import { chosenWallet } from './rpc/wallet-selection.ts'
+import { Shutdown } from './shutdown.ts'
 import { Snapshots } from './snapshots.ts'
 import { Faucet } from './wallet/faucet.ts'
 import { notifiersOnPort, ZmqPublisher } from './zeromq/zmq-publisher.ts'
@@ -48,12 +49,11 @@ export class Regtest {
   readonly #zmq: ZmqPublisher
   readonly #logPath: string
   readonly #links = new Map<Regtest, InProcessLink>()
-  /** Resolves when the network has stopped, including by the `stop` RPC. */
+  readonly #shutdown: Shutdown
+  /** Resolves when the network has stopped, including by the `stop` RPC. It rejects if the disk has failed. */
   readonly ended: Promise<void>
-  #end: () => void = () => {}
   #http: HttpServer | undefined
   #electrum: ElectrumServer | undefined
-  #stopped: Promise<void> | undefined
 
   /** @throws the system's error if the port is in use */
   static async start(options: RegtestOptions = {}): Promise<Regtest> {
@@ -81,9 +81,8 @@ export class Regtest {
     this.#peers = new PeerManager(node, local, options.log)
     this.#zmq = new ZmqPublisher(node)
     this.#logPath = options.logPath ?? ''
-    this.ended = new Promise((resolve) => {
-      this.#end = resolve
-    })
+    this.#shutdown = new Shutdown(() => this.#close(), parts.directory?.logs)
+    this.ended = this.#shutdown.ended
   }
 
   async #open({
@@ -332,8 +331,7 @@ export class Regtest {
 
   /** Closes all ports and flushes the data directory. */
   async stop(): Promise<void> {
-    this.#stopped ??= this.#close()
-    await this.#stopped
+    await this.#shutdown.stop()
   }
 
   async #close(): Promise<void> {
@@ -345,7 +343,6 @@ export class Regtest {
     this.node.stop()
     await this.#parts.log?.close()
     this.#parts.directory?.release()
-    this.#end()
   }
 
   async #settled<T>(value: T): Promise<T> {

@@ -51,8 +51,12 @@ export class KnownPeers {
       tried: tried.map(addressText),
       untried: untried.map(addressText),
     }
-    replaceFile(this.#path, `${JSON.stringify(contents)}\n`)
-    this.#savedRevision = revision
+    try {
+      replaceFile(this.#path, `${JSON.stringify(contents)}\n`)
+      this.#savedRevision = revision
+    } catch {
+      // Addresses can be learnt again, so a full disk need not stop the node. The next call tries again.
+    }
   }
 
   #load(): void {

@@ -7,15 +7,15 @@ import type { NetworkControls } from '../network/network-controls.ts'
 import { PaymentRefused } from '../network/network-errors.ts'
 import { alertKeyOf } from './network-view.ts'
 
-const maxRememberedForms = 1_000
+const maxKeyLength = 200
 
 /**
  * Handles the forms and buttons of a private network's node. Each leads back to the node's page.
  * @param dismissed receives the keys of the alerts that the owner dismisses
  */
 export function actionRoute(controls: NetworkControls, dismissed: Set<string>): HttpRoute {
-  const actions = new Map<string, (field: (name: string) => string) => void>([
-    ['pay', payOnce(controls)],
+  const actions = new Map<string, (field: (name: string) => string) => unknown>([
+    ['pay', (field) => payOnce(controls, field)],
     ['hash-rate', (field) => controls.setHashRate(Number(field('rate') || Number.NaN))],
     ['connection', (field) => controls.setOnline(field('online') !== 'false')],
     ['take-back', (field) => controls.takeBack(field('id'))],
@@ -35,7 +35,7 @@ export function actionRoute(controls: NetworkControls, dismissed: Set<string>): 
     if (action === undefined) throw new HttpError(404, 'Not Found')
     const form = new URLSearchParams(await readBody(request))
     try {
-      action((key) => (form.get(key) ?? searchParams.get(key) ?? '').trim())
+      await action((key) => (form.get(key) ?? searchParams.get(key) ?? '').trim())
     } catch (error) {
       if (![RangeError, PaymentRefused, NotReversible].some((type) => error instanceof type))
         throw error
@@ -49,18 +49,12 @@ export function actionRoute(controls: NetworkControls, dismissed: Set<string>): 
 }
 
 /** The form has an idempotency key, so that a double click or a retry after a lost response pays once. */
-function payOnce(controls: NetworkControls): (field: (name: string) => string) => void {
-  const paid: string[] = []
-  return (field) => {
-    const [key, address] = [field('key').slice(0, 64), field('to')]
-    checkAddress(address)
-    const satoshis = parseCoins(field('amount'))
-    const form = `${key} ${address} ${satoshis}`
-    if (paid.includes(form)) return
-    controls.pay(address, satoshis)
-    if (key !== '') paid.push(form)
-    if (paid.length > maxRememberedForms) paid.shift()
-  }
+async function payOnce(controls: NetworkControls, field: (name: string) => string): Promise<void> {
+  const [key, address] = [field('key'), field('to')]
+  checkAddress(address)
+  if (key.length > maxKeyLength)
+    throw new RangeError(`the form's key has more than ${maxKeyLength} characters`)
+  await controls.pay(address, parseCoins(field('amount')), key || undefined)
 }
 
 /** Beginners often enter a name, and the decoder would tell them that its checksum is wrong. */

@@ -30,7 +30,7 @@ async function payStranger(alice: NetworkNode, name: string) {
     mineBlocks(miner, 1)
   }
   await agreed(alice, stranger)
-  const { id } = alice.pay(stranger.address, coin)
+  const { id } = await alice.pay(stranger.address, coin)
   const { height } = alice.status().tip
   return { stranger, namesake, id, height }
 }
@@ -76,7 +76,7 @@ test('the tree shows the blocks of a double spend that lie deep inside a long fo
   const [alice, bob] = await startPair()
   alice.setOnline(false)
   mineBlocks(alice, 4)
-  const { id } = alice.pay(bob.address, 5 * coin)
+  const { id } = await alice.pay(bob.address, 5 * coin)
   mineBlocks(alice, 12)
   mineBlocks(bob, 8)
   await new NetworkClient(bob.directory).pay(alice.directory, bob.address, 5 * coin)
@@ -93,7 +93,7 @@ test('the tree shows the blocks of a double spend that lie deep inside a long fo
 
 test('says that the payee of a bumped payment is still paid, and finds short hashes', async () => {
   const [alice, bob] = await startPair()
-  const { id } = alice.pay(bob.address, 5 * coin)
+  const { id } = await alice.pay(bob.address, 5 * coin)
   await alice.rpc('bumpfee', id)
   const read = async (path: string) => await (await fetch(alice.url + path)).text()
   expect(await read('/')).toContain('and pays 5 instead. Only one of the two payments counts.')
@@ -171,7 +171,7 @@ describe.skipIf(!chromiumFound)(`a node’s page in a browser${unlessFound}`, ()
       longUnless(!usesAxe),
       async () => {
         const [alice, bob] = await startPair()
-        const { id } = alice.pay(bob.address, 5 * coin)
+        const { id } = await alice.pay(bob.address, 5 * coin)
         await confirm(alice, bob, 12)
         const [attacker, victim] = [await open(alice.url), await open(bob.url)]
         await text(victim, payments).toMatch(/5 coins from alice.*12 confirmations/)

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { hostOf, isLocalhostOrAddress } from '@quorate/cluster/network/host-header'
+import { StorageFailure, WriteRefused } from '../log-writer.ts'
 
 /** Answers requests whose path begins with `prefix`. */
 export interface HttpRoute {
@@ -13,7 +14,7 @@ export interface HttpRoute {
   handle(request: IncomingMessage, response: ServerResponse, url: URL): Promise<void>
 }
 
-/** An error with an HTTP status. Any other error from a route gets status 400. */
+/** An error with an HTTP status. Any other error from a route gets status 400, unless the node's disk has failed. */
 export class HttpError extends Error {
   override readonly name = 'HttpError'
   readonly status: number
@@ -89,13 +90,14 @@ export class HttpServer {
       // The client has disconnected, or the response has already begun.
       if (response.headersSent || response.destroyed) return void response.destroy()
       response.setHeader('Connection', 'close')
-      sendText(
-        response,
-        error instanceof HttpError ? error.status : 400,
-        error instanceof Error ? error.message : 'Bad Request',
-      )
+      sendText(response, statusOf(error), error instanceof Error ? error.message : 'Bad Request')
     }
   }
+}
+
+function statusOf(error: unknown): number {
+  if (error instanceof HttpError) return error.status
+  return error instanceof StorageFailure || error instanceof WriteRefused ? 500 : 400
 }
 
 /** With DNS rebinding, a page resolves its own site's name to this machine, and can read without sending `Origin`. */

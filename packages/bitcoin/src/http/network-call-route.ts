@@ -14,7 +14,7 @@ export function networkCallRoute(calls: NetworkCalls, credentials: Credentials):
     const args = JSON.parse(await readBody(request))
     let answer: CallAnswer
     try {
-      answer = { result: call(...args) }
+      answer = { result: await call(...args) }
     } catch (error) {
       const { name, message } = error as Error
       answer = { error: { name, message } }

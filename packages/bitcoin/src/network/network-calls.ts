@@ -11,8 +11,8 @@ export function networkCalls(participant: Participant) {
     balance: (address: string) => participant.balance(address),
     payment: (id: string) => participant.payment(id),
     blockAt: (height: number) => node.blockAt(height)?.id,
-    draft: (payerPublicKey: string, address: string, satoshis: number) => {
-      const draft = participant.draft(fromHex(payerPublicKey), address, satoshis)
+    draft: async (payerPublicKey: string, address: string, satoshis: number) => {
+      const draft = await participant.draft(fromHex(payerPublicKey), address, satoshis)
       const inputValues = node.spentBy(draft).map(({ value }) => value)
       return { hex: toHex(encodeTransaction(draft)), inputValues }
     },

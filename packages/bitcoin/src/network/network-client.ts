@@ -16,6 +16,8 @@ import type { Balance, NetworkStatus, Payment } from './network-status.ts'
 import { type NodeKey, readKey } from './node-key.ts'
 import { readNodeSettings } from './node-settings.ts'
 
+type Result<Name extends keyof NetworkCalls> = Awaited<ReturnType<NetworkCalls[Name]>>
+
 const defaultTimeoutMs = 10_000
 /** A payer's concurrent payments select the same coins, so all but one must be drafted again. */
 const maxAttempts = 100
@@ -81,14 +83,14 @@ export class NetworkClient {
     name: Name,
     args: Parameters<NetworkCalls[Name]>,
     payment?: string,
-  ): Promise<ReturnType<NetworkCalls[Name]>> {
+  ): Promise<Result<Name>> {
     const port = readNodeSettings(this.#directory)?.port
     const { result, error } = await this.#post(port, name, args).catch(({ code }) => {
       const isDown = code === 'ENOENT' || code === 'ECONNREFUSED'
       const message = `the node in ${this.#directory} ${isDown ? 'is not running' : 'does not answer'}`
       throw new NodeUnavailable(message, isDown ? undefined : payment)
     })
-    if (error === undefined) return result as ReturnType<NetworkCalls[Name]>
+    if (error === undefined) return result as Result<Name>
     if (error.name === 'PaymentRefused') throw new PaymentRefused(error.message)
     if (error.name === 'RangeError') throw new RangeError(error.message)
     throw new NodeUnavailable(
@@ -120,7 +122,7 @@ export class NetworkClient {
 
 /** The node has chosen the coins, so the payer checks where they go. The signatures cover the inputs' values. */
 function signDraft(
-  { hex, inputValues }: ReturnType<NetworkCalls['draft']>,
+  { hex, inputValues }: Result<'draft'>,
   key: NodeKey,
   address: string,
   satoshis: number,

@@ -15,10 +15,12 @@ export interface NetworkControls {
   /** With the name in this block. Undefined for the genesis block, and for a header without its block. */
   minerOf(entry: BlockEntry): Party | undefined
   /**
-   * Pays from this node's address. The payment is on disk when this returns.
-   * @throws RangeError if the address or the amount is malformed; PaymentRefused
+   * Pays from this node's address. The payment is durable before any peer hears of it.
+   * @param formKey an idempotency key. With the same key, address and amount, this returns the earlier payment, also
+   * after a restart.
+   * @throws RangeError if the address or the amount is malformed; PaymentRefused; StorageFailure if the outcome is unknown
    */
-  pay(address: string, satoshis: number): Payment
+  pay(address: string, satoshis: number, formKey?: string): Promise<Payment>
   /** @throws RangeError unless the rate is a whole number from 0 to `maxHashesPerSecond` */
   setHashRate(hashesPerSecond: number): void
   /** A node that is offline has no peers, and keeps mining. */

@@ -20,7 +20,8 @@ import {
 } from './notices.ts'
 import { paceOf } from './pace.ts'
 import { minerOf } from './parties.ts'
-import { acceptPayment, draftPayment, scriptOfPayee } from './paying.ts'
+import { draftPayment, scriptOfPayee } from './paying.ts'
+import { PaymentSender } from './payment-sender.ts'
 import { PaymentTracker, referenceTo } from './payment-tracker.ts'
 import { ticksPerSecond } from './peer-link.ts'
 import type { PeerNetwork } from './peer-network.ts'
@@ -39,6 +40,7 @@ export abstract class Participant implements NetworkControls {
   readonly node: ChainNode
   protected readonly stored: StoredNode
   protected readonly network: PeerNetwork
+  protected readonly sender: PaymentSender
   readonly #miner: NodeMiner
   readonly #tracker: PaymentTracker
   readonly #log: (line: string) => void
@@ -65,6 +67,7 @@ export abstract class Participant implements NetworkControls {
     this.#miner = new NodeMiner(stored, log)
     this.#tracker = new PaymentTracker(wallet, stored.wallets)
     stored.wallets.tracker = this.#tracker
+    this.sender = new PaymentSender(stored, this.#tracker)
     this.#ownBalance = cachedUntilChange(stored, () =>
       balanceOf(node, key.scriptPubKey, this.#tracker.reserved()),
     )
@@ -82,6 +85,7 @@ export abstract class Participant implements NetworkControls {
   protected async end(): Promise<void> {
     clearInterval(this.#timer)
     await this.#miner.close()
+    await this.sender.whenIdle(() => {})
   }
 
   // Queries.
@@ -149,26 +153,24 @@ export abstract class Participant implements NetworkControls {
 
   // Commands.
 
-  pay(address: string, satoshis: number): Payment {
-    const { key, wallet } = this.stored
-    return this.accept(wallet.sign(this.draft(key.publicKey, address, satoshis))) as Payment
+  async pay(address: string, satoshis: number, formKey?: string): Promise<Payment> {
+    const { key, wallet, transactions } = this.stored
+    const form = formKey && `${formKey} ${address} ${satoshis}`
+    return (await this.sender.whenIdle(() => {
+      const earlier = form && transactions.paymentOf(form)
+      if (earlier) return this.payment(earlier)
+      return this.#send(wallet.sign(this.#draft(key.publicKey, address, satoshis)), form)
+    })) as Payment
   }
 
   /** See `draftPayment`. */
-  draft(payerPublicKey: Uint8Array, address: string, satoshis: number): Transaction {
-    if (!this.stored.settings.hasChain)
-      throw new PaymentRefused('this node is still downloading the chain')
-    // A new payment must not take the coins of an earlier one that a reorg has just made valid again.
-    this.#tracker.revive()
-    return draftPayment(this.node, payerPublicKey, address, satoshis, this.#tracker.reserved())
+  draft(payerPublicKey: Uint8Array, address: string, satoshis: number): Promise<Transaction> {
+    return this.sender.whenIdle(() => this.#draft(payerPublicKey, address, satoshis))
   }
 
-  /** See `acceptPayment`. @returns the payment once it is on disk, or undefined if it must be drafted again */
-  accept(signed: Transaction): Payment | undefined {
-    if (!acceptPayment(this.node, signed, this.#tracker.reserved())) return undefined
-    this.stored.transactions.flush()
-    this.#miner.restart()
-    return this.payment(signed.id)
+  /** See `PaymentSender.send`. @returns the payment, or undefined if it must be drafted again */
+  accept(signed: Transaction): Promise<Payment | undefined> {
+    return this.sender.whenIdle(() => this.#send(signed))
   }
 
   setHashRate(hashesPerSecond: number): void {
@@ -187,6 +189,20 @@ export abstract class Participant implements NetworkControls {
     this.#miner.takeBack = undefined
   }
 
+  #draft(payerPublicKey: Uint8Array, address: string, satoshis: number): Transaction {
+    if (!this.stored.settings.hasChain)
+      throw new PaymentRefused('this node is still downloading the chain')
+    // A new payment must not take the coins of an earlier one that a reorg has just made valid again.
+    this.#tracker.revive()
+    return draftPayment(this.node, payerPublicKey, address, satoshis, this.#tracker.reserved())
+  }
+
+  async #send(signed: Transaction, formKey?: string): Promise<Payment | undefined> {
+    if (!(await this.sender.send(signed, formKey))) return undefined
+    this.#miner.restart()
+    return this.payment(signed.id)
+  }
+
   // Upkeep.
 
   #tick(): void {
@@ -201,7 +217,11 @@ export abstract class Participant implements NetworkControls {
       network.manager.isActive && network.side === undefined && network.peers.length === 0
     this.#ticksWithoutPeers = isAlone ? this.#ticksWithoutPeers + 1 : 0
     if (!this.stored.settings.hasChain && this.#hasCaughtUp()) {
-      this.stored.save({ hasChain: true })
+      try {
+        this.stored.save({ hasChain: true })
+      } catch (error) {
+        this.stored.directory.logs.fail(error)
+      }
       this.#miner.restart()
     }
     this.#miner.takeBack?.update(network.peers.map(({ info }) => info.tip))
@@ -267,12 +287,17 @@ export abstract class Participant implements NetworkControls {
   }
 }
 
-/** The page asks twice a second, and the answer changes only with the tip, the mempool or an abandoned payment. */
+/** The page asks twice a second, and the answer changes only with the tip, the mempool, or a new or abandoned payment. */
 function cachedUntilChange<T>({ node, wallets }: StoredNode, compute: () => T): () => T {
   let cached: { readonly state: string; readonly value: T } | undefined
   return () => {
     const abandoned = wallets.all.map(({ notes }) => notes.abandoned.size)
-    const state = [node.tip.id, node.machine.mempool.sequence, ...abandoned].join()
+    const state = [
+      node.tip.id,
+      node.machine.mempool.sequence,
+      node.sightings.size,
+      ...abandoned,
+    ].join()
     if (cached?.state !== state) cached = { state, value: compute() }
     return cached.value
   }

@@ -8,10 +8,11 @@ import { toHex } from '@quorate/core/model'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'
 import { outputScript } from '../keys/output-scripts.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
+import { testTransaction } from '../policy/acceptance.ts'
 import { isDustAt } from '../policy/fees.ts'
 import { maxStandardWeight } from '../policy/standard-transaction.ts'
 import { RpcError } from '../rpc-error.ts'
-import { fund, insufficientFunds, sequences } from '../wallet/funding.ts'
+import { fund, insufficientFunds, largestPayment, sequences } from '../wallet/funding.ts'
 import { Wallet } from '../wallet/wallet.ts'
 import { type KeyRecord, WalletKeys } from '../wallet/wallet-keys.ts'
 import { balanceOf } from './balances.ts'
@@ -56,27 +57,31 @@ export function draftPayment(
     [importOf(`wpkh(${toHex(payerPublicKey)})`)],
     () => {},
   )
+  const request = { outputs: [output], changeTo, maxWeight: maxStandardWeight }
+  const wallet = new Wallet(node, '', keys)
+  wallet.reserved = () => reserved
   try {
-    const request = { outputs: [output], changeTo, maxWeight: maxStandardWeight }
-    const wallet = new Wallet(node, '', keys)
-    wallet.reserved = () => reserved
     return withNonce(fund(wallet, request).transaction, node.random.next())
   } catch (error) {
     if (!(error instanceof RpcError)) throw error
-    const isShort = error.message === insufficientFunds
+    if (error.message === insufficientFunds)
+      throw new PaymentRefused(shortfallText(node, changeTo, reserved, satoshis))
+    const largest = largestPayment(wallet, request)
     throw new PaymentRefused(
-      isShort ? shortfallText(node, changeTo, reserved, satoshis) : error.message,
+      largest < satoshis
+        ? `one payment can carry at most ${formatCoins(largest)} coins now, because a transaction has room for only so many rewards and other inputs: pay the rest after the next block`
+        : error.message,
     )
   }
 }
 
 /**
- * Adds a signed payment to the mempool, and announces it. It never replaces another payment, whose sender was told
- * that the node has it.
+ * Checks that the mempool would take a signed payment. It must not replace another payment, whose sender was told that
+ * the node has it.
  * @returns false if one of its coins has been spent or undone since it was drafted
  * @throws PaymentRefused
  */
-export function acceptPayment(
+export function canAccept(
   node: RegtestNode,
   payment: Transaction,
   reserved: ReadonlySet<Outpoint>,
@@ -84,12 +89,12 @@ export function acceptPayment(
   const isGone = (outpoint: Outpoint) =>
     reserved.has(outpoint) || node.spenderOf(outpoint) || !node.coin(outpoint)
   if (payment.spends.some(isGone)) return false
-  const refused = node.submit(payment)
-  if (refused === undefined) return true
+  const tested = testTransaction(node.machine.mempool, payment)
+  if (tested.kind === 'candidate') return true
   throw new PaymentRefused(
-    refused.core === 'too-long-mempool-chain'
+    tested.core === 'too-long-mempool-chain'
       ? 'too many earlier payments with these coins are still pending: wait for the next block'
-      : refused.message,
+      : tested.message,
   )
 }
 

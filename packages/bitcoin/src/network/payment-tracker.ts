@@ -46,9 +46,9 @@ export class PaymentTracker {
     this.#wallet = wallet
     this.#wallets = wallets
     for (const id of machine.sideBlocks.keys()) this.#noteUndone(machine.entry(id))
-    for (const { transaction } of node.sightings.all) this.#noteDropped(transaction)
+    for (const { transaction } of node.sightings.all) this.noteDropped(transaction)
     machine.mempool.watch(({ kind, transaction }) => {
-      if (kind === 'removed') this.#noteDropped(transaction)
+      if (kind === 'removed') this.noteDropped(transaction)
     })
     node.watch((event) => {
       if (event.kind !== 'tip') return
@@ -147,11 +147,11 @@ export class PaymentTracker {
       // A block that was never active may have payments that nobody has verified.
       if (!this.#node.sightings.get(transaction.id)) continue
       this.#undoneBlocks.set(transaction.id, entry)
-      this.#noteDropped(transaction)
+      this.noteDropped(transaction)
     }
   }
 
-  #noteDropped(transaction: Transaction): void {
+  noteDropped(transaction: Transaction): void {
     if (transaction.isCoinbase || this.#node.transaction(transaction.id)) return
     this.#dropped.delete(transaction.id)
     this.#dropped.set(transaction.id, transaction)

@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { DataLossError, LogDamageError } from '@quorate/cluster/storage/log-format'
 import { type Block, fast } from '@quorate/core/bitcoin-rules'
 import { scriptVerifier } from '@quorate/core/bitcoin-rules/script'
 import { curve } from '../keys/curve.ts'
@@ -92,13 +94,20 @@ async function load(directory: DataDirectory, clock?: () => number): Promise<Sto
   const settings = readNodeSettings(path) as NodeSettings
   const key = readKey(path, settings.address)
   const node = createNode(settings.genesisBlock, readSeed(path), clock)
-  const wallets = new Wallets(node, new WalletLog(directory.walletLogPath))
+  const wallets = new Wallets(node, new WalletLog(directory.walletLogPath, directory.logs))
   const wallet = wallets.named('') ?? wallets.create('', 'single-address')
   if (!wallet.keys.ofScript(key.scriptPubKey))
     wallet.keys.record(importOf(`wpkh(${encodePrivateKey(key)})`))
-  const transactions = new TransactionLog(directory.transactionLogPath, node)
-  const log = await keepOnDisk(node, directory)
+  const transactions = new TransactionLog(directory.transactionLogPath, directory.logs, node)
+  const log = await keepOnDisk(node, directory).catch((error: unknown) => {
+    if (!(error instanceof DataLossError)) throw error
+    throw new LogDamageError(
+      `${error.damage}: delete the folder ${join(path, 'blocks')}, and the node downloads the blocks again. It keeps its key and its coins`,
+    )
+  })
   node.start()
+  // A node whose blocks were deleted must neither mine nor pay before it has them again.
+  if (node.tip.height === 0) Object.assign(settings, { hasChain: false })
   transactions.start(true)
   const save: StoredNode['save'] = (changes) =>
     writeNodeSettings(path, Object.assign(settings, changes))

@@ -21,6 +21,7 @@ import {
   spendable,
 } from '@quorate/core/protocols/nakamoto'
 import { type MempoolPolicy, policyWith } from '../policy/mempool-policy.ts'
+import type { PackageResult } from '../policy/package-acceptance.ts'
 import { History } from './history.ts'
 import { MachineHost } from './machine-host.ts'
 import { NodeClock } from './node-clock.ts'
@@ -97,11 +98,15 @@ export class RegtestNode {
   readonly host: MachineHost
   /** The consensus state machine. Other code may read its state, but must change it only through this class. */
   readonly machine: RegtestMachine
+  /** On a node with a disk, it stores the transactions of clients before the mempool takes them. It may throw. */
+  storeSubmitted: ((transactions: readonly Transaction[]) => void) | undefined
   /** The active chain as `history` has it, by height. */
   readonly #active: BlockEntry[]
   readonly #watchers = new Set<(event: NodeEvent) => void>()
   readonly #maxTipAgeSeconds: number
+  readonly #unsettled = new Set<(failure: Error) => void>()
   #hasCaughtUp = false
+  #failure: Error | undefined
 
   constructor(
     { seed, time, activationHeights, policy, maxTipAgeSeconds }: RegtestNodeOptions,
@@ -118,7 +123,7 @@ export class RegtestNode {
       random: this.random,
       output: (event) => this.#follow(event),
       pooled: (transaction) => {
-        this.#recordSighting(transaction)
+        this.recordSighting(transaction)
         this.#emit({ kind: 'transaction', transaction })
       },
     })
@@ -139,7 +144,20 @@ export class RegtestNode {
 
   /** Resolves once all changes so far would survive `kill -9`. If the node has no disk, it resolves immediately. */
   async settled(): Promise<void> {
-    await new Promise<void>((resolve) => this.host.afterRecords(resolve))
+    await new Promise<void>((resolve, reject) => {
+      this.#unsettled.add(reject)
+      this.host.afterRecords(() => {
+        this.#unsettled.delete(reject)
+        resolve()
+      })
+      if (this.#failure) reject(this.#failure)
+    })
+  }
+
+  /** The disk has failed, so `settled` rejects where it would have to wait. */
+  fail(failure: Error): void {
+    this.#failure = failure
+    for (const reject of this.#unsettled) reject(failure)
   }
 
   stop(): void {
@@ -242,16 +260,21 @@ export class RegtestNode {
   // Commands.
 
   /**
-   * Submits a transaction to the mempool.
+   * Submits a client's transaction to the mempool.
    * @returns the reason for a rejection, or undefined if the transaction was accepted
    */
   submit(transaction: Transaction): MempoolRejection | undefined {
-    return this.host.step(() => this.machine.submitTransaction(transaction))
+    return this.#storingFirst(() => this.machine.submitTransaction(transaction))
+  }
+
+  /** @param maxFeeRate in satoshis per 1,000 virtual bytes; 0 for no limit */
+  submitPackage(transactions: readonly Transaction[], maxFeeRate: number): PackageResult {
+    return this.#storingFirst(() => this.machine.submitPackage(transactions, maxFeeRate))
   }
 
   /**
-   * Submits transactions that were in the mempool before, parents first. A transaction that is rejected stays out of
-   * the mempool.
+   * Submits transactions that are stored already, parents first. A transaction that is rejected stays out of the
+   * mempool.
    */
   resubmit(transactions: readonly Transaction[]): void {
     const waiting = new Map(transactions.map((transaction) => [transaction.id, transaction]))
@@ -260,8 +283,13 @@ export class RegtestNode {
       waiting.delete(id)
       if (transaction.inputs.some(({ previousId }) => waiting.has(previousId)))
         waiting.set(id, transaction)
-      else if (!this.transaction(id)) this.submit(transaction)
+      else if (!this.transaction(id))
+        this.host.step(() => this.machine.submitTransaction(transaction))
     }
+  }
+
+  recordSighting(transaction: Transaction): void {
+    this.sightings.note({ transaction, timeSeconds: this.clock.seconds, height: this.tip.height })
   }
 
   /**
@@ -397,7 +425,7 @@ export class RegtestNode {
     const disconnected: BlockEntry[] = []
     while (!tip.descendsFrom(this.#active.at(-1) as BlockEntry)) {
       const last = this.#active.pop() as BlockEntry
-      for (const transaction of this.history.disconnect()) this.#recordSighting(transaction)
+      for (const transaction of this.history.disconnect()) this.recordSighting(transaction)
       disconnected.push(last)
     }
     const connected: BlockEntry[] = []
@@ -420,8 +448,16 @@ export class RegtestNode {
     return this.tip.header.time >= this.clock.seconds - this.#maxTipAgeSeconds
   }
 
-  #recordSighting(transaction: Transaction): void {
-    this.sightings.note({ transaction, timeSeconds: this.clock.seconds, height: this.tip.height })
+  #storingFirst<T>(submit: () => T): T {
+    const { mempool } = this.machine
+    return this.host.step(() => {
+      mempool.beforeAdmitting = this.storeSubmitted
+      try {
+        return submit()
+      } finally {
+        mempool.beforeAdmitting = undefined
+      }
+    })
   }
 
   #emit(event: NodeEvent): void {

@@ -26,6 +26,10 @@ export class Sightings {
     return [...this.#byId.values()]
   }
 
+  get size(): number {
+    return this.#byId.size
+  }
+
   get(id: Identifier): Sighting | undefined {
     return this.#byId.get(id)
   }

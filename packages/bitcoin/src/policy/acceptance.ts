@@ -63,6 +63,7 @@ export function checkScripts(
 
 /** Adds transactions that have passed every check, in place of their conflicts. */
 export function admit(mempool: Mempool, candidates: readonly Candidate[]): void {
+  mempool.beforeAdmitting?.(candidates.map(({ entry }) => entry.transaction))
   for (const { conflicts } of candidates) for (const conflict of conflicts) mempool.evict(conflict)
   for (const { entry } of candidates) mempool.add(entry)
 }

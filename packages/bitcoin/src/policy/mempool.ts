@@ -59,6 +59,8 @@ export class Mempool {
   rollingFee: RollingFee = { rate: 0, decaysFromSeconds: undefined }
   /** No entry is older than this, which saves most searches for expired ones. */
   oldestSeconds = Number.POSITIVE_INFINITY
+  /** Gets the transactions that have passed every check. If it throws, the mempool stays as it is. */
+  beforeAdmitting: ((transactions: readonly Transaction[]) => void) | undefined
   readonly #shared: SharedState
   readonly #watchers = new Set<(change: MempoolChange) => void>()
   #entries = new Map<Identifier, Entry>()

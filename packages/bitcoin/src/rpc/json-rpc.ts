@@ -32,8 +32,11 @@ export class JsonRpc<Context> {
   /** The calls that have not returned yet. */
   readonly running = new Set<{ readonly method: string; readonly startedAtMs: number }>()
   readonly #methods: RpcMethods<Context>
+  readonly #schedule: (call: () => unknown) => unknown
 
-  constructor(methods: RpcMethods<Context>) {
+  /** @param schedule starts each call (default: at once) */
+  constructor(methods: RpcMethods<Context>, schedule = (call: () => unknown) => call()) {
+    this.#schedule = schedule
     this.#methods = methods
   }
 
@@ -122,7 +125,9 @@ export class JsonRpc<Context> {
     const call = { method, startedAtMs: performance.now() }
     this.running.add(call)
     try {
-      return await known.run(context, RpcArguments.ofCall(method, known, params))
+      return await this.#schedule(() =>
+        known.run(context, RpcArguments.ofCall(method, known, params)),
+      )
     } catch (error) {
       throw asRpcError(error)
     } finally {

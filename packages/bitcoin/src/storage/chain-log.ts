@@ -56,8 +56,19 @@ export class ChainLog implements RecordLog {
     return this.#appended
   }
 
-  /** Replaces the log's contents with these records. */
+  /** Replaces the log's contents with these records. An error also goes to `failed`, and leaves the old file as it was. */
   async replace(records: readonly NakamotoRecord[]): Promise<void> {
+    await this.#replace(records).catch((error) => {
+      this.#options.failed(error)
+      throw error
+    })
+  }
+
+  async close(): Promise<void> {
+    await this.#log?.close()
+  }
+
+  async #replace(records: readonly NakamotoRecord[]): Promise<void> {
     const { directory } = this.#options
     const before = this.#log
     this.#log = undefined
@@ -69,15 +80,12 @@ export class ChainLog implements RecordLog {
     const written = await this.#openFile(draft, () => {})
     for (const record of records) written.append(encode(NakamotoRecord, record))
     await written.close()
+    if (written.durable < written.appended) throw new Error(`cannot write ${draft}`)
     renameWithRetrySync(join(draft, 'log'), join(directory, 'log'))
     rmSync(draft, { recursive: true, force: true })
     this.#log = await this.#openFile(directory, () => {})
     this.#becameDurable(this.#log.durable)
     for (const record of this.#waiting.splice(0)) this.#log.append(encode(NakamotoRecord, record))
-  }
-
-  async close(): Promise<void> {
-    await this.#log?.close()
   }
 
   async #openFile(

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { writeSecretFile } from '@quorate/cluster/runtime/secret-file'
 import { DirectoryLock } from '@quorate/cluster/storage/directory-lock'
+import { LogWriter } from '../log-writer.ts'
 import { ChainLog, type ChainLogOptions } from './chain-log.ts'
 import { networkFile } from './network-file.ts'
 
@@ -12,6 +13,7 @@ const regtestFolder = 'regtest'
 /** The directory in which a node keeps its chain, its seed and its cookie. One process uses it at a time. */
 export class DataDirectory {
   readonly path: string
+  readonly logs: LogWriter
   readonly #lock: DirectoryLock
   #cookiePath: string | undefined
 
@@ -29,6 +31,8 @@ export class DataDirectory {
     // Bitcoin Core's test framework expects this folder. The wallets' keys are in one file beside it.
     if (chain === 'regtest') mkdirSync(join(this.path, 'wallets'), { recursive: true })
     this.#lock = DirectoryLock.acquire(this.path)
+    // Tests make thousands of addresses and payments on regtest, and need not survive a power cut.
+    this.logs = new LogWriter(this.path, chain !== 'regtest')
   }
 
   async openChainLog(options: Omit<ChainLogOptions, 'directory'>): Promise<ChainLog> {
@@ -75,7 +79,13 @@ export class DataDirectory {
     this.#cookiePath = path
   }
 
+  /** If lines of the logs cannot be written by now, the node ends with a StorageFailure. */
   release(): void {
+    try {
+      this.logs.flush()
+    } catch (error) {
+      this.logs.fail((error as Error).cause)
+    }
     if (this.#cookiePath !== undefined) rmSync(this.#cookiePath, { force: true })
     this.#lock.release()
   }

@@ -8,11 +8,9 @@ export async function keepOnDisk(node: RegtestNode, directory: DataDirectory): P
   const log = await directory.openChainLog({
     replay: (record) => node.machine.apply(record),
     durable: (position) => node.host.becameDurable(position),
-    // After a write error the disk's contents are unknown, so the process must stop.
-    failed: (error) => {
-      throw error
-    },
+    failed: (error) => directory.logs.fail(error),
   })
+  void directory.logs.failed.then((failure) => node.fail(failure))
   node.host.keepRecords(log)
   // New blocks must differ from earlier ones that are now invalid, so the random stream must not
   // restart.

@@ -1,18 +1,20 @@
-import { appendFileSync, closeSync, fsyncSync, openSync } from 'node:fs'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { decodeTransaction, encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
 import { fromHex, toHex } from '@quorate/core/model'
 import { readJsonLines } from '../json-lines.ts'
+import type { LogWriter } from '../log-writer.ts'
 import type { NodeEvent, RegtestNode } from '../node/regtest-node.ts'
 import type { Sighting } from '../node/sightings.ts'
+import { replaceFile } from './replace-file.ts'
 
-/** A transaction entered the mempool or left the chain, or it left the mempool without being mined. */
+/** A transaction was submitted, entered the mempool or left the chain, or it left the mempool without being mined. */
 type Line =
   | {
       readonly hex: string
       readonly timeSeconds: number
       readonly height: number
       readonly inMempool: boolean
+      /** The idempotency key of the form that has made this payment. */
+      readonly formKey?: string | undefined
     }
   | { readonly removed: string }
 
@@ -24,6 +26,11 @@ export class TransactionLog {
   readonly #path: string
   readonly #node: RegtestNode
   readonly #earlierMempool = new Map<string, Transaction>()
+  readonly #writer: LogWriter
+  readonly #txidsByFormKey = new Map<string, string>()
+  /** The wtxids of the transactions that are stored, and that the mempool has not reported yet. */
+  readonly #storedAhead = new Set<string>()
+  #isSyncing = false
   #persistsMempool = true
   #rewrittenBytes = 0
   #appendedBytes = 0
@@ -32,7 +39,8 @@ export class TransactionLog {
    * Gives the node, which has not started yet, the sightings of its earlier runs.
    * @throws RangeError if the file is damaged
    */
-  constructor(path: string, node: RegtestNode) {
+  constructor(path: string, writer: LogWriter, node: RegtestNode) {
+    this.#writer = writer
     this.#path = path
     this.#node = node
     readJsonLines(path, (line: Line) => this.#replay(line))
@@ -48,20 +56,46 @@ export class TransactionLog {
     if (persistsMempool) node.resubmit([...this.#earlierMempool.values()])
     this.#earlierMempool.clear()
     this.#rewrite()
+    node.storeSubmitted = (transactions) => {
+      if (transactions.length === 0) return
+      this.#storeAhead(transactions)
+      this.#writer.syncNow(this.#path, changeOf(transactions))
+    }
     node.watch((event) => this.#follow(event))
     node.machine.mempool.watch(({ kind, transaction }) => {
       if (kind === 'removed') this.#append({ removed: transaction.id })
     })
   }
 
-  /** Makes the changes so far survive a power loss. They survive `kill -9` without this. */
-  flush(): void {
-    const file = openSync(this.#path, 'a')
-    try {
-      fsyncSync(file)
-    } finally {
-      closeSync(file)
-    }
+  /**
+   * Makes a payment durable that is not in the mempool yet, in one record with the key of its form.
+   * @throws WriteRefused if it is not stored, StorageFailure if that is not known
+   */
+  async storePayment(payment: Transaction, formKey: string | undefined): Promise<void> {
+    this.#storeAhead([payment], formKey)
+    this.#isSyncing = true
+    await this.#writer.sync(this.#path, changeOf([payment]))
+    this.#isSyncing = false
+    if (formKey !== undefined) this.#txidsByFormKey.set(formKey, payment.id)
+  }
+
+  /** The txid of the payment that a form has made. */
+  paymentOf(formKey: string): string | undefined {
+    const id = this.#txidsByFormKey.get(formKey)
+    return id && this.#node.everSeen(id)?.id
+  }
+
+  /** One write stores the whole of a package, so that a refused write stores none of it. */
+  #storeAhead(transactions: readonly Transaction[], formKey?: string): void {
+    const { clock, tip } = this.#node
+    const lines = transactions.map((transaction) => {
+      const line = this.#lineOf({ transaction, timeSeconds: clock.seconds, height: tip.height })
+      return JSON.stringify({ ...line, inMempool: this.#persistsMempool, formKey })
+    })
+    const text = lines.join('\n')
+    this.#writer.append(this.#path, text, changeOf(transactions))
+    this.#appendedBytes += text.length
+    for (const { witnessId } of transactions) this.#storedAhead.add(witnessId)
   }
 
   #replay(line: Line): void {
@@ -69,6 +103,7 @@ export class TransactionLog {
     const { hex, timeSeconds, height, inMempool } = line
     const transaction = decodeTransaction(fromHex(hex))
     this.#node.sightings.note({ transaction, timeSeconds, height })
+    if (line.formKey !== undefined) this.#txidsByFormKey.set(line.formKey, transaction.id)
     if (inMempool) this.#earlierMempool.set(transaction.id, transaction)
     else this.#earlierMempool.delete(transaction.id)
   }
@@ -76,7 +111,10 @@ export class TransactionLog {
   #follow(event: NodeEvent): void {
     const { machine, sightings } = this.#node
     const hasGrown = this.#appendedBytes > Math.max(minGrowthBytes, this.#rewrittenBytes)
-    if (event.kind === 'reverted' || hasGrown) return this.#rewrite()
+    if (event.kind === 'transaction' && this.#storedAhead.delete(event.transaction.witnessId))
+      return
+    // A rewrite would lose a payment that is being synced, which has no sighting yet.
+    if (event.kind === 'reverted' || (hasGrown && !this.#isSyncing)) return this.#rewriteOrFail()
     const transactions =
       event.kind === 'transaction'
         ? [event.transaction]
@@ -89,9 +127,19 @@ export class TransactionLog {
   }
 
   #append(line: Line): void {
-    const text = `${JSON.stringify(line)}\n`
-    appendFileSync(this.#path, text)
+    const text = JSON.stringify(line)
+    this.#writer.appendWhenPossible(this.#path, text)
     this.#appendedBytes += text.length
+  }
+
+  #rewriteOrFail(): void {
+    try {
+      // A line that still waited would follow the new contents, and bring back an earlier state.
+      this.#writer.flush()
+      this.#rewrite()
+    } catch (error) {
+      this.#writer.fail((error as Error).cause ?? error)
+    }
   }
 
   #rewrite(): void {
@@ -100,21 +148,14 @@ export class TransactionLog {
     const others = [...machine.mempool.pool.values()].filter(
       ({ transaction }) => !sightings.get(transaction.id),
     )
-    const draft = `${this.#path}.new`
-    const file = openSync(draft, 'w')
-    this.#rewrittenBytes = 0
+    const formKeys = new Map(Array.from(this.#txidsByFormKey, ([key, id]) => [id, key]))
+    const lines = [...others, ...sightings.all].map((sighting) => {
+      const formKey = formKeys.get(sighting.transaction.id)
+      return `${JSON.stringify({ ...this.#lineOf(sighting), formKey })}\n`
+    })
+    replaceFile(this.#path, lines)
+    this.#rewrittenBytes = lines.reduce((sum, line) => sum + line.length, 0)
     this.#appendedBytes = 0
-    try {
-      for (const sighting of [...others, ...sightings.all]) {
-        const text = `${JSON.stringify(this.#lineOf(sighting))}\n`
-        appendFileSync(file, text)
-        this.#rewrittenBytes += text.length
-      }
-      fsyncSync(file)
-    } finally {
-      closeSync(file)
-    }
-    renameWithRetrySync(draft, this.#path)
   }
 
   #lineOf({ transaction, timeSeconds, height }: Sighting): Line {
@@ -122,4 +163,8 @@ export class TransactionLog {
     const hex = toHex(encodeTransaction(pooled?.transaction ?? transaction))
     return { hex, timeSeconds, height, inMempool: this.#persistsMempool && pooled !== undefined }
   }
+}
+
+function changeOf(transactions: readonly Transaction[]): string {
+  return `payment ${transactions.at(-1)?.id}`
 }

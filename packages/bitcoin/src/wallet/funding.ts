@@ -142,6 +142,20 @@ export function fund(wallet: FundingSource, request: PaymentRequest): Funded {
   }
 }
 
+/** The most that the outputs of a payment can get in total, within its limits of weight and fee. */
+export function largestPayment(wallet: FundingSource, request: PaymentRequest): number {
+  const coins = freeCoins(wallet).sort((one, other) => other.coin.value - one.coin.value)
+  const inputs = coins.map(({ id, index }) => inputOf(id, index))
+  let [fitting, tooMany] = [0, inputs.length + 1]
+  while (fitting + 1 < tooMany) {
+    const count = (fitting + tooMany) >> 1
+    if (isWithinLimits(wallet, request, inputs.slice(0, count))) fitting = count
+    else tooMany = count
+  }
+  const value = sumOf(coins.slice(0, fitting).map(({ coin }) => coin))
+  return value - feeOf(wallet, request, inputs.slice(0, fitting))
+}
+
 /** The coins that are available for automatic selection. */
 export function freeCoins(
   wallet: FundingSource,
@@ -404,10 +418,10 @@ function withFeeTaken(
   throw cannotFund('The transaction amount is too small to pay the fee')
 }
 
-/** `sendtoaddress` in Bitcoin Core gives this code for every failure of coin selection. */
 /** Bitcoin Core's message. Its code does not tell it from the other failures to fund a payment. */
 export const insufficientFunds = 'Insufficient funds'
 
+/** `sendtoaddress` in Bitcoin Core gives this code for every failure of coin selection. */
 function cannotFund(message: string): RpcError {
   return new RpcError('insufficientFunds', message)
 }

@@ -163,8 +163,11 @@ export class WalletKeys {
       case 'listed':
         this.#isListed = true
         return void this.#activeSources()
-      case 'used':
-        return this.#use(this.#sources.get(record.publicText) as Source, record.index)
+      case 'used': {
+        // On a full disk, releases up to 0.8 could lose the record that introduces the descriptor.
+        const source = this.#sources.get(record.publicText)
+        return source && this.#use(source, record.index)
+      }
       case 'refilled':
         for (const source of this.#activeSources()) this.#advance(source, source.next, record.size)
         return

@@ -1,5 +1,5 @@
 import module from 'node:module'
-import { untilInterrupted, withStartErrors } from '../bitcoin/start-node.ts'
+import { runUntil, untilInterrupted, withStartErrors } from '../bitcoin/start-node.ts'
 import { exitCodes } from '../exit-codes.ts'
 
 // The program of a node under `quorate up bitcoin`. Its one argument has the node's options, as JSON.
@@ -8,6 +8,8 @@ const inputEnded = new Promise((resolve) => process.stdin.on('end', resolve).res
 const interruption = untilInterrupted()
 const options = JSON.parse(process.argv[2] ?? '') as { readonly directory: string }
 const log = (line: string) => process.stderr.write(`${new Date().toISOString()} ${line}\n`)
+// The log is a file, and a full disk must not end the node in the middle of a payment.
+process.stderr.on('error', () => {})
 
 module.enableCompileCache?.()
 const { NetworkNode } = await import('@quorate/bitcoin/network-node')
@@ -16,8 +18,7 @@ try {
     NetworkNode.start({ ...options, log }),
   )
   process.stdout.write('ready\n')
-  await Promise.race([node.ended, interruption, inputEnded])
-  await node.stop()
+  await runUntil(node, Promise.race([interruption, inputEnded]))
   process.exit(exitCodes.held)
 } catch (error) {
   const { name, message, stack } = error as Error

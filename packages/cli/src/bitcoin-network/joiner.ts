@@ -7,7 +7,7 @@ import { sleepUnlessAborted } from '@quorate/engines/process/sleep'
 import { defaultFolder } from '@quorate/engines/service/cluster-folder'
 import { oneLine, UsageError } from '@quorate/engines/usage-error'
 import { findNetwork, isAmbiguous } from '../bitcoin/local-network.ts'
-import { withStartErrors } from '../bitcoin/start-node.ts'
+import { runUntil, withStartErrors } from '../bitcoin/start-node.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
@@ -33,7 +33,7 @@ export async function runJoiner(flags: JoinFlags): Promise<number> {
           'Other machines cannot dial this node, so it depends on the nodes that it can dial. To accept their connections, add --bind 0.0.0.0.',
         )
       void reportDownload(node, withLoggedProgress(job, printNotice), stopped.signal)
-      await Promise.race([node.ended, interruption])
+      await runUntil(node, interruption)
     } finally {
       stopped.abort()
       await node.stop()

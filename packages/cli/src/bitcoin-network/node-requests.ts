@@ -1,6 +1,7 @@
 import { NetworkClient } from '@quorate/bitcoin/network/network-client'
 import { NodeUnavailable } from '@quorate/bitcoin/network/network-errors'
 import type { NetworkStatus } from '@quorate/bitcoin/network/network-status'
+import { DirectoryLock } from '@quorate/cluster/storage/directory-lock'
 import type { LocalNetwork, LocalNode } from '../bitcoin/local-network.ts'
 import { hasOwner, restartSeconds } from '../service/local-cluster.ts'
 import { commandFor } from './command-text.ts'
@@ -30,6 +31,10 @@ export function statusesOf(
 export function noAnswer({ folder }: LocalNetwork, asked: readonly LocalNode[]): NodeUnavailable {
   const [first] = asked
   const problem = asked.length === 1 ? `${first?.name} does not answer` : 'no node answers'
+  if (first && DirectoryLock.isHeld(first.directory))
+    return new NodeUnavailable(
+      `${problem}, although the process of ${first.name} exists: wait if it is starting or busy, and resume it if it is suspended`,
+    )
   if (first?.isInitial && hasOwner(folder))
     return new NodeUnavailable(
       `${problem}: choose another node with --node. Unless it has --no-restart, quorate up restarts a node after ${restartSeconds} s`,

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { findNetwork, type LocalNetwork } from '../bitcoin/local-network.ts'
 import { temporaryFolder } from '../testing/command.ts'
 import { submitPayment } from './submit-payment.ts'
-import { eventually } from './testing/machine.ts'
+import { eventually, Machine } from './testing/machine.ts'
 
 const payee = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
 
@@ -25,3 +25,20 @@ test('a replaced payment is refused only once a block has its replacement', asyn
   alice.setHashRate(10_000)
   expect(await outcome).toContain('another payment to the same payee has spent the same coins')
 })
+
+test.skipIf(process.platform === 'win32')(
+  'a node that is suspended is not said to be stopped (needs signals)',
+  async () => {
+    const machine = new Machine()
+    onTestFinished(() => machine.remove())
+    const initialNodes = [{ name: 'alice', directory: machine.pathOf('alice') }]
+    await bootstrapNetwork({ initialNodes, targetSpacingSeconds: 1 })
+    const alice = await machine.startNode('--data quorate-data/alice')
+    const submit = `submit 'alice pays ${payee} 1' --timeout 1s`
+    alice.process.kill('SIGSTOP')
+    await machine.expectRefusal(submit, 'resume it if it is suspended', 3)
+    alice.process.kill('SIGKILL')
+    await alice.result
+    await machine.expectRefusal(submit, 'start alice with quorate bitcoin', 3)
+  },
+)

@@ -43,9 +43,11 @@ export async function submitPayment(
       (error: unknown) => {
         if (error instanceof PaymentRefused) throw new TransactionRefusedError(error.message)
         if (!(error instanceof NodeUnavailable)) throw error
+        if (error.payment === undefined)
+          throw new NodeUnavailable(`nothing was paid, since ${noAnswer(network, [node]).message}`)
         // The node may have stored the payment before it stopped answering.
-        if (error.payment !== undefined) return error.payment
-        throw new NodeUnavailable(`nothing was paid, since ${noAnswer(network, [node]).message}`)
+        printNotice(oneLine(error.message))
+        return error.payment
       },
     )
   // Each notice is a reason why the payment may take long, or may not last.

@@ -2,7 +2,7 @@ import type { Regtest, RegtestOptions } from '@quorate/bitcoin'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { numberFlag } from './number-flag.ts'
-import { PortInUse, startNode, untilInterrupted } from './start-node.ts'
+import { PortInUse, runUntil, startNode, untilInterrupted } from './start-node.ts'
 
 export interface RegtestFlags {
   readonly port?: number
@@ -76,8 +76,7 @@ export async function runRegtest({
   })
   process.stdout.write(json ? documentOf(regtest) : addressesOf(regtest))
   log('The test network is open. Its coins are worth nothing. Press Ctrl-C to stop.')
-  await Promise.race([regtest.ended, interruption])
-  await regtest.stop()
+  await runUntil(regtest, interruption)
   return exitCodes.held
 }
 

@@ -3,7 +3,14 @@ import { plainReason } from '@quorate/core/base/error-text'
 import { UsageError } from '@quorate/engines/usage-error'
 
 /** Errors that tell the user what to correct. */
-const usageErrorNames = ['DirectoryInUseError', 'LogDamageError', 'RangeError', 'SeedDiffers']
+const usageErrorNames = [
+  'DirectoryInUseError',
+  'LogDamageError',
+  'RangeError',
+  'SeedDiffers',
+  'StorageFailure',
+  'WriteRefused',
+]
 
 export class PortInUse extends UsageError {
   readonly port: number
@@ -38,6 +45,24 @@ export async function withStartErrors<T>(
     const wanted = port !== undefined && port > 0 ? `port ${port}` : (address ?? directory ?? path)
     if (code !== undefined) throw new UsageError(`cannot use ${wanted}: ${plainReason(error)}`)
     throw error
+  }
+}
+
+/**
+ * Runs a node until it is interrupted or stops by itself.
+ * @throws UsageError if its disk has failed
+ */
+export async function runUntil(
+  node: Pick<Regtest, 'ended' | 'stop'>,
+  interruption: Promise<unknown>,
+): Promise<void> {
+  try {
+    await Promise.race([node.ended, interruption])
+    await node.stop()
+    await node.ended
+  } catch (error) {
+    const { name, message } = error as Error
+    throw usageErrorNames.includes(name) ? new UsageError(message, { cause: error }) : error
   }
 }
 

@@ -1,23 +1,24 @@
 /** The node's log. Test harnesses wait for some of Bitcoin Core's lines, so those have its words. */
 
-import { appendFileSync, mkdirSync, openSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { RegtestNode } from '@quorate/bitcoin'
+import { LogWriter } from '@quorate/bitcoin/log-writer'
 
 export type Log = (line: string) => void
 
 /** @param path undefined for no file */
 export function debugLog(path: string | undefined, printsToConsole: boolean): Log {
-  let descriptor: number | undefined
+  let writer: LogWriter | undefined
   return (line) => {
-    const stamped = `${new Date().toISOString()} ${line}\n`
-    if (printsToConsole) process.stdout.write(stamped)
+    const stamped = `${new Date().toISOString()} ${line}`
+    if (printsToConsole) process.stdout.write(`${stamped}\n`)
     if (path === undefined) return
-    if (descriptor === undefined) {
-      mkdirSync(dirname(path), { recursive: true })
-      descriptor = openSync(path, 'a')
-    }
-    appendFileSync(descriptor, stamped)
+    if (writer) return writer.appendWhenPossible(path, stamped)
+    // A path that cannot be used ends the start. Later, a full disk only delays the lines.
+    mkdirSync(dirname(path), { recursive: true })
+    writer = new LogWriter(dirname(path), false)
+    writer.append(path, stamped)
   }
 }
 

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { version } from '@quorate/engines/version'
-import { startNode, untilInterrupted } from '../bitcoin/start-node.ts'
+import { runUntil, startNode, untilInterrupted } from '../bitcoin/start-node.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { debugLog, logChain } from './debug-log.ts'
 import { checkNodeFlags } from './flags.ts'
@@ -39,8 +39,7 @@ export async function runBitcoind(settings: Settings): Promise<number> {
   // Harnesses wait for these words.
   log('init message: Done loading')
   process.send?.('ready')
-  await Promise.race([regtest.ended, interruption])
-  await regtest.stop()
+  await runUntil(regtest, interruption)
   await commands.drain()
   log('Shutdown: done')
   if (pidFile !== undefined) rmSync(pidFile, { force: true })

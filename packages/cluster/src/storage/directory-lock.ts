@@ -72,6 +72,17 @@ export class DirectoryLock {
     return undefined
   }
 
+  /** Whether a process has the lock, or may have it. */
+  static isHeld(directory: string): boolean {
+    const held = readIfThere(join(directory, fileName))
+    try {
+      if (held !== undefined) checkStale(held, directory)
+      return false
+    } catch (error) {
+      return !(error instanceof CopiedLockError)
+    }
+  }
+
   private constructor(path: string, content: string, socket: LivenessSocket | undefined) {
     this.#path = path
     this.#content = content

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync, statfsSync } from 'node:fs'
 import { extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { NodeId } from '@quorate/core/model'
@@ -85,9 +85,7 @@ export class NodeProcesses {
     child.stdin?.on('error', () => {})
     const ready = once(child.stdout as NodeJS.ReadableStream, 'data')
     const exited = once(child, 'exit').then(([code, signal]) => {
-      throw new NodeStartError(
-        `node ${node} ended with ${signal ?? code}: ${this.lastLogLineOf(node)}`,
-      )
+      throw new NodeStartError(`node ${node} ended with ${signal ?? code}: ${this.#whyEnded(node)}`)
     })
     exited.catch(() => {})
     await Promise.race([ready, exited])
@@ -108,6 +106,12 @@ export class NodeProcesses {
   async #end(node: NodeId, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     this.signal(node, signal)
     await this.ended(node)
+  }
+
+  #whyEnded(node: NodeId): string {
+    const { blocks, bavail } = statfsSync(this.#options.directory)
+    // The log cannot say that the disk is full, and its last line is then an old one.
+    return blocks > 0 && bavail === 0 ? 'the disk is full' : this.lastLogLineOf(node)
   }
 
   #logPath(node: NodeId): string {

@@ -40,7 +40,7 @@ export const transactionMethods: Methods = {
   },
   submitpackage: {
     parameters: ['package: array', 'maxfeerate?: amount', 'maxburnamount?: amount'],
-    run: ({ node: { host, machine } }, args) => {
+    run: ({ node }, args) => {
       const maxFeeRate = maxFeeRateOf(args)
       const transactions = packageFrom(args.texts('package'))
       for (const transaction of transactions) checkBurntAmount(transaction, args)
@@ -50,8 +50,8 @@ export const transactionMethods: Methods = {
           'package topology disallowed. not child-with-parents or parents depend on each other.',
         )
       }
-      const result = host.step(() => machine.submitPackage(transactions, maxFeeRate))
-      return submittedPackageView(machine.mempool, transactions, result)
+      const result = node.submitPackage(transactions, maxFeeRate)
+      return submittedPackageView(node.machine.mempool, transactions, result)
     },
   },
 }

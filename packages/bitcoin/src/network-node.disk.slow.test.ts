@@ -1,0 +1,158 @@
+import { readFileSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { NetworkClient } from './network/network-client.ts'
+import { Regtest } from './regtest.ts'
+import {
+  agreed,
+  joinNetwork,
+  mineBlocks,
+  newDirectory,
+  startNetwork,
+  startNode,
+} from './testing/private-network.ts'
+import { coin, eventually, someone } from './testing/started.ts'
+
+/** Makes writes to a file fail as on a full disk. @returns a function that makes room again */
+function fillDisk(path: string): () => void {
+  renameSync(path, `${path}.kept`)
+  symlinkSync('/dev/full', path)
+  return () => renameSync(`${path}.kept`, path)
+}
+
+describe.skipIf(process.platform !== 'linux')('on a full disk (needs Linux)', () => {
+  test('no interface pays, and the same form pays once when there is room', async () => {
+    const [alice] = await startNetwork({ names: ['alice'] })
+    const { directory } = alice
+    const makeRoom = fillDisk(join(directory, 'transactions.jsonl'))
+    const message = `cannot use ${directory}: the disk is full`
+    const refusal = { name: 'PaymentRefused', message }
+    await expect(alice.pay(someone, coin, 'form')).rejects.toMatchObject(refusal)
+    const client = new NetworkClient(directory)
+    await expect(client.pay(directory, someone, coin)).rejects.toMatchObject(refusal)
+    await expect(alice.rpc('sendtoaddress', someone, 1)).rejects.toThrow(message)
+    await expect(alice.rpc('send', [{ [someone]: 1 }])).rejects.toThrow(message)
+    expect(await alice.rpc('getrawmempool')).toEqual([])
+    makeRoom()
+    const { id } = await alice.pay(someone, coin, 'form')
+    expect(await alice.rpc('getrawmempool')).toEqual([id])
+  })
+
+  test('a payment that is stored succeeds, and its other records are written later', async () => {
+    const [alice] = await startNetwork({ names: ['alice'] })
+    const makeRoom = fillDisk(join(alice.directory, 'keys.jsonl'))
+    const id = await alice.rpc('sendtoaddress', someone, 1, 'rent')
+    await expect(alice.pay(someone, coin)).rejects.toThrow('the disk is full')
+    makeRoom()
+    await alice.stop()
+    const again = await startNode({ directory: alice.directory })
+    expect(await again.rpc('getrawmempool')).toEqual([id])
+    expect(await again.rpc('gettransaction', id)).toMatchObject({ comment: 'rent' })
+  })
+
+  test('regtest neither pays nor issues an address, and never issues one twice', async () => {
+    const directory = dirname(newDirectory())
+    const before = await Regtest.start({ directory })
+    await before.faucet(await before.rpc('getnewaddress'), coin)
+    await before.mine()
+    const makeRoom = fillDisk(join(directory, 'regtest/keys.jsonl'))
+    await expect(before.rpc('getnewaddress')).rejects.toThrow('the disk is full')
+    await expect(before.faucet(someone, coin)).rejects.toThrow('the disk is full')
+    expect(await before.rpc('getrawmempool')).toEqual([])
+    makeRoom()
+    const address = await before.rpc('getnewaddress')
+    await before.stop()
+    const after = await Regtest.start({ directory })
+    expect(await after.rpc('getnewaddress')).not.toBe(address)
+    await after.stop()
+  })
+
+  test('a node whose sync fails says that the outcome is unknown, and stops', async () => {
+    const [alice, bob] = await startNetwork({ names: ['alice', 'bob'] })
+    const path = join(alice.directory, 'transactions.jsonl')
+    // This device takes every write, and fails every sync.
+    rmSync(path)
+    symlinkSync('/dev/null', path)
+    const doubt = /the node has stopped\. It is not known whether payment [0-9a-f]{64} was made/
+    await expect(alice.pay(someone, coin)).rejects.toThrow(doubt)
+    await expect(alice.ended).rejects.toThrow(doubt)
+    expect([alice.node.machine.pool.size, bob.node.machine.pool.size]).toEqual([0, 0])
+  })
+})
+
+test('a form pays once, at the same time, after a block and after restarts', async () => {
+  let [alice] = await startNetwork({ names: ['alice'] })
+  const press = async () => (await alice.pay(someone, coin, 'form')).id
+  const ids = await Promise.all([press(), press()])
+  mineBlocks(alice, 1)
+  for (let restarts = 0; restarts < 2; restarts += 1) {
+    await alice.stop()
+    alice = await startNode({ directory: alice.directory })
+    ids.push(await press())
+  }
+  expect(new Set(ids).size).toBe(1)
+  expect((await alice.pay(someone, 2 * coin, 'form')).id).not.toBe(ids[0])
+})
+
+test('payments of the page and of JSON-RPC at the same time take different coins', async () => {
+  const [alice] = await startNetwork({ names: ['alice'] })
+  const ids = await Promise.all(
+    Array.from({ length: 10 }, (_, index) =>
+      index % 2
+        ? alice.rpc('sendtoaddress', someone, 1)
+        : alice.pay(someone, coin).then(({ id }) => id),
+    ),
+  )
+  expect((await alice.rpc<string[]>('getrawmempool')).sort()).toEqual(ids.sort())
+})
+
+test('a payment whose coins another payment takes during the sync is reported as undone', async () => {
+  const [alice] = await startNetwork({ names: ['alice'] })
+  const other = await alice.pay(someone, 2 * coin)
+  const transaction = alice.node.transaction(other.id)
+  const { mempool } = alice.node.machine
+  for (const entry of mempool.pool.values()) mempool.evict(entry)
+  await alice.rpc('abandontransaction', other.id)
+  const paying = alice.pay(someone, coin)
+  alice.node.resubmit(transaction ? [transaction] : [])
+  const { id, ...payment } = await paying
+  expect(payment).toMatchObject({ state: 'undone', conflict: other.id })
+  expect(alice.ownPayments().map((own) => own.id)).toContain(id)
+  expect(alice.status().undonePayments).toMatchObject([{ id }])
+})
+
+test('a directory whose logs 0.8 continued after torn writes opens whole', async () => {
+  const [alice] = await startNetwork({ names: ['alice'] })
+  const { id } = await alice.pay(someone, coin)
+  const { spendable } = alice.status().balance
+  await alice.stop()
+  for (const name of ['keys.jsonl', 'transactions.jsonl']) {
+    const path = join(alice.directory, name)
+    const text = readFileSync(path, 'utf8')
+    writeFileSync(path, text.replace(/^(.{20}).*$/gm, '$1$&'))
+  }
+  const again = await startNode({ directory: alice.directory })
+  expect(await again.rpc('getrawmempool')).toEqual([id])
+  expect(await again.rpc('getbalance')).toBe(spendable / coin)
+})
+
+test('a node with damaged blocks says how to download them again, and waits for them', async () => {
+  const [alice] = await startNetwork({ names: ['alice'] })
+  const dave = await joinNetwork(alice)
+  await alice.pay(dave.address, coin)
+  mineBlocks(alice, 1)
+  await agreed(alice, dave)
+  await dave.stop()
+  const { directory } = dave
+  truncateSync(join(directory, 'blocks/log'), 0)
+  await expect(startNode({ directory })).rejects.toThrow(
+    `delete the folder ${join(directory, 'blocks')}, and the node downloads the blocks again`,
+  )
+  rmSync(join(directory, 'blocks'), { recursive: true })
+  alice.setOnline(false)
+  const again = await startNode({ directory })
+  await expect(again.pay(someone, coin / 2)).rejects.toThrow('still downloading')
+  alice.setOnline(true)
+  await eventually(() => again.status().download).toBeUndefined()
+  expect(again.status().balance.spendable).toBe(coin)
+})
