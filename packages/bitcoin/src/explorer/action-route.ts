@@ -5,15 +5,11 @@ import { AddressError, scriptOfAddress } from '../keys/address.ts'
 import { parseCoins } from '../network/coin-amount.ts'
 import type { NetworkControls } from '../network/network-controls.ts'
 import { PaymentRefused } from '../network/network-errors.ts'
-import { alertKeyOf } from './network-view.ts'
 
 const maxKeyLength = 200
 
-/**
- * Handles the forms and buttons of a private network's node. Each leads back to the node's page.
- * @param dismissed receives the keys of the alerts that the owner dismisses
- */
-export function actionRoute(controls: NetworkControls, dismissed: Set<string>): HttpRoute {
+/** Handles the forms and buttons of a private network's node. Each leads back to the node's page. */
+export function actionRoute(controls: NetworkControls): HttpRoute {
   const actions = new Map<string, (field: (name: string) => string) => unknown>([
     ['pay', (field) => payOnce(controls, field)],
     ['hash-rate', (field) => controls.setHashRate(Number(field('rate') || Number.NaN))],
@@ -24,7 +20,7 @@ export function actionRoute(controls: NetworkControls, dismissed: Set<string>): 
       'dismiss',
       (field) => {
         const payment = controls.payment(field('id'))
-        if (payment?.state === 'undone') dismissed.add(alertKeyOf(payment))
+        if (payment?.state === 'undone') controls.dismissedAlerts.add(payment.id)
       },
     ],
   ])

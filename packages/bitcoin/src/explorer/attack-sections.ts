@@ -48,18 +48,31 @@ export function raceState({ status, undone }: NetworkView): Content {
         Another node has switched to your branch, where ${link} never happened.
         ${status.hashesPerSecond > defaultHashesPerSecond && 'Lower your hash rate again, or the difficulty will rise for everybody.'}</p></div>`
     )
-  return html`<div class="alert"><p><strong>You are taking ${link} back. Your branch is ${standing(takeBack)}${state === 'ahead' && !isOnline && ' of the blocks that you know'}.</strong>
+  return html`<div class="alert"><p><strong>You are taking ${link} back. Your branch ${standing(takeBack)} the other branch${!isOnline && ', as far as your node knows'}.</strong>
     After block ${forkHeight}, your branch has ${pluralize(ownBlocks, 'block')}, and the other branch
-    has ${otherBlocks}${!isOnline && ' that you know of'}. ${advice(status, takeBack)}</p>
+    has ${otherBlocks}${!isOnline && ' that you know of'}.
+    ${!lengthsShowLead(takeBack) && 'The blocks differ in difficulty, and nodes compare the work of branches, not their length.'}
+    ${advice(status, takeBack)}</p>
     ${state === 'behind' && controlButton('give-up', 'Give up')}</div>`
 }
 
-function standing({ state, ownBlocks, otherBlocks }: TakeBackStatus): string {
-  return state === 'behind' && ownBlocks >= otherBlocks ? 'not ahead yet' : state
+function standing(takeBack: TakeBackStatus): string {
+  const isAhead = takeBack.state === 'ahead'
+  if (takeBack.isTied) return 'is level with'
+  if (lengthsShowLead(takeBack)) return isAhead ? 'is ahead of' : 'is behind'
+  return `has ${isAhead ? 'more' : 'less'} work than`
 }
 
-function advice({ isOnline, hashesPerSecond }: NetworkStatus, { state }: TakeBackStatus): string {
-  if (state === 'ahead')
+/** After a retarget, the branch with more work need not be the longer branch. */
+function lengthsShowLead({ state, isTied, ownBlocks, otherBlocks }: TakeBackStatus): boolean {
+  return Math.sign(ownBlocks - otherBlocks) === (isTied ? 0 : state === 'ahead' ? 1 : -1)
+}
+
+function advice(
+  { isOnline, hashesPerSecond }: NetworkStatus,
+  { state, isTied }: TakeBackStatus,
+): string {
+  if (state === 'ahead' && !isTied)
     return isOnline
       ? 'No peer has switched to your branch yet.'
       : 'The others keep mining, so look at the height on another node’s page. When yours has passed it, go online.'

@@ -1,12 +1,13 @@
 import { formatInteger } from '@quorate/core/base/quantity'
 import { type Content, html } from '@quorate/core/diagram/html'
-import type { NetworkStatus, Payment } from '../network/network-status.ts'
+import { isUndoneLocally, type NetworkStatus, type Payment } from '../network/network-status.ts'
 import {
   coins,
   controlButton,
   nameLabel,
   partyLabel,
   payeesLabel,
+  undoneLabel,
   undoneReason,
   withoutBidiControls,
 } from './network-parts.ts'
@@ -58,19 +59,23 @@ function activity({
 }
 
 function undoneAlert(status: NetworkStatus, payment: Payment): Content {
-  const { id, from, amount, paidInstead } = payment
-  const isLocal = status.takeBack?.payment === id && status.takeBack.state === 'ahead'
-  const [headline, consequence] =
+  const { id, from, amount } = payment
+  const subject =
     from.address === status.address
-      ? [
-          html`Your payment of ${coins(amount)} to ${payeesLabel(status, payment)} was undone${isLocal && ', so far only on your node'}.`,
-          !isLocal && 'The payee has nothing from this payment.',
-        ]
-      : [
-          html`A payment of ${coins(amount)} to you from ${partyLabel(status, from)} was undone.`,
-          'You have nothing from this payment.',
-        ]
+      ? html`Your payment of ${coins(amount)} to ${payeesLabel(status, payment)}`
+      : html`A payment of ${coins(amount)} to you from ${partyLabel(status, from)}`
+  // The news that the attack has succeeded is dismissed together with this alert.
+  const isRacing = status.takeBack?.payment === id && status.takeBack.state === 'ahead'
   return html`<div class="alert" id="undone-${id}">
-    <p><strong>${headline}</strong> ${undoneReason(payment)} ${paidInstead ? 'Only one of the two payments counts.' : consequence} <a href="/tx/${id}">See the payment</a></p>
-    ${!isLocal && controlButton(`dismiss?id=${id}`, 'Dismiss')}</div>`
+    <p><strong>${subject} was ${undoneLabel(status, payment)}.</strong> ${undoneReason(status, payment)} ${consequence(status, payment)} <a href="/tx/${id}">See the payment</a></p>
+    ${!isRacing && controlButton(`dismiss?id=${id}`, 'Dismiss')}</div>`
+}
+
+/** The node does not know which chain the payee follows, or whether a miner will still take the payment. */
+function consequence(status: NetworkStatus, payment: Payment): Content {
+  if (payment.paidInstead) return 'Only one of the two payments counts.'
+  if (isUndoneLocally(status, payment)) return undefined
+  return payment.from.address === status.address
+    ? 'In your node’s chain, the payee has nothing from this payment.'
+    : 'You have nothing from this payment.'
 }

@@ -2,13 +2,24 @@
 import type { Transaction } from '@quorate/core/bitcoin-rules'
 import { html } from '@quorate/core/diagram/html'
 import { addressOf } from '../keys/address.ts'
+import type { Payment } from '../network/network-status.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { addressHistory } from './address-page.ts'
-import { coins, partyLabel, paymentLabel, takeBackButton, undoneReason } from './network-parts.ts'
+import {
+  coins,
+  isConfirmedLocally,
+  onlyHere,
+  partyLabel,
+  paymentLabel,
+  takeBackButton,
+  takenBackLink,
+  undoneLabel,
+  undoneReason,
+} from './network-parts.ts'
 import { networkTree } from './network-tree.ts'
 import type { NetworkView } from './network-view.ts'
 import type { Page } from './page.ts'
-import { detailList, transactionLink } from './page-parts.ts'
+import { detailList, pluralize, transactionLink } from './page-parts.ts'
 import { paymentPage } from './payment-page.ts'
 
 export function networkPaymentPage(
@@ -21,6 +32,7 @@ export function networkPaymentPage(
   const payment = transaction.isCoinbase ? undefined : controls.payment(transaction.id)
   if (payment === undefined) return page
   const label = paymentLabel(status, payment)
+  const takenBack = takenBackLink(view, payment)
   if (payment.waitsForMempool)
     return {
       ...page,
@@ -33,8 +45,10 @@ export function networkPaymentPage(
     return {
       ...page,
       headline: [
-        page.headline[0],
-        html`It pays ${label}${payment.amountToOthers > 0 ? ', where the other addresses may include the payer’s change' : ', and any change goes back to the payer'}. ${page.headline[1]}`,
+        isConfirmedLocally(status, payment)
+          ? `The payment has ${pluralize(payment.confirmations, 'confirmation')}${onlyHere}.`
+          : page.headline[0],
+        html`It pays ${label}${takenBack ? html`, to take back ${takenBack}` : changeClause(payment)}. ${page.headline[1]}`,
       ],
       actions: takeBackButton(status, payment),
     }
@@ -42,12 +56,18 @@ export function networkPaymentPage(
   return {
     ...page,
     headline: [
-      'The payment was undone.',
-      html`It would have paid ${label}. ${undoneReason(payment)}
+      `The payment was ${undoneLabel(status, payment)}.`,
+      html`It would have paid ${label}${takenBack && html`, to take back ${takenBack}`}. ${undoneReason(status, payment)}
         ${conflict && html`The conflicting payment is ${transactionLink(conflict)}.`}`,
     ],
     tree: networkTree(view, payment),
   }
+}
+
+function changeClause({ amountToOthers }: Payment): string {
+  return amountToOthers > 0
+    ? ', where the other addresses may include the payer’s change'
+    : ', and any change goes back to the payer'
 }
 
 export function networkAddressPage(

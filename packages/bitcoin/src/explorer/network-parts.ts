@@ -2,7 +2,13 @@ import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
 import { capitalize } from '@quorate/core/captions/caption-text'
 import { type Content, type Html, html } from '@quorate/core/diagram/html'
 import { formatCoins } from '../network/coin-amount.ts'
-import type { NetworkStatus, Party, Payment } from '../network/network-status.ts'
+import type { NetworkControls } from '../network/network-controls.ts'
+import {
+  isUndoneLocally,
+  type NetworkStatus,
+  type Party,
+  type Payment,
+} from '../network/network-status.ts'
 
 export function coins(satoshis: number): string {
   return `${formatCoins(satoshis)} ${satoshis === satoshisPerCoin ? 'coin' : 'coins'}`
@@ -34,12 +40,40 @@ export function payeesLabel(status: NetworkStatus, { to, amountToOthers }: Payme
   return html`${partyLabel(status, to)}${amountToOthers > 0 && ` (and ${coins(amountToOthers)} to other addresses)`}`
 }
 
-/** Says why a payment is undone, in full sentences. */
-export function undoneReason({ undoneBlock, reason }: Payment): Content {
+/** "the payment of 5 coins to bob", if this payment was made to take that payment back. */
+export function takenBackLink(
+  { controls, status }: { readonly controls: NetworkControls; readonly status: NetworkStatus },
+  { takesBack }: Payment,
+): Html | undefined {
+  const taken = takesBack === undefined ? undefined : controls.payment(takesBack)
+  return (
+    taken &&
+    html`<a href="/tx/${taken.id}">the payment of ${coins(taken.amount)}</a> to ${payeesLabel(status, taken)}`
+  )
+}
+
+/** Ends a sentence about a block that no other node is known to have followed. */
+export const onlyHere = ', so far only on your node'
+
+/** "undone", with a restriction if the other nodes may disagree. */
+export function undoneLabel(status: NetworkStatus, payment: Payment): string {
+  return `undone${isUndoneLocally(status, payment) ? onlyHere : ''}`
+}
+
+/** Whether a payment is in a block that the node has had no peer to tell about. */
+export function isConfirmedLocally(status: NetworkStatus, { block }: Payment): boolean {
+  return block !== undefined && block.height > status.sharedHeight && status.peers.length === 0
+}
+
+/** Says why a payment is undone, and whether it may still count elsewhere, in full sentences. */
+export function undoneReason(status: NetworkStatus, payment: Payment): Content {
+  const { undoneBlock, reason } = payment
   return [
     undoneBlock &&
       html`It was in <a href="/block/${undoneBlock.id}">block ${undoneBlock.height}</a>, but a branch with more work replaced that block. `,
     reason && `${capitalize(reason)}.`,
+    isUndoneLocally(status, payment) &&
+      ' No other node is known to follow your branch, so the payment may still count for the others.',
   ]
 }
 

@@ -65,7 +65,7 @@ test('shows the progress of a download instead of a balance, and shows notices a
     download: { height: 9, targetHeight: 2_000 },
     notices: [{ kind: 'clock', text: 'The clock of <b>\u202e is ahead.' } as const],
   }
-  const view = { ...networkView(alice, new Set()), status }
+  const view = { ...networkView(alice), status }
   const document = networkDocument(view, nodePage(view, new URLSearchParams()))
   expect(document).toContain('Verified 9 of 2,000 blocks')
   expect(document).toContain('The clock of &lt;b&gt; is ahead.')

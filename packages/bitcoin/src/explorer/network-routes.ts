@@ -15,9 +15,8 @@ import { pageRoute } from './page-route.ts'
  * refuse requests from other origins.
  */
 export function networkExplorerRoutes(controls: NetworkControls): HttpRoute[] {
-  const dismissed = new Set<string>()
   const render = (url: URL) => {
-    const view = networkView(controls, dismissed)
+    const view = networkView(controls)
     const query = url.searchParams
     const page = pageAt(view, url, {
       home: () => nodePage(view, query),
@@ -26,8 +25,5 @@ export function networkExplorerRoutes(controls: NetworkControls): HttpRoute[] {
     })
     return { status: page.status, document: networkDocument(view, page) }
   }
-  return [
-    pageRoute({ style: networkStyle, script: networkScript, render }),
-    actionRoute(controls, dismissed),
-  ]
+  return [pageRoute({ style: networkStyle, script: networkScript, render }), actionRoute(controls)]
 }

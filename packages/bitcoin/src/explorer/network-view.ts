@@ -14,12 +14,10 @@ export interface NetworkView extends ChainView {
   readonly undone: readonly Payment[]
 }
 
-export function networkView(
-  controls: NetworkControls,
-  dismissed: ReadonlySet<string>,
-): NetworkView {
+export function networkView(controls: NetworkControls): NetworkView {
   const status = controls.status()
   const payments = controls.ownPayments()
+  const dismissed = new Set(controls.dismissedAlerts.all)
   return {
     node: controls.node,
     unit: 'coins',
@@ -36,12 +34,7 @@ export function networkView(
       (payment) =>
         payment.state === 'undone' &&
         payment.from.address !== payment.to.address &&
-        !dismissed.has(alertKeyOf(payment)),
+        !dismissed.has(payment.id),
     ),
   }
-}
-
-/** A payment gets a new alert if it is undone again, from another block or by another payment. */
-export function alertKeyOf({ id, undoneBlock, conflict }: Payment): string {
-  return [id, undoneBlock?.id, conflict].join()
 }

@@ -1,7 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import { type Content, type Html, html } from '@quorate/core/diagram/html'
-import type { NetworkStatus, Payment } from '../network/network-status.ts'
-import { coins, partyLabel, payeesLabel, takeBackButton } from './network-parts.ts'
+import { isUndoneLocally, type NetworkStatus, type Payment } from '../network/network-status.ts'
+import {
+  coins,
+  isConfirmedLocally,
+  partyLabel,
+  payeesLabel,
+  takeBackButton,
+  takenBackLink,
+} from './network-parts.ts'
 import type { NetworkView } from './network-view.ts'
 import type { Page } from './page.ts'
 import { listing, pluralize } from './page-parts.ts'
@@ -39,7 +46,8 @@ export function walletForms({ address }: NetworkStatus, query: URLSearchParams):
     </form></div>`
 }
 
-export function paymentList({ status, payments }: NetworkView, query: URLSearchParams): Html {
+export function paymentList(view: NetworkView, query: URLSearchParams): Html {
+  const { status, payments } = view
   return listing(payments, query, {
     title: 'Your payments',
     queryKey: 'payments',
@@ -48,16 +56,22 @@ export function paymentList({ status, payments }: NetworkView, query: URLSearchP
     note: 'A payment has 1 confirmation when it is in a block, and gains another with each later block. The more it has, the harder it is to undo. The payer also pays a small fee to the miner.',
     columns: ['Payment', 'State'],
     cells: (payment) => [
-      html`<div class="payment"><span><a href="/tx/${payment.id}">${coins(payment.amount)}</a> ${direction(status, payment)}</span>
+      html`<div class="payment"><span><a href="/tx/${payment.id}">${coins(payment.amount)}</a> ${direction(view, payment)}</span>
         ${takeBackButton(status, payment)}</div>`,
-      stateLabel(payment),
+      [
+        stateLabel(payment),
+        (isConfirmedLocally(status, payment) || isUndoneLocally(status, payment)) &&
+          html`<br><span class="quiet">only on your node</span>`,
+      ],
     ],
   })
 }
 
-function direction(status: NetworkStatus, payment: Payment): Content {
-  const { id, from, to } = payment
-  if (id === status.takeBack?.conflict) return 'back to yourself: the payment and its change'
+function direction(view: NetworkView, payment: Payment): Content {
+  const { status } = view
+  const { from, to } = payment
+  const takenBack = takenBackLink(view, payment)
+  if (takenBack) return html`back to yourself: ${takenBack}, and its change`
   if (from.address !== status.address) return html`from ${partyLabel(status, from)}`
   return to.address === status.address
     ? 'back to yourself'

@@ -1,10 +1,12 @@
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
+import type { DismissedAlerts } from './dismissed-alerts.ts'
 import type { Balance, NetworkStatus, Party, Payment } from './network-status.ts'
 
 /** What the owner of a node can see and do on its page. */
 export interface NetworkControls {
   readonly node: RegtestNode
+  readonly dismissedAlerts: DismissedAlerts
   status(): NetworkStatus
   /** @throws RangeError if the address is malformed */
   balance(address: string): Balance

@@ -44,7 +44,11 @@ export interface Payment {
   readonly reason?: string | undefined
   /** The txid of the payment that has spent the same coins. */
   readonly conflict?: string | undefined
-  /** What the same payee gets from that payment, as after a fee bump. */
+  /** The height of the block of the active chain that has undone the payment, if a block has. */
+  readonly undoneAtHeight?: number | undefined
+  /** The txid of the payment that this payment was made to take back. */
+  readonly takesBack?: string | undefined
+  /** What the same payee gets from the conflicting payment, as after a fee bump. */
   readonly paidInstead?: number
   /** Whether the payment is pending, but the mempool has no room for it yet. */
   readonly waitsForMempool?: boolean
@@ -91,6 +95,8 @@ export interface TakeBackStatus {
   /** The lengths of the two branches after the shared block, as far as this node knows. */
   readonly ownBlocks: number
   readonly otherBlocks: number
+  /** Whether the two branches have the same work. The node then follows the branch that it had first. */
+  readonly isTied: boolean
 }
 
 /** Something that the node's owner should know, in full sentences. */
@@ -109,6 +115,8 @@ export interface NetworkStatus {
   /** The address that the peer port is bound to, as `HOST:PORT`. */
   readonly peerAddress: string
   readonly tip: BlockReference
+  /** The height up to which another node is known to have followed this node's active chain. */
+  readonly sharedHeight: number
   /** Set until the first download of the chain has ended. The node does not mine before that. */
   readonly download?: { readonly height: number; readonly targetHeight: number } | undefined
   readonly hashesPerSecond: number
@@ -125,4 +133,12 @@ export interface NetworkStatus {
   readonly pace: Pace
   readonly takeBack?: TakeBackStatus | undefined
   readonly notices: readonly Notice[]
+}
+
+/** Whether a payment is undone by a block that no other node is known to have followed, as on a secret branch. */
+export function isUndoneLocally(
+  { sharedHeight }: Pick<NetworkStatus, 'sharedHeight'>,
+  { undoneAtHeight = 0 }: Payment,
+): boolean {
+  return undoneAtHeight > sharedHeight
 }

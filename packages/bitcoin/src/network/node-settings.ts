@@ -21,6 +21,8 @@ export interface StoredSettings {
   /** The ports that it used last. */
   readonly port?: number | undefined
   readonly peerPort?: number | undefined
+  /** See `DismissedAlerts`. */
+  readonly dismissedAlerts?: readonly string[] | undefined
 }
 
 export interface NodeSettings extends StoredSettings {
@@ -47,9 +49,18 @@ export function readNodeSettings(directory: string): NodeSettings | undefined {
 }
 
 export function writeNodeSettings(directory: string, settings: StoredSettings): void {
-  const { name, address, hasChain, port, peerPort } = settings
+  const { name, address, hasChain, port, peerPort, dismissedAlerts } = settings
   const genesisBlock = toHex(encodeBlock(settings.genesisBlock))
-  const fields = { name, address, hasChain, join: settings.join, port, peerPort, genesisBlock }
+  const fields = {
+    name,
+    address,
+    hasChain,
+    join: settings.join,
+    port,
+    peerPort,
+    dismissedAlerts,
+    genesisBlock,
+  }
   const text = JSON.stringify({ version: formatVersion, ...fields }, undefined, 2)
   replaceFile(join(directory, networkFile), `${text}\n`)
 }
@@ -68,6 +79,7 @@ function parse(text: string): NodeSettings | 'damaged' | 'too new' {
       typeof fields.hasChain === 'boolean' &&
       [fields.address].concat(...fields.join).every((field) => typeof field === 'string') &&
       Array.isArray(fields.join) &&
+      (fields.dismissedAlerts ?? []).every((id: unknown) => typeof id === 'string') &&
       [fields.port, fields.peerPort].every((port) => port === undefined || Number.isInteger(port))
     if (!isWhole) return 'damaged'
     return { ...fields, genesisBlock, genesis: genesisBlock.id, targetSpacingSeconds }

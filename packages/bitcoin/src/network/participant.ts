@@ -3,6 +3,7 @@ import type { Transaction } from '@quorate/core/bitcoin-rules'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import { allBalances, balanceOf } from './balances.ts'
 import { formatCoins } from './coin-amount.ts'
+import { DismissedAlerts } from './dismissed-alerts.ts'
 import type { NetworkControls } from './network-controls.ts'
 import { PaymentRefused } from './network-errors.ts'
 import type { ChainNode } from './network-machine.ts'
@@ -25,6 +26,7 @@ import { PaymentSender } from './payment-sender.ts'
 import { PaymentTracker, referenceTo } from './payment-tracker.ts'
 import { ticksPerSecond } from './peer-link.ts'
 import type { PeerNetwork } from './peer-network.ts'
+import { SharedChain } from './shared-chain.ts'
 import type { StoredNode } from './stored-node.ts'
 import { TakeBack } from './take-back.ts'
 
@@ -38,11 +40,13 @@ const maxTickGapSeconds = 30
 /** A node's part in a private network: it follows the chain, mines, pays, and reports. A subclass opens its ports. */
 export abstract class Participant implements NetworkControls {
   readonly node: ChainNode
+  readonly dismissedAlerts: DismissedAlerts
   protected readonly stored: StoredNode
   protected readonly network: PeerNetwork
   protected readonly sender: PaymentSender
   readonly #miner: NodeMiner
   readonly #tracker: PaymentTracker
+  readonly #shared: SharedChain
   readonly #log: (line: string) => void
   readonly #ownBalance: () => Balance
   readonly #undonePayments: () => Payment[]
@@ -63,6 +67,8 @@ export abstract class Participant implements NetworkControls {
     this.node = node
     this.stored = stored
     this.network = network
+    this.dismissedAlerts = new DismissedAlerts(stored)
+    this.#shared = new SharedChain(node, key.scriptPubKey)
     this.#log = log
     this.#miner = new NodeMiner(stored, log)
     this.#tracker = new PaymentTracker(wallet, stored.wallets)
@@ -118,6 +124,7 @@ export abstract class Participant implements NetworkControls {
       url,
       peerAddress,
       tip: referenceTo(tip),
+      sharedHeight: this.#shared.update(this.#peerTips()),
       download: this.stored.settings.hasChain ? undefined : { height: tip.height, targetHeight },
       hashesPerSecond: this.#miner.hashesPerSecond,
       isOnline: network.manager.isActive,
@@ -224,12 +231,18 @@ export abstract class Participant implements NetworkControls {
       }
       this.#miner.restart()
     }
-    this.#miner.takeBack?.update(network.peers.map(({ info }) => info.tip))
+    this.#miner.takeBack?.update(this.#peerTips())
+    this.#shared.update(this.#peerTips())
     if (this.#miner.takeBack?.isOver) this.giveUp()
     this.#tracker.revive()
+    this.dismissedAlerts.prune()
     if (this.#ticks % (reannounceSeconds * ticksPerSecond) === 0 && machine.pool.size > 0)
       host.step(() => machine.offerPool())
     if (this.#ticks % ticksPerSecond === 0) this.#logNews()
+  }
+
+  #peerTips(): string[] {
+    return this.network.peers.map(({ info }) => info.tip)
   }
 
   /** One peer that has the chain is enough, so that no other can hold the node back by claiming a longer one. */
@@ -280,7 +293,7 @@ export abstract class Participant implements NetworkControls {
     for (const { id, from, to, amount, reason } of this.#undonePayments())
       lines.set(
         id,
-        `Undone: the payment of ${formatCoins(amount)} from ${from.address} to ${to.address}, because ${reason}.`,
+        `Undone on this node: the payment of ${formatCoins(amount)} from ${from.address} to ${to.address}, because ${reason}.`,
       )
     for (const [key, line] of lines) if (!this.#logged.has(key)) this.#log(line)
     this.#logged = new Set(lines.keys())

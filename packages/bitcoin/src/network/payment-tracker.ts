@@ -13,6 +13,7 @@ import type { Wallets } from '../wallet/wallets.ts'
 import { formatCoins } from './coin-amount.ts'
 import type { BlockReference, Payment } from './network-status.ts'
 import { partyOf } from './parties.ts'
+import { isTakeBackOf } from './take-back-transaction.ts'
 import { UndoneCauses } from './undone-causes.ts'
 
 const maxUndoneOfOthers = 1_000
@@ -165,6 +166,14 @@ export class PaymentTracker {
     return paid.length > 0 ? paid : elsewhere
   }
 
+  /** The payment is in the chain or the mempool if the attempt has failed, and has left them otherwise. */
+  #takenBackBy(transaction: Transaction): Identifier | undefined {
+    const node = this.#node
+    const counting = node.conflictsOf(transaction).flatMap((id) => node.transaction(id) ?? [])
+    return [...counting, ...this.#dropped.values()].find((one) => isTakeBackOf(one, transaction))
+      ?.id
+  }
+
   #describe(transaction: Transaction, causes: UndoneCauses): Payment {
     const node = this.#node
     const { id, outputs } = transaction
@@ -195,6 +204,7 @@ export class PaymentTracker {
       confirmations: node.confirmations(id) ?? 0,
       block: block && referenceTo(block),
       undoneBlock: undoneBlock && undoneBlock !== block ? referenceTo(undoneBlock) : undefined,
+      takesBack: payee === payer ? this.#takenBackBy(transaction) : undefined,
       ...undone,
       ...(paidInstead > 0 && {
         paidInstead,

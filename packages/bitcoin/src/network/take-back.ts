@@ -1,12 +1,12 @@
-import { Transaction } from '@quorate/core/bitcoin-rules'
+import type { Transaction } from '@quorate/core/bitcoin-rules'
 import type { BlockEntry, BlockOrder } from '@quorate/core/protocols/nakamoto'
 import { NotReversible } from '../control-errors.ts'
-import { emptySatisfaction } from '../keys/spending-conditions.ts'
+import { branchesOf, statusOf } from '../node/branches.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
-import { sumOf } from '../policy/fees.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import type { TakeBackStatus } from './network-status.ts'
 import { referenceTo } from './payment-tracker.ts'
+import { takeBackTransaction } from './take-back-transaction.ts'
 
 /**
  * The attack of Nakamoto's section 11: the payer mines a branch that has a conflicting payment, from the block before
@@ -20,7 +20,6 @@ export class TakeBack {
   readonly #firstTransactions: readonly Transaction[]
   readonly #fork: BlockEntry
   #end: BlockEntry
-  #otherHeight: number
   #hasSucceeded = false
 
   /** @throws NotReversible */
@@ -33,11 +32,10 @@ export class TakeBack {
       throw new NotReversible('only the payer has the key that can take this payment back')
     this.#node = node
     this.#payment = payment
-    this.#conflict = conflictWith(payment, wallet)
+    this.#conflict = takeBackTransaction(payment, wallet)
     this.#fork = node.history.get(id)?.block.parent ?? node.tip
     this.#firstTransactions = [...ancestorsAfter(node, this.#fork, payment), this.#conflict]
     this.#end = this.#fork
-    this.#otherHeight = node.tip.height
   }
 
   /** What to mine. Once the branch is the active chain, the node mines as usual. */
@@ -55,6 +53,7 @@ export class TakeBack {
 
   get status(): TakeBackStatus {
     const forkHeight = this.#fork.height
+    const other = this.#otherEnd
     return {
       payment: this.#payment.id,
       conflict: this.#conflict.id,
@@ -62,7 +61,8 @@ export class TakeBack {
       forkHeight,
       branchTip: referenceTo(this.#end),
       ownBlocks: this.#end.height - forkHeight,
-      otherBlocks: Math.max(0, this.#otherHeight - forkHeight),
+      otherBlocks: Math.max(0, other.height - forkHeight),
+      isTied: other.chainWork === this.#end.chainWork,
     }
   }
 
@@ -77,28 +77,27 @@ export class TakeBack {
    */
   update(peerTips: readonly string[]): void {
     const { tip, machine } = this.#node
-    if (!this.#isAhead) {
-      this.#otherHeight = tip.height
-    } else if (!this.#hasSucceeded) {
-      this.#end = tip
-      const first = tip.ancestor(this.#fork.height + 1)
-      this.#hasSucceeded = peerTips.some((id) => machine.entryOf(id)?.descendsFrom(first))
-    }
+    if (!this.#isAhead || this.#hasSucceeded) return
+    this.#end = tip
+    const first = tip.ancestor(this.#fork.height + 1)
+    this.#hasSucceeded = peerTips.some((id) => machine.entryOf(id)?.descendsFrom(first))
+  }
+
+  /** The best block that the node knows outside its own branch. The others can draw level without causing a reorg. */
+  get #otherEnd(): BlockEntry {
+    const node = this.#node
+    if (!this.#isAhead) return node.tip
+    return branchesOf(node)
+      .filter(
+        ({ end, fork }) => fork.height <= this.#fork.height && statusOf(node, end) !== 'invalid',
+      )
+      .reduce((best, { end }) => (end.chainWork > best.chainWork ? end : best), this.#fork)
   }
 
   get #isAhead(): boolean {
     const end = this.#end
     return end !== this.#fork && this.#node.tip.descendsFrom(end.ancestor(this.#fork.height + 1))
   }
-}
-
-/** Sends the payment's coins back to the payer. */
-function conflictWith(payment: Transaction, wallet: Wallet): Transaction {
-  const inputs = payment.inputs.map((input) => ({ ...input, ...emptySatisfaction }))
-  // One more satoshi of fee makes it differ even from a payment that sends everything back.
-  const value = Math.max(0, sumOf(payment.outputs) - 1)
-  const outputs = [{ value, lockingScript: wallet.keys.next(undefined).scriptPubKey }]
-  return wallet.sign(new Transaction({ ...payment, inputs, outputs }))
 }
 
 /** The transactions that a payment depends on and that the chain up to `fork` lacks, parents first. */

@@ -1,9 +1,10 @@
 import type { Identifier, Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
+import { forkPoint } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import type { Payment } from './network-status.ts'
 
-type Cause = Pick<Payment, 'reason' | 'conflict'>
+type Cause = Pick<Payment, 'reason' | 'conflict' | 'undoneAtHeight'>
 
 const abandoned: Cause = {
   reason:
@@ -18,6 +19,8 @@ export class UndoneCauses {
   readonly #node: RegtestNode
   readonly #wallets: readonly Wallet[]
   readonly #known = new Map<Identifier, Cause | undefined>()
+  /** The hashes of the stale blocks, by the txids of their coinbases. */
+  #staleRewards: Map<Identifier | undefined, Identifier> | undefined
   /** The dropped payments that have replaced others, by the txids of those others. */
   readonly replacements = new Map<Identifier, Transaction>()
 
@@ -77,14 +80,33 @@ export class UndoneCauses {
 
   #causeOf(transaction: Transaction, parents: readonly Transaction[]): Cause | undefined {
     if (transaction.isCoinbase)
-      return { reason: 'its coins came from the reward of a block that was undone' }
-    const direct = this.directConflictOf(transaction)?.id
-    if (direct) return { reason: 'another payment has spent the same coins', conflict: direct }
+      return {
+        reason: 'its coins came from the reward of a block that was undone',
+        undoneAtHeight: this.#replacementHeightOf(transaction),
+      }
     const inherited = parents.flatMap(({ id }) => this.#known.get(id) ?? [])
-    const conflict = inherited.find((cause) => cause.conflict)?.conflict
-    if (conflict) return { reason: 'its coins came from a payment that was undone', conflict }
+    const direct = this.directConflictOf(transaction)?.id
+    const conflict = direct ?? inherited.find((cause) => cause.conflict)?.conflict
+    if (conflict)
+      return {
+        reason: direct
+          ? 'another payment has spent the same coins'
+          : 'its coins came from a payment that was undone',
+        conflict,
+        undoneAtHeight: this.#node.history.get(conflict)?.block.height,
+      }
     const isAbandoned = this.#wallets.some((wallet) => hasAbandonedAsPayer(wallet, transaction))
     return isAbandoned ? abandoned : inherited[0]
+  }
+
+  /** The height at which the active chain leaves the branch that has this coinbase. */
+  #replacementHeightOf(coinbase: Transaction): number | undefined {
+    const { machine, tip } = this.#node
+    this.#staleRewards ??= new Map(
+      Array.from(machine.sideBlocks.keys(), (id) => [machine.blockOf(id)?.transactions[0]?.id, id]),
+    )
+    const block = this.#staleRewards.get(coinbase.id)
+    return block === undefined ? undefined : forkPoint(machine.entry(block), tip).height + 1
   }
 }
 

@@ -1,5 +1,10 @@
 import { formatCoins } from '@quorate/bitcoin/network/coin-amount'
-import type { NetworkStatus, Party, Payment } from '@quorate/bitcoin/network/network-status'
+import {
+  isUndoneLocally,
+  type NetworkStatus,
+  type Party,
+  type Payment,
+} from '@quorate/bitcoin/network/network-status'
 import { formatInteger, pluralize, timeSpan } from '@quorate/core/base/quantity'
 import { inColumns } from '@quorate/engines/output/text-layout'
 import type { ChainComparison } from '@quorate/engines/service/compare-chains'
@@ -98,10 +103,10 @@ function undoneLines(
   if (payments.size === 0) return []
   const textOf = (party: Party) => [keyOf(network, party), ...claimedName(network, party)].join(' ')
   const lines = [...payments.values()].map(
-    ({ from, to, amount, amountToOthers, undoneBlock, reason }) => {
+    ({ id, from, to, amount, amountToOthers, undoneBlock, reason }) => {
       const others = amountToOthers > 0 ? ` and other addresses ${formatCoins(amountToOthers)}` : ''
       const block = undoneBlock ? `, which was at height ${formatInteger(undoneBlock.height)}` : ''
-      return `  ${textOf(from)} pays ${textOf(to)} ${formatCoins(amount)}${others}${block}${reason ? `: ${reason}` : ''}`
+      return `  ${textOf(from)} pays ${textOf(to)} ${formatCoins(amount)}${others}${block}${reason ? `: ${reason}` : ''}${scopeOf(id, answers)}`
     },
   )
   const more = lines.length - maxUndonePayments
@@ -111,6 +116,16 @@ function undoneLines(
     ...(more > 0 ? [`  and ${more} more, which --json lists`] : []),
     ...(isForked ? ['A payment that is undone on one branch may still count on another.'] : []),
   ]
+}
+
+/** Names the nodes on which a payment is undone, unless another node is known to follow one of them. */
+function scopeOf(id: string, answers: readonly NetworkStatus[]): string {
+  const reports = answers.flatMap((status) =>
+    status.undonePayments
+      .filter((payment) => payment.id === id)
+      .map((payment) => ({ name: status.name, isLocal: isUndoneLocally(status, payment) })),
+  )
+  return reports.every(({ isLocal }) => isLocal) ? `, so far only for ${namesOf(reports)}` : ''
 }
 
 /** Nobody loses anything when a payment to oneself is undone, such as that of a failed attack. */
