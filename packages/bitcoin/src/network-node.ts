@@ -12,6 +12,7 @@ import { RegtestClientRoute } from './http/regtest-client-route.ts'
 import { RestRoute } from './http/rest-route.ts'
 import { RpcRoute } from './http/rpc-route.ts'
 import { sameOriginOnly } from './http/same-origin.ts'
+import { checkPortsFree } from './network/free-ports.ts'
 import { checkHashRate, defaultHashesPerSecond } from './network/hash-rate.ts'
 import { prepareDirectory } from './network/joining.ts'
 import { checkName } from './network/miner-name.ts'
@@ -72,7 +73,12 @@ export class NetworkNode extends Participant {
       throw new RangeError(
         `cannot bind to ${JSON.stringify(bind)}: give an IP address, such as 0.0.0.0`,
       )
-    await prepareDirectory(directory, join)
+    await prepareDirectory(directory, join, () =>
+      checkPortsFree([
+        { host: canonicalHost(bind ?? '127.0.0.1'), port: options.peerPort ?? 0 },
+        { host: '127.0.0.1', port: options.port ?? 0 },
+      ]),
+    )
     const stored = await openStoredNode(directory, options.clock)
     let node: NetworkNode | undefined
     try {

@@ -9,9 +9,14 @@ const laterJoinTimeoutMs = 3_000
 
 /**
  * Makes a new directory a node of the first address's network, or checks that an existing one is.
+ * @param checkNewNode throws if a new node could not start, which then leaves no directory behind
  * @throws RangeError, before anything is written
  */
-export async function prepareDirectory(directory: string, join: readonly string[]): Promise<void> {
+export async function prepareDirectory(
+  directory: string,
+  join: readonly string[],
+  checkNewNode: () => Promise<void>,
+): Promise<void> {
   for (const address of join) checkAddress(address)
   const [first] = join
   const settings = readNodeSettings(directory)
@@ -23,8 +28,10 @@ export async function prepareDirectory(directory: string, join: readonly string[
   const genesis = await fetchGenesis(first, settings ? laterJoinTimeoutMs : firstJoinTimeoutMs)
   if (typeof genesis === 'string') {
     if (settings === undefined) throw new RangeError(`cannot join ${first}: ${genesis}`)
-  } else if (settings === undefined) createStoredNode(directory, genesis)
-  else if (genesis.id !== settings.genesis) {
+  } else if (settings === undefined) {
+    await checkNewNode()
+    createStoredNode(directory, genesis)
+  } else if (genesis.id !== settings.genesis) {
     throw new RangeError(
       `${directory} belongs to the network with genesis block ${settings.genesis}, but ${first} is on another one: name a new directory with --data`,
     )
