@@ -5,6 +5,7 @@ import { AddressError, scriptOfAddress } from '../keys/address.ts'
 import { parseCoins } from '../network/coin-amount.ts'
 import type { NetworkControls } from '../network/network-controls.ts'
 import { PaymentRefused } from '../network/network-errors.ts'
+import { checkNodeField, identityOf } from './node-field.ts'
 
 const maxKeyLength = 200
 
@@ -30,6 +31,7 @@ export function actionRoute(controls: NetworkControls): HttpRoute {
     const action = actions.get(name)
     if (action === undefined) throw new HttpError(404, 'Not Found')
     const form = new URLSearchParams(await readBody(request))
+    checkNodeField(form, identityOf(controls.status()))
     try {
       await action((key) => (form.get(key) ?? searchParams.get(key) ?? '').trim())
     } catch (error) {

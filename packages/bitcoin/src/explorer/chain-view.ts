@@ -12,4 +12,6 @@ export interface ChainView {
   readonly riskCaveat: string
   /** Names a block's miner, without links. */
   minerLabel?(entry: BlockEntry): Content
+  /** Links to the addresses that have this name, or that end with this text. */
+  addressLinks?(text: string): Content[]
 }

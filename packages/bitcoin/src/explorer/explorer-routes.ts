@@ -9,6 +9,7 @@ import type { Faucet } from '../wallet/faucet.ts'
 import { addressPage } from './address-page.ts'
 import { chainPage } from './chain-page.ts'
 import type { ChainView } from './chain-view.ts'
+import { checkNodeField, nodeField, regtestIdentity } from './node-field.ts'
 import { actionButton, documentOf, followBox, type Page } from './page.ts'
 import { pageAt } from './page-lookup.ts'
 import { pageRoute } from './page-route.ts'
@@ -46,7 +47,9 @@ export function explorerRoutes(node: RegtestNode, faucet: Faucet): HttpRoute[] {
     return { status: page.status, document: regtestDocument(page, url.pathname + url.search) }
   }
   const buttons: HttpRoute['handle'] = async (request, response, url) => {
-    const back = new URLSearchParams(await readBody(request)).get('back') ?? ''
+    const form = new URLSearchParams(await readBody(request))
+    checkNodeField(form, regtestIdentity)
+    const back = form.get('back') ?? ''
     const next = act(node, faucet, url) ?? (/^\/[\w?][!-~]*$/.test(back) ? back : '/')
     await node.settled()
     response.writeHead(303, { Location: next }).end()
@@ -85,6 +88,7 @@ function regtestDocument(page: Page, here: string): string {
     site: 'Quorate regtest',
     tagline: 'A Bitcoin test network. Its coins are worth nothing.',
     top: html`<form class="actions" method="post" aria-label="Change the chain">
+      ${nodeField(regtestIdentity)}
       <input type="hidden" name="back" value="${here}">
       ${actionButton('mine', 'Mine a block')}
       ${actionButton('pay', 'Make a payment')}
@@ -92,5 +96,6 @@ function regtestDocument(page: Page, here: string): string {
       <span id="actions" data-live>${page.actions}</span>
       ${followBox}
     </form>`,
+    ifReplaced: html`Another node now answers at this port. Open the link that it printed when it started.`,
   })
 }

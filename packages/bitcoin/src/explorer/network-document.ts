@@ -12,6 +12,7 @@ import {
   withoutBidiControls,
 } from './network-parts.ts'
 import type { NetworkView } from './network-view.ts'
+import { identityOf, nodeField } from './node-field.ts'
 import { documentOf, followBox, type Page } from './page.ts'
 import { pluralize } from './page-parts.ts'
 
@@ -30,7 +31,8 @@ export function networkDocument({ status, undone }: NetworkView, page: Page): st
     site: 'Quorate',
     tagline: 'A private Bitcoin network. Its coins have no value.',
     top: html`<form class="actions" id="controls" method="post" aria-label="This node">
-      <a class="home" href="/">Your node: ${nameLabel(status.name)}</a>
+      ${nodeField(identityOf(status))}
+      <a class="home" id="home" href="/" data-live>Your node: ${nameLabel(status.name)}</a>
       <span id="actions" data-live>${activity(status)}${page.actions}</span>
       ${followBox}
     </form>
@@ -40,6 +42,8 @@ export function networkDocument({ status, undone }: NetworkView, page: Page): st
         html`<p class="notice">Also undone: ${pluralize(further, 'earlier payment')}.</p>`,
     ]}</div>
     <div id="notices" data-live>${notices}</div>`,
+    ifReplaced: html`Another node now answers at this port, so do not use an address that you have copied from this page.
+      Run <code>quorate status</code>, and open the link that it prints.`,
   })
 }
 

@@ -29,6 +29,10 @@ export function partyLabel(status: NetworkStatus, { address, name }: Party): Htm
   return html`<span class="party">${name && nameLabel(name)} <span class="mono">…${address.slice(-6)}</span></span>`
 }
 
+export function partyLink(status: NetworkStatus, party: Party): Html {
+  return html`<a href="/address/${party.address}">${partyLabel(status, party)}</a>`
+}
+
 /** "5 coins from alice to you" */
 export function paymentLabel(status: NetworkStatus, payment: Payment): Html {
   const { amount, from } = payment
@@ -60,9 +64,16 @@ export function undoneLabel(status: NetworkStatus, payment: Payment): string {
   return `undone${isUndoneLocally(status, payment) ? onlyHere : ''}`
 }
 
-/** Whether a payment is in a block that the node has had no peer to tell about. */
-export function isConfirmedLocally(status: NetworkStatus, { block }: Payment): boolean {
-  return block !== undefined && block.height > status.sharedHeight && status.peers.length === 0
+/**
+ * Whether a payment is in a block that no other node is known to follow. Peers take a moment to report every new
+ * block, which is not worth a warning unless the node is alone or in a race.
+ */
+export function isConfirmedLocally(
+  { sharedHeight, peers, takeBack }: NetworkStatus,
+  { block }: Payment,
+): boolean {
+  const isApart = peers.length === 0 || takeBack?.state === 'ahead'
+  return isApart && block !== undefined && block.height > sharedHeight
 }
 
 /** Says why a payment is undone, and whether it may still count elsewhere, in full sentences. */

@@ -1,7 +1,7 @@
 import { durationText, formatInteger } from '@quorate/core/base/quantity'
 import { type Html, html } from '@quorate/core/diagram/html'
 import type { NetworkStatus, Party } from '../network/network-status.ts'
-import { nameLabel, partyLabel } from './network-parts.ts'
+import { nameLabel, partyLink } from './network-parts.ts'
 import type { NetworkView } from './network-view.ts'
 import { detailList, listing, pluralize } from './page-parts.ts'
 
@@ -30,7 +30,7 @@ export function minerList({ node, controls, status }: NetworkView, query: URLSea
     note: 'Anybody can choose any name. Before you pay, ask the payee how their address ends.',
     columns: ['Miner', 'Blocks', 'Payment'],
     cells: (miner) => [
-      html`<a href="/address/${miner.address}">${partyLabel(status, miner)}</a>`,
+      partyLink(status, miner),
       miner.blocks,
       miner.address !== status.address && html`<a href="/?to=${miner.address}">Pay this miner</a>`,
     ],

@@ -23,7 +23,8 @@ dd small { display: block; color: var(--ink-2); font: inherit }
 .actions { display: flex; gap: 0 24px; padding-block: 4px; color: var(--ink-2) }
 .actions button { padding: 0 12px; color: var(--ink) }
 .home { line-height: var(--target) }
-#problem:not(:empty) { position: sticky; top: 0; z-index: 3; padding-bottom: 16px; background: var(--paper) }
+/* A node that does not answer is not known to mine or to have peers. */
+.silent #actions > :not(button) { visibility: hidden }
 main:not(:has(.ladder)) #settings { display: none }
 #moment p { font-size: 1.15rem; line-height: 1.5; letter-spacing: 0 }
 #moment small { display: block; margin-top: 4px; font-size: 1rem }
@@ -41,6 +42,7 @@ main:not(:has(.ladder)) #settings { display: none }
 .control [role=group] { display: flex; gap: 4px }
 .control button:not([aria-pressed=true]) { color: var(--ink) }
 .payment { row-gap: 0 }
+td:has(br) { padding-block: 6px }
 .payment > span > a { display: inline; padding-block: 6px; font-weight: 600 }
 .payment > :is(span, button) { margin-block: 6px }
 

@@ -2,7 +2,8 @@ import { formatCoins } from '../network/coin-amount.ts'
 import type { NetworkControls } from '../network/network-controls.ts'
 import type { NetworkStatus, Payment } from '../network/network-status.ts'
 import type { ChainView } from './chain-view.ts'
-import { partyLabel } from './network-parts.ts'
+import { partyLabel, partyLink } from './network-parts.ts'
+import { partiesMatching } from './party-search.ts'
 
 /** The state of a private network's node, read once for each request. */
 export interface NetworkView extends ChainView {
@@ -27,6 +28,8 @@ export function networkView(controls: NetworkControls): NetworkView {
       const miner = controls.minerOf(entry)
       return miner && partyLabel(status, miner)
     },
+    addressLinks: (text) =>
+      partiesMatching(controls, text).map((party) => partyLink(status, party)),
     controls,
     status,
     payments,

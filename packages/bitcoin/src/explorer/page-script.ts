@@ -5,10 +5,48 @@
 export const pageScript = `
 const byId = (id) => document.getElementById(id)
 const silence = 'The node does not answer. This is what it showed last.'
-let newest = 0
+const requestTimeoutMs = 5000
+const nodeOf = (page) => page.querySelector('[name=node]')?.value
+const ownNode = nodeOf(document)
+let isReplaced = false
 
 function complain(text) {
   if (byId('problem').textContent !== text) byId('problem').textContent = text
+}
+
+const isSilent = () => document.body.classList.contains('silent')
+
+function setSilent(isSilentNow) {
+  if (isSilentNow === isSilent()) return
+  document.body.classList.toggle('silent', isSilentNow)
+  complain(isSilentNow ? silence : '')
+  document.dispatchEvent(new Event('silencechange'))
+}
+
+/** Removes all that the page has said about its node. Coins that are paid to the old address may be lost. */
+function showReplaced() {
+  isReplaced = true
+  document.title = 'Another node · Quorate'
+  document.querySelector('[role=search]').remove()
+  document.querySelector('main').replaceChildren(byId('replaced').content)
+}
+
+/**
+ * Makes every request of the script. A suspended node accepts connections and never answers, hence the timeout.
+ * Returns the response, its text and, for HTML, its page. Returns undefined if the page's node has not answered.
+ */
+async function request(url, options) {
+  const answer = await fetch(url, { ...options, signal: AbortSignal.timeout(requestTimeoutMs) })
+    .then(async (response) => ({ response, text: await response.text() }))
+    .catch(() => undefined)
+  if (isReplaced) return undefined
+  if (answer === undefined) return void setSilent(true)
+  const { response, text } = answer
+  const isPage = response.headers.get('Content-Type')?.startsWith('text/html')
+  const page = isPage ? new DOMParser().parseFromString(text, 'text/html') : undefined
+  // Another node refuses the page's token with 401, and its forms with 409.
+  if ([401, 409].includes(response.status) || (page && nodeOf(page) !== ownNode)) return void showReplaced()
+  return { response, text, page }
 }
 
 const aim = (element) => element?.getAttribute?.('href') ?? element?.getAttribute?.('formaction')
@@ -50,22 +88,28 @@ function update(part, next) {
   target.focus({ preventScroll: true })
 }
 
-async function refresh() {
-  const turn = ++newest
-  const text = await fetch(location.href).then((response) => response.text()).catch(() => undefined)
-  if (turn !== newest) return
-  if (text === undefined) return complain(silence)
-  if (byId('problem').textContent === silence) complain('')
-  const next = new DOMParser().parseFromString(text, 'text/html')
+let lastAsked = 0
+let lastShown = 0
+
+async function refresh(isWanted = () => true) {
+  if (isReplaced) return
+  const turn = ++lastAsked
+  const answer = await request(location.href)
+  if (answer === undefined || turn < lastShown) return
+  const { page } = answer
+  setSilent(page === undefined)
+  if (page === undefined || !isWanted()) return
+  lastShown = turn
   // A payment that was unknown has arrived, and its page has fields.
-  if (next.getElementById('settings') && !byId('settings')) return location.reload()
-  document.title = next.title
-  for (const part of next.querySelectorAll('[data-live]')) update(byId(part.id), part)
+  if (page.getElementById('settings') && !byId('settings')) return location.reload()
+  document.title = page.title
+  for (const part of page.querySelectorAll('[data-live]')) update(byId(part.id), part)
 }
 
+/** A page that does not follow the chain still asks, to notice that its node has stopped or was replaced. */
 async function follow() {
-  if (byId('follow').checked && !document.hidden) await refresh()
-  setTimeout(follow, 500)
+  if (!document.hidden) await refresh(() => byId('follow').checked)
+  if (!isReplaced) setTimeout(follow, 500)
 }
 
 byId('settings')?.addEventListener('input', async ({ target }) => {
@@ -84,8 +128,11 @@ export const regtestScript: string = `${pageScript}
 document.querySelector('.actions').addEventListener('submit', async (event) => {
   event.preventDefault()
   const body = new URLSearchParams(new FormData(event.target))
-  const response = await fetch(event.submitter.formAction, { method: 'POST', body }).catch(() => undefined)
-  if (!response?.redirected) return complain(response ? await response.text() : silence)
+  const answer = await request(event.submitter.formAction, { method: 'POST', body })
+  if (answer === undefined) return
+  const { response, text } = answer
+  setSilent(false)
+  if (!response.redirected) return complain(text)
   complain('')
   if (new URL(response.url).pathname === location.pathname) await refresh()
   else location.assign(response.url)

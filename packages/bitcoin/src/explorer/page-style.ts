@@ -46,7 +46,10 @@ header input { flex: 1; min-width: 0 }
 .actions > button:first-of-type { background: var(--ink); border-color: var(--ink); color: var(--paper) }
 .actions label { display: flex; align-items: center; gap: 8px; min-height: var(--target); margin-left: auto }
 #actions { display: contents }
-#problem:not(:empty) { padding-top: 16px; color: var(--fault); font-weight: 600 }
+#problem:not(:empty) {
+  position: sticky; top: 0; z-index: 3; padding-block: 16px;
+  background: var(--paper); color: var(--fault); font-weight: 600;
+}
 #moment { padding-block: 24px; font-size: 1.54rem; line-height: 1.35; letter-spacing: -0.014em; outline: 0 }
 #moment, dd, td:first-child { overflow-wrap: anywhere }
 #moment h1 { font: inherit; font-weight: 600 }

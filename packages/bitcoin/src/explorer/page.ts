@@ -26,13 +26,15 @@ export const followBox: Html = html`<label><input type="checkbox" id="follow" ch
 interface Frame {
   readonly site: string
   readonly tagline: string
-  /** The part above the headline. It must include `followBox` and the page's actions. */
+  /** The part above the headline. It must include `followBox`, a `nodeField` and the page's actions. */
   readonly top: Html
+  /** What to do when another node has taken over the port. */
+  readonly ifReplaced: Html
 }
 
 export function documentOf(
   { title, headline, wallet, tree, settings, body }: Page,
-  { site, tagline, top }: Frame,
+  { site, tagline, top, ifReplaced }: Frame,
 ): string {
   return html`<!doctype html>
 <html lang="en">
@@ -63,6 +65,9 @@ export function documentOf(
     ${settings}
     <div id="body" data-live>${body}</div>
   </main>
+  <template id="replaced"><div id="moment" role="alert">
+    <h1>This is no longer the node that this page was opened for.</h1> <p>${ifReplaced}</p>
+  </div></template>
 </body>
 </html>`.markup
 }

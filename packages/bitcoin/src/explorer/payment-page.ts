@@ -18,6 +18,7 @@ import {
   transactionLink,
 } from './page-parts.ts'
 import {
+  depthVerdict,
   type RiskSettings,
   riskLadder,
   riskSettingsForm,
@@ -91,9 +92,8 @@ function progressOf(
       'The payment waits in the mempool.',
       'Its payer can still replace it by paying a higher fee.',
     ]
-  const missing = settings.finalDepth - depth
   return [
-    `The ${isCoinbase ? 'reward' : 'payment'} is ${pluralize(depth, 'block')} deep${missing > 0 ? `, with ${missing} to go` : ': deep enough'}.`,
+    `The ${isCoinbase ? 'reward' : 'payment'} is ${pluralize(depth, 'block')} deep${depthVerdict(settings, depth)}.`,
     html`It is in ${blockLink(block)}. An attacker with ${settings.attackerPercent}% of the hash power
       reverses it with a probability of ${riskText(settings, depth)}.`,
   ]

@@ -34,8 +34,22 @@ export function riskSettingsForm({ attackerPercent, finalDepth }: RiskSettings):
 }
 
 /** The probability that the attacker reverses a payment of this depth. */
-export function riskText({ attackerPercent }: RiskSettings, depth: number): string {
-  const risk = rosenfeldProbability(attackerPercent / 100, Math.min(depth, maxDepth))
+function riskOf({ attackerPercent }: RiskSettings, depth: number): number {
+  return rosenfeldProbability(attackerPercent / 100, Math.min(depth, maxDepth))
+}
+
+/** Ends the sentence "The payment is 6 blocks deep". The depth that the reader has chosen may not be safe. */
+export function depthVerdict(settings: RiskSettings, depth: number): string {
+  const missing = settings.finalDepth - depth
+  if (settings.attackerPercent >= 50) return ', but no depth is safe against this attacker'
+  if (missing > 0) return `, with ${missing} to go`
+  return riskOf(settings, depth) >= 0.5
+    ? ', but this attacker is likely to reverse it'
+    : ': deep enough, if you accept the risk'
+}
+
+export function riskText(settings: RiskSettings, depth: number): string {
+  const risk = riskOf(settings, depth)
   if (risk < 10 ** -decades) return `under ${percentText(10 ** -decades, { significantDigits: 1 })}`
   return `${depth > maxDepth && risk < 1 ? 'under ' : ''}${percentText(risk, { significantDigits: 3 })}`
 }
@@ -44,7 +58,7 @@ export function riskText({ attackerPercent }: RiskSettings, depth: number): stri
 export function riskLadder(settings: RiskSettings, reached: number, caveat: string): Html {
   const depths = Array.from({ length: settings.finalDepth + 1 }, (_, depth) => depth)
   const rows = depths.concat(reached > settings.finalDepth ? reached : []).map((depth) => {
-    const risk = rosenfeldProbability(settings.attackerPercent / 100, Math.min(depth, maxDepth))
+    const risk = riskOf(settings, depth)
     const width = 100 * Math.max(0, 1 + Math.log10(risk) / decades)
     return html`<li class="${depth > reached && 'ahead'}" aria-current="${depth === reached ? 'step' : 'false'}">
       <span>${depth === 0 ? 'Mempool' : `Depth ${depth}`}${depth === reached && ', now'}</span>

@@ -10,6 +10,7 @@ import {
   takenBackLink,
 } from './network-parts.ts'
 import type { NetworkView } from './network-view.ts'
+import { identityOf, nodeField } from './node-field.ts'
 import type { Page } from './page.ts'
 import { listing, pluralize } from './page-parts.ts'
 
@@ -25,15 +26,16 @@ export function balanceHeadline({ node, status }: NetworkView): Page['headline']
 }
 
 /** The query may suggest a payee. The owner always enters the amount. */
-export function walletForms({ address }: NetworkStatus, query: URLSearchParams): Html {
+export function walletForms(status: NetworkStatus, query: URLSearchParams): Html {
   const payee = query.get('to') ?? ''
   return html`<div id="wallet">
     <section><h2>Your address</h2>
       <p class="quiet">Give it to anybody who wants to pay you.</p>
-      <div class="fields"><code id="address">${address}</code><button id="copy" type="button" aria-live="polite" hidden>Copy</button></div>
+      <div class="fields"><code id="address">${status.address}</code><button id="copy" type="button" aria-live="polite" hidden>Copy</button></div>
     </section>
     <form id="pay" method="post" action="/explorer/pay" autocomplete="off" aria-labelledby="pay-title">
       <h2 id="pay-title">Make a payment</h2>
+      ${nodeField(identityOf(status))}
       <input type="hidden" name="key" value="${randomUUID()}">
       <div class="fields">
         <label><span class="quiet">To address</span>

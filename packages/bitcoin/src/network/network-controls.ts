@@ -10,6 +10,8 @@ export interface NetworkControls {
   status(): NetworkStatus
   /** @throws RangeError if the address is malformed */
   balance(address: string): Balance
+  /** The balances of all addresses that have coins in the active chain. */
+  balances(): Balance[]
   /** The payments from and to this node's address, newest first. Block rewards are not payments. */
   ownPayments(): Payment[]
   /** Anybody's payment, if this node has seen it. */
