@@ -36,7 +36,7 @@ test('a search finds the names and the ends of addresses that a network’s page
   await agreed(alice, namesake)
   const found = async (text: string) =>
     [...(await readPage(alice, search(text))).matchAll(/href="\/address\/(\w+)/g)].map(
-      ([, address]) => address,
+      ([, address]) => address as string,
     )
   expect((await found('Bob')).sort()).toEqual([bob.address, namesake.address].sort())
   const end = bob.address.slice(-6)
