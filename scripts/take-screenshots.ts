@@ -128,7 +128,7 @@ async function takeNetwork(): Promise<void> {
     await mine(bob, 1)
     await pay(carol, bob, 2)
     bob.setHashRate(1_000)
-    await take('network', bob.url, { until: 'Miners' })
+    await take('network', bob.pageUrl, { until: 'Miners' })
   } finally {
     for (const node of nodes) await node.stop()
   }

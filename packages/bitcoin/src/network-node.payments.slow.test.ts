@@ -4,6 +4,7 @@ import { NetworkClient } from './network/network-client.ts'
 import { bootstrapBackdated } from './testing/backdated-network.ts'
 import {
   agreed,
+  fetchPage,
   mineBlocks,
   newDirectory,
   startNetwork,
@@ -117,7 +118,7 @@ test('a payment to two payees shows each their own part', async () => {
     amount: 10 * coin,
     amountToOthers: 30 * coin,
   })
-  expect(await (await fetch(alice.url)).text()).toMatch(
+  expect(await (await fetch(alice.pageUrl)).text()).toMatch(
     />30 coins<.*and 10 coins to other addresses/,
   )
 })
@@ -178,7 +179,7 @@ test('the RPC wallet and the page also know of a payment that waits for room in 
   await agreed(alice, bob)
   expect(await bob.rpc('getbalance')).toBe(50)
   await expect(bob.rpc('sendtoaddress', someone, 51)).rejects.toThrow('Insufficient funds')
-  expect(await (await fetch(`${bob.url}/tx/${id}`)).text()).toContain(
+  expect(await (await fetchPage(bob, `/tx/${id}`)).text()).toContain(
     'waits for room in the mempool',
   )
 })

@@ -28,6 +28,7 @@ import {
   startNetwork,
   startNode,
   type TestNode,
+  tokenOf,
 } from './testing/private-network.ts'
 import { scriptedPeer } from './testing/scripted-peer.ts'
 import { coin, eventually, someone, start } from './testing/started.ts'
@@ -36,10 +37,12 @@ async function startAlone(): Promise<TestNode> {
   return (await startNetwork({ names: ['alice'] }))[0]
 }
 
-function statusOf({ port }: TestNode, route: string, headers = {}): Promise<number | undefined> {
+/** Sends a request with the node's page token. */
+function statusOf(node: TestNode, route: string, others = {}): Promise<number | undefined> {
+  const headers = { ...others, authorization: `token ${tokenOf(node)}` }
   const [method, path] = route.split(' ')
   return new Promise((resolve) => {
-    const options = { host: '127.0.0.1', port, method, path, headers, agent: false }
+    const options = { host: '127.0.0.1', port: node.port, method, path, headers, agent: false }
     request(options, (response) => resolve(response.resume().statusCode)).end()
   })
 }
@@ -211,7 +214,7 @@ test.skipIf(process.platform === 'win32')(
   'only the owner can read the keys (needs POSIX)',
   async () => {
     const { directory } = await startAlone()
-    for (const file of ['.', 'seed', 'keys.jsonl', '.cookie'])
+    for (const file of ['.', 'seed', 'keys.jsonl', '.cookie', 'page-token'])
       expect(statSync(join(directory, file)).mode & 0o077, file).toBe(0)
   },
 )

@@ -20,6 +20,7 @@ import { networkCalls } from './network/network-calls.ts'
 import { Participant } from './network/participant.ts'
 import { PeerNetwork } from './network/peer-network.ts'
 import { openStoredNode, type StoredNode } from './network/stored-node.ts'
+import { ensurePageToken, pageUrlOf } from './network/token-file.ts'
 import { localPeerOf } from './p2p/local-peer.ts'
 import { PeerManager } from './p2p/peer-manager.ts'
 import { JsonRpc } from './rpc/json-rpc.ts'
@@ -117,9 +118,14 @@ export class NetworkNode extends Participant {
     return addressText({ host: this.#bind, port: this.peerPort })
   }
 
-  /** The URL of the page and of JSON-RPC, without credentials. */
+  /** The base URL of JSON-RPC, REST and Esplora, without credentials. */
   get url(): string {
     return `http://127.0.0.1:${this.port}`
+  }
+
+  /** The link to the page, with its token. */
+  get pageUrl(): string {
+    return pageUrlOf(this.stored.directory.path, this.url)
   }
 
   get rpcUrl(): string {
@@ -149,7 +155,7 @@ export class NetworkNode extends Participant {
     const call = (method: string, parameters: readonly unknown[]) =>
       this.#jsonRpc.run(method, parameters, this.#context('/'))
     return [
-      ...networkExplorerRoutes(this),
+      ...networkExplorerRoutes(this, ensurePageToken(this.stored.directory.path)),
       networkCallRoute(networkCalls(this), this.#credentials),
       new RpcRoute(this.#jsonRpc, this.#credentials, (path) => this.#context(path)),
       new RestRoute(this.node, call),

@@ -4,7 +4,13 @@ import { describe, expect, test } from 'vitest'
 import { chromiumFound, unlessFound } from '../../../lab/src/testing/chromium.ts'
 import { NetworkClient } from '../network/network-client.ts'
 import type { NetworkNode } from '../network-node.ts'
-import { agreed, joinNetwork, mineBlocks, startNetwork } from '../testing/private-network.ts'
+import {
+  agreed,
+  fetchPage,
+  joinNetwork,
+  mineBlocks,
+  startNetwork,
+} from '../testing/private-network.ts'
 import { coin, eventually } from '../testing/started.ts'
 import { networkDocument } from './network-document.ts'
 import { networkView } from './network-view.ts'
@@ -39,13 +45,13 @@ test('only a POST from the page pays, a repeated form pays once, and regtest’s
   const [alice, bob] = await startPair()
   const body = `key=1&to=${bob.address}&amount=5&back=//elsewhere.invalid`
   const post = (action: string, origin = alice.url) =>
-    fetch(`${alice.url}/explorer/${action}`, {
+    fetchPage(alice, `/explorer/${action}`, {
       method: 'POST',
       headers: { origin },
       body,
       redirect: 'manual',
     })
-  const read = await fetch(`${alice.url}/explorer/pay?${body}`)
+  const read = await fetchPage(alice, `/explorer/pay?${body}`)
   expect(read.headers.get('content-security-policy')).toContain("frame-ancestors 'none'")
   expect((await post('pay', bob.url)).status).toBe(403)
   for (const action of ['mine', 'reorg', 'double-spend'])
@@ -84,7 +90,7 @@ test('the tree shows the blocks of a double spend that lie deep inside a long fo
   alice.setOnline(true)
   await agreed(alice, bob)
   for (const path of ['/', `/tx/${id}`]) {
-    const document = await (await fetch(alice.url + path)).text()
+    const document = await (await fetchPage(alice, path)).text()
     expect(document).toContain('<small>the payment</small>')
     expect(document).toContain('<small>double spend</small>')
     expect(document.match(/class="height"/g)).toHaveLength(maxSteps)
@@ -95,7 +101,7 @@ test('says that the payee of a bumped payment is still paid, and finds short has
   const [alice, bob] = await startPair()
   const { id } = await alice.pay(bob.address, 5 * coin)
   await alice.rpc('bumpfee', id)
-  const read = async (path: string) => await (await fetch(alice.url + path)).text()
+  const read = async (path: string) => await (await fetchPage(alice, path)).text()
   expect(await read('/')).toContain('and pays 5 instead. Only one of the two payments counts.')
   expect(await read(`/search?q=${id.slice(0, 12)}`)).toContain('The payment was undone.')
   const { tip } = alice.node
@@ -107,7 +113,7 @@ test('says that the payee of a bumped payment is still paid, and finds short has
 test('every page escapes names, and tells a namesake from the owner', async () => {
   const [alice] = await startPair()
   const { stranger, namesake, id, height } = await payStranger(alice, '<img src=x>')
-  const read = async (path: string) => await (await fetch(alice.url + path)).text()
+  const read = async (path: string) => await (await fetchPage(alice, path)).text()
   const textOf = (document: string) => document.replace(/<[^>]*>/g, '').replace(/\s+/g, ' ')
   expect(textOf(await read('/'))).toContain(`alice …${namesake.address.slice(-6)}`)
   for (const path of ['/', `/tx/${id}`, `/search?q=${height}`, `/address/${stranger.address}`]) {
@@ -129,7 +135,7 @@ describe.skipIf(!chromiumFound)(`a node’s page in a browser${unlessFound}`, ()
 
   test('explains mistakes, keeps typing and selections while blocks arrive, and pays once', async () => {
     const [alice, bob] = await startPair()
-    const page = await open(alice.url)
+    const page = await open(alice.pageUrl)
     for (const [to, amount, problem] of [
       ['bob', '5', 'Nothing was paid. That is not an address'],
       [bob.address.slice(0, -1), '5', 'mistyped or incomplete'],
@@ -173,7 +179,7 @@ describe.skipIf(!chromiumFound)(`a node’s page in a browser${unlessFound}`, ()
         const [alice, bob] = await startPair()
         const { id } = await alice.pay(bob.address, 5 * coin)
         await confirm(alice, bob, 12)
-        const [attacker, victim] = [await open(alice.url), await open(bob.url)]
+        const [attacker, victim] = [await open(alice.pageUrl), await open(bob.pageUrl)]
         await text(victim, payments).toMatch(/5 coins from alice.*12 confirmations/)
         expect(await button(victim, 'Take this payment back').count()).toBe(0)
         await button(attacker, 'Take this payment back').click()
@@ -214,7 +220,7 @@ describe.skipIf(!chromiumFound)(`a node’s page in a browser${unlessFound}`, ()
     const [alice] = await startPair()
     const hostile = '"><img src=x onerror=alert(1)>WW'
     const { stranger, namesake, id, height } = await payStranger(alice, hostile)
-    const page = await open(alice.url)
+    const page = await open(alice.pageUrl)
     await text(page, '.tree').toContain(`Block ${height - 1}, alice …${namesake.address.slice(-6)}`)
     for (const path of ['/', `/tx/${id}`, `/search?q=${height}`, `/address/${stranger.address}`]) {
       await page.goto(alice.url + path)

@@ -8,13 +8,11 @@ import { networkStyle } from './network-style.ts'
 import { networkView } from './network-view.ts'
 import { nodePage } from './node-page.ts'
 import { pageAt } from './page-lookup.ts'
-import { pageRoute } from './page-route.ts'
+import { routesWithToken } from './token-routes.ts'
+import { sendTokenScript } from './token-scripts.ts'
 
-/**
- * The pages of a private network's node. They spend the owner's coins without a password, so the server must
- * refuse requests from other origins.
- */
-export function networkExplorerRoutes(controls: NetworkControls): HttpRoute[] {
+/** The pages of a private network's node. They spend the owner's coins, so they need the node's page token. */
+export function networkExplorerRoutes(controls: NetworkControls, token: string): HttpRoute[] {
   const render = (url: URL) => {
     const view = networkView(controls)
     const query = url.searchParams
@@ -25,5 +23,6 @@ export function networkExplorerRoutes(controls: NetworkControls): HttpRoute[] {
     })
     return { status: page.status, document: networkDocument(view, page) }
   }
-  return [pageRoute({ style: networkStyle, script: networkScript, render }), actionRoute(controls)]
+  const site = { style: networkStyle, script: sendTokenScript + networkScript, render }
+  return routesWithToken(token, site, actionRoute(controls))
 }

@@ -1,4 +1,5 @@
-import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
+import { createHmac, randomBytes } from 'node:crypto'
+import { isSameSecret } from '@quorate/cluster/runtime/same-secret'
 
 /** The name that clients of Bitcoin Core use with the password of a cookie file. */
 const cookieUser = '__cookie__'
@@ -39,18 +40,12 @@ export class Credentials {
     if (scheme !== 'Basic') return false
     const given = Buffer.from(encoded, 'base64').toString('utf8')
     return (
-      isSame(given, this.cookie) ||
+      isSameSecret(given, this.cookie) ||
       this.#others.some(({ user, salt, hash }) => {
         const password = given.slice(user.length + 1)
         const hmac = createHmac('sha256', salt).update(password).digest('hex')
-        return given.startsWith(`${user}:`) && isSame(hmac, hash)
+        return given.startsWith(`${user}:`) && isSameSecret(hmac, hash)
       })
     )
   }
-}
-
-/** Compares in constant time. */
-function isSame(one: string, other: string): boolean {
-  const digest = (text: string) => createHash('sha256').update(text).digest()
-  return timingSafeEqual(digest(one), digest(other))
 }

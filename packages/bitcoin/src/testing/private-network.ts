@@ -74,3 +74,17 @@ export async function loseTo(winner: TestNode, loser: TestNode): Promise<void> {
   loser.setOnline(true)
   await agreed(winner, loser)
 }
+
+export function tokenOf({ pageUrl }: NetworkNode): string {
+  return new URL(pageUrl).searchParams.get('token') as string
+}
+
+/** Requests a page or an action of the node, with its token. */
+export function fetchPage(
+  node: NetworkNode,
+  path = '/',
+  options: RequestInit = {},
+): Promise<Response> {
+  const headers = { ...options.headers, authorization: `token ${tokenOf(node)}` }
+  return fetch(node.url + path, { ...options, headers })
+}

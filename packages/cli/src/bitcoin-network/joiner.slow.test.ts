@@ -1,12 +1,13 @@
 // The tests of this file follow one network through its life, so they depend on their order.
 
+import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { eventually, type Joiner, Machine } from './testing/machine.ts'
 
 const teacher = new Machine()
 const student = new Machine()
 let genesis: string
-let alice: Record<'address' | 'peerAddress', string>
+let alice: Record<'address' | 'endpoint' | 'pageUrl' | 'peerAddress', string>
 let dave: Joiner
 
 const pay = (payment: string, flags = '', machine = teacher) =>
@@ -36,6 +37,27 @@ beforeAll(async () => {
 afterAll(async () => {
   await teacher.remove()
   await student.remove()
+})
+
+test('only the printed links open the pages, and status prints them again', async () => {
+  const body = `to=${dave.address}&amount=40`
+  const refused = await fetch(`${alice.endpoint}/explorer/pay`, { method: 'POST', body })
+  expect(refused.status).toBe(401)
+  expect(await refused.text()).toContain('quorate status')
+  expect((await teacher.client('alice').status()).pendingPayments).toBe(0)
+
+  const [text, { nodes }] = await Promise.all([teacher.output('status'), teacher.json('status')])
+  for (const [url, { pageUrl }] of [
+    [alice.endpoint, alice],
+    [dave.url, dave],
+  ] as const) {
+    expect((await fetch(pageUrl)).status).toBe(200)
+    expect((await fetch(`${url}/api/blocks/tip/height`)).status).toBe(200)
+    expect(text).toContain(pageUrl)
+    expect(nodes).toContainEqual(expect.objectContaining({ url, pageUrl }))
+  }
+  const log = readFileSync(teacher.pathOf('node-0.log'), 'utf8')
+  expect(log).not.toContain(new URL(alice.pageUrl).searchParams.get('token'))
 })
 
 test('a payment vanishes after a partition, which a joiner does not bridge', async () => {

@@ -80,12 +80,12 @@ async function reportDownload(node: NetworkNode, job: Job, signal: AbortSignal):
 }
 
 function documentOf(
-  { name, address, genesis, url, rpcUrl, peerAddress }: NetworkNode,
+  { name, address, genesis, url, pageUrl, rpcUrl, peerAddress }: NetworkNode,
   data: string,
 ): Buffer {
   // As bytes, JSON is not changed by the filter for control characters.
   return Buffer.from(
-    `${JSON.stringify({ name, address, genesis, url, rpcUrl, peerAddress, data })}\n`,
+    `${JSON.stringify({ name, address, genesis, url, pageUrl, rpcUrl, peerAddress, data })}\n`,
   )
 }
 
@@ -95,7 +95,7 @@ function textOf(node: NetworkNode, directory: string, bind: string): string {
     `${node.name} is ready, with its key and data in ${directory}`,
     `  genesis block  ${node.genesis}`,
     `  address        ${node.address}`,
-    `  page           ${node.url}`,
+    `  page           ${node.pageUrl}`,
     `  others join at ${joinAddresses(bind, node.peerPort).join(' or ') || node.peerAddress}`,
     'Check that the others have the same genesis block. The coins have no value.',
     '',

@@ -1,4 +1,5 @@
 import { NetworkClient } from '@quorate/bitcoin/network/network-client'
+import { pageUrlOf } from '@quorate/bitcoin/network/token-file'
 import { compareChains } from '@quorate/engines/service/compare-chains'
 import type { LocalNetwork } from '../bitcoin/local-network.ts'
 import { type ConnectionFlags, print } from '../service/connection.ts'
@@ -14,11 +15,15 @@ export function printStatus(network: LocalNetwork, flags: ConnectionFlags): Prom
   return withNetworkErrors(async () => {
     const { statuses, comparison } = await compare(network, flags.timeout)
     const heads = new Set(statuses.flatMap((status) => status?.tip.id ?? []))
-    const nodes = network.nodes.map(({ name, address, directory }, node) => ({
-      node,
-      data: directory,
-      ...(statuses[node] ?? { name, address, error: 'the node does not answer' }),
-    }))
+    const nodes = network.nodes.map(({ name, address, directory }, node) => {
+      const status = statuses[node]
+      const answer = status && { ...status, pageUrl: pageUrlOf(directory, status.url) }
+      return {
+        node,
+        data: directory,
+        ...(answer ?? { name, address, error: 'the node does not answer' }),
+      }
+    })
     const text = heads.size > 0 ? statusText(network, statuses, comparison) : ''
     print(flags, { nodes, agree: heads.size === 1, ...comparison }, text)
     if (heads.size === 0) throw noAnswer(network, network.nodes)

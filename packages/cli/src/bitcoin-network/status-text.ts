@@ -5,6 +5,7 @@ import {
   type Party,
   type Payment,
 } from '@quorate/bitcoin/network/network-status'
+import { pageUrlOf } from '@quorate/bitcoin/network/token-file'
 import { formatInteger, pluralize, timeSpan } from '@quorate/core/base/quantity'
 import { inColumns } from '@quorate/engines/output/text-layout'
 import type { ChainComparison } from '@quorate/engines/service/compare-chains'
@@ -33,9 +34,8 @@ export function statusText(
   ])
   return [
     answerOf(highest, answers.length, statuses.length, comparison),
-    inColumns([['node', 'name', 'height', 'head', 'hashes/s', 'page', 'peers'], ...rows]).split(
-      '\n',
-    ),
+    inColumns([['node', 'name', 'height', 'head', 'hashes/s', 'peers'], ...rows]).split('\n'),
+    pageLines(network, statuses),
     undoneLines(network, answers, Boolean(comparison?.fork)),
     noticeLines(answers),
     // A notice of slow blocks has an estimate of the retarget too, and the two must agree.
@@ -79,16 +79,27 @@ function answerOf(
 
 function cellsOf(status: NetworkStatus | undefined): string[] {
   if (!status) return ['unreachable']
-  const { tip, hashesPerSecond, download, url, peers, isOnline } = status
+  const { tip, hashesPerSecond, download, peers, isOnline } = status
   const names = peers.map(({ name, peerAddress }) => name || peerAddress).sort()
   const more = names.length > maxPeerNames ? ` and ${names.length - maxPeerNames} more` : ''
   return [
     formatInteger(tip.height),
     tip.id.slice(-idLength),
     download ? 'downloading' : formatInteger(hashesPerSecond),
-    url,
     isOnline ? names.slice(0, maxPeerNames).join(', ') + more || 'none' : 'none (offline)',
   ]
+}
+
+/** The links are too long for a column of the table. */
+function pageLines(
+  { nodes }: LocalNetwork,
+  statuses: readonly (NetworkStatus | undefined)[],
+): string[] {
+  const rows = nodes.flatMap(({ name, directory }, node) => {
+    const status = statuses[node]
+    return status ? [['', name, pageUrlOf(directory, status.url)]] : []
+  })
+  return ['Pages:', ...inColumns(rows).split('\n')]
 }
 
 function undoneLines(

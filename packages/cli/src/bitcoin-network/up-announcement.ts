@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { pageUrlOf } from '@quorate/bitcoin/network/token-file'
 import type { NodeProcesses } from '@quorate/cluster/supervisor/node-processes'
 import { inColumns } from '@quorate/engines/output/text-layout'
 import { defaultFolder } from '@quorate/engines/service/cluster-folder'
@@ -15,22 +16,29 @@ export function announcement(
   processes: NodeProcesses,
   { data, bind, json }: UpNetworkFlags,
 ): string {
-  const nodes = initial.map(({ name, address }, node) => ({
-    node,
-    name,
-    endpoint: `http://127.0.0.1:${ports[node]}`,
-    peerAddress: `127.0.0.1:${peerPorts[node]}`,
-    address,
-    pid: processes.processOf(node),
-  }))
+  const nodes = initial.map(({ name, address, directory }, node) => {
+    const endpoint = `http://127.0.0.1:${ports[node]}`
+    return {
+      node,
+      name,
+      endpoint,
+      pageUrl: pageUrlOf(directory, endpoint),
+      peerAddress: `127.0.0.1:${peerPorts[node]}`,
+      address,
+      pid: processes.processOf(node),
+    }
+  })
   if (json) return JSON.stringify({ protocol: 'bitcoin', data, pid: process.pid, genesis, nodes })
   return [
     `bitcoin is ready, with its data in ${data}`,
-    inColumns(nodes.map(({ name, endpoint, address }) => ['', name, endpoint, address])),
+    inColumns(nodes.map(({ name, address }) => ['', name, address])),
     `The genesis block is ${genesis}.`,
     `Expect a block about every ${targetSpacingSeconds} s. This is a private network, and its coins have no value.`,
     '',
-    "Open a node's page in your browser, or try:",
+    "Open a node's page in your browser:",
+    inColumns(nodes.map(({ name, pageUrl }) => ['', name, pageUrl])),
+    '',
+    'Or try:',
     `  ${commandFor(data, 'submit', 'alice pays bob 5')}`,
     `  ${commandFor(data, 'get', '', '--prefix')}`,
     `  ${commandFor(data, 'status')}`,

@@ -3,7 +3,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
 import { launchChromium } from '../../../../lab/src/testing/chromium.ts'
 
-/** Runs Chromium for the current suite. @returns a function that opens a page for the current test */
+/** Runs Chromium for the current suite. @returns a function that opens a page, in a new profile, for the current test */
 export function suiteBrowser(): (url: string) => Promise<Page> {
   let browser: Browser
   beforeAll(async () => {
@@ -11,8 +11,9 @@ export function suiteBrowser(): (url: string) => Promise<Page> {
   })
   afterAll(() => browser.close())
   return async (url) => {
-    const page = await browser.newPage()
-    onTestFinished(() => page.close())
+    const context = await browser.newContext()
+    onTestFinished(() => context.close())
+    const page = await context.newPage()
     await page.goto(url)
     return page
   }

@@ -16,7 +16,10 @@ import {
 export const eventually = { timeout: 120_000, interval: 200 }
 
 export type Joiner = Running &
-  Record<'name' | 'address' | 'genesis' | 'rpcUrl' | 'peerAddress' | 'data', string>
+  Record<
+    'name' | 'address' | 'genesis' | 'url' | 'pageUrl' | 'rpcUrl' | 'peerAddress' | 'data',
+    string
+  >
 
 /** Splits at spaces, except within single quotes. */
 function wordsOf(line: string): string[] {
