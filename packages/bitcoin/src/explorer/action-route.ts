@@ -1,3 +1,4 @@
+import { tokenInQuery, withToken } from '@quorate/cluster/network/page-token'
 import { capitalize } from '@quorate/core/captions/caption-text'
 import { NotReversible } from '../control-errors.ts'
 import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'
@@ -41,7 +42,7 @@ export function actionRoute(controls: NetworkControls): HttpRoute {
       throw new HttpError(400, `${outcome}${capitalize((error as Error).message)}.`)
     }
     await controls.node.settled()
-    response.writeHead(303, { Location: '/' }).end()
+    response.writeHead(303, { Location: withToken('/', tokenInQuery(request)) }).end()
   }
   return { prefix, method: 'POST', handle }
 }
