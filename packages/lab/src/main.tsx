@@ -2,6 +2,7 @@ import { render } from 'preact'
 import { App } from './app.tsx'
 import { loadCatalogue } from './state/catalogue.ts'
 import { followAddress, openFile } from './state/navigation.ts'
+import { loadPageToken } from './state/page-token.ts'
 import { showError } from './ui/notice.ts'
 
 const follow = () => void followAddress().catch(showError)
@@ -19,6 +20,7 @@ document.addEventListener('drop', (event) => {
   if (file) void openFile(file)
 })
 
+loadPageToken()
 loadCatalogue().catch(showError)
 follow()
 // Removes the loading message of lab.html.

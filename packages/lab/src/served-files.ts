@@ -19,6 +19,21 @@ export function userProtocolPath(file: string): string {
   return `own/${encodeURIComponent(file)}`
 }
 
+/** Whether a path is in one of the two folders that have the user's files. */
+export function isUserPath(path: string): boolean {
+  return /^(opened|own)\//.test(path)
+}
+
+/** An import cannot send a header, so the path of a module carries the page token. */
+export function withTokenPrefix(path: string, token: string | undefined): string {
+  return token === undefined ? path : `token/${encodeURIComponent(token)}/${path}`
+}
+
+export function splitTokenPrefix(fullPath: string): { path: string; token: string | undefined } {
+  const [, token, path = fullPath] = /^token\/([^/]*)\/(.*)$/s.exec(fullPath) ?? []
+  return { path, token }
+}
+
 /** The entry points of `quorate` that a user's protocol can import in the browser. */
 export const libraryParts = ['', '/checkers', '/machines', '/protocols'] as const
 

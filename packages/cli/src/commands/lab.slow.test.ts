@@ -1,10 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { appFolder } from '@quorate/lab'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { chromiumFound, launchChromium, unlessFound } from '../../../lab/src/testing/chromium.ts'
 import { appFiles } from '../lab/app-files.ts'
 import {
   interruptedOnceListening,
@@ -63,7 +65,9 @@ async function withLab(
   }
 }
 
-const read = async (path: string, url: URL) => await (await fetch(new URL(path, url))).text()
+/** Requests a path with the token of the lab's link. */
+const get = (path: string, url: URL) => fetch(new URL(path + url.search, url))
+const read = async (path: string, url: URL) => await (await get(path, url)).text()
 
 describe("the lab's URL encodes its input", () => {
   test('a protocol with the flags of a run', async () => {
@@ -172,10 +176,10 @@ describe("the lab's URL encodes its input", () => {
       async (url) => {
         expect(url.hash).toBe('#protocol=./mine.ts')
         const program = await read('own/.%2Fmine.ts', url)
-        expect(program).toMatch(/from\s+'\/own\/quorate\.js'/)
-        expect(program).toContain("from '/own/.%2Ffew.ts'")
+        expect(program).toMatch(/from\s+'\.\.\/own\/quorate\.js'/)
+        expect(program).toContain("from '../own/.%2Ffew.ts'")
         expect(await read('own/.%2Ffew.ts', url)).toContain('export const few = 3;')
-        expect((await fetch(new URL('own/.%2Fsecret.ts', url))).status).toBe(404)
+        expect((await get('own/.%2Fsecret.ts', url)).status).toBe(404)
         // Reloading the page picks up changes to the file.
         writeFileSync(join(folder, 'few.ts'), "import 'lodash'")
         expect(await read('own/.%2Ffew.ts', url)).toContain(
@@ -205,6 +209,112 @@ describe("the lab's URL encodes its input", () => {
     expect(stderr).toMatch(/^[^\n]+\n$/)
     expect(exitCode).toBe(2)
   })
+})
+
+describe("the token of the user's files", () => {
+  const refusal = 'The lab needs its token to show your files: open the link'
+  const wrongToken = '0'.repeat(32)
+
+  function folderWithFiles(): string {
+    const folder = temporaryFolder()
+    writeFileSync(
+      join(folder, 'history.jsonl'),
+      '{"process":0,"f":"write","value":"top-secret","call":1,"return":2}\n',
+    )
+    writeFileSync(join(folder, 'mine.ts'), `import './few.ts'\n${readFileSync(example, 'utf8')}`)
+    writeFileSync(join(folder, 'few.ts'), 'export const few = 3')
+    return folder
+  }
+
+  test.for([
+    ['history.jsonl', ['opened/history.jsonl'], 'opened/other.jsonl'],
+    ['./mine.ts', ['own/.%2Fmine.ts', 'own/.%2Ffew.ts'], 'own/.%2Fother.ts'],
+  ] as const)('only the token opens %s, or reveals its name', async ([file, paths, missing]) => {
+    const look = async (url: URL) => {
+      const token = url.searchParams.get('token')
+      const headers = { authorization: `token ${token}` }
+      for (const path of paths) {
+        expect((await fetch(new URL(path, url), { headers })).status).toBe(200)
+        expect((await fetch(new URL(`token/${token}/${path}`, url))).status).toBe(200)
+      }
+      for (const path of [...paths, missing])
+        for (const form of [
+          path,
+          path.replace('o', '%6f'),
+          `${path}?token=${wrongToken}`,
+          `token/${wrongToken}/${path}`,
+          `token//${path}`,
+        ]) {
+          const response = await fetch(new URL(form, url))
+          expect(response.status, form).toBe(401)
+          expect(await response.text()).toMatch(new RegExp(`^${refusal}.*\n$`))
+        }
+      for (const page of ['/', '/lab.html', '/book/', '/manual/', '/sandbox.html'])
+        expect((await fetch(new URL(page, url))).status, page).toBe(200)
+    }
+    await withLab([file], look, folderWithFiles())
+  })
+
+  async function newProfile() {
+    const browser = await launchChromium()
+    onTestFinished(() => browser.close())
+    return await browser.newContext({ reducedMotion: 'reduce' })
+  }
+
+  test.skipIf(!chromiumFound)(
+    `a browser keeps the token out of the address, and loads a protocol with it${unlessFound}`,
+    async () => {
+      const profile = await newProfile()
+      const folder = folderWithFiles()
+      const look = async (url: URL) => {
+        const bare = `${url.origin}/lab.html${url.hash}`
+        const visit = async (address: string) => {
+          const page = await profile.newPage()
+          await page.goto(address)
+          return page
+        }
+        await (await visit(bare)).getByText(refusal).waitFor()
+        // The link of an earlier lab must not replace the token.
+        for (const address of [url.href, `${url.origin}/?token=${wrongToken}${url.hash}`, bare]) {
+          const page = await visit(address)
+          await page.locator('.node').first().waitFor()
+          expect(page.url()).toBe(bare)
+          await page.close()
+        }
+        expect(await profile.cookies()).toEqual([])
+        writeFileSync(join(folder, 'few.ts'), "await import('./' + 'missing.ts')")
+        const error = await (await visit(bare)).getByText('cannot be loaded').textContent()
+        expect(error).not.toContain(url.searchParams.get('token'))
+      }
+      await withLab(['./mine.ts'], look, folder)
+    },
+  )
+
+  test.skipIf(!chromiumFound || process.platform !== 'linux')(
+    `--open gives the browser a private file instead of the token${unlessFound} (needs Linux)`,
+    async () => {
+      const folder = folderWithFiles()
+      const record = join(folder, 'arguments')
+      writeFileSync(join(folder, 'xdg-open'), `#!/bin/sh\necho "$@" > '${record}'\n`, {
+        mode: 0o700,
+      })
+      const environment = { DISPLAY: ':0', PATH: folder + delimiter + process.env.PATH }
+      const lab = start(['linearizable', 'history.jsonl', '--open'], environment, folder)
+      onTestFinished(() => void lab.process.kill())
+      const words = () => (existsSync(record) ? readFileSync(record, 'utf8') : '')
+      await expect.poll(words, { timeout: 60_000 }).toMatch(/^file:\S+\.html\n$/)
+      const path = fileURLToPath(words().trim())
+      expect(statSync(path).mode & 0o777).toBe(0o600)
+
+      const page = await (await newProfile()).newPage()
+      await page.goto(words().trim(), { waitUntil: 'commit' })
+      await page.getByText('a recorded history').waitFor()
+      expect(page.url()).toMatch(/\/lab\.html#film=opened\/history\.jsonl$/)
+      lab.process.kill('SIGINT')
+      await lab.result
+      expect(existsSync(path)).toBe(false)
+    },
+  )
 })
 
 test.for([

@@ -46,7 +46,7 @@ test('--open serves the run that breaks a rule', async () => {
   for await (const line of createInterface(command.stderr)) {
     if (!line.startsWith('http:')) continue
     const url = new URL(line)
-    served = await (await fetch(new URL(url.hash.split('=')[1]!, url))).json()
+    served = await (await fetch(new URL(url.hash.split('=')[1] + url.search, url))).json()
     break
   }
   expect(served).toMatchObject({ verdicts: [{}, { property: 'rule 1.1', status: 'violated' }] })

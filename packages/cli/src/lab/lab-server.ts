@@ -1,13 +1,25 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { extname } from 'node:path'
+import { hasToken, tokenChallenge, tokenInQuery } from '@quorate/cluster/network/page-token'
+import { isSameSecret } from '@quorate/cluster/runtime/same-secret'
 import { UsageError } from '@quorate/engines/usage-error'
+import { isUserPath, splitTokenPrefix } from '@quorate/lab'
 
 /**
- * The only files that are served, keyed by path: `assets/page.js`. A function is called for each request,
- * so its content can change.
+ * The user's files, keyed by path: `opened/run.trace`. A function is called for each request, so its content can
+ * change.
  */
 export type ServedFiles = Map<string, Uint8Array | (() => Uint8Array | Promise<Uint8Array>)>
+
+/** The only files that are served. */
+interface LabFiles {
+  /** The site, which holds nothing of the user's. */
+  readonly siteFiles: ReadonlyMap<string, Uint8Array>
+  readonly userFiles: ServedFiles
+  /** The page token that guards the user's files. Without a token, none of them is served. */
+  readonly token: string | undefined
+}
 
 const types: { readonly [extension: string]: string } = {
   '.css': 'text/css; charset=utf-8',
@@ -59,7 +71,7 @@ export interface LabServer {
  * @param port 0 for any free port
  * @throws UsageError if the port is in use
  */
-export async function serveLab(files: ServedFiles, port: number): Promise<LabServer> {
+export async function serveLab(files: LabFiles, port: number): Promise<LabServer> {
   const server = createServer((request, response) => void answer(files, request, response))
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => reject(refusal(error, port)))
@@ -83,11 +95,11 @@ function refusal(error: NodeJS.ErrnoException, port: number): Error {
 }
 
 async function answer(
-  files: ServedFiles,
+  { siteFiles, userFiles, token }: LabFiles,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const path = pathOf(request)
+  const { path, token: tokenInPath = '' } = splitTokenPrefix(pathOf(request))
   const reply = (status: number, text: string) =>
     response
       .writeHead(status, { ...headers, 'content-type': 'text/plain; charset=utf-8' })
@@ -96,7 +108,20 @@ async function answer(
     return void reply(403, 'The lab accepts requests for localhost only.')
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return void reply(405, 'The lab accepts only GET and HEAD.')
-  const file = files.get(path)
+  const isOwner =
+    token !== undefined && (hasToken(request, token) || isSameSecret(tokenInPath, token))
+  // A missing file gets the same answer, so that nobody can guess the names of the user's files.
+  if (token !== undefined && !isOwner && isUserPath(path)) {
+    response.setHeader(...tokenChallenge)
+    return void reply(
+      401,
+      'The lab needs its token to show your files: open the link that the running quorate command has printed.',
+    )
+  }
+  // The page stores the token in its address, so the link of an earlier lab would replace the right token.
+  if (!isOwner && path === 'lab.html' && tokenInQuery(request) !== undefined)
+    return void response.writeHead(303, { ...headers, location: withoutToken(request) }).end()
+  const file = siteFiles.get(path) ?? (isOwner ? userFiles.get(path) : undefined)
   if (file === undefined) return void reply(404, 'There is no such file.')
   try {
     const content = typeof file === 'function' ? await file() : file
@@ -116,6 +141,12 @@ async function answer(
 /** Guards against DNS rebinding: another site could resolve its name to this machine and read the served files. */
 function isForThisMachine({ headers: { host = '' } }: IncomingMessage): boolean {
   return /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/.test(host)
+}
+
+function withoutToken({ url = '' }: IncomingMessage): string {
+  const query = new URLSearchParams(url.slice(url.indexOf('?')))
+  query.delete('token')
+  return query.size > 0 ? `/lab.html?${query}` : '/lab.html'
 }
 
 function pathOf({ url = '/' }: IncomingMessage): string {

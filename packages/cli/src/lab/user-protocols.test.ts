@@ -22,9 +22,9 @@ export default [Kind, a, b]`,
   const [protocol] = files.values()
   const served = typeof protocol === 'function' ? await protocol() : protocol
   expect(String(served).split(/; *\n?/, 4)).toEqual([
-    expect.stringMatching(/^import \{ Kind \} from '\/.*index\.ts'$/),
-    expect.stringMatching(/^import a from "\/.*a\.json" with \{ type: 'json' \}$/),
-    expect.stringMatching(/^import b from '\/.*a\.json' with \{ type: 'json' \}$/),
+    expect.stringMatching(/^import \{ Kind \} from '\.\.\/own\/.*index\.ts'$/),
+    expect.stringMatching(/^import a from "\.\.\/own\/.*a\.json" with \{ type: 'json' \}$/),
+    expect.stringMatching(/^import b from '\.\.\/own\/.*a\.json' with \{ type: 'json' \}$/),
     'export default [Kind, a, b]',
   ])
 })

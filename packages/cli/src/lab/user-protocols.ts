@@ -44,7 +44,10 @@ function servedModule(files: ServedFiles, file: string): string {
   }
 }
 
-/** Rewrites each import specifier to the path at which it is served. */
+/**
+ * Rewrites each import specifier to the path at which it is served. The path is relative, so that the browser
+ * repeats the token prefix of the importing module.
+ */
 function withServedImports(
   file: string,
   program: string,
@@ -54,7 +57,7 @@ function withServedImports(
   let end = 0
   for (const { n: specifier, s: from, e: to, a: attributes, d: call } of parse(program, file)[0]) {
     if (specifier === undefined) continue
-    const path = `/${serve(specifier)}`
+    const path = `../${serve(specifier)}`
     // The lexer's range includes the quotes in `import('it')`, but not in `import 'it'`.
     served += program.slice(end, from) + (/^['"`]/.test(program[from] ?? '') ? `'${path}'` : path)
     end = to

@@ -1,3 +1,5 @@
+import { pageToken } from './page-token.ts'
+
 /** A file that `quorate lab FILE` serves beside the page. */
 export async function servedFile(path: string): Promise<File> {
   const [, name] = /^opened\/(?!\.+$)([\w.-]+)$/.exec(path) ?? []
@@ -5,7 +7,10 @@ export async function servedFile(path: string): Promise<File> {
     throw new Error(
       `the address names the file '${path}', which is not one that quorate lab serves`,
     )
-  const response = await fetch(path)
+  const response = await fetch(
+    pageToken ? `${path}?${new URLSearchParams({ token: pageToken })}` : path,
+  )
+  if (response.status === 401) throw new Error((await response.text()).trim())
   if (!response.ok)
     throw new Error(`${name} is not served here: open the file itself, or run quorate lab with it`)
   return new File([await response.blob()], name)

@@ -1,4 +1,6 @@
 import type { Tasks } from '../worker/tasks.ts'
+import type { TokenMessage } from '../worker/worker-token.ts'
+import { pageToken } from './page-token.ts'
 
 export type TaskInput<Task extends keyof Tasks> = Parameters<Tasks[Task]>[0]
 export type TaskResult<Task extends keyof Tasks> = Awaited<ReturnType<Tasks[Task]>>
@@ -6,6 +8,7 @@ export type TaskResult<Task extends keyof Tasks> = Awaited<ReturnType<Tasks[Task
 export function startWorker(onError: (message: string) => void): Worker {
   const worker = new Worker(new URL('../worker/worker.ts', import.meta.url), { type: 'module' })
   worker.onerror = ({ message }) => onError(message || 'the simulator could not be loaded')
+  worker.postMessage({ pageToken } satisfies TokenMessage)
   return worker
 }
 

@@ -5,8 +5,9 @@ import * as machines from '@quorate/core/machines'
 import { loadProtocol, protocolNames } from '@quorate/core/protocols'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
 import { provideDefineProtocol } from '@quorate/core/user-protocols/define-protocol.lab'
-import { type LibraryPart, userProtocolPath } from '../served-files.ts'
+import { type LibraryPart, userProtocolPath, withTokenPrefix } from '../served-files.ts'
 import * as protocols from './protocols-entry.ts'
+import { received } from './worker-token.ts'
 
 /**
  * The entry points that a user's protocol can import. It must share this worker's copy of the library, so
@@ -32,7 +33,10 @@ export async function loadUserProtocol(file: string): Promise<void> {
   provideDefineProtocol(core.defineProtocol)
   Object.assign(globalThis, { quorateLibrary: (part: LibraryPart) => library[part] })
   // The worker is one folder below the page.
-  const url = new URL(`../${userProtocolPath(file)}`, location.href)
+  const url = new URL(
+    `../${withTokenPrefix(userProtocolPath(file), received.pageToken)}`,
+    location.href,
+  )
   try {
     registerProtocolFile(file, await import(/* @vite-ignore */ url.href))
   } catch (error) {
@@ -42,7 +46,10 @@ export async function loadUserProtocol(file: string): Promise<void> {
 }
 
 async function reasonOf(error: unknown, url: URL, file: string): Promise<string> {
-  const { ok } = await fetch(url, { method: 'HEAD' })
-  if (!ok) return `this page does not have ${file}: open it with quorate lab ${file}`
-  return error instanceof RangeError ? error.message : `${file} cannot be loaded: ${String(error)}`
+  const response = await fetch(url)
+  if (response.status === 401) return (await response.text()).trim()
+  if (!response.ok) return `this page does not have ${file}: open it with quorate lab ${file}`
+  if (error instanceof RangeError) return error.message
+  // The browser's message may quote the URL of a module, which has the token.
+  return `${file} cannot be loaded: ${String(error).replaceAll(new URL('..', url).href, '')}`
 }

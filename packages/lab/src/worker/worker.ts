@@ -6,13 +6,18 @@ import { errorText } from '../error-text.ts'
 import type { WindowRequest } from './messages.ts'
 import { RecordingService } from './recording-service.ts'
 import type { TaskRequest } from './tasks.ts'
+import { received, type TokenMessage } from './worker-token.ts'
 
 const service = new RecordingService()
 
-self.addEventListener('message', ({ data }: MessageEvent<WindowRequest | TaskRequest>) => {
-  if ('task' in data) void runTask(data)
-  else void service.take(data)
-})
+self.addEventListener(
+  'message',
+  ({ data }: MessageEvent<WindowRequest | TaskRequest | TokenMessage>) => {
+    if ('pageToken' in data) received.pageToken = data.pageToken
+    else if ('task' in data) void runTask(data)
+    else void service.take(data)
+  },
+)
 
 async function runTask({ task, input }: TaskRequest): Promise<void> {
   try {
