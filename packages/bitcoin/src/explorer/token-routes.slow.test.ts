@@ -128,7 +128,7 @@ describe.skipIf(!chromiumFound)(`the token in a browser${unlessFound}`, () => {
       received.push(url, ...rawHeaders)
       response.writeHead(200, { 'Content-Type': 'text/html' }).end('<h1>Other</h1>')
     })
-    onTestFinished(() => void other.close().closeAllConnections())
+    onTestFinished(() => other.close().closeAllConnections())
     await once(other.listen(0, '127.0.0.1'), 'listening')
     const page = await open(alice.pageUrl)
     await page.evaluate(
@@ -146,6 +146,8 @@ describe.skipIf(!chromiumFound)(`the token in a browser${unlessFound}`, () => {
     const [earlier] = await startNetwork({ names: ['alice'] })
     const [stopped] = await startNetwork({ names: ['bob'] })
     const page = await open(earlier.pageUrl)
+    // The open page reaches the later node only after the browser has that node's token.
+    await page.route('**', (route) => route.abort())
     await Promise.all([earlier.stop(), stopped.stop()])
     const later = await startNode({ directory: stopped.directory, port: earlier.port })
     const tab = await page.context().newPage()
@@ -156,7 +158,7 @@ describe.skipIf(!chromiumFound)(`the token in a browser${unlessFound}`, () => {
     expect(types.filter((type) => ['document', 'xhr'].includes(type))).toEqual(['document', 'xhr'])
 
     await tab.goto(later.pageUrl)
-    const poll = await page.waitForResponse(`${later.url}/`)
+    const [poll] = await Promise.all([page.waitForResponse(`${later.url}/`), page.unrouteAll()])
     expect(poll.status()).toBe(401)
     await page.reload()
     await owner(page).toEqual(['Your node: bob'])

@@ -1,6 +1,6 @@
 import { keepToken } from '@quorate/cluster/runtime/browser-token'
 
-const browserToken = `(${keepToken})(window, 'quorate-node-token')`
+const browserToken = `(${String(keepToken)})(window, 'quorate-node-token')`
 
 /**
  * Precedes the script of a node's page, and gives that script a `fetch` that sends the token. The token is read once:

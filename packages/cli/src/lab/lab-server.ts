@@ -146,7 +146,7 @@ function isForThisMachine({ headers: { host = '' } }: IncomingMessage): boolean 
 function withoutToken({ url = '' }: IncomingMessage): string {
   const query = new URLSearchParams(url.slice(url.indexOf('?')))
   query.delete('token')
-  return query.size > 0 ? `/lab.html?${query}` : '/lab.html'
+  return query.size > 0 ? `/lab.html?${String(query)}` : '/lab.html'
 }
 
 function pathOf({ url = '/' }: IncomingMessage): string {

@@ -20,7 +20,7 @@ export function isPageToken(text: string): boolean {
 
 /** @param url a URL without a query or a fragment */
 export function withToken(url: string, token: string | undefined): string {
-  return token === undefined ? url : `${url}?${new URLSearchParams({ token })}`
+  return token === undefined ? url : `${url}?token=${encodeURIComponent(token)}`
 }
 
 export function tokenInQuery({ url = '' }: IncomingMessage): string | undefined {

@@ -7,9 +7,7 @@ export async function servedFile(path: string): Promise<File> {
     throw new Error(
       `the address names the file '${path}', which is not one that quorate lab serves`,
     )
-  const response = await fetch(
-    pageToken ? `${path}?${new URLSearchParams({ token: pageToken })}` : path,
-  )
+  const response = await fetch(pageToken ? `${path}?token=${encodeURIComponent(pageToken)}` : path)
   if (response.status === 401) throw new Error((await response.text()).trim())
   if (!response.ok)
     throw new Error(`${name} is not served here: open the file itself, or run quorate lab with it`)

@@ -51,5 +51,6 @@ async function reasonOf(error: unknown, url: URL, file: string): Promise<string>
   if (!response.ok) return `this page does not have ${file}: open it with quorate lab ${file}`
   if (error instanceof RangeError) return error.message
   // The browser's message may quote the URL of a module, which has the token.
+  // oxlint-disable-next-line error-text/no-matching -- removes the token, whatever the message says
   return `${file} cannot be loaded: ${String(error).replaceAll(new URL('..', url).href, '')}`
 }
