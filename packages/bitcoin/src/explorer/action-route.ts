@@ -1,4 +1,4 @@
-import { tokenInQuery, withToken } from '@quorate/cluster/network/page-token'
+import { tokenInQuery, withToken } from '@quorate/cluster/runtime/page-token'
 import { capitalize } from '@quorate/core/captions/caption-text'
 import { NotReversible } from '../control-errors.ts'
 import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { isPageToken, newPageToken, withToken } from '@quorate/cluster/network/page-token'
+import { isPageToken, newPageToken, withToken } from '@quorate/cluster/runtime/page-token'
 import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { writeSecretFile } from '@quorate/cluster/runtime/secret-file'
 import { syncDirectoryNow } from '@quorate/cluster/storage/directory-sync'

@@ -291,7 +291,7 @@ describe("the token of the user's files", () => {
   )
 
   test.skipIf(!chromiumFound || process.platform !== 'linux')(
-    `--open gives the browser a private file instead of the token${unlessFound} (needs Linux)`,
+    `the browser's arguments have a private file instead of the token${unlessFound} (needs Linux)`,
     async () => {
       const folder = folderWithFiles()
       const record = join(folder, 'arguments')
@@ -299,7 +299,7 @@ describe("the token of the user's files", () => {
         mode: 0o700,
       })
       const environment = { DISPLAY: ':0', PATH: folder + delimiter + process.env.PATH }
-      const lab = start(['linearizable', 'history.jsonl', '--open'], environment, folder)
+      const lab = start(['lab', 'history.jsonl'], environment, folder)
       onTestFinished(() => void lab.process.kill())
       const words = () => (existsSync(record) ? readFileSync(record, 'utf8') : '')
       await expect.poll(words, { timeout: 60_000 }).toMatch(/^file:\S+\.html\n$/)

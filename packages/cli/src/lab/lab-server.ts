@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { extname } from 'node:path'
-import { hasToken, tokenChallenge, tokenInQuery } from '@quorate/cluster/network/page-token'
+import { hasToken, tokenChallenge, tokenInQuery } from '@quorate/cluster/runtime/page-token'
 import { isSameSecret } from '@quorate/cluster/runtime/same-secret'
 import { UsageError } from '@quorate/engines/usage-error'
 import { isUserPath, splitTokenPrefix } from '@quorate/lab'

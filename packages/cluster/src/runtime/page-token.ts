@@ -1,11 +1,11 @@
 /**
  * A page token keeps the other users of a computer out of a page on 127.0.0.1. The link that a command prints has
- * the token, and `runtime/browser-token.ts` keeps it in the browser.
+ * the token, and `browser-token.ts` keeps it in the browser.
  */
 
 import { randomBytes } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
-import { isSameSecret } from '../runtime/same-secret.ts'
+import { isSameSecret } from './same-secret.ts'
 
 /** The header that HTTP requires in a response with status 401. Browsers show no dialog for this scheme. */
 export const tokenChallenge = ['WWW-Authenticate', 'token'] as const
