@@ -1,5 +1,5 @@
 import { appendFileSync, closeSync, fsyncSync, openSync, statSync, truncateSync } from 'node:fs'
-import { open } from 'node:fs/promises'
+import { type FileHandle, open } from 'node:fs/promises'
 import { plainReason } from '@quorate/core/base/error-text'
 
 /** A write has failed, and has left no trace in its file. The node can go on. */
@@ -61,7 +61,8 @@ export class LogWriter {
 
   /** Writes the lines that wait. @throws WriteRefused, StorageFailure */
   flush(): void {
-    if (this.#failure) throw this.#refusal(this.#failure.cause)
+    // The retry of a payment whose outcome is unknown must not hear that nothing was paid.
+    if (this.#failure) throw this.#failure
     for (let next = this.#backlog[0]; next; next = this.#backlog[0]) {
       this.#appendLine(next.path, next.line)
       this.#backlog.shift()
@@ -76,11 +77,14 @@ export class LogWriter {
    */
   async sync(path: string, change?: string): Promise<void> {
     if (!this.#syncs) return
+    let file: FileHandle | undefined
     try {
-      const file = await open(path, 'a')
-      await file.sync().finally(() => file.close())
+      file = await open(path, 'a')
+      await file.sync()
     } catch (error) {
       throw this.fail(error, change)
+    } finally {
+      await file?.close()
     }
   }
 
@@ -103,9 +107,8 @@ export class LogWriter {
     const doubt = change
       ? `. It is not known whether ${change} was made: start the node again, and look for it`
       : ''
-    const failure = new StorageFailure(`${this.#problem(cause)}, so the node has stopped${doubt}`, {
-      cause,
-    })
+    const message = `${this.#problem(cause)}, so the node has stopped${doubt}`
+    const failure = new StorageFailure(message, { cause })
     this.#failure ??= failure
     this.#markFailed(failure)
     return failure
@@ -122,12 +125,8 @@ export class LogWriter {
       } catch {
         throw this.fail(error, change)
       }
-      throw this.#refusal(error)
+      throw new WriteRefused(this.#problem(error), { cause: error })
     }
-  }
-
-  #refusal(cause: unknown): WriteRefused {
-    return new WriteRefused(this.#problem(cause), { cause })
   }
 
   #problem(cause: unknown): string {

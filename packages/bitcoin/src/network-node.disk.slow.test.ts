@@ -74,7 +74,8 @@ describe.skipIf(process.platform !== 'linux')('on a full disk (needs Linux)', ()
     rmSync(path)
     symlinkSync('/dev/null', path)
     const doubt = /the node has stopped\. It is not known whether payment [0-9a-f]{64} was made/
-    await expect(alice.pay(someone, coin)).rejects.toThrow(doubt)
+    const presses = [1, 2].map(() => alice.pay(someone, coin, 'form').catch(String))
+    for (const press of presses) expect(await press).toMatch(doubt)
     await expect(alice.ended).rejects.toThrow(doubt)
     expect([alice.node.machine.pool.size, bob.node.machine.pool.size]).toEqual([0, 0])
   })
@@ -103,7 +104,8 @@ test('payments of the page and of JSON-RPC at the same time take different coins
         : alice.pay(someone, coin).then(({ id }) => id),
     ),
   )
-  expect((await alice.rpc<string[]>('getrawmempool')).sort()).toEqual(ids.sort())
+  expect(new Set(await alice.rpc<string[]>('getrawmempool'))).toEqual(new Set(ids))
+  expect(new Set(ids).size).toBe(10)
 })
 
 test('a payment whose coins another payment takes during the sync is reported as undone', async () => {

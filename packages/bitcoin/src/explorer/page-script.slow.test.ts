@@ -119,7 +119,7 @@ describe.skipIf(!chromiumFound)(`a page that stays open${unlessFound}`, () => {
     expect(await page.locator('#actions').textContent()).toBe(shown)
   })
 
-  test('keeps the key of a payment whose response is lost, and gets a new key after the retry', async () => {
+  test('keeps the key of a payment whose response is lost, and pays once across a restart', async () => {
     const alice = await startAlice()
     const page = await open(pageLink(alice))
     const [key] = await formOf(page)
@@ -130,12 +130,13 @@ describe.skipIf(!chromiumFound)(`a page that stays open${unlessFound}`, () => {
     await textIn(page, '#receipt').toMatch(
       /Nothing was paid.*earlier payment of 5 .* may have been/,
     )
+    const restarted = await restart(alice)
     await page.reload()
     await textIn(page, '#receipt').toContain(retryAdvice)
     expect(await formOf(page)).toEqual([key, someone, '5'])
     await pay(page)
     await textIn(page, '#receipt').toContain('You have made the payment')
-    expect(alice.ownPayments()).toHaveLength(1)
+    expect(restarted.ownPayments()).toHaveLength(1)
     expect(await formOf(page)).toEqual([expect.not.stringContaining(key as string), someone, ''])
     await page.reload()
     expect(await formOf(page)).toEqual([expect.any(String), '', ''])
@@ -169,8 +170,8 @@ describe.skipIf(!chromiumFound)(`a page that stays open${unlessFound}`, () => {
         if (child.kill('SIGKILL')) await once(child, 'exit')
       })
       child.stdin.write('\n')
-      const [status] = await once(createInterface(child.stdout), 'line')
-      const page = await open(pageLink(JSON.parse(status)))
+      await once(createInterface(child.stdout), 'line')
+      const page = await open(pageLink(alice))
       child.kill('SIGSTOP')
       await pay(page, '5')
       await textIn(page, '#receipt').toContain('The node does not answer')

@@ -12,7 +12,7 @@ import { testTransaction } from '../policy/acceptance.ts'
 import { isDustAt } from '../policy/fees.ts'
 import { maxStandardWeight } from '../policy/standard-transaction.ts'
 import { RpcError } from '../rpc-error.ts'
-import { fund, insufficientFunds, largestPayment, sequences } from '../wallet/funding.ts'
+import { fund, insufficientFunds, maxPayable, sequences } from '../wallet/funding.ts'
 import { Wallet } from '../wallet/wallet.ts'
 import { type KeyRecord, WalletKeys } from '../wallet/wallet-keys.ts'
 import { balanceOf } from './balances.ts'
@@ -66,10 +66,10 @@ export function draftPayment(
     if (!(error instanceof RpcError)) throw error
     if (error.message === insufficientFunds)
       throw new PaymentRefused(shortfallText(node, changeTo, reserved, satoshis))
-    const largest = largestPayment(wallet, request)
+    const maxAmount = maxPayable(wallet, request)
     throw new PaymentRefused(
-      largest < satoshis
-        ? `one payment can carry at most ${formatCoins(largest)} coins now, because a transaction has room for only so many rewards and other inputs: pay the rest after the next block`
+      maxAmount < satoshis
+        ? `one payment can carry at most ${formatCoins(maxAmount)} coins now, because a transaction has room for only so many rewards and other inputs: pay the rest after the next block`
         : error.message,
     )
   }

@@ -143,7 +143,7 @@ export function fund(wallet: FundingSource, request: PaymentRequest): Funded {
 }
 
 /** The most that the outputs of a payment can get in total, within its limits of weight and fee. */
-export function largestPayment(wallet: FundingSource, request: PaymentRequest): number {
+export function maxPayable(wallet: FundingSource, request: PaymentRequest): number {
   const coins = freeCoins(wallet).sort((one, other) => other.coin.value - one.coin.value)
   const inputs = coins.map(({ id, index }) => inputOf(id, index))
   let [fitting, tooMany] = [0, inputs.length + 1]

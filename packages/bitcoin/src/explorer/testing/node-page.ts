@@ -2,18 +2,26 @@ import type { Page } from 'playwright-core'
 import { startNode, type TestNode } from '../../testing/private-network.ts'
 import { eventually } from '../../testing/started.ts'
 
+/** A node of a private network, or of regtest, which has no token. */
+interface PageServer {
+  readonly url: string
+  readonly pageUrl?: string
+}
+
 /** The link that the owner of a node opens to see one of its pages. */
-export function pageLink({ url }: { readonly url: string }, path = '/'): string {
-  return url + path
+export function pageLink({ url, pageUrl = url }: PageServer, path = '/'): string {
+  const link = new URL(path, url)
+  for (const [name, value] of new URL(pageUrl).searchParams) link.searchParams.set(name, value)
+  return link.href
 }
 
 /** The markup of a page, read without a browser. */
-export async function readPage(node: { readonly url: string }, path = '/'): Promise<string> {
+export async function readPage(node: PageServer, path = '/'): Promise<string> {
   return await (await fetch(pageLink(node, path))).text()
 }
 
 /** The text of a page, read without a browser. */
-export async function readText(node: { readonly url: string }, path = '/'): Promise<string> {
+export async function readText(node: PageServer, path = '/'): Promise<string> {
   return (await readPage(node, path)).replace(/<[^>]*>/g, '').replace(/\s+/g, ' ')
 }
 
