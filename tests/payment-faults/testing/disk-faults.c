@@ -70,8 +70,7 @@ static ssize_t faulty_write(int file, const void *bytes, size_t length, off_t of
 
 static int faulty_sync(int file) {
   char path[PATH_MAX];
-  if (!is_watched(file, path)) return syscall(SYS_fsync, file);
-  if (strikes("sync", path)) {
+  if (is_watched(file, path) && strikes("sync", path)) {
     // A node that announces a payment without waiting for the sync does so during this pause.
     usleep(200 * 1000);
     if (kind_is("kill")) raise(SIGKILL);
