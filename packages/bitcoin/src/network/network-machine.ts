@@ -2,7 +2,7 @@ import {
   type BlockHeader,
   type Coin,
   decodeHeader,
-  type Identifier,
+  type RuleViolation,
   type Transaction,
 } from '@quorate/core/bitcoin-rules'
 import type { NodeId } from '@quorate/core/model'
@@ -11,8 +11,14 @@ import {
   type BlockOrder,
   bestOf,
   type NakamotoMessage,
+  type Presync,
 } from '@quorate/core/protocols/nakamoto'
-import { type AcceptedHeaders, maxHeaders } from '@quorate/core/protocols/nakamoto/synchronisation'
+import {
+  type AcceptedHeaders,
+  evictHeaders,
+  keepBranches,
+  maxHeaders,
+} from '@quorate/core/protocols/nakamoto/synchronisation'
 import { provesMisbehaviour } from '@quorate/core/protocols/nakamoto/transaction-relay'
 import type { MachineHost } from '../node/machine-host.ts'
 import { inArena, RegtestMachine } from '../node/regtest-machine.ts'
@@ -101,6 +107,12 @@ export class NetworkMachine extends RegtestMachine {
     return result
   }
 
+  override sumHeader(presync: Presync, header: BlockHeader): RuleViolation | undefined {
+    const broken = super.sumHeader(presync, header)
+    if (broken?.rule === 'future-time') this.refusedAsTooNew.timeSeconds = header.time
+    return broken
+  }
+
   override receive(from: NodeId, message: NakamotoMessage): void {
     // No node prunes, so a correct peer has every block that it has announced.
     if (
@@ -112,39 +124,27 @@ export class NetworkMachine extends RegtestMachine {
     const isExcess =
       message.kind === 'block' && !this.hasRoomForHeaders() && !this.isKnown(message.block.id)
     if (!isExcess) super.receive(from, message)
-    else this.forgetSideBranches()
+    else evictHeaders(this)
   }
 
   hasRoomForHeaders(): boolean {
     return this.headers.size < this.parameters.headersAhead + maxHeaders
   }
 
-  /** No other node shares this host's index, so the entry can go too. */
-  override forgetHeader(id: Identifier): void {
-    const previous = this.headers.get(id)?.previous ?? ''
-    const siblings = this.early.get(previous)?.filter((block) => block.id !== id) ?? []
-    if (siblings.length > 0) this.early.set(previous, siblings)
-    else this.early.delete(previous)
-    super.forgetHeader(id)
-    this.index.entries.delete(id)
+  /** A correct peer hardly ever has a reorg across a commitment during a presync, and it can connect again. */
+  override branchSwapped(peer: NodeId): void {
+    this.ignore(peer)
   }
 
   /** Forgets the headers that no remaining peer has, so that they no longer count against the limit. */
   override peerLeft(peer: NodeId): void {
     super.peerLeft(peer)
     if (this.headers.size === 0) return
-    const needed = new Set<Identifier>()
-    let best = this.tip
-    for (const other of (this.host as MachineHost).connectedPeers) {
-      let entry = bestOf(this, other)
-      if (this.headers.has(entry.id) && this.isBetter(entry, best)) best = entry
-      while (this.headers.has(entry.id) && !needed.has(entry.id)) {
-        needed.add(entry.id)
-        entry = entry.parent as BlockEntry
-      }
-    }
-    this.bestHeader = best.id
-    for (const id of this.headers.keys()) if (!needed.has(id)) this.forgetHeader(id)
+    const { connectedPeers } = this.host as MachineHost
+    keepBranches(
+      this,
+      connectedPeers.map((other) => bestOf(this, other)),
+    )
   }
 }
 

@@ -1,5 +1,6 @@
 import { addressText } from '@quorate/cluster/network/address'
 import { DecodeError } from '@quorate/core/model'
+import { hasMoreWork } from '@quorate/core/protocols/nakamoto/presync'
 import {
   decodeAddresses,
   encodeAddresses,
@@ -20,6 +21,8 @@ const heartbeatSeconds = 3
 const maxSilenceSeconds = 30
 /** A requested block may take one block interval, within these limits. */
 const stallSeconds = { min: 4, max: 20 } as const
+/** The answer to a request for headers can be large, and may wait behind blocks. */
+const headersStallSeconds = 10
 /** The time that a node on another side of a partition gets to fetch addresses. */
 const lingerSeconds = 2
 
@@ -46,14 +49,15 @@ export class PeerLink implements MessageReceiver {
   /** All addresses at which this node has found the other one. */
   readonly aliases: Set<string>
   clockOffsetSeconds = 0
-  /** Whether it was dropped for invalid data, or for withholding a block. */
+  /** Whether it was dropped for invalid data, or for withholding blocks or headers. */
   hasMisbehaved = false
   readonly #node: RegtestNode
   readonly #owner: LinkOwner
   #admit: () => void = () => {}
   #ticks = 0
   #heardTick = 0
-  #awaited: { readonly block: string; readonly sinceTick: number } | undefined
+  readonly #blockWait = new Wait()
+  readonly #headersWait = new Wait()
   #reportedTip = ''
   #hasSentAddresses = false
   /** As in Bitcoin Core, a peer may send one full answer, and after that only a trickle of addresses. */
@@ -166,11 +170,21 @@ export class PeerLink implements MessageReceiver {
     // A block that this peer announced may have turned out invalid when another peer delivered it.
     if (machine.isIgnored(id)) return 'it violated a consensus rule'
     const [block] = [...machine.requests].find(([, { peer }]) => peer === id) ?? []
-    if (block !== this.#awaited?.block)
-      this.#awaited = block === undefined ? undefined : { block, sinceTick: this.#ticks }
-    const waitedSeconds = (this.#ticks - (this.#awaited?.sinceTick ?? this.#ticks)) / ticksPerSecond
     const limit = Math.min(Math.max(chain.targetSpacingSeconds, stallSeconds.min), stallSeconds.max)
-    return waitedSeconds > limit ? 'it does not send the blocks that it has announced' : undefined
+    if (this.#blockWait.tick(block) > limit)
+      return 'it does not send the blocks that it has announced'
+    const headers = this.#lacksHeaders(id) ? this.peer.wirePeer?.awaitedHeaders : undefined
+    if (this.#headersWait.tick(headers) > headersStallSeconds)
+      return 'it does not send the headers of the chain that it has announced'
+    return undefined
+  }
+
+  /** Whether the other node has a tip that this node has neither stored nor found to have too little work. */
+  #lacksHeaders(id: number): boolean {
+    const { machine } = this.#node
+    const tip = this.info?.tip ?? ''
+    const presync = machine.presyncs.get(id)
+    return !machine.isKnown(tip) && (presync?.last !== tip || hasMoreWork(machine, presync))
   }
 
   #receiveInfo(info: NodeInfo): void {
@@ -186,5 +200,18 @@ export class PeerLink implements MessageReceiver {
     if (port) this.endpoint = { host: this.host, port }
     this.aliases.add(this.address)
     if (this.#owner.identified(this, info)) this.#admit()
+  }
+}
+
+/** Measures how long a link has waited for one and the same answer. */
+class Wait {
+  #awaited: string | number | undefined
+  #ticks = 0
+
+  /** @returns the seconds since `awaited` last changed; 0 if nothing is awaited */
+  tick(awaited: string | number | undefined): number {
+    this.#ticks = awaited !== undefined && awaited === this.#awaited ? this.#ticks + 1 : 0
+    this.#awaited = awaited
+    return this.#ticks / ticksPerSecond
   }
 }

@@ -6,6 +6,7 @@ import {
   decodeHeader,
   encodeHeader,
   headerOffset,
+  type Identifier,
   identifierAt,
   meetsTarget,
   type RuleViolation,
@@ -108,6 +109,16 @@ export class RegtestMachine extends Nakamoto {
   /** As in Bitcoin Core 30, no transaction costs a peer its connection. */
   override transactionRejected(from: NodeId, transaction: Transaction, refused: Rejection): void {
     handleRejection(this, from, transaction, refused)
+  }
+
+  /** No other node shares this host's index, so the entry can go too. */
+  override forgetHeader(id: Identifier): void {
+    const previous = this.headers.get(id)?.previous ?? ''
+    const siblings = this.early.get(previous)?.filter((block) => block.id !== id) ?? []
+    if (siblings.length > 0) this.early.set(previous, siblings)
+    else this.early.delete(previous)
+    super.forgetHeader(id)
+    this.index.remove(id)
   }
 
   override peerLeft(peer: NodeId): void {

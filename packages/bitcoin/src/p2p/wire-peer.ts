@@ -1,14 +1,15 @@
 import {
   type Block,
+  type BlockHeader,
   checkBlock,
   type Identifier,
-  locatorHeights,
   nullIdentifier,
   regtest,
   type Transaction,
 } from '@quorate/core/bitcoin-rules'
 import type { NodeId } from '@quorate/core/model'
 import { bestOf, forkPoint, type NakamotoMessage } from '@quorate/core/protocols/nakamoto'
+import { locatorFor } from '@quorate/core/protocols/nakamoto/synchronisation'
 import type { ConnectedPeer, RegtestNode } from '../node/regtest-node.ts'
 import { Announcer } from './announcer.ts'
 import { ChainServer } from './chain-server.ts'
@@ -16,7 +17,7 @@ import { answerFilterRequest } from './filter-messages.ts'
 import type { LocalPeer } from './local-peer.ts'
 import { TransactionInventory } from './transaction-inventory.ts'
 import type { MessageReceiver, WireConnection } from './wire-connection.ts'
-import { type Item, itemType, type Version, type WireMessage } from './wire-message.ts'
+import { type Item, itemType, maxHeaders, type Version, type WireMessage } from './wire-message.ts'
 
 const maxEarlyTransactions = 5_000
 
@@ -48,6 +49,11 @@ export class WirePeer implements MessageReceiver {
   readonly #early = new Set<Identifier>()
   /** The blocks that a client has asked for. */
   readonly #fetching = new Set<Identifier>()
+  /** The first hash of the last locator that was sent. */
+  #askedAfter: Identifier | undefined
+  #headersAnswers = 0
+  #owesHeaders = false
+  #hasMoreHeaders = false
   #lastBlockSeconds = 0
   #lastTransactionSeconds = 0
 
@@ -81,6 +87,11 @@ export class WirePeer implements MessageReceiver {
     }
   }
 
+  /** While a request for headers has brought none, a number that changes only when the peer sends some. */
+  get awaitedHeaders(): number | undefined {
+    return this.#owesHeaders ? this.#headersAnswers : undefined
+  }
+
   /** Requests a block, which is then stored even if its branch has less work. */
   fetch(id: Identifier): void {
     this.#fetching.add(id)
@@ -105,7 +116,7 @@ export class WirePeer implements MessageReceiver {
       case 'inv':
         return this.#receiveInventory(message.items)
       case 'headers':
-        return this.#pass(message)
+        return this.#receiveHeaders(message.headers)
       case 'block':
         return this.#receiveBlock(message.block)
       case 'tx':
@@ -170,9 +181,23 @@ export class WirePeer implements MessageReceiver {
   #receiveInventory(items: readonly Item[]): void {
     const lastBlock = idsOf(items, itemType.block).at(-1)
     const known = lastBlock === undefined ? undefined : this.#node.machine.entryOf(lastBlock)
+    // A download of headers that is under way will reach the announced block.
+    const isDownloading = this.#hasMoreHeaders && this.#owesHeaders
     if (known !== undefined) this.#pass({ kind: 'headers', headers: [known.header] })
-    else if (lastBlock !== undefined) this.#requestHeaders()
+    else if (lastBlock !== undefined && !isDownloading) this.#requestHeaders()
     this.#pass({ kind: 'inventory', transactions: this.#inventory.receive(items) })
+  }
+
+  #receiveHeaders(headers: readonly BlockHeader[]): void {
+    const isFull = headers.length === maxHeaders
+    // Two requests can get the same answer. If its second copy counted, every later answer would come twice too.
+    if (isFull && headers.at(-1)?.id === this.#askedAfter) return
+    this.#hasMoreHeaders = isFull
+    if (headers.length > 0) {
+      this.#headersAnswers += 1
+      this.#owesHeaders = false
+    }
+    this.#pass({ kind: 'headers', headers })
   }
 
   #receiveBlock(block: Block): void {
@@ -238,19 +263,22 @@ export class WirePeer implements MessageReceiver {
     if (this.#version.relay) this.#announcer.announceTransactions(transactions)
   }
 
-  #requestHeaders(locator = locatorOf(this.#node)): void {
+  #requestHeaders(locator = this.#locator()): void {
+    this.#askedAfter = locator[0]
+    this.#owesHeaders = true
     this.#connection.send({ kind: 'getheaders', locator, stop: nullIdentifier })
+  }
+
+  /** Starts below the best header, so that a peer with the same chain reveals that by returning a header. */
+  #locator(): readonly Identifier[] {
+    const { machine } = this.#node
+    const best = machine.entry(machine.bestHeader)
+    return locatorFor(machine, this.#connected?.id ?? -1, best.parent)
   }
 
   #askFor(items: readonly Item[]): void {
     this.#connection.send({ kind: 'getdata', items })
   }
-}
-
-/** Starts below the best header, so that a peer with the same chain reveals that by returning a header. */
-function locatorOf({ machine }: RegtestNode): readonly Identifier[] {
-  const best = machine.entry(machine.bestHeader)
-  return locatorHeights(Math.max(0, best.height - 1)).map((height) => best.ancestor(height).id)
 }
 
 function idsOf(items: readonly Item[], wanted: number): Identifier[] {

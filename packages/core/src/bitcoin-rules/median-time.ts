@@ -1,10 +1,10 @@
 import type { HeaderHistory } from './header-history.ts'
 
 /** How many blocks the median is taken over. */
-const span = 11
+export const medianTimeSpan = 11
 
 /** The times in question, sorted: used by one call at a time. */
-const sorted = new Float64Array(span)
+const sorted = new Float64Array(medianTimeSpan)
 
 /**
  * The median time past: the median timestamp of the block at `height` and up to ten before it. No
@@ -18,8 +18,8 @@ export function medianTimePast(
   height: number,
 ): number {
   const { firstHeight } = history
-  const lowest = Math.max(firstHeight, height - span + 1)
-  const unknown = firstHeight === 0 ? 0 : lowest - Math.max(0, height - span + 1)
+  const lowest = Math.max(firstHeight, height - medianTimeSpan + 1)
+  const unknown = firstHeight === 0 ? 0 : lowest - Math.max(0, height - medianTimeSpan + 1)
   let count = 0
   for (let at = height; at >= lowest; at -= 1) {
     const time = history.timeAt(at)

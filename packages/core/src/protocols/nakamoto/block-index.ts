@@ -39,6 +39,10 @@ export class BlockEntry implements HeaderLink {
   sound: Block | undefined
   /** The compact form of a coinbase-only block, which is the same for every node. */
   compact: Message<'compactBlock'> | undefined
+  /** The block's index in order of arrival, at the node that last connected it. It may differ at others. */
+  arrivalHint: number
+  /** How many entries of the index have this one as their parent. */
+  children: number
   private extensionRecord: RecordOf<'block'> | undefined
   private extensionOutput: Output | undefined
   private compactRequest: Message<'getData'> | undefined
@@ -58,6 +62,8 @@ export class BlockEntry implements HeaderLink {
     this.violation = undefined
     this.sound = undefined
     this.compact = undefined
+    this.arrivalHint = 0
+    this.children = 0
     this.extensionRecord = undefined
     this.extensionOutput = undefined
     this.compactRequest = undefined
@@ -167,7 +173,16 @@ export class BlockIndex {
     if (known !== undefined) return known
     const entry = new BlockEntry(header, parent)
     this.entries.set(entry.id, entry)
+    parent.children += 1
     return entry
+  }
+
+  /** Removes an entry, unless it has children. Entries are compared by identity, so a parent must stay the same. */
+  remove(id: Identifier): void {
+    const entry = this.entries.get(id)
+    if (entry?.parent === undefined || entry.children > 0) return
+    this.entries.delete(id)
+    entry.parent.children -= 1
   }
 }
 

@@ -33,6 +33,7 @@ import {
 } from './peer-state.ts'
 import {
   downloadWindow,
+  evictHeaders,
   fetchFrom,
   fetchFromAll,
   lastStored,
@@ -164,6 +165,7 @@ function acceptHeaderOf(node: Nakamoto, from: NodeId, header: BlockHeader): Bloc
     recordPeerHas(node, from, known)
     return undefined
   }
+  if (known === undefined) evictHeaders(node)
   if (known === undefined && !node.isKnown(header.previous)) {
     receiveHeaders(node, from, [header])
     return undefined

@@ -121,15 +121,20 @@ export abstract class BlockStore extends machine({
     this.early.delete(id)
   }
 
-  /**
-   * Drops all pending headers except those of the best branch. Called when too many are waiting for
-   * their blocks.
-   */
-  forgetSideBranches(): void {
-    const best = this.entry(this.bestHeader)
-    for (const id of this.headers.keys()) {
-      if (!best.descendsFrom(this.entry(id))) this.forgetHeader(id)
+  /** Forgets the pending headers that match, children before their parents. */
+  forgetHeaders(matches: (id: Identifier) => boolean): void {
+    for (const id of [...this.headers.keys()].filter(matches).reverse()) this.forgetHeader(id)
+  }
+
+  /** Forgets all pending headers, except those of the branches that end in `kept`. */
+  forgetSideBranches(kept: readonly BlockEntry[]): void {
+    const needed = new Set<Identifier>()
+    for (let at of kept) {
+      for (; this.headers.has(at.id) && !needed.has(at.id); at = at.parent as BlockEntry) {
+        needed.add(at.id)
+      }
     }
+    if (needed.size < this.headers.size) this.forgetHeaders((id) => !needed.has(id))
   }
 
   // Blocks.
@@ -158,6 +163,7 @@ export abstract class BlockStore extends machine({
   /** A stored block's index in order of arrival. The genesis block has index 0. */
   arrivalIndexOf(entry: BlockEntry): number | undefined {
     if (!this.isActive(entry)) return this.sideBlocks.get(entry.id)
+    if (this.blocks[entry.arrivalHint - 1]?.id === entry.id) return entry.arrivalHint
     // Only its ancestors and side blocks can have arrived before it, which bounds its index.
     let index = Math.min(entry.height + this.sideBlocks.size, this.blocks.length)
     while (this.blockAt(index).id !== entry.id) index -= 1

@@ -84,6 +84,7 @@ function extend(node: Nakamoto, tip: BlockEntry, entry: BlockEntry, block: Block
   }
   node.activeChain.push(entry.id)
   node.record(entry.extension(block))
+  entry.arrivalHint = node.blocks.length
   adopt(node, tip, entry, tip)
 }
 
@@ -98,6 +99,11 @@ export function activateBest(node: Nakamoto): void {
 export function prefer(node: Nakamoto, entry: BlockEntry): void {
   const isCandidate = node.isStored(entry) && !node.marks.has(entry.id)
   if (isCandidate && !node.isBetter(node.tip, entry)) activate(node, entry)
+}
+
+/** Selects another best header if the present one was forgotten or marked invalid. */
+export function repairBestHeader(node: Nakamoto): void {
+  if (!node.isKnown(node.bestHeader) || node.marks.has(node.bestHeader)) chooseBestHeader(node)
 }
 
 function chooseBestHeader(node: Nakamoto): void {
@@ -181,9 +187,10 @@ function connect(node: Nakamoto, entry: BlockEntry): boolean {
 }
 
 /** Appends a stored block to the active chain. */
-function activateSideBlock(node: Nakamoto, { id }: BlockEntry): void {
-  node.sideBlocks.delete(id)
-  node.activeChain.push(id)
+function activateSideBlock(node: Nakamoto, entry: BlockEntry): void {
+  entry.arrivalHint = node.sideBlocks.get(entry.id) as number
+  node.sideBlocks.delete(entry.id)
+  node.activeChain.push(entry.id)
 }
 
 /** Rebuilds the active chain and the UTXO set from the stored blocks at startup. */
@@ -216,12 +223,8 @@ function markInvalid(
     const other = node.entry(id)
     if (other !== entry && other.descendsFrom(entry)) mark(node, other, 'on an invalid block')
   }
-  for (const id of node.headers.keys()) {
-    if (node.entry(id).descendsFrom(entry)) node.forgetHeader(id)
-  }
-  if (!node.isKnown(node.bestHeader) || node.marks.has(node.bestHeader)) {
-    chooseBestHeader(node)
-  }
+  node.forgetHeaders((id) => node.entry(id).descendsFrom(entry))
+  repairBestHeader(node)
 }
 
 function mark(

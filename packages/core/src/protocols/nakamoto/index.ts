@@ -12,7 +12,7 @@ export {
   NakamotoRecord,
 } from './nakamoto.messages.ts'
 export { nakamotoParameters } from './nakamoto.parameters.ts'
-export type { MempoolEntry } from './nakamoto.state.ts'
+export type { MempoolEntry, Presync } from './nakamoto.state.ts'
 export { Nakamoto } from './nakamoto.ts'
 export { bestOf } from './peer-state.ts'
 export { rosenfeldProbability } from './presentation/reversal-risk.ts'

@@ -1,5 +1,6 @@
 import { blockType, headerType, transactionType } from '../../bitcoin-rules/wire-types.ts'
 import {
+  bigNatural,
   bool,
   durable,
   type Infer,
@@ -43,6 +44,20 @@ const BlockRequest = struct({
 })
 
 const HeadersRequest = struct({ peer: nodeId, deadline: int })
+
+/** What a node keeps of a peer's branch whose headers it does not store: see `presync.ts`. */
+export const Presync = struct({
+  /** The last header that was summed, its height, and the work of the chain that ends in it. */
+  last: identifier,
+  height: natural,
+  chainWork: bigNatural,
+  /** The times and targets of the latest headers, which the next header is validated against. */
+  times: list(natural),
+  bits: list(natural),
+  /** The hashes of the branch at regular heights, from the genesis block on. */
+  commitments: list(identifier),
+})
+export type Presync = Infer<typeof Presync>
 
 /** A transaction that this node has requested, and the other peers that have announced it. */
 const WantedTransaction = struct({ deadline: int, holders: list(nodeId) })
@@ -106,8 +121,10 @@ export const nakamotoState = {
   requests: map(identifier, BlockRequest),
   /** The outstanding `getHeaders` request. */
   headersRequest: option(HeadersRequest),
-  /** A peer with more headers to send, once fewer are waiting for their blocks. */
-  moreHeadersAt: option(nodeId),
+  /** The peers with more headers to send, once fewer are waiting for their blocks. */
+  moreHeadersAt: list(nodeId),
+  /** For each peer whose headers there was no room for, the sum of its branch. */
+  presyncs: map(nodeId, Presync),
   /** While anything is expected the request timer is armed. */
   requestTimerArmed: bool,
   wanted: map(identifier, WantedTransaction),

@@ -58,7 +58,7 @@ import {
   refreshCandidate,
 } from './mining.ts'
 import type { Message, NakamotoCommand, NakamotoMessage } from './nakamoto.messages.ts'
-import type { MempoolEntry } from './nakamoto.state.ts'
+import type { MempoolEntry, Presync } from './nakamoto.state.ts'
 import { nodeOfKey, ownerNode } from './node-owner.ts'
 import {
   armRequestTimer,
@@ -71,6 +71,7 @@ import {
   settleRequest,
   stopPushing,
 } from './peer-state.ts'
+import { sumHeader } from './presync.ts'
 import { checkConflicts, checkReplacement, conflictsOf } from './replace-by-fee.ts'
 import {
   type AcceptedHeaders,
@@ -83,6 +84,7 @@ import {
   releaseOverdue,
   requestBlocks,
   requestHeadersFromNextPeer,
+  resumeHeaders,
 } from './synchronisation.ts'
 import {
   expireTransactions,
@@ -132,6 +134,7 @@ const maxSignatureOperations = 19_900
  *   utxo-set           step 5: the UTXO set and signature checks
  *   chain-selection    steps 5 and 6: which chain is the active one
  *   synchronisation    how a node catches up, which the paper leaves open
+ *   presync            how it compares a branch that is too long to store on trust
  *   peer-state         each peer's blocks and outstanding requests
  *   wallet             payments, and when they are final
  *
@@ -445,6 +448,17 @@ export class Nakamoto extends BlockStore {
     return { end, broken: undefined }
   }
 
+  /** Validates a header of a deep branch, and adds its work to the branch's sum without storing it. */
+  sumHeader(presync: Presync, header: BlockHeader): RuleViolation | undefined {
+    return sumHeader(this, presync, header)
+  }
+
+  /**
+   * A hook for a peer that has sent other headers in the second pass of a presync than in the first. That
+   * proves no misbehaviour, because the peer may have had a reorg in between.
+   */
+  branchSwapped(_peer: NodeId): void {}
+
   /** The difficulty, as `nBits`, that the block after `parent` must have if it has this time. */
   requiredBits(parent: BlockEntry, time: number): number {
     return requiredBits(new LinkedHistory(parent), parent.height + 1, time, this.chain)
@@ -590,6 +604,7 @@ export class Nakamoto extends BlockStore {
     const owedHeaders = this.headersRequest?.peer === peer
     dropPeer(this, peer)
     if (owedHeaders) requestHeadersFromNextPeer(this)
+    else resumeHeaders(this)
     fetchFromAll(this)
   }
 

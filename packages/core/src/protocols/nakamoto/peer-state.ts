@@ -36,7 +36,6 @@ export function forgetPeer(node: Nakamoto, peer: NodeId): void {
 export function dropPeer(node: Nakamoto, peer: NodeId): void {
   remove(node.misbehaving, peer)
   forgetPeer(node, peer)
-  if (node.moreHeadersAt === peer) node.moreHeadersAt = undefined
   for (const { holders } of node.wanted.values()) remove(holders, peer)
 }
 
@@ -74,6 +73,8 @@ export function penalizeAnnouncers(node: Nakamoto, entry: BlockEntry): void {
 export function releaseRequests(node: Nakamoto, from: NodeId): void {
   releaseBlocks(node, from)
   if (node.headersRequest?.peer === from) node.headersRequest = undefined
+  remove(node.moreHeadersAt, from)
+  node.presyncs.delete(from)
   disarmRequestTimer(node)
 }
 
@@ -87,6 +88,11 @@ export function releaseBlocks(node: Nakamoto, from: NodeId): void {
 export function bestOf(node: Nakamoto, peer: NodeId): BlockEntry {
   const id = node.peerBest[node.host.peers.indexOf(peer)] as Identifier
   return node.entryOf(id) ?? node.index.genesis
+}
+
+/** Replaces what a peer is known to have, even by a block with less work. */
+export function setBestOf(node: Nakamoto, peer: NodeId, { id }: BlockEntry): void {
+  node.peerBest[node.host.peers.indexOf(peer)] = id
 }
 
 /** A peer has shown that it has this block. */
@@ -158,7 +164,7 @@ export function disarmRequestTimer(node: Nakamoto): void {
 /** The state of a peer that has had no requests yet. */
 const newPeer: Peer = { claimed: nullIdentifier, inFlight: 0, unanswered: 0 }
 
-function remove(list: NodeId[], element: NodeId): void {
+export function remove(list: NodeId[], element: NodeId): void {
   const index = list.indexOf(element)
   if (index >= 0) list.splice(index, 1)
 }

@@ -391,7 +391,7 @@ describe('peers that misbehave', () => {
       })
     }
     expect(node.headers.size).toBe(5)
-    node.forgetSideBranches()
+    node.forgetSideBranches([node.entry(node.bestHeader)])
     expect([...node.headers.keys()]).toEqual(main.map(({ id }) => id))
   })
 })

@@ -3,6 +3,10 @@
  * that lead to it. Valid headers cost work to produce, so the node requests blocks only then, a few at a
  * time from every peer that has them. Both sides send `hello` with their tips, whichever of them
  * connected.
+ *
+ * About `headersAhead` headers may wait for their blocks. At that limit, the download of a better branch
+ * pauses until blocks have arrived. Any other branch is forgotten, and continues as a presync
+ * (`presync.ts`), so the most work wins at any depth.
  */
 
 import type { BlockHeader } from '../../bitcoin-rules/header.ts'
@@ -11,9 +15,9 @@ import { locatorHeights, maxLocator } from '../../bitcoin-rules/locator.ts'
 import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { BlockEntry } from './block-index.ts'
-import { isEarly } from './chain-selection.ts'
+import { isEarly, repairBestHeader } from './chain-selection.ts'
 import type { Message, NakamotoMessage } from './nakamoto.messages.ts'
-import type { Peer } from './nakamoto.state.ts'
+import type { Peer, Presync } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import {
   armRequestTimer,
@@ -26,8 +30,11 @@ import {
   recordPeerHas,
   refuse,
   releaseBlocks,
+  remove,
+  setBestOf,
   settleRequest,
 } from './peer-state.ts'
+import { hasMoreWork, lastCommitted, presyncOf, secondPassOf } from './presync.ts'
 
 /** The most headers in one message. */
 export const maxHeaders = 2_000
@@ -72,6 +79,8 @@ export function receiveHeaders(
   if (headers.length > maxHeaders) return node.ignore(from)
   if (known === undefined && !node.isKnown(first.previous)) {
     if (node.marks.has(first.previous)) return
+    const presync = node.presyncs.get(from)
+    if (presync?.last === first.previous) return continueFirstPass(node, from, presync, headers)
     peerOf(node, from).claimed = (headers[headers.length - 1] as BlockHeader).id
     requestHeaders(node, from)
     return
@@ -79,10 +88,80 @@ export function receiveHeaders(
   const { end, broken } = node.acceptHeaders(headers)
   if (end !== undefined) recordPeerHas(node, from, end)
   if (broken !== undefined) refuse(node, from, broken)
-  if (headers.length === maxHeaders && broken === undefined) requestMoreHeaders(node, from, end)
+  const isSwapped = end !== undefined && !checkSecondPass(node, from, end)
+  if (isSwapped) node.branchSwapped(from)
+  if (end !== undefined && isFull(node) && node.isStored(bestOf(node, from))) {
+    // The peer has left a branch that this node has stored, and the new one is to be summed.
+    if (!node.isStored(end)) setBestOf(node, from, end)
+  }
+  evictHeaders(node)
+  const hasMore = headers.length === maxHeaders && broken === undefined && !isSwapped
+  if (hasMore) requestMoreHeaders(node, from, end)
   else if (node.headersRequest !== undefined) finishHeaders(node, from)
-  if (node.headers.size > node.parameters.headersAhead) node.forgetSideBranches()
-  if (end !== undefined && !node.isIgnored(from)) fetchFrom(node, from, end)
+  if (end !== undefined && node.isKnown(end.id) && !node.isIgnored(from)) fetchFrom(node, from, end)
+}
+
+/** Sums headers without storing them. If that shows more work than the tip has, the second pass begins. */
+function continueFirstPass(
+  node: Nakamoto,
+  from: NodeId,
+  presync: Presync,
+  headers: readonly BlockHeader[],
+): void {
+  const hadMoreWork = hasMoreWork(node, presync)
+  let broken: RuleViolation | undefined
+  for (const header of headers) broken ??= node.sumHeader(presync, header)
+  if (broken !== undefined) refuse(node, from, broken)
+  if (hadMoreWork || node.isIgnored(from)) return
+  const hasMore = headers.length === maxHeaders && broken === undefined
+  if (!hasMore && !hasMoreWork(node, presync)) return finishHeaders(node, from)
+  node.headersRequest = undefined
+  requestHeaders(node, from)
+}
+
+/**
+ * Compares stored headers with the peer's presync, and ends a presync that has no more use.
+ * @returns false if they are not the headers that the peer sent in the first pass
+ */
+function checkSecondPass(node: Nakamoto, from: NodeId, end: BlockEntry): boolean {
+  const presync = secondPassOf(node, from)
+  const isOver = presync === undefined || end.chainWork >= presync.chainWork
+  if (!isOver && lastCommitted(presync, end) !== undefined) return true
+  node.presyncs.delete(from)
+  return isOver
+}
+
+function isFull(node: Nakamoto): boolean {
+  return node.headers.size >= node.parameters.headersAhead
+}
+
+/**
+ * If too many headers are pending, keeps only the branches that are being downloaded. Of any other branch
+ * that a peer has, a presync remains.
+ */
+export function evictHeaders(node: Nakamoto): void {
+  if (!isFull(node)) return
+  const kept: BlockEntry[] = []
+  const evicted = new Map<NodeId, BlockEntry>()
+  for (const peer of node.host.peers) {
+    const best = bestOf(node, peer)
+    if (node.isIgnored(peer) || node.isStored(best)) continue
+    if (lastWanted(node, peer, best) === undefined) evicted.set(peer, best)
+    else kept.push(best)
+  }
+  keepBranches(node, kept)
+  for (const [peer, best] of evicted) {
+    if (node.isKnown(best.id)) continue
+    if (!node.presyncs.has(peer)) node.presyncs.set(peer, presyncOf(node, best))
+    setBestOf(node, peer, lastStored(node, best))
+  }
+}
+
+/** Forgets the pending headers of all other branches, and the requests for their blocks. */
+export function keepBranches(node: Nakamoto, ends: readonly BlockEntry[]): void {
+  node.forgetSideBranches(ends)
+  for (const id of node.requests.keys()) if (!node.isKnown(id)) settleRequest(node, id)
+  repairBestHeader(node)
 }
 
 /**
@@ -112,9 +191,21 @@ function requestHeaders(node: Nakamoto, from: NodeId, after?: BlockEntry): void 
   if (node.headersRequest !== undefined) return
   node.headersRequest = { peer: from, deadline: deadlineOf(node, peerOf(node, from), 1) }
   armRequestTimer(node)
-  const best = after ?? node.entry(node.bestHeader)
-  const locator = locatorHeights(best.height).map((height) => best.ancestor(height).id)
-  node.host.sendEagerly(from, { kind: 'getHeaders', locator })
+  remove(node.moreHeadersAt, from)
+  node.host.sendEagerly(from, { kind: 'getHeaders', locator: locatorFor(node, from, after) })
+}
+
+/** The locator for the headers after this one (default: the best header), or for the next of a presync. */
+export function locatorFor(node: Nakamoto, peer: NodeId, after?: BlockEntry): Identifier[] {
+  const presync = node.presyncs.get(peer)
+  const best = node.entry(node.bestHeader)
+  if (presync === undefined) return locatorOf(after ?? best)
+  if (hasMoreWork(node, presync)) return locatorOf(bestOf(node, peer))
+  return [presync.last, ...locatorOf(best)]
+}
+
+function locatorOf(end: BlockEntry): Identifier[] {
+  return locatorHeights(end.height).map((height) => end.ancestor(height).id)
 }
 
 /**
@@ -123,16 +214,17 @@ function requestHeaders(node: Nakamoto, from: NodeId, after?: BlockEntry): void 
  */
 function requestMoreHeaders(node: Nakamoto, from: NodeId, last: BlockEntry | undefined): void {
   node.headersRequest = undefined
-  if (node.headers.size < node.parameters.headersAhead) requestHeaders(node, from, last)
-  else node.moreHeadersAt = from
+  const mayContinue = !isFull(node) || (last !== undefined && !awaitsBlocks(node, from))
+  if (mayContinue) requestHeaders(node, from, last)
+  else if (!node.moreHeadersAt.includes(from)) node.moreHeadersAt.push(from)
 }
 
-/** Sends the postponed headers request, once enough blocks have arrived. */
+/** Sends a postponed headers request, once enough blocks have arrived, or all that are wanted of its peer. */
 export function resumeHeaders(node: Nakamoto): void {
-  const peer = node.moreHeadersAt
-  if (peer === undefined || node.headers.size > node.parameters.headersAhead / 2) return
-  node.moreHeadersAt = undefined
-  if (!node.isIgnored(peer)) requestHeaders(node, peer, bestOf(node, peer))
+  if (node.moreHeadersAt.length === 0 || node.headersRequest !== undefined) return
+  const hasRoom = node.headers.size <= node.parameters.headersAhead / 2
+  const peer = node.moreHeadersAt.find((id) => hasRoom || !awaitsBlocks(node, id))
+  if (peer !== undefined) requestHeaders(node, peer, bestOf(node, peer))
 }
 
 /**
@@ -156,6 +248,7 @@ function finishHeaders(node: Nakamoto, from: NodeId): void {
       fetchFrom(node, id)
     }
   }
+  resumeHeaders(node)
   disarmRequestTimer(node)
 }
 
@@ -185,14 +278,31 @@ export function receiveGetHeaders(
 
 /** Asks a peer for missing blocks of a branch that it has, if that may be better than the active chain. */
 export function fetchFrom(node: Nakamoto, from: NodeId, end = bestOf(node, from)): void {
-  const { tip } = node
   const peer = peerOf(node, from)
   const free = maxInFlight - peer.inFlight
-  if (free <= 0 || node.isStored(end) || node.isBetter(tip, end)) return
-  if (peer.unanswered > 0 && hasBetterSource(node, peer, end)) return
-  if (end.parent === tip) return requestNext(node, from, end)
-  const wanted = missingBlocks(node, end, free)
+  const last = free > 0 ? lastWanted(node, from, end) : undefined
+  if (last === undefined || node.isStored(last)) return
+  const { tip } = node
+  // In a presync, a peer with as much work as `end` may have only the active chain.
+  if (peer.unanswered > 0 && !node.isBetter(tip, end) && hasBetterSource(node, peer, end)) return
+  if (last.parent === tip) return requestNext(node, from, last)
+  const wanted = missingBlocks(node, last, free)
   if (wanted.length > 0) requestBlocks(node, from, wanted)
+}
+
+/**
+ * The last block to download of a peer's branch: `end` if the branch is no worse than the active chain, or
+ * else the last one that is known to lead to more work.
+ */
+function lastWanted(node: Nakamoto, from: NodeId, end: BlockEntry): BlockEntry | undefined {
+  if (!node.isBetter(node.tip, end)) return end
+  const presync = secondPassOf(node, from)
+  return presync && lastCommitted(presync, end)
+}
+
+function awaitsBlocks(node: Nakamoto, from: NodeId): boolean {
+  const last = lastWanted(node, from, bestOf(node, from))
+  return last !== undefined && !node.isStored(last)
 }
 
 /** Asks for the block after the tip in compact form: most of its transactions should be in the mempool. */
@@ -261,7 +371,7 @@ export function receiveNotFound(
     settleRequest(node, id)
     peer.unanswered += 1
     // The peer lacks a block that it announced. Request nothing more until it announces another.
-    node.peerBest[node.host.peers.indexOf(from)] = node.index.genesis.id
+    setBestOf(node, from, node.index.genesis)
   }
   fetchFromAll(node)
   disarmRequestTimer(node)
@@ -298,4 +408,5 @@ export function requestHeadersFromNextPeer(node: Nakamoto): void {
   )
   claimants.sort((left, right) => peerOf(node, left).unanswered - peerOf(node, right).unanswered)
   if (claimants[0] !== undefined) requestHeaders(node, claimants[0])
+  else resumeHeaders(node)
 }

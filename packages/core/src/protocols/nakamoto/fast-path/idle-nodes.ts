@@ -15,7 +15,8 @@ export function isIdle(node: Nakamoto): boolean {
     node.early.size === 0 &&
     node.marks.size === 0 &&
     node.misbehaving.length === 0 &&
-    node.moreHeadersAt === undefined &&
+    node.moreHeadersAt.length === 0 &&
+    node.presyncs.size === 0 &&
     node.headers.size < node.parameters.headersAhead &&
     node.parameters.pushingPeers === 0 &&
     node.pushTo.length === 0 &&
