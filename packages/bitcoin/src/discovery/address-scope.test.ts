@@ -11,16 +11,19 @@ const inRoom = [
   'fd12::1',
   '::ffff:a00:1',
 ]
+const shared = ['100.64.0.1', '100.100.100.199', '100.127.255.254', '::ffff:100.64.0.1']
 const others =
   `0.0.0.0 :: 192.0.2.1 172.32.0.1 172.15.0.1 169.254.169.254 ::ffff:169.254.169.254 100.100.100.200
-  fd00:ec2::254 fd20:ce::254 fe80::1 2001:db8::1 224.0.0.1 255.255.255.255 localhost example.com`.split(
+  ::ffff:100.100.100.200 ::ffff:6464:64c8 100.96.0.96 100.63.255.255 100.128.0.0
+  fd00:c1::a9fe:a9fe fd00:a9fe:a9fe::1 fd00:42::42 fd00:ec2::254 fd20:ce::254 fe80::1 2001:db8::1 224.0.0.1 255.255.255.255 localhost example.com`.split(
     /\s+/,
   )
-const all = [...loopback, ...inRoom, ...others]
+const all = [...loopback, ...inRoom, ...shared, ...others]
 
 test.each<[Scope, string[]]>([
   ['loopback', loopback],
   ['private', inRoom],
+  ['shared', shared],
   ['other', []],
 ])('a node whose given address is %s dials only within that scope', (scope, allowed) => {
   expect(all.filter((host) => mayDial(at(host), [scope]))).toEqual(allowed)
@@ -28,7 +31,9 @@ test.each<[Scope, string[]]>([
 })
 
 test.each([
-  ['127.0.0.1', [...loopback, ...inRoom]],
+  ['127.0.0.1', [...loopback, ...inRoom, ...shared]],
+  ['100.70.1.2', shared],
+  ['100.100.100.200', []],
   ['192.168.1.7', inRoom],
   ['192.0.2.1', []],
 ])('a peer at %s cannot name an address that is closer than itself', (sender, allowed) => {

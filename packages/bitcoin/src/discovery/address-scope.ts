@@ -8,21 +8,37 @@ export interface Endpoint {
   readonly port: number
 }
 
-export type Scope = 'loopback' | 'private' | 'other'
+export type Scope = 'loopback' | 'private' | 'shared' | 'other'
 
 const loopbackRanges = rangesOf('127.0.0.0/8', '::1/128')
 /** RFC 1918 and RFC 4193. Link-local addresses are not among them. */
 const privateRanges = rangesOf('10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', 'fc00::/7')
-/** The metadata services of Amazon's and Google's clouds have addresses in a private range. */
-const metadataRanges = rangesOf('fd00:ec2::/32', 'fd20:ce::/32')
+/** RFC 6598. It is meant for carriers, but campuses use it for their own networks too. */
+const sharedRanges = rangesOf('100.64.0.0/10')
+/** The metadata services of clouds that have their addresses in one of those ranges. */
+const metadataRanges = rangesOf(
+  '100.100.100.200/32', // Alibaba
+  '100.96.0.96/32', // Volcengine and BytePlus
+  'fd00:ec2::/32', // Amazon
+  'fd20:ce::/32', // Google
+  'fd00:c1::a9fe:a9fe/128', // Oracle
+  'fd00:a9fe:a9fe::1/128', // Akamai
+  'fd00:42::42/128', // Scaleway
+)
 /** Lower ports belong to a system's services. */
 const minPort = 1_024
 
 export function scopeOf(host: string): Scope {
   const family = isIPv4(host) ? 'ipv4' : 'ipv6'
   if (loopbackRanges.check(host, family)) return 'loopback'
-  const isPrivate = privateRanges.check(host, family) && !metadataRanges.check(host, family)
-  return isPrivate ? 'private' : 'other'
+  if (metadataRanges.check(host, family)) return 'other'
+  if (privateRanges.check(host, family)) return 'private'
+  return sharedRanges.check(host, family) ? 'shared' : 'other'
+}
+
+/** Whether this is an address by which other machines of a room reach a node. */
+export function isOnLocalNetwork(host: string): boolean {
+  return ['private', 'shared'].includes(scopeOf(host))
 }
 
 /**

@@ -20,7 +20,7 @@ export class DialSchedule {
     return this.#attempts.get(address)?.failures ?? 0
   }
 
-  /** No node of this network has answered. The delay doubles with each failure in a row. */
+  /** No node of this network has answered, or it had no free slot. The delay doubles with each failure in a row. */
   failed(address: string, limitMs = maxDelayMs): void {
     const failures = this.failuresOf(address)
     this.#set(address, failures + 1, Math.min(firstDelayMs * 2 ** failures, limitMs))

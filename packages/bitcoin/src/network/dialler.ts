@@ -51,12 +51,13 @@ export class Dialler {
     for (const address of candidates.slice(0, count)) this.#manager.dial(address)
   }
 
-  closed({ peer, info, aliases, hasMisbehaved }: PeerLink, reason: string): void {
+  closed({ peer, info, aliases, hasMisbehaved, isTurnedAway }: PeerLink, reason: string): void {
     const isGiven = this.#known.given.includes(peer.address)
     if (isGiven) this.lastFailure = `${peer.address}: ${reason}`
     if (hasMisbehaved) {
       for (const address of aliases) this.#schedule.ended(address, misbehaviourDelayMs)
-    } else if (!peer.inbound) {
+    } else if (isTurnedAway) this.#schedule.failed(peer.address)
+    else if (!peer.inbound) {
       if (info) this.#schedule.ended(peer.address)
       else this.#schedule.failed(peer.address, isGiven ? maxGivenDelayMs : undefined)
     }

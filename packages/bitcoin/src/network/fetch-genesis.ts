@@ -10,6 +10,8 @@ import { nonceBytes, type Version } from '../p2p/wire-message.ts'
 import { spacingOf } from './genesis.ts'
 import { decodeNodeInfo } from './node-info.ts'
 
+const noAnswer = 'it does not answer'
+
 /**
  * Asks a node for its genesis block. This is the only thing that a joiner takes on trust.
  * @returns the block, or else the reason and what to do about it
@@ -27,7 +29,10 @@ export async function fetchGenesis(address: string, timeoutMs: number): Promise<
     relay: false,
   }
   let genesis: Block | undefined
-  const socket = connect(peerAddressOf(address))
+  let wasAccepted = false
+  const socket = connect(peerAddressOf(address), () => {
+    wasAccepted = true
+  })
   const connection = new WireConnection(socket, fast, version, new PeerActivity(clock), () => ({
     receive: () => {},
     leave: () => {},
@@ -37,11 +42,13 @@ export async function fetchGenesis(address: string, timeoutMs: number): Promise<
       socket.destroy()
     },
   }))
-  const timer = setTimeout(() => connection.close('it does not answer'), timeoutMs)
+  const timer = setTimeout(() => connection.close(noAnswer), timeoutMs)
   const reason = await connection.closed
   clearTimeout(timer)
   if (genesis) return spacingOf(genesis) === undefined ? 'its genesis block is invalid' : genesis
-  return socket.bytesRead > 0
-    ? "it is not the peer port of a private network. Use the address that the node prints for joining, and not its page's or a regtest node's"
+  if (socket.bytesRead > 0)
+    return "it is not the peer port of a private network. Use the address that the node prints for joining, and not its page's or a regtest node's"
+  return wasAccepted && reason !== noAnswer
+    ? 'it closed the connection at once, as a node does that is offline or has too many connections. Try again, or join through another node of the network'
     : `${reason}. Check that this is the peer port of a private network's node, that the node is online, and that it has --bind if it is on another machine`
 }

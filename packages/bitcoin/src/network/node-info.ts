@@ -29,6 +29,10 @@ export interface NodeInfo {
   readonly hasChain: boolean
   readonly tip: Identifier
   readonly height: number
+  // Nodes of release 0.8 neither send nor read the remaining fields.
+  /** Whether the sender has no slot for the receiver. If it frees one, it says so in its next `nodeinfo`. */
+  readonly lacksSlot?: boolean | undefined
+  readonly peerCount?: number | undefined
 }
 
 /** This leaves room for later releases to append fields. */
@@ -44,6 +48,7 @@ export function encodeNodeInfo(info: NodeInfo): Frame {
     Uint8Array.of(Number(info.hasChain)),
     hashOf(info.tip),
     int32Bytes(info.height),
+    Uint8Array.from(info.peerCount === undefined ? [] : [Number(info.lacksSlot), info.peerCount]),
   ])
   return { command: 'nodeinfo', payload }
 }
@@ -61,6 +66,7 @@ export function decodeNodeInfo(payload: Uint8Array): NodeInfo {
     hasChain: reader.uint8() !== 0,
     tip: reader.identifier(),
     height: reader.uint32(),
+    ...(reader.left > 0 && { lacksSlot: reader.uint8() !== 0, peerCount: reader.uint8() }),
   }
 }
 

@@ -23,14 +23,17 @@ const maxSilenceSeconds = 30
 const stallSeconds = { min: 4, max: 20 } as const
 /** The answer to a request for headers can be large, and may wait behind blocks. */
 const headersStallSeconds = 10
-/** The time that a node on another side of a partition gets to fetch addresses. */
+/** The time that a node gets to fetch addresses if it does not become a peer. */
 const lingerSeconds = 2
+const noSlotReason = 'it has no free slot for another peer'
 
 /** What a link needs from the node's other connections. */
 export interface LinkOwner {
   infoFor(link: PeerLink): NodeInfo
-  /** Called with a node of the same network. @returns whether it becomes a peer */
-  identified(link: PeerLink, info: NodeInfo): boolean
+  /** Called with a node of the same network. */
+  identified(link: PeerLink): void
+  /** Called once that node has a slot for this one. @returns whether it becomes a peer */
+  admits(link: PeerLink, info: NodeInfo): boolean
   addresses(): readonly Endpoint[]
   learn(link: PeerLink, endpoints: readonly Endpoint[]): void
 }
@@ -51,6 +54,8 @@ export class PeerLink implements MessageReceiver {
   clockOffsetSeconds = 0
   /** Whether it was dropped for invalid data, or for withholding blocks or headers. */
   hasMisbehaved = false
+  /** Whether this node has no slot for the other one, which has dialled it. */
+  lacksSlot = false
   readonly #node: RegtestNode
   readonly #owner: LinkOwner
   #admit: () => void = () => {}
@@ -80,6 +85,11 @@ export class PeerLink implements MessageReceiver {
     return this.peer.wirePeer !== undefined && !this.peer.connection.socket.destroyed
   }
 
+  /** Whether this node has dialled one that has no slot for it. */
+  get isTurnedAway(): boolean {
+    return !this.peer.inbound && this.info?.lacksSlot === true
+  }
+
   /** Called when Bitcoin's handshake is finished. */
   greet(nonce: Uint8Array, admit: () => void): void {
     const { connection } = this.peer
@@ -97,10 +107,21 @@ export class PeerLink implements MessageReceiver {
   }
 
   sendAddresses(endpoints: readonly Endpoint[]): void {
-    const sent = endpoints
-      .slice(0, maxAddressesPerMessage)
-      .map((one) => asSeenThrough(one, this.ownHost))
+    const sent = endpoints.map((one) => asSeenThrough(one, this.ownHost))
     this.peer.connection.send(encodeAddresses(sent, this.#node.clock.seconds))
+  }
+
+  /** Tells the other node whether it gets a slot. If it does not, it gets the addresses of other nodes. */
+  settleSlot(hasSlot: boolean): void {
+    if (!hasSlot) this.#sendAllAddresses()
+    const wasToldOtherwise = this.lacksSlot === hasSlot
+    this.lacksSlot = !hasSlot
+    if (wasToldOtherwise) this.#sendInfo()
+  }
+
+  #sendAllAddresses(): void {
+    if (!this.#hasSentAddresses) this.sendAddresses(this.#owner.addresses())
+    this.#hasSentAddresses = true
   }
 
   close(reason: string): void {
@@ -123,10 +144,7 @@ export class PeerLink implements MessageReceiver {
       const endpoints = decodeAddresses(payload).slice(0, this.#addressBudget)
       this.#addressBudget -= endpoints.length
       this.#owner.learn(this, endpoints)
-    } else if (command === 'getaddr' && !this.#hasSentAddresses) {
-      this.#hasSentAddresses = true
-      this.sendAddresses(this.#owner.addresses())
-    }
+    } else if (command === 'getaddr') this.#sendAllAddresses()
   }
 
   leave(): void {
@@ -139,7 +157,8 @@ export class PeerLink implements MessageReceiver {
     if (this.info === undefined) {
       if (silentSeconds > handshakeSeconds) this.close('it does not answer')
     } else if (!this.isPeer) {
-      if (silentSeconds > lingerSeconds) this.close('it is on another side of a partition')
+      if (silentSeconds > lingerSeconds)
+        this.close(this.isTurnedAway ? noSlotReason : 'it is on another side of a partition')
     } else if (silentSeconds > maxSilenceSeconds) this.close('it has stopped answering')
     else this.#tickPeer()
   }
@@ -191,15 +210,23 @@ export class PeerLink implements MessageReceiver {
     if (info.genesis.id !== this.#node.chain.genesis.id)
       return this.close('it is on another network')
     const isFirst = this.info === undefined
-    if (!isFirst && !this.isPeer) return
+    const getsSlot = this.isTurnedAway && !info.lacksSlot
+    if (!isFirst && !getsSlot && !this.isPeer) return
     this.info = info
     this.#heardTick = this.#ticks
     this.clockOffsetSeconds = info.timeSeconds - this.#node.clock.seconds
-    if (!isFirst) return
+    if (isFirst) this.#identify(info)
+    if (this.isTurnedAway) {
+      // Another node has taken the last slot during the handshake.
+      if (this.isPeer) this.close(noSlotReason)
+    } else if ((isFirst || getsSlot) && this.#owner.admits(this, info)) this.#admit()
+  }
+
+  #identify(info: NodeInfo): void {
     const port = this.peer.inbound ? info.port : this.peer.connection.socket.remotePort
     if (port) this.endpoint = { host: this.host, port }
     this.aliases.add(this.address)
-    if (this.#owner.identified(this, info)) this.#admit()
+    this.#owner.identified(this)
   }
 }
 

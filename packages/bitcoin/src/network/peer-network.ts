@@ -1,17 +1,20 @@
+import { addressText } from '@quorate/cluster/network/address'
 import { equalBytes } from '@quorate/core/model'
-import { type Endpoint, mayLearn, scopeOf } from '../discovery/address-scope.ts'
+import { maxAddressesPerMessage } from '../discovery/address-message.ts'
+import { type Endpoint, isOnLocalNetwork, mayLearn, scopeOf } from '../discovery/address-scope.ts'
 import type { KnownPeers } from '../discovery/known-peers.ts'
 import type { Admission, Peer, PeerManager } from '../p2p/peer-manager.ts'
 import type { Version } from '../p2p/wire-message.ts'
 import { Dialler, shuffled } from './dialler.ts'
+import { maxInboundPeers, peerToEvict } from './inbound-slots.ts'
 import type { PeerStatus } from './network-status.ts'
 import { type NodeInfo, proveSide } from './node-info.ts'
 import { readSide } from './partition-side.ts'
 import { type LinkOwner, PeerLink, ticksPerSecond } from './peer-link.ts'
 import type { StoredNode } from './stored-node.ts'
 
-/** One other machine cannot take all slots. */
-const maxInboundPerHost = 32
+/** A node without free slots still answers, so it has more connections than peers. One host cannot take them all. */
+const maxConnections = { inAll: 600, perHost: 300 } as const
 /** As in Bitcoin Core, only short lists of addresses are relayed, to two peers. */
 const relay = { maxAddresses: 10, peers: 2 } as const
 
@@ -44,6 +47,7 @@ export class PeerNetwork implements Admission, LinkOwner {
     this.dialler = new Dialler(manager, known)
     this.side = readSide(stored.directory.path)
     manager.admission = this
+    manager.limitInbound(maxConnections.inAll)
   }
 
   get peers(): (PeerLink & { readonly info: NodeInfo })[] {
@@ -92,12 +96,17 @@ export class PeerNetwork implements Admission, LinkOwner {
     )
     this.#links.set(peer, link)
     void peer.connection.closed.then((reason) => this.#closed(link, reason))
-    if (peer.inbound && fromHost.length >= maxInboundPerHost && scopeOf(link.host) !== 'loopback')
+    if (
+      peer.inbound &&
+      fromHost.length >= maxConnections.perHost &&
+      scopeOf(link.host) !== 'loopback'
+    )
       link.close('its machine has too many connections')
   }
 
   greeted(peer: Peer, { nonce }: Version, admit: () => void): PeerLink {
     const link = this.#links.get(peer) as PeerLink
+    link.lacksSlot = peer.inbound && this.#inboundPeers.length >= maxInboundPeers
     link.greet(nonce, admit)
     return link
   }
@@ -116,14 +125,21 @@ export class PeerNetwork implements Admission, LinkOwner {
       hasChain: settings.hasChain,
       tip: node.tip.id,
       height: node.tip.height,
+      lacksSlot: link.lacksSlot,
+      peerCount: this.peers.length,
     }
   }
 
-  identified(link: PeerLink, { name, sideProof }: NodeInfo): boolean {
+  identified(link: PeerLink): void {
     const { peer, endpoint } = link
     if (endpoint && peer.inbound) this.learn(link, [endpoint], Infinity)
     else if (endpoint) this.known.reached(peer.address, endpoint)
+  }
+
+  admits(link: PeerLink, { name, sideProof }: NodeInfo): boolean {
     if (sideProof !== proveSide(this.side, link.nonce, this.manager.nonce)) return false
+    if (link.peer.inbound) link.settleSlot(this.#freeSlotFor(link))
+    if (link.lacksSlot) return false
     const twin = this.peers.find(
       (other) => equalBytes(other.nonce, link.nonce) && this.#isSameMachine(other, link),
     )
@@ -132,10 +148,13 @@ export class PeerNetwork implements Admission, LinkOwner {
     return true
   }
 
+  /** The receiver keeps only the end of a long list, so the addresses that are most likely to answer come last. */
   addresses(): Endpoint[] {
-    const own =
-      scopeOf(this.#bind) === 'private' ? [{ host: this.#bind, port: this.manager.port }] : []
-    return [...own, ...this.known.book.all]
+    const own = isOnLocalNetwork(this.#bind) ? [{ host: this.#bind, port: this.manager.port }] : []
+    const ofPeers = this.peers.flatMap(({ endpoint }) => endpoint ?? [])
+    const bestFirst = [...own, ...ofPeers, ...this.known.book.all]
+    const distinct = new Map(bestFirst.map((endpoint) => [addressText(endpoint), endpoint]))
+    return [...distinct.values()].slice(0, maxAddressesPerMessage).reverse()
   }
 
   /** @param fanOut the number of peers that hear of new addresses */
@@ -149,6 +168,19 @@ export class PeerNetwork implements Admission, LinkOwner {
   }
 
   // Internals.
+
+  get #inboundPeers(): PeerLink[] {
+    return this.peers.filter(({ peer }) => peer.inbound)
+  }
+
+  /** @returns whether there is a slot for the newcomer now */
+  #freeSlotFor(newcomer: PeerLink): boolean {
+    const peers = this.#inboundPeers
+    if (peers.length < maxInboundPeers) return true
+    const evicted = peerToEvict(peers, newcomer)
+    evicted?.close('another peer has taken its slot')
+    return evicted !== undefined
+  }
 
   /** Two nodes may dial each other at once. Both then keep the connection that the lower nonce has opened. */
   #keepOne(earlier: PeerLink, later: PeerLink): PeerLink {

@@ -10,7 +10,7 @@ import { type MessageReceiver, WireConnection } from './wire-connection.ts'
 import { nonceBytes, type Version } from './wire-message.ts'
 import { WirePeer } from './wire-peer.ts'
 
-const maxInbound = 100
+const defaultMaxInbound = 100
 const redialMs = 1_000
 
 type Traffic = Pick<Socket, 'bytesRead' | 'bytesWritten'>
@@ -67,7 +67,7 @@ export class PeerManager {
     this.local = local
     this.#node = node
     this.#log = log
-    this.#server.maxConnections = maxInbound
+    this.limitInbound(defaultMaxInbound)
     this.#server.on('connection', (socket) => void this.#accept(socket))
   }
 
@@ -77,6 +77,11 @@ export class PeerManager {
    */
   async listen(port: number, host = '127.0.0.1'): Promise<void> {
     await once(this.#server.listen({ host, port }), 'listening')
+  }
+
+  /** Inbound connections beyond this number are closed at once. */
+  limitInbound(connections: number): void {
+    this.#server.maxConnections = connections
   }
 
   /** 0 if it does not listen. */

@@ -1,8 +1,7 @@
+import { isIPv4 } from 'node:net'
 import { networkInterfaces } from 'node:os'
+import { isOnLocalNetwork } from '@quorate/bitcoin/discovery/address-scope'
 import { addressText } from '@quorate/cluster/network/address'
-
-/** The ranges of RFC 1918. */
-const privateAddress = /^(10|172\.(1[6-9]|2\d|3[01])|192\.168)\./
 
 /** What others give to `--join`. For a node that listens on all interfaces, these are the machine's private addresses. */
 export function joinAddresses(
@@ -13,6 +12,6 @@ export function joinAddresses(
   if (bind !== '0.0.0.0' && bind !== '::') return [addressText({ host: bind, port })]
   return Object.values(interfaces())
     .flatMap((addresses) => addresses ?? [])
-    .filter(({ address }) => privateAddress.test(address))
+    .filter(({ address }) => isIPv4(address) && isOnLocalNetwork(address))
     .map(({ address }) => `${address}:${port}`)
 }
