@@ -144,6 +144,8 @@ export class PeerLink implements MessageReceiver {
       const endpoints = decodeAddresses(payload).slice(0, this.#addressBudget)
       this.#addressBudget -= endpoints.length
       this.#owner.learn(this, endpoints)
+      // A node that frees a slot says so before it sends addresses.
+      if (this.isTurnedAway) this.close(noSlotReason)
     } else if (command === 'getaddr') this.#sendAllAddresses()
   }
 

@@ -14,6 +14,9 @@ interface BackdatedOptions {
   readonly ageSeconds?: number
 }
 
+/** Blocks that take this many target spacings keep the easiest difficulty. */
+const slowdown = 2
+
 /** Creates one initial node's directory with a long chain, whose blocks were slow enough to keep the easiest difficulty. */
 export async function bootstrapBackdated(options: BackdatedOptions): Promise<void> {
   const {
@@ -23,16 +26,25 @@ export async function bootstrapBackdated(options: BackdatedOptions): Promise<voi
     targetSpacingSeconds = defaultSpacingSeconds,
     ageSeconds = 0,
   } = options
-  const stepSeconds = 2 * targetSpacingSeconds
-  let time = systemSeconds() - ageSeconds - height * stepSeconds
+  const time = systemSeconds() - ageSeconds - height * slowdown * targetSpacingSeconds
   const draft = draftGenesis(targetSpacingSeconds, 2, time)
   const header = encodeHeader(draft.header)
   findNonce(header)
   createStoredNode(directory, new Block(decodeHeader(header), draft.transactions))
+  await extendBackdated(directory, name, height)
+}
+
+/** Adds slow blocks to the chain of a node that is not running. */
+export async function extendBackdated(
+  directory: string,
+  name: string,
+  blocks: number,
+): Promise<void> {
+  let time = 0
   const { node, key, save, close } = await openStoredNode(directory, () => time)
   Object.assign(node.machine.plan, { name, order: () => ({ payTo: key.scriptPubKey }) })
-  while (node.tip.height < height) {
-    time += stepSeconds
+  for (let i = 0; i < blocks; i += 1) {
+    time = node.tip.header.time + slowdown * node.chain.targetSpacingSeconds
     mineAtOnce(node)
     if (node.tip.height % 1_000 === 0) await node.settled()
   }

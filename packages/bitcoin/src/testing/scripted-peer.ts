@@ -15,7 +15,11 @@ export interface ScriptedPeer {
 }
 
 /** Connects to a node as "mallory", who sends only what the test tells it to after the handshake. */
-export function scriptedPeer(to: NetworkNode, info: Partial<NodeInfo> = {}): Promise<ScriptedPeer> {
+export function scriptedPeer(
+  to: NetworkNode,
+  info: Partial<NodeInfo> = {},
+  answer?: (message: WireMessage, connection: WireConnection) => void,
+): Promise<ScriptedPeer> {
   const { chain, clock } = to.node
   const { genesis } = chain
   const [nonce, timeSeconds] = [randomBytes(nonceBytes), clock.seconds]
@@ -43,7 +47,7 @@ export function scriptedPeer(to: NetworkNode, info: Partial<NodeInfo> = {}): Pro
   const socket = connect(to.peerPort, '127.0.0.1')
   onTestFinished(() => void socket.destroy())
   return new Promise((resolve) => {
-    const connection = new WireConnection(
+    const connection: WireConnection = new WireConnection(
       socket,
       chain,
       version,
@@ -52,8 +56,11 @@ export function scriptedPeer(to: NetworkNode, info: Partial<NodeInfo> = {}): Pro
         const sideProof = proveSide(undefined, nonce, theirs.nonce)
         connection.send(encodeNodeInfo({ ...own, sideProof, ...info }))
         resolve({ connection, received })
-        const receive = (message: WireMessage | Frame) => void received.push(message)
-        return { receive, receiveFrame: receive, leave: () => {} }
+        const receive = (message: WireMessage) => {
+          received.push(message)
+          answer?.(message, connection)
+        }
+        return { receive, receiveFrame: (frame) => void received.push(frame), leave: () => {} }
       },
     )
   })

@@ -86,14 +86,11 @@ export function receiveHeaders(
     return
   }
   const { end, broken } = node.acceptHeaders(headers)
-  if (end !== undefined) recordPeerHas(node, from, end)
-  if (broken !== undefined) refuse(node, from, broken)
+  if (end !== undefined && isRepeated(node, from, end)) return
   const isSwapped = end !== undefined && !checkSecondPass(node, from, end)
+  if (end !== undefined) recordHeaders(node, from, end)
+  if (broken !== undefined) refuse(node, from, broken)
   if (isSwapped) node.branchSwapped(from)
-  if (end !== undefined && isFull(node) && node.isStored(bestOf(node, from))) {
-    // The peer has left a branch that this node has stored, and the new one is to be summed.
-    if (!node.isStored(end)) setBestOf(node, from, end)
-  }
   evictHeaders(node)
   const hasMore = headers.length === maxHeaders && broken === undefined && !isSwapped
   if (hasMore) requestMoreHeaders(node, from, end)
@@ -117,6 +114,18 @@ function continueFirstPass(
   if (!hasMore && !hasMoreWork(node, presync)) return finishHeaders(node, from)
   node.headersRequest = undefined
   requestHeaders(node, from)
+}
+
+/** Whether these headers of a second pass have arrived before, so that the next are requested already. */
+function isRepeated(node: Nakamoto, from: NodeId, end: BlockEntry): boolean {
+  return secondPassOf(node, from) !== undefined && bestOf(node, from).descendsFrom(end)
+}
+
+/** Records what a peer has. A presync follows its latest headers, even if it had a better branch before. */
+function recordHeaders(node: Nakamoto, from: NodeId, end: BlockEntry): void {
+  const startsPresync = isFull(node) && !node.isStored(end) && node.isStored(bestOf(node, from))
+  if (startsPresync || node.presyncs.has(from)) setBestOf(node, from, end)
+  else recordPeerHas(node, from, end)
 }
 
 /**
@@ -265,7 +274,8 @@ export function receiveGetHeaders(
     common = entry
     break
   }
-  recordPeerHas(node, from, common)
+  // If each node presyncs the other's branch, a locator names headers that its sender has only summed.
+  if (!node.presyncs.has(from)) recordPeerHas(node, from, common)
   const headers: BlockHeader[] = []
   const end = Math.min(node.tip.height, common.height + maxHeaders)
   for (let height = common.height + 1; height <= end; height += 1) {

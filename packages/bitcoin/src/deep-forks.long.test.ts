@@ -1,0 +1,34 @@
+/** Forks that are deeper than the headers that a node stores on trust, between real nodes. */
+
+import { cpSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { bootstrapBackdated, extendBackdated } from './testing/backdated-network.ts'
+import { agreed, newDirectory, startNode } from './testing/private-network.ts'
+import { eventually, start } from './testing/started.ts'
+
+const depth = 23_000
+
+test('a deep fork of a private network heals, and the node starts again afterwards', async () => {
+  const [own, other] = [newDirectory(), newDirectory()]
+  await bootstrapBackdated({ directory: own, name: 'dave', height: 10, ageSeconds: 20 * depth })
+  cpSync(own, other, { recursive: true })
+  await extendBackdated(own, 'dave', depth)
+  await extendBackdated(other, 'erin', depth + 1)
+  const erin = await startNode({ directory: other })
+  const dave = await startNode({ directory: own, join: [erin.peerAddress] })
+  await agreed(dave, erin)
+  expect(dave.status()).toMatchObject({ tip: { height: depth + 11 }, staleBlocks: depth })
+  expect(erin.status().staleBlocks).toBe(0)
+  await dave.stop()
+  expect((await startNode({ directory: own })).node.tip.id).toBe(erin.node.tip.id)
+})
+
+test('a deep fork of regtest heals, and the winner keeps nothing of the loser', async () => {
+  const [loser, winner] = [await start({ seed: 1 }), await start({ seed: 2 })]
+  await loser.mine(depth)
+  await winner.mine(depth + 1)
+  const tip = await winner.rpc('getbestblockhash')
+  await loser.rpc('addnode', winner.peerAddress, 'onetry')
+  await eventually(() => loser.rpc('getbestblockhash')).toBe(tip)
+  expect(await winner.rpc('getchaintips')).toHaveLength(1)
+})
