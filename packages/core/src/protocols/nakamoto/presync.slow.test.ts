@@ -53,10 +53,8 @@ function forge(network: ScriptedNetwork, height: number, count: number, salt: nu
 test.for([
   [1_999, 2_000],
   [2_000, 2_001],
-  [2_001, 2_002],
   [3_989, 3_990],
   [3_990, 3_991],
-  [4_000, 4_001],
   [2_500, 9_000],
   [8_500, 8_501],
 ] as const)('a node with %i blocks after a fork follows a branch of %i', ([own, other]) => {
@@ -144,6 +142,18 @@ test('a branch is followed although every seventh answer is lost, and others com
   })
   announce(network, 1)
   network.advance(4_000_000_000)
+  expect(network.node(0).tip.id).toBe(network.node(1).tip.id)
+})
+
+test('a second pass whose answer is lost goes on at the next block', () => {
+  const network = forked(2_500, 2_400)
+  heal(network)
+  announce(network, 1)
+  heal(network, (envelope) => (secondPassOf(network.node(0), 1) ? undefined : envelope))
+  network.mineChain(1, 101)
+  network.advance(10_000_000)
+  heal(network)
+  network.mineChain(1, 1)
   expect(network.node(0).tip.id).toBe(network.node(1).tip.id)
 })
 

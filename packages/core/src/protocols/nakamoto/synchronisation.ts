@@ -80,7 +80,9 @@ export function receiveHeaders(
   if (known === undefined && !node.isKnown(first.previous)) {
     if (node.marks.has(first.previous)) return
     const presync = node.presyncs.get(from)
-    if (presync?.last === first.previous) return continueFirstPass(node, from, presync, headers)
+    if (presync?.last === first.previous && !hasMoreWork(node, presync)) {
+      return continueFirstPass(node, from, presync, headers)
+    }
     peerOf(node, from).claimed = (headers[headers.length - 1] as BlockHeader).id
     requestHeaders(node, from)
     return
@@ -105,11 +107,10 @@ function continueFirstPass(
   presync: Presync,
   headers: readonly BlockHeader[],
 ): void {
-  const hadMoreWork = hasMoreWork(node, presync)
   let broken: RuleViolation | undefined
   for (const header of headers) broken ??= node.sumHeader(presync, header)
   if (broken !== undefined) refuse(node, from, broken)
-  if (hadMoreWork || node.isIgnored(from)) return
+  if (node.isIgnored(from)) return
   const hasMore = headers.length === maxHeaders && broken === undefined
   if (!hasMore && !hasMoreWork(node, presync)) return finishHeaders(node, from)
   node.headersRequest = undefined
