@@ -3,8 +3,8 @@
 import { cpSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { bootstrapBackdated, extendBackdated } from './testing/backdated-network.ts'
-import { agreed, newDirectory, startNode } from './testing/private-network.ts'
-import { eventually, start } from './testing/started.ts'
+import { agreed, mineBlocks, newDirectory, startNode } from './testing/private-network.ts'
+import { coin, eventually, someone, start } from './testing/started.ts'
 
 const depth = 23_000
 
@@ -12,15 +12,21 @@ test('a deep fork of a private network heals, and the node starts again afterwar
   const [own, other] = [newDirectory(), newDirectory()]
   await bootstrapBackdated({ directory: own, name: 'dave', height: 10, ageSeconds: 20 * depth })
   cpSync(own, other, { recursive: true })
-  await extendBackdated(own, 'dave', depth)
+  await extendBackdated(own, 'dave', depth - 1)
   await extendBackdated(other, 'erin', depth + 1)
   const erin = await startNode({ directory: other })
-  const dave = await startNode({ directory: own, join: [erin.peerAddress] })
+  const dave = await startNode({ directory: own })
+  // This is more than the rewards before the fork.
+  const { id } = dave.pay(someone, 1_000 * coin)
+  mineBlocks(dave, 1)
+  await dave.rpc('addnode', erin.peerAddress, 'onetry')
   await agreed(dave, erin)
   expect(dave.status()).toMatchObject({ tip: { height: depth + 11 }, staleBlocks: depth })
+  expect(dave.payment(id)?.state).toBe('undone')
   expect(erin.status().staleBlocks).toBe(0)
   await dave.stop()
-  expect((await startNode({ directory: own })).node.tip.id).toBe(erin.node.tip.id)
+  const again = await startNode({ directory: own })
+  expect([again.node.tip.id, again.payment(id)?.state]).toEqual([erin.node.tip.id, 'undone'])
 })
 
 test('a deep fork of regtest heals', async () => {

@@ -39,7 +39,7 @@ export {
   checkTransaction,
   connectBlock,
 } from './ledger.ts'
-export { locatorHeights, maxLocator } from './locator.ts'
+export { maxLocator } from './locator.ts'
 
 export { medianTimePast } from './median-time.ts'
 export { merkleBranch, merkleRoot } from './merkle.ts'

@@ -33,10 +33,10 @@ function announce(network: ScriptedNetwork, from: NodeId, to = 0): void {
 
 /** Heals the partition, and counts what node 0 receives. `filter` sees each message first. */
 function heal(network: ScriptedNetwork, filter = (one: Envelope): Envelope | undefined => one) {
-  const seen = { headers: 0, blocks: 0, mostPending: 0 }
+  const seen = { headers: 0, blocks: 0, maxPending: 0 }
   network.pass = (sent) => {
     const envelope = filter(sent)
-    seen.mostPending = Math.max(seen.mostPending, network.node(0).headers.size)
+    seen.maxPending = Math.max(seen.mostPending, network.node(0).headers.size)
     if (envelope?.to !== 0) return envelope
     if (envelope.message.kind === 'headers') seen.headers += envelope.message.headers.length
     if (envelope.message.kind === 'block') seen.blocks += 1
@@ -65,7 +65,7 @@ test.for([
   expect(network.node(0).tip.height).toBe(other + 10)
   expect(seen.blocks).toBe(other)
   expect(seen.headers).toBeLessThan(2 * other + maxHeaders)
-  expect(seen.mostPending).toBeLessThanOrEqual(headersAhead + maxHeaders)
+  expect(seen.maxPending).toBeLessThanOrEqual(headersAhead + maxHeaders)
   expect([network.node(0).headers.size, network.node(0).presyncs.size]).toEqual([0, 0])
 })
 
