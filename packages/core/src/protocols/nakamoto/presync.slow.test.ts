@@ -36,7 +36,7 @@ function heal(network: ScriptedNetwork, filter = (one: Envelope): Envelope | und
   const seen = { headers: 0, blocks: 0, maxPending: 0 }
   network.pass = (sent) => {
     const envelope = filter(sent)
-    seen.maxPending = Math.max(seen.mostPending, network.node(0).headers.size)
+    seen.maxPending = Math.max(seen.maxPending, network.node(0).headers.size)
     if (envelope?.to !== 0) return envelope
     if (envelope.message.kind === 'headers') seen.headers += envelope.message.headers.length
     if (envelope.message.kind === 'block') seen.blocks += 1
