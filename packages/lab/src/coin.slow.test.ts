@@ -41,7 +41,7 @@ describe.skipIf(!chromiumFound)(`the coin in a browser${unlessFound}`, () => {
     )
   })
 
-  test('the list of transactions explains a repeat and a nonce', { tags: 'long' }, async () => {
+  test('a repeat counts only if the reader sends it again', { tags: 'long' }, async () => {
     const user = await lab.open('#protocol=paxos', 'mouse', {
       viewport: { width: 1366, height: 800 },
     })
@@ -52,9 +52,14 @@ describe.skipIf(!chromiumFound)(`the coin in a browser${unlessFound}`, () => {
     await user.press('submit a transaction')
     await user.find('Transaction', 'textbox').fill('alice pays bob #5')
     await user.press('submit')
+    await user.sees('receives "alice pays bob #5" from')
+    await user.press('submit a transaction')
+    await user.press('alice pays bob 60')
+    await user.press('send again')
+    await user.page.reload()
     await goTo(user, 100)
     expect(await user.read('.submissions')).toMatch(
-      /node 1.*submitted before.*" #2".*Refused.*apply sees "alice pays bob".*add " #1"/s,
+      /node 1.*submitted before.*send again.*bob #5 to node 2.*bob 60 \(nonce 2\).*Refused \(alice has only 40\)/s,
     )
   })
 })

@@ -86,6 +86,8 @@ test('a payment vanishes after a partition, which a joiner does not bridge', asy
 
 test.for([
   ['submit hello', 'PAYER pays PAYEE AMOUNT'],
+  ["submit 'alice pays bob 5 #2'", 'PAYER pays PAYEE AMOUNT'],
+  ["submit 'alice pays bob 5' --nonce 2", '--nonce does not apply'],
   ["submit 'erin pays bob 5'", "needs the payer's key"],
   ["submit 'alice pays erin 5'", 'use an address, or one of alice, bob, carol, dave'],
   ["submit 'alice pays bcrt1qqq 5'", 'address'],

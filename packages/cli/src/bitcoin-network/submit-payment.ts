@@ -56,10 +56,8 @@ export async function submitPayment(
   return await awaitPayment(node, txid, options)
 }
 
-/** A nonce, which a repeated payment needs on other chains, is allowed and has no effect. */
 function parsePayment(network: LocalNetwork, text: string) {
-  const [, from, to, amount] =
-    /^(.{1,99}?) +pays +(.{1,99}?) +([^\s#]+)(?: +#\S+)?$/.exec(text.trim()) ?? []
+  const [, from, to, amount] = /^(.{1,99}?) +pays +(.{1,99}?) +([^\s#]+)$/.exec(text.trim()) ?? []
   if (from === undefined || to === undefined || amount === undefined)
     throw new UsageError(
       "a Bitcoin network takes only payments: write 'PAYER pays PAYEE AMOUNT', such as 'alice pays bob 5'",

@@ -35,6 +35,28 @@ test.each(['clique.ts --param fixed=1', 'proof-of-work.ts'])(
   },
 )
 
+test('the rule gets the whole text of a world, and again from its counterexample', async () => {
+  const folder = temporaryFolder()
+  writeFileSync(
+    join(folder, 'seats.mjs'),
+    `import { defineChain } from 'quorate'
+      export default defineChain({
+        name: 'seats',
+        apply: (state, text) => void state.set(text, (state.get(text) ?? 0) + 1),
+        invariants: [{ property: 'sold once', holds: (state) => state.get('seat #5') !== 2 }],
+      })`,
+  )
+  const commands = [{ submit: 'seat #5' }, { submit: 'seat #5', nonce: 2 }]
+  const world = { nodes: 1, commands, bounds: { blocks: 1 } }
+  writeFileSync(join(folder, 'world.json'), JSON.stringify(world))
+  for (const words of ['check ./seats.mjs --world world.json --trace a.json', 'replay a.json']) {
+    const { exitCode, stdout, stderr } = await quorateIn(folder, ...words.split(' '))
+    expect(exitCode, stdout + stderr).toBe(1)
+    expect(stdout).toContain('"seat #5" (nonce 2)')
+    expect(stdout).not.toContain('#0')
+  }
+})
+
 test('the headlines say that a chain has refused every transaction, and why', async () => {
   const folder = temporaryFolder()
   writeFileSync(
@@ -43,14 +65,13 @@ test('the headlines say that a chain has refused every transaction, and why', as
       export default defineChain({
         name: 'seats',
         apply: (state, text) => (/#\\d+$/.test(text) ? state.set(text, Date.now()) : 'which seat?'),
-        transactions: ['ann buys seat #5'],
+        transactions: ['ann buys a seat'],
         invariants: [{ property: 'few', holds: (state) => state.size < 2 }],
       })`,
   )
   const run = await quorateIn(folder, 'run', './seats.mjs', '--until', '10')
   expect(run.stdout).toContain('held, but the rule apply was not exercised: no transaction')
-  expect(run.stdout).toContain('gets "ann buys seat #5" as "ann buys seat"')
-  expect(run.stdout).toContain('always refused "ann buys seat #5" (which seat?)')
+  expect(run.stdout).toContain('always refused "ann buys a seat" (which seat?)')
   const flags = ['--property', 'few', '--world', '1', '--steps', '0']
   const { exitCode, stdout, stderr } = await quorateIn(folder, 'check', './seats.mjs', ...flags)
   expect([exitCode, stdout]).toEqual([3, expect.stringContaining('no transaction was applied')])

@@ -1,8 +1,10 @@
 // Real processes against a plain replay of their blocks, which shares no code with the node.
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type StateReading, TransactionRefusedError } from '@quorate/cluster'
 import { type Protocol, Random } from '@quorate/core/model'
+import type { TextWithNonce } from '@quorate/core/model/transaction-nonce'
 import { scaled } from '@quorate/core/testing/scaled'
 import { defineChain } from '@quorate/core/user-chains/define-chain'
 import type { SealedBlock } from '@quorate/core/user-chains/messages'
@@ -73,12 +75,12 @@ function replay(chain: readonly SealedBlock[]): Map<string, unknown> {
 }
 
 /** There are few different texts, so some are submitted twice, and some conflict across a partition. */
-function drawTransaction(random: Random): string {
+function drawTransaction(random: Random): TextWithNonce {
   const who = random.pick(['ann', 'bob', random.pick(accounts)])
   const text = random.bernoulli(0.5)
     ? `${who} pays ${random.pick(accounts)} ${1 + random.below(15)}`
     : `${who} buys ${random.pick(['seat', 'box'])} #${5 + random.below(4)}`
-  return text + random.pick(['', ' #7', ' #1'])
+  return { text, nonce: random.pick([undefined, 7, 1]) }
 }
 
 /** Reads a node's whole state after each transaction, in partitions, after kills, and after each heal. */
@@ -90,9 +92,9 @@ async function readingsOf(processes: ChainProcesses, random: Random): Promise<St
     readings.push(reading as StateReading)
     return reading?.block.id
   }
-  const submitOn = async (node: number, texts: readonly string[]) => {
-    for (const text of texts) {
-      await clients[node]?.submit(text).catch((error: unknown) => {
+  const submitOn = async (node: number, transactions: readonly TextWithNonce[]) => {
+    for (const { text, nonce } of transactions) {
+      await clients[node]?.submit(text, { nonce }).catch((error: unknown) => {
         if (!(error instanceof TransactionRefusedError)) throw error
       })
       await read(node)

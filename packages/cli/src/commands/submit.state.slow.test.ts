@@ -54,7 +54,7 @@ test('a double spend is undone, and submit says so while it waits and after a re
   for (const text of ['alice bob 6', 'alice dave 1'])
     expect((await ask(0, 'submit', text)).stdout).toMatch(/^Included/)
   expect((await ask(0, 'submit', 'alice bob 6')).stdout).toContain('submitted before')
-  expect(await ask(0, 'submit', 'alice bob 6 #2')).toMatchObject({
+  expect(await ask(0, 'submit', 'alice bob 6', '--nonce', '2')).toMatchObject({
     exitCode: 1,
     stdout: 'Refused: alice has too little\n',
   })
@@ -116,32 +116,51 @@ test('get lists a state of many pages, on the node that --node names', async () 
     expect((await run(words)).exitCode).toBe(2)
 })
 
-test('submit says what the rule sees of a text that ends like a nonce, and how to send it whole', async () => {
-  const { startNode, ask } = await twoNodes()
+test('the rule gets the whole text, and a nonce makes the text count again', async () => {
+  const { startNode, ask, ports } = await twoNodes()
   await startNode(0, {
     file: `import { defineChain } from 'quorate'
 export default defineChain({
-  name: 'tickets', intervalMs: 100,
-  apply(state, text) {
-    const [buyer, ticket] = text.split(' buys ')
-    if (state.has(ticket)) return ticket + ' is sold'
-    state.set(ticket, buyer)
-  },
+  name: 'seats', intervalMs: 100,
+  apply: (state, text) => void state.set(text, (state.get(text) ?? 0) + 1),
 })`,
   })
-  const notesOn = async (text: string) =>
-    (await ask(0, 'submit', text)).stderr.match(/^Note: .*/gm) ?? []
-  expect(await notesOn("o'hara buys seat #7")).toEqual([
-    String.raw`Note: the rule apply sees 'o'\''hara buys seat', without the nonce. To send the text whole, submit 'o'\''hara buys seat #7 #1'.`,
+  const text = 'ann buys seat #7'
+  expect((await ask(0, 'submit', text)).stdout).toMatch(/^Included/)
+  expect((await ask(0, 'submit', text)).stdout).toMatch(/submitted before.*--nonce 2/)
+  expect((await ask(0, 'submit', text, '--nonce', '2')).stdout).toMatch(/^Included/)
+  expect(await ask(0, 'submit', text, '--nonce', '0')).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('a whole number from 1'),
+  })
+  expect(await ask(0, 'submit', `${'a'.repeat(997)} #7`)).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(
+      "1003 bytes is too large: the limit is 1000 bytes (the nonce ' #0' adds 3 bytes)",
+    ),
+  })
+
+  const client = connect({ endpoints: [`127.0.0.1:${ports[0]}`] })
+  onTestFinished(() => client.close())
+  expect(await client.submit(Buffer.from(text))).toHaveProperty('isRepeat')
+  expect(await client.submit(text, { nonce: 2 })).toHaveProperty('isRepeat')
+  await client.submit(Buffer.from('é #1'), { nonce: 3 })
+  await expect(client.submit(text, { nonce: -1 })).rejects.toThrow(RangeError)
+  expect((await client.readState('', { prefix: true })).entries).toEqual([
+    { key: text, value: 2 },
+    { key: 'é #1', value: 1 },
   ])
-  const { refused, nonce } = JSON.parse(
-    (await ask(0, 'submit', 'bob buys seat #8', '--json')).stdout,
-  )
-  expect([refused, nonce.ruleSees]).toEqual(['seat is sold', 'bob buys seat'])
-  expect(await notesOn(nonce.toSendWhole)).toEqual([
-    "Note: the rule apply sees 'bob buys seat #8', without the nonce.",
-  ])
-  expect((await ask(0, 'get', 'seat #8')).stdout).toBe('bob\n')
-  expect(await notesOn('eve buys a\tbox #9')).toEqual([expect.stringContaining("add ' #1' to it")])
-  expect(await notesOn('ann buys seat 9')).toEqual([])
+})
+
+test('a chain without a state stores the bytes of a text, and appends only a nonce', async () => {
+  const { startNode, ask } = await twoNodes()
+  await startNode(0, {
+    file: `import { defineChain } from 'quorate'
+export default defineChain({ name: 'texts', intervalMs: 100 })`,
+  })
+  const blockOf = async (...words: string[]) =>
+    JSON.parse((await ask(0, 'submit', ...words, '--json')).stdout).block.id
+  const [first, again] = [await blockOf('seat'), await blockOf('seat', '--nonce', '7')]
+  expect(again).not.toBe(first)
+  expect(await blockOf('seat #7')).toBe(again)
 })

@@ -5,7 +5,9 @@ import {
 } from '@quorate/cluster'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
 import type { Awaited } from '@quorate/core/model'
-import { oneLine, UsageError } from '@quorate/engines/usage-error'
+import { minNonce } from '@quorate/core/model/transaction-nonce'
+import { wholeNumberIn } from '@quorate/core/settings'
+import { oneLine, UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import { type Command, Option } from 'commander'
 import { networkOf, withNetworkErrors } from '../bitcoin-network/chosen-network.ts'
 import type { PaymentReceipt } from '../bitcoin-network/submit-payment.ts'
@@ -18,11 +20,11 @@ import {
   print,
   withClient,
 } from '../service/connection.ts'
-import { type NonceNote, nonceNote, nonceText } from '../service/nonce-note.ts'
 import { standardInput } from '../service/standard-input.ts'
 
 interface SubmitFlags extends ConnectionFlags {
   readonly await?: Awaited
+  readonly nonce?: number
 }
 
 type Block = TransactionReceipt['block']
@@ -42,26 +44,28 @@ export function addSubmit(program: Command): void {
         'wait until a block has the transaction, or until that block is final (default: included)',
       ).choices(['included', 'final']),
     )
+    .option('--nonce <n>', 'a whole number from 1, to make the same text count again', (text) =>
+      withUsageErrors(() => wholeNumberIn(text, '--nonce', minNonce, Number.MAX_SAFE_INTEGER)),
+    )
     .addOption(nodeOption())
     .addHelpText(
       'after',
       `
-A chain identifies a transaction by its bytes. If you submit the same bytes
-again, they are not included a second time. The command then prints the block
-that already has them. On a chain with a state, add a nonce to make the same
-payment again: 'alice pays bob 5 #2'. The rule apply gets the text without the
-nonce. So if your text itself ends in a space, # and digits, add a nonce to
-send it whole: 'ann buys seat #7 #1'.
+If you submit the same transaction again, it is not included a second time. The
+command then prints the block that already has it, so a retry is safe. To make
+the same payment again, give --nonce a number that you have not used with that
+text. The rule apply gets the whole text, and not the nonce.
 
 On the network of quorate up bitcoin, the transaction is 'PAYER pays PAYEE
-AMOUNT', and every call makes a new payment. The payer is a node in the data
-folder, whose key signs. The payee is such a node or any address. The payment
-goes to the payer's node, unless you give --node. It counts as final after 6
-confirmations.`,
+AMOUNT', and every call makes a new payment, without --nonce. The payer is a node
+in the data folder, whose key signs. The payee is such a node or any address.
+The payment goes to the payer's node, unless you give --node. It counts as final
+after 6 confirmations.`,
     )
     .action(act)
   const examples = [
     "quorate submit 'alice pays bob 5'",
+    "quorate submit 'alice pays bob 5' --nonce 2",
     "quorate submit 'alice pays bob 5' --await final --json",
     'quorate submit --data chain < transaction.bin',
   ]
@@ -83,11 +87,7 @@ async function act(given: string | undefined, flags: SubmitFlags, command: Comma
   const network = networkOf(command)
   if (!network)
     return await withClient(flags, (client) =>
-      printOutcome(
-        (options) => client.submit(transaction, options),
-        flags,
-        () => nonceNote(client, text),
-      ),
+      printOutcome((options) => client.submit(transaction, options), flags),
     )
   const { submitPayment } = await import('../bitcoin-network/submit-payment.ts')
   await withNetworkErrors(() =>
@@ -96,31 +96,21 @@ async function act(given: string | undefined, flags: SubmitFlags, command: Comma
 }
 
 /** Returns false if the chain refuses the transaction. */
-async function printOutcome(
-  send: Send,
-  flags: SubmitFlags,
-  noteOf?: () => Promise<NonceNote | undefined>,
-): Promise<boolean> {
-  const printNoted = async (document: object, text: string) => {
-    if (flags.json) return print(flags, { ...document, nonce: await noteOf?.() }, text)
-    // The note takes another request, for which the receipt need not wait.
-    print(flags, document, text)
-    const nonce = await noteOf?.()
-    if (nonce) printNotice(nonceText(nonce))
-  }
+async function printOutcome(send: Send, flags: SubmitFlags): Promise<boolean> {
   try {
     const receipt = await submit(send, flags)
-    await printNoted(receipt, textOf(receipt))
+    print(flags, receipt, textOf(receipt, flags))
     return true
   } catch (error) {
     if (!(error instanceof TransactionRefusedError)) throw error
     const { reason, undoneBlock } = error
-    await printNoted({ refused: reason, undoneBlock }, refusalText(error))
+    print(flags, { refused: reason, undoneBlock }, refusalText(error))
     return false
   }
 }
 
-function submit(send: Send, { await: awaits, timeout: timeoutMs }: SubmitFlags): Promise<Receipt> {
+function submit(send: Send, flags: SubmitFlags): Promise<Receipt> {
+  const { nonce, await: awaits, timeout: timeoutMs } = flags
   return withProgress(async (terminalJob) => {
     const job = withLoggedProgress(terminalJob, printNotice)
     let line = 'waiting for a node to answer'
@@ -134,17 +124,16 @@ function submit(send: Send, { await: awaits, timeout: timeoutMs }: SubmitFlags):
     // A timer also shows progress while no node answers.
     const timer = setInterval(() => job.progress(() => line), progressIntervalMs)
     try {
-      return await send({ awaits, timeoutMs, onProgress, onUndone })
+      return await send({ nonce, awaits, timeoutMs, onProgress, onUndone })
     } finally {
       clearInterval(timer)
     }
   })
 }
 
-function textOf(receipt: Receipt): string {
+function textOf(receipt: Receipt, { nonce = 1 }: SubmitFlags): string {
   const { block, isFinal, undoneBlock, isRepeat } = receipt
-  const repeat =
-    "This transaction was submitted before, and counts only once. To make another one like it, end it with a new nonce, such as ' #2'."
+  const repeat = `This transaction was submitted before, and counts only once. To make it count again, give it a new nonce, such as --nonce ${nonce + 1}.`
   return [
     ...(isRepeat ? [repeat] : []),
     ...(undoneBlock ? [undoneText(undoneBlock)] : []),

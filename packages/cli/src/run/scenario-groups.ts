@@ -33,6 +33,6 @@ export const scenarioGroups: FlagGroups = {
     '--request',
     '--command',
   ],
-  'Chains:': ['--hash-power', '--stakes', '--await'],
+  'Chains:': ['--hash-power', '--stakes', '--await', '--nonce-in-text'],
   'The run and its checks:': ['--seed', '--for', '--until', '--property', '--passing'],
 }

@@ -38,6 +38,7 @@ const examples: { readonly [field in SettingField]: Partial<Scenario> } = {
   randomFaults: { chaos: true, randomFaults: 'crash,partition' },
   chaosDuplicates: { chaos: true, chaosDuplicates: true },
   inexactClocks: { inexactClocks: true },
+  nonceInText: { nonceInText: true },
   nodeStart: { nodeStart: 'after-faults' },
   byzantine: { protocol: 'pbft', nodes: 7, byzantine: ['3=silent', '1=corrupting:10%'] },
   allowExcessFaults: { allowExcessFaults: true },

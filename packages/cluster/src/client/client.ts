@@ -76,8 +76,9 @@ export class Client extends StoreWithMembers {
 
   /**
    * Sends a transaction to a chain, and waits for the block that includes it. If a node fails, the client asks another
-   * node. A chain identifies a transaction by its bytes, so if you submit the same bytes again, the call only reports
-   * the block that already includes them.
+   * node. If you submit the same transaction again, the call only reports the block that already includes it. To make
+   * it count again, give it a new `nonce`.
+   * @throws RangeError if the nonce is not a whole number from 1
    * @throws TransactionRefusedError if the chain's rules refuse the transaction
    * @throws UnknownOutcomeError after the timeout; the transaction may still be included
    * @throws BadRequestError if the cluster runs a key-value store instead of a chain, or if the chain cannot accept or

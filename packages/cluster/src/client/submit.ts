@@ -1,9 +1,12 @@
 import { timeSpan } from '@quorate/core/base/quantity'
 import { type Awaited, microsPerMillisecond } from '@quorate/core/model'
+import { endsLikeNonce, storedTransaction } from '@quorate/core/model/transaction-nonce'
+import { methods } from '../wire/etcd-api.ts'
 import { CallError, codes } from '../wire/method.ts'
 import { submitMethod, submitRequest, submitResponse } from '../wire/submit-messages.ts'
 import type { Call, Channel } from './channel.ts'
 import { BadRequestError, RefusedError, UnknownOutcomeError } from './client-errors.ts'
+import { statusOf } from './endpoint.ts'
 import { stored, type Value, wholeNumber } from './entries.ts'
 
 /** The result of `submit`. It says which block of the chain includes the transaction. */
@@ -38,6 +41,11 @@ export class TransactionRefusedError extends BadRequestError {
 
 /** The options of `submit`. */
 export interface SubmitOptions {
+  /**
+   * A whole number from 1, which tells the transaction apart from others with the same text. A text counts once for each
+   * nonce, and once without a nonce. The rule `apply` does not get the nonce.
+   */
+  readonly nonce?: number | undefined
   /** Whether to wait until the transaction is `included` in a block (default), or until that block is `final`. */
   readonly awaits?: Awaited | undefined
   /**
@@ -58,20 +66,31 @@ export interface SubmitOptions {
 const defaultTimeoutIntervals = { included: 20, final: 200 } as const
 const minDefaultTimeoutMs = 30_000
 
-/** @throws RefusedError, UnknownOutcomeError or BadRequestError */
+/** @throws RefusedError, UnknownOutcomeError, BadRequestError or RangeError */
 export async function submitTransaction(
   channel: Channel,
   transaction: Value,
-  { awaits = 'included', timeoutMs: givenMs, onProgress, onUndone }: SubmitOptions,
+  { nonce, awaits = 'included', timeoutMs: givenMs, onProgress, onUndone }: SubmitOptions,
 ): Promise<TransactionReceipt> {
   if (awaits !== 'included' && awaits !== 'final')
     throw new BadRequestError("awaits must be 'included' or 'final'")
+  const startMs = performance.now()
+  const elapsedMs = () => performance.now() - startMs
+  // Until a node has reported the chain's interval, the client's own timeout applies.
+  let timeoutMs = givenMs === undefined ? undefined : wholeNumber('timeoutMs', givenMs, 1)
+  // A nonce is ASCII, so it is the same in a byte string as in a text.
+  const text = stored(transaction)
+  const needsState = nonce === undefined && endsLikeNonce(text)
+  const bytes = storedTransaction(
+    { text, nonce },
+    needsState && (await hasState(channel, timeoutMs)),
+  )
   // After an attempt with an unknown outcome, a node may know the transaction from this very call.
   let mayBeOwn = false
   const call: Call = {
     method: submitMethod,
     request: submitRequest.encode({
-      transaction: stored(transaction),
+      transaction: bytes,
       awaitsFinal: awaits === 'final',
       readsRefusal: true,
     }),
@@ -82,10 +101,6 @@ export async function submitTransaction(
     },
     what: 'submit',
   }
-  const startMs = performance.now()
-  const elapsedMs = () => performance.now() - startMs
-  // Until a node has reported the chain's interval, the client's own timeout applies.
-  let timeoutMs = givenMs === undefined ? undefined : wholeNumber('timeoutMs', givenMs, 1)
   let receipt: TransactionReceipt | undefined
   let isRepeat = false
   let reportedId: string | undefined
@@ -93,6 +108,11 @@ export async function submitTransaction(
     const response = await channel
       .call({ ...call, timeoutMs: timeoutMs && timeoutMs - elapsedMs() })
       .catch((error: unknown) => {
+        if (isTooLarge(error) && bytes !== text)
+          throw new BadRequestError(
+            `${error.message} (the nonce '${bytes.slice(text.length)}' adds ${bytes.length - text.length} bytes)`,
+            { cause: error.cause },
+          )
         const isUnknown =
           error instanceof UnknownOutcomeError || (isAccepted && error instanceof RefusedError)
         throw isUnknown ? unfinishedError(error, elapsedMs(), receipt) : error
@@ -119,6 +139,25 @@ export async function submitTransaction(
   }
 }
 
+/** Only a chain with a state strips a nonce. A guess would change the user's text, so this call retries. */
+async function hasState(channel: Channel, timeoutMs: number | undefined): Promise<boolean> {
+  const response = await channel.call({
+    method: methods.status,
+    request: new Uint8Array(),
+    effect: 'read',
+    isLocal: true,
+    timeoutMs,
+    what: 'submit',
+  })
+  return statusOf(response).chain?.finalStateHash !== undefined
+}
+
+/** A node of a chain gives this code only to a transaction that no block can hold. */
+function isTooLarge(error: unknown): error is BadRequestError {
+  const cause = error instanceof BadRequestError && error.cause
+  return cause instanceof CallError && cause.code === codes.invalidArgument
+}
+
 function unfinishedError(
   { cause }: Error,
   elapsedMs: number,
@@ -138,6 +177,6 @@ function unfinishedError(
 
 function disputedError({ block }: TransactionReceipt, refusal: string): UnknownOutcomeError {
   return new UnknownOutcomeError(
-    `one node has included the transaction at height ${block.height}, but another node refuses it (${refusal}): it may still become final, so submit the same text again later`,
+    `one node has included the transaction at height ${block.height}, but another node refuses it (${refusal}): it may still become final, so submit the same transaction again later`,
   )
 }

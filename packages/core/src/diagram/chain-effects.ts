@@ -10,6 +10,7 @@ import {
   blockAtHeight,
   itemsText,
   keyText,
+  opaqueTransactionText,
   stateText,
   transactionText,
   valueText,
@@ -27,6 +28,7 @@ export interface ChainSnapshot {
   readonly finalHeight: number
   /** Absent for a chain without a state. */
   readonly state?: { readonly value: State }
+  readonly transactionText: (transaction: Uint8Array) => string
   /** The transactions in words, in their order of arrival. */
   readonly mempool: readonly string[]
   readonly blocks: ReadonlySet<string> | undefined
@@ -36,13 +38,15 @@ export function chainSnapshotOf(node: RulesNode): ChainSnapshot {
   const { head, mempool, blocks, finalisedHeight } = node
   const waiting = mempool.size > maxCompared ? [] : [...mempool.values()]
   const state = stateIfAny(node, head)
+  const words = 'stateAfter' in node ? transactionText : opaqueTransactionText
   return {
     head,
     finalHeight: finalisedHeight,
     ...(state && { state }),
+    transactionText: words,
     mempool: waiting
       .sort((left, right) => left.arrival - right.arrival)
-      .map(({ transaction }) => transactionText(transaction)),
+      .map(({ transaction }) => words(transaction)),
     blocks: blocks.size > maxCompared ? undefined : new Set(blocks.keys()),
   }
 }
@@ -54,7 +58,7 @@ export function chainChanges(before: ChainSnapshot, after: ChainSnapshot): Field
     tip.latest(tip.height - fork.height).reverse(),
   ) as [NodeBlock[], NodeBlock[]]
   const [was, is] = [undone, added].map((blocks) =>
-    blocks.flatMap((block) => sealedOf(block).transactions.map(transactionText)),
+    blocks.flatMap((block) => sealedOf(block).transactions.map(after.transactionText)),
   ) as [string[], string[]]
   const [oldHead, newHead] = [before, after].map(({ head }) => blockText(idOf(head)))
   const known = [...(before.blocks ?? []), ...added.map(idOf)]

@@ -4,10 +4,15 @@ import { fromHex } from '../base/hex.ts'
 import { blockText } from '../checkers/chain/block-text.ts'
 import { hexText, plainValueText } from '../checkers/value-text.ts'
 import type { ViewWords } from '../experiments/words/view-words.ts'
+import { chainStateOf } from '../model/chain-state.ts'
 import type { Protocol } from '../model/index.ts'
 import type { View } from '../model/schema/type.ts'
 import { RulesNode } from '../user-chains/rules-node.ts'
-import { itemsText, transactionText } from '../user-chains/state/state-words.ts'
+import {
+  itemsText,
+  opaqueTransactionText,
+  transactionText,
+} from '../user-chains/state/state-words.ts'
 import { isFields, messageWords, type ViewFields } from './value-words.ts'
 
 const maxNamed = 3
@@ -26,8 +31,15 @@ export interface Wording {
 export function wordingOf(protocol: Protocol | undefined, plain: Wording): Wording {
   if (protocol?.shape !== 'chain') return plain
   const result = (hex: string) => receiptWords(hex) ?? plain.result(hex)
-  if (protocol.node.prototype instanceof RulesNode)
-    return { message: suppliedMessageWords, result, shown: suppliedRecord }
+  if (protocol.node.prototype instanceof RulesNode) {
+    const text = chainStateOf(protocol) ? transactionText : opaqueTransactionText
+    const words = (hex: View) => text(fromHex(hex as string))
+    return {
+      message: (view) => suppliedMessageWords(view, words),
+      result,
+      shown: (view) => suppliedRecord(view, words),
+    }
+  }
   return {
     message: (view) => plain.message(withHashEnds(view)),
     result,
@@ -55,26 +67,30 @@ function withHashEnds(view: View): View {
 
 // The author of a chain's rules has never seen the fields of the node that `defineChain` supplies.
 
-function suppliedMessageWords(view: View): ViewWords {
+type TransactionWords = (hex: View) => string
+
+function suppliedMessageWords(view: View, transactionWords: TransactionWords): ViewWords {
   const { label, detail } = messageWords(view)
   const { blocks, id, transaction, awaits } = view as ViewFields
-  if (Array.isArray(blocks)) return { label, detail: itemsText(blocks, maxNamed, blockWords) }
+  if (Array.isArray(blocks))
+    return {
+      label,
+      detail: itemsText(blocks, maxNamed, (block) => blockWords(block, transactionWords)),
+    }
   if (typeof id === 'string') return { label, detail: `block ${blockText(id)}` }
   if (typeof transaction !== 'string') return { label, detail }
   const wait = awaits === 'final' ? ', and the client waits until it is final' : ''
   return { label, detail: transactionWords(transaction) + wait }
 }
 
-function suppliedRecord(view: View): View {
+function suppliedRecord(view: View, transactionWords: TransactionWords): View {
   const { block } = view as ViewFields
   // A value with only a kind is written as that kind.
-  return isFields(block) ? { kind: blockWords(block) } : view
+  return isFields(block) ? { kind: blockWords(block, transactionWords) } : view
 }
 
-function blockWords(block: View): string {
+function blockWords(block: View, transactionWords: TransactionWords): string {
   const { id, height, transactions } = block as ViewFields
   const contents = itemsText(transactions as View[], maxNamed, transactionWords)
   return `block ${blockText(id as string)} at height ${height as number}${contents && ` with ${contents}`}`
 }
-
-const transactionWords = (hex: View) => transactionText(fromHex(hex as string))

@@ -3,6 +3,7 @@ import type { AnyNode } from './machine.ts'
 import type { Outcome } from './output.ts'
 import type { Protocol } from './protocol.ts'
 import type { ClientContext } from './specification.ts'
+import type { TextWithNonce } from './transaction-nonce.ts'
 
 interface BlockAtHeight {
   readonly id: string
@@ -36,7 +37,7 @@ export interface ChainStateAccess<N = AnyNode> {
   /** Draws a simulated client's next transaction. Undefined if the chain declares no transactions. */
   readonly drawTransaction: ((context: ClientContext) => string) | undefined
   /** A transaction that is valid at genesis, if one is found. Each index gives another. */
-  exampleTransaction(index: number): string | undefined
+  exampleTransaction(index: number): TextWithNonce | undefined
   /** The number of transactions in the node's blocks, on any branch. */
   appliedTransactions(node: N): number
 }
@@ -50,11 +51,6 @@ export function isStateProperty(
 ): boolean {
   if (!chainStateOf(protocol)) return false
   return property === purityProperty || protocol.invariants.some((one) => one.property === property)
-}
-
-/** Gives a drawn transaction a new nonce. The rule `apply` sees what it would see if a user submitted the drawn text. */
-export function withNonce(drawn: string, nonce: number): string {
-  return `${withoutNonce(drawn)} #${nonce}`
 }
 
 /** Undefined unless the protocol is a chain with a state. `defineChain` sets the member on the node's class. */
@@ -74,13 +70,8 @@ export function submissionFor(
 ): WorldCommand[] {
   const state = chainStateOf(protocol)
   if (!state) return [command]
-  const submit = state.exampleTransaction(index)
-  return submit === undefined ? [] : [{ ...command, submit }]
-}
-
-/** The text that the rule `apply` gets. An end such as ` #2` only tells a transaction apart from an equal one. */
-export function withoutNonce(transaction: string): string {
-  return transaction.replace(/ #\d+$/, '')
+  const example = state.exampleTransaction(index)
+  return example ? [{ ...command, submit: example.text, nonce: example.nonce }] : []
 }
 
 const refusalPrefix = 'the chain refuses the transaction: '

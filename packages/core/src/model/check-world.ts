@@ -16,6 +16,8 @@ export interface WorldCommand {
   readonly read?: true | 'lease'
   /** A transaction for a chain. */
   readonly submit?: string
+  /** With `submit`: a whole number from 1. A text counts once for each nonce, and once without a nonce. */
+  readonly nonce?: number | undefined
   /** With `submit`: what the client waits for (default: `included`). */
   readonly awaits?: 'included' | 'final'
   /**
@@ -91,6 +93,8 @@ export interface CheckWorld {
    */
   readonly winners?: readonly (readonly NodeId[])[]
   readonly commands?: readonly WorldCommand[]
+  /** @internal Whether a final ` #N` of a command's `submit` is its nonce, as in the counterexamples of version 0.8. */
+  readonly nonceInText?: boolean
   /** Clients that send the protocol's own commands, one after the other. Each choice of a command is explored. */
   readonly clients?: readonly WorldClient[]
   /** The maximum number of events of each kind (default: 0). `any` means that there is no limit. */

@@ -5,11 +5,13 @@ import { resultWords } from '../checkers/specification/request-text.ts'
 import { commandWords } from '../checkers/value-text.ts'
 import type { Plan } from '../experiments/index.ts'
 import { decodeResult } from '../machines/key-value-command.ts'
+import { chainStateOf } from '../model/chain-state.ts'
 import type { NodeId, NodeSummary, Output, Period, Reply } from '../model/index.ts'
 import { type NodeRoles, nodeName } from '../model/roles.ts'
 import type { Type } from '../model/schema/type.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
+import { transactionText } from '../user-chains/state/state-words.ts'
 import { messageText } from './default-presentation.ts'
 import { nameInWords } from './name-in-words.ts'
 
@@ -37,7 +39,7 @@ export function eventTitle(
     case 'durable':
       return `${subjectOf(roles, node)} syncs its writes to disk`
     case 'propose':
-      return `${subjectOf(roles, node)} receives ${requestText(schema.command as unknown as Type<unknown>, content)} from client ${client}`
+      return `${subjectOf(roles, node)} receives ${requestText(schema.command as unknown as Type<unknown>, content, protocol)} from client ${client}`
     case 'reply':
       return `${subjectOf(roles, node)} ${answer(content as Reply, client, protocol)}`
     case 'mined':
@@ -58,8 +60,9 @@ export function subjectOf(roles: NodeRoles, node: NodeId): string {
 }
 
 /** A client's request as text: `put k2 = v5`. */
-function requestText(type: Type<unknown>, command: unknown): string {
+function requestText(type: Type<unknown>, command: unknown, protocol: Plan['protocol']): string {
   const body = Object.values(command as object).find((value) => value instanceof Uint8Array)
+  if (body && chainStateOf(protocol)) return transactionText(body)
   return body
     ? commandWords(toHex(body)).replace(/^'(.*)'$/, '$1')
     : messageText(type.view(command))

@@ -111,7 +111,12 @@ export const settings = {
     name: 'request',
     value: '<spec>',
     verbatim: true,
-    what: 'a request to send at a given time or trigger, such as "put k1 v1@1s", "get k1 at 2@4s", "transfer 2@5s", "configure 0,1,2@3s" or, for a chain, "submit alice pays bob 5 at 2@3s"',
+    what: 'a request to send at a given time or trigger, such as "put k1 v1@1s", "get k1 at 2@4s", "transfer 2@5s", "configure 0,1,2@3s" or, for a chain, "submit alice pays bob 5 at 2@3s". With "submit#2", the transaction has the nonce 2',
+  },
+  nonceInText: {
+    kind: 'switch',
+    name: 'nonce-in-text',
+    what: 'take a final " #N" of a scripted or drawn transaction as its nonce, to repeat a run from before version 0.9',
   },
   commands: {
     kind: 'texts',

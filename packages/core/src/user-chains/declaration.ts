@@ -130,7 +130,7 @@ export interface StateRules<Name extends string = string, Value = unknown> {
   readonly state?: { readonly [key: string]: Value }
   /**
    * Applies a transaction to the state, or refuses it by returning the reason. A refused transaction changes nothing,
-   * and a block that has one is invalid. If the text ends with a nonce, such as ` #2`, the rule gets it without that.
+   * and a block that has one is invalid. The rule gets the whole text that was submitted, and not its nonce.
    */
   apply?(
     state: ChainState<ValueOrNumber<Value>>,
@@ -150,7 +150,7 @@ export interface StateRules<Name extends string = string, Value = unknown> {
   ): void
   /**
    * The transactions that simulated clients submit. Give a list of examples, or a function that draws one. The client
-   * adds a nonce, so the same text may come up again. If the text ends with a nonce, the client replaces it.
+   * adds a nonce, so the same text may come up again.
    */
   readonly transactions?: readonly string[] | ((context: ClientContext) => string)
   /** What `run`, `check` and the lab demand of the state. Real nodes do not check invariants. */

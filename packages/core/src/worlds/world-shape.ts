@@ -1,5 +1,6 @@
 import { checkShape, type JsonShape } from '../base/json-shape.ts'
 import type { CheckWorld } from '../model/check-world.ts'
+import { minNonce } from '../model/transaction-nonce.ts'
 
 const count = { type: 'integer', minimum: 0 } as const
 const text = { type: 'string' } as const
@@ -58,6 +59,7 @@ export const worldShape: JsonShape = {
           propose: text,
           read: { type: ['boolean', 'string'] },
           submit: text,
+          nonce: { type: 'integer', minimum: minNonce },
           awaits: { enum: ['included', 'final'] },
           command: { type: 'object' },
           node: { type: ['integer', 'string'], minimum: 0, maximum: 63 },
@@ -67,6 +69,7 @@ export const worldShape: JsonShape = {
         },
       },
     },
+    nonceInText: { type: 'boolean' },
     clients: {
       type: 'array',
       items: {

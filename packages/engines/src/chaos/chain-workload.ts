@@ -1,6 +1,6 @@
 import { BadRequestError, type Client, type TransactionReceipt } from '@quorate/cluster'
 import type { ClientContext, NodeId, Protocol, Random } from '@quorate/core/model'
-import { chainStateOf, withNonce } from '@quorate/core/model/chain-state'
+import { chainStateOf } from '@quorate/core/model/chain-state'
 import { longestWaitOf } from '@quorate/core/user-protocols/chain-assumptions'
 import { sleepUnlessAborted } from '../process/sleep.ts'
 import { outcomeOf, type RequestCounts } from './workload.ts'
@@ -32,27 +32,22 @@ export class ChainWorkload {
     // Closing the client ends its wait for a block.
     signal.addEventListener('abort', () => void client.close())
     for (let sequence = 1; !signal.aborted; sequence++) {
-      const transaction = this.#newTransaction({
-        client: index,
-        sequence,
-        nodes: this.#nodes,
-        random,
-      })
-      const outcome = await this.#submit(client, transaction)
+      const text = this.#newText({ client: index, sequence, nodes: this.#nodes, random })
+      const outcome = await this.#submit(client, text)
       if (!signal.aborted) this.requests[outcome] += 1
       await sleepUnlessAborted(random.uniform(0, maxThinkMs), signal)
     }
   }
 
-  #newTransaction(context: ClientContext): string {
-    const text = chainStateOf(this.#protocol)?.drawTransaction?.(context) ?? 'transaction'
-    this.#nonce += 1
-    return withNonce(text, this.#nonce)
+  #newText(context: ClientContext): string {
+    return chainStateOf(this.#protocol)?.drawTransaction?.(context) ?? 'transaction'
   }
 
-  async #submit(client: Client, transaction: string): Promise<keyof RequestCounts> {
+  async #submit(client: Client, text: string): Promise<keyof RequestCounts> {
+    this.#nonce += 1
+    const options = { nonce: this.#nonce, awaits: longestWaitOf(this.#protocol) }
     try {
-      const receipt = await client.submit(transaction, { awaits: longestWaitOf(this.#protocol) })
+      const receipt = await client.submit(text, options)
       if (receipt.isFinal) this.finalBlocks.push(receipt.block)
       return 'done'
     } catch (error) {

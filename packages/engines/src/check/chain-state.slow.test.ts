@@ -59,7 +59,7 @@ describe('an invariant over the state', () => {
       const { explanation, worlds } = await check(chain, options)
       expect(worlds.at(-1)?.counterexample?.property).toBe('mine')
       expect(explanation?.states.at(-1)).toMatch(/at height 3, the state is: alice 5, bob 5$/)
-      expect(explanation?.steps.map(({ event }) => event).join()).toContain('"alice bob 5 #')
+      expect(explanation?.steps.map(({ event }) => event).join()).toContain('"alice bob 5" (nonce ')
     },
   )
 
@@ -124,18 +124,12 @@ test('a run and a check name the transactions that were always refused', async (
   expect((await check(chain, quick)).simulations?.transactions).toMatchObject({ alwaysRefused })
 })
 
-test('a simulated client’s transaction loses its nonce, as a submitted one does', async () => {
-  const stateAfter = async (text: string) => {
-    const chain = defineChain({
-      name: 'tickets',
-      apply: (state, seen) => state.set(seen, 1),
-      transactions: [text],
-    })
-    return (await run({ protocol: chain.name, until: 10 })).chain?.state
-  }
-  expect(await stateAfter('seat #7')).toMatchObject({
-    entries: [['seat', '1']],
-    drawnWithNonce: 'seat #7',
+test('the rule gets the whole text that a simulated client draws', async () => {
+  const chain = defineChain({
+    name: 'tickets',
+    apply: (state, seen) => state.set(seen, 1),
+    transactions: ['seat #7'],
   })
-  expect((await stateAfter('seat #7 #1'))?.entries).toEqual([['seat #7', '1']])
+  const report = await run({ protocol: chain.name, until: 10 })
+  expect(report.chain?.state?.entries).toEqual([['seat #7', '1']])
 })

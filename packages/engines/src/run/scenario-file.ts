@@ -7,7 +7,10 @@ import {
   ScenarioError,
   scenarioFrom,
 } from '@quorate/core/experiments'
-import { keepsViolationWithDefaultClocks } from '@quorate/core/experiments/trace-file/earlier-traces'
+import {
+  keepsViolationWithDefaultClocks,
+  withNoncesOfFile,
+} from '@quorate/core/experiments/trace-file/earlier-traces'
 import { normalizeSettings, plainName, visibleText } from '@quorate/core/settings'
 import {
   latencyPairs,
@@ -59,7 +62,13 @@ export async function scenarioIn(
   within(location, text, () => {
     if (!complete || !isValid(() => complete(scenario))) planOf(scenario)
   })
-  return withClocksOfFile(scenario)
+  const meant = withNoncesOfFile(scenario)
+  // A file that was written by hand can look like a shrunk one.
+  if (meant !== scenario)
+    notify?.(
+      `${location} looks like a shrunk run of version 0.8, so a final ' #N' of a transaction is taken as its nonce. To keep each text whole, set nonceInText to false.`,
+    )
+  return withClocksOfFile(meant)
 }
 
 function withClocksOfFile(scenario: Scenario): Scenario {

@@ -1,6 +1,5 @@
 import { capitalize } from '@quorate/core/captions/caption-text'
 import {
-  adviceOf,
   elsewhereText,
   ownEventsOf,
   repeatText,
@@ -9,6 +8,7 @@ import {
   statusText,
 } from '@quorate/core/experiments/clients/submission'
 import type { Micros } from '@quorate/core/model'
+import { nonceLabel } from '@quorate/core/model/transaction-nonce'
 import { seconds } from '../ui/time-text.ts'
 import type { FamilyProps } from './playback.ts'
 import './submissions.css'
@@ -41,13 +41,13 @@ function History({
   readonly submission: Submission
   readonly micros: Micros
 }) {
-  const { text, node, atMicros, isRepeat } = submission
-  const advice = adviceOf(submission, micros).join(' ')
+  const { text, nonce, node, atMicros, isRepeat } = submission
   const events = ownEventsOf(submission, micros)
   const elsewhere = elsewhereText(submission, micros)
   return (
     <li>
-      <b>{text}</b>{' '}
+      <b>{text}</b>
+      {nonceLabel(nonce)}{' '}
       <small>
         to node {node} at {seconds(atMicros, 1)}
       </small>
@@ -63,7 +63,9 @@ function History({
       </ol>
       {events.length === 0 && <p class="key">No answer yet.</p>}
       {elsewhere && <p class="key">It is {elsewhere}.</p>}
-      {advice && <p class="key">{advice}</p>}
+      {isRepeat && (
+        <p class="key">To make it count again, enter the same text and press “send again”.</p>
+      )}
     </li>
   )
 }

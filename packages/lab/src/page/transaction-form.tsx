@@ -4,16 +4,19 @@ import { textOf, withSetting } from '../setting-texts.ts'
 import type { Edits } from '../state/edits.ts'
 import type { FaultInjector } from '../state/fault-injector.ts'
 
+const maxRecentTexts = 3
+
 interface Props {
   readonly injector: FaultInjector
   readonly node: NodeId
   readonly onClose: () => void
 }
 
-/** Asks for the text of a transaction, and suggests the chain's own. */
+/** Asks for the text of a transaction, and suggests the chain's own texts and the reader's latest. */
 export default function TransactionForm({ injector, node, onClose }: Props) {
   const { protocol, submissions = [] } = injector.edits.player.recording.value
   const { transactions = [] } = protocol
+  const recent = [...new Set(submissions.map((one) => one.text))].slice(-maxRecentTexts)
   const [text, setText] = useState('')
   const input = useRef<HTMLInputElement>(null)
   useLayoutEffect(() => input.current?.focus(), [])
@@ -38,18 +41,27 @@ export default function TransactionForm({ injector, node, onClose }: Props) {
       <button type="button" onClick={onClose}>
         cancel
       </button>
+      {submissions.some((one) => one.text === text) && (
+        <p class="key">
+          You have submitted this text before. It counts again only with a new nonce.{' '}
+          <button
+            type="button"
+            onClick={() => {
+              onClose()
+              injector.sendAgain(node, text)
+            }}
+          >
+            send again
+          </button>
+        </p>
+      )}
       <div class="suggestions">
-        {transactions.map((one) => (
+        {[...new Set([...transactions, ...recent])].map((one) => (
           <button key={one} type="button" onClick={() => setText(one)}>
             {one}
           </button>
         ))}
       </div>
-      {submissions.some((one) => one.text === text) && (
-        <p class="key">
-          The same text counts only once on a chain. To repeat a transaction, end its text with #2.
-        </p>
-      )}
       {transactions.length > 0 && <OtherClients edits={injector.edits} />}
     </form>
   )

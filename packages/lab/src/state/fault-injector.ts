@@ -1,11 +1,17 @@
+import { maxOf } from '@quorate/core/base/long-lists'
+import { submitCommand } from '@quorate/core/experiments/scenario/submit-command'
 import type { Micros, NodeId } from '@quorate/core/model'
+import { endsLikeNonce } from '@quorate/core/model/transaction-nonce'
 import type { RecordedMessage } from '@quorate/core/recording'
-import type { Setting } from '../setting-texts.ts'
+import { hasNonceInText, type Setting, textOf } from '../setting-texts.ts'
 import { exactText } from '../ui/time-text.ts'
 import type { Edits } from './edits.ts'
 
 /** The setting that holds the faults that the user injects. */
 const interventionSetting = 'intervene'
+
+/** Simulated clients count their nonces from 1, and do not reach this number in a run that the lab can show. */
+const lastNonceOfClients = 1_000_000
 
 /** Manual fault injection at the cursor. Each action adds a setting to the scenario. */
 export class FaultInjector {
@@ -71,9 +77,19 @@ export class FaultInjector {
 
   /** Gives a transaction to a chain's node, just after the cursor. */
   submit(node: NodeId, text: string): void {
-    const atMicros = this.nextMicros
-    const request: Setting = ['request', `submit ${text} at ${node}@${exactText(atMicros)}`]
-    this.edits.change([...this.edits.settings.peek(), request], atMicros)
+    // In a run of version 0.8, only a nonce keeps such a text whole.
+    const needsNonce = hasNonceInText(this.edits.settings.peek()) && endsLikeNonce(text)
+    this.request(node, submitCommand({ text, nonce: needsNonce ? 1 : undefined }))
+  }
+
+  /** Like `submit`, but with a new nonce, so that the text counts again. */
+  sendAgain(node: NodeId, text: string): void {
+    const { submissions = [], protocol } = this.edits.player.recording.peek()
+    const hasClients =
+      !!protocol.transactions?.length && textOf(this.edits.settings.peek(), 'workload') !== 'none'
+    const used = submissions.flatMap((one) => (one.text === text && one.nonce) || [])
+    const nonce = maxOf(used, hasClients ? lastNonceOfClients : 1) + 1
+    this.request(node, submitCommand({ text, nonce }))
   }
 
   /** Changes all random choices from now on. */
@@ -112,6 +128,12 @@ export class FaultInjector {
       settings.filter((setting) => setting !== given),
       atMicros,
     )
+  }
+
+  private request(node: NodeId, command: string): void {
+    const atMicros = this.nextMicros
+    const request: Setting = ['request', `${command} at ${node}@${exactText(atMicros)}`]
+    this.edits.change([...this.edits.settings.peek(), request], atMicros)
   }
 
   private get nextMicros(): Micros {

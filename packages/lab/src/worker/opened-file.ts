@@ -7,7 +7,10 @@ import {
 } from '@quorate/core/checkers'
 import { guessedFormat, guessedObject, repeatedKey } from '@quorate/core/checkers/linearizability'
 import { decodeTraceFile, Experiment, planOf, scenarioFrom } from '@quorate/core/experiments'
-import { scenarioAsRecorded } from '@quorate/core/experiments/trace-file/earlier-traces'
+import {
+  scenarioAsRecorded,
+  withNoncesOfFile,
+} from '@quorate/core/experiments/trace-file/earlier-traces'
 import { looksLikeTrace } from '@quorate/core/experiments/trace-file/trace-file'
 import { decodeCounterexample, replayCounterexample } from '@quorate/core/model-checker'
 import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexample/counterexample'
@@ -26,18 +29,20 @@ export async function openedFile(file: Blob): Promise<Opened> {
   if (looksLikeTrace(bytes)) return await trace(bytes)
   const text = decodeText(bytes, 'the file')
   if (looksLikeCounterexample(text)) return await counterexample(text)
-  if (/^\s*\{/.test(text) && /"protocol"\s*:/.test(text)) return scenarioInJson(text)
+  if (/^\s*\{/.test(text) && /"protocol"\s*:/.test(text)) return await scenarioInJson(text)
   if (/^protocol\s*:/m.test(text))
     throw new RangeError('the page does not read YAML: open this scenario with quorate lab FILE')
   return history(text)
 }
 
-function scenarioInJson(text: string): Opened {
+async function scenarioInJson(text: string): Promise<Opened> {
   const data: unknown = JSON.parse(text)
   const repeated = repeatedKey(text, data)
   if (repeated !== undefined)
     throw new RangeError(`the scenario has the key ${repeated} twice: give it once`)
-  return { settings: exactSettings(scenarioFrom(data)) }
+  const scenario = scenarioFrom(data)
+  if (scenario.expect) await loadAnyProtocol(scenario.protocol)
+  return { settings: exactSettings(withNoncesOfFile(scenario)) }
 }
 
 async function trace(bytes: Uint8Array): Promise<Opened> {

@@ -1,5 +1,6 @@
 import { chainStateOf } from '../../model/chain-state.ts'
-import type { Micros, RequestForms } from '../../model/index.ts'
+import type { ClientContext, Micros, RequestForms } from '../../model/index.ts'
+import { withoutNonce } from '../../model/transaction-nonce.ts'
 import { Administrator } from '../../simulator/workload/administrator.ts'
 import { ClientGroups } from '../../simulator/workload/client-groups.ts'
 import { CommandWorkload } from '../../simulator/workload/commands.ts'
@@ -150,10 +151,14 @@ export class Clients {
       this.payments = new PaymentWorkload(settings, pay)
     }
     if (plan.workload === 'transactions' && submit) {
+      const draw = chainStateOf(plan.protocol)?.drawTransaction
       const settings = {
         ...chainClientsOf(plan),
         awaits: plan.awaits ?? 'included',
-        draw: chainStateOf(plan.protocol)?.drawTransaction,
+        draw:
+          draw && plan.scenario.nonceInText
+            ? (context: ClientContext) => withoutNonce(draw(context))
+            : draw,
       }
       this.transactions = new TransactionWorkload(settings, submit)
     }

@@ -2,6 +2,7 @@ import { timeSpan } from '../../base/quantity.ts'
 import { visibleText } from '../../base/visible-text.ts'
 import { answerText } from '../../checkers/operation-text.ts'
 import type { Micros, NodeId, Outcome, RequestForms } from '../../model/index.ts'
+import type { TextWithNonce } from '../../model/transaction-nonce.ts'
 import type { FaultDriver } from '../../simulator/faults/fault-driver.ts'
 import { leaderOf, membershipOf, nodesOf } from '../../simulator/faults/target-nodes.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
@@ -89,8 +90,8 @@ export class ScriptedRequests {
     const world = this.#world
     const [to] = scripted.target ? nodesOf(world, scripted.target, it) : []
     if (scripted.target && to === undefined) return
-    const text = transactionIn(scripted)
-    if (text !== undefined) return this.#submit(scripted, text, to)
+    const transaction = transactionIn(scripted)
+    if (transaction) return this.#submit(scripted, transaction, to)
     const command =
       scripted.command === randomChange ? this.#drawChange(to ?? it) : scripted.command
     if (command === undefined) return
@@ -109,11 +110,11 @@ export class ScriptedRequests {
   }
 
   /** A chain has no leader to look for, so by default the first correct node gets the transaction. */
-  #submit(scripted: ScriptedRequest, text: string, to: NodeId | undefined): void {
+  #submit(scripted: ScriptedRequest, transaction: TextWithNonce, to: NodeId | undefined): void {
     const world = this.#world
     const [node = 0] = to === undefined ? world.correct().keys() : [to]
     const { client } = this.#clients.scripted as ScriptedCommands
-    const submission = (this.#submissions as Submissions).submit(world, client, node, text)
+    const submission = (this.#submissions as Submissions).submit(world, client, node, transaction)
     const target = { kind: 'nodes', nodes: [node] } as const
     const explicit = { command: scripted.command, target, atMicros: world.nowMicros }
     this.#sent.push({ scripted, explicit, submission })

@@ -1,16 +1,15 @@
-import { shortened } from '../../base/shortened-text.ts'
 import { nodesText } from '../../captions/caption-text.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
+import { submitCommand } from '../scenario/submit-command.ts'
 
 /** A transaction that a scenario gives to one node, and what has become of it. */
 export interface Submission {
   readonly text: string
+  readonly nonce?: number | undefined
   readonly node: NodeId
   readonly atMicros: Micros
-  /** Whether a correct node had the same text, in its mempool or on its chain, when the transaction arrived. */
+  /** Whether a correct node had the same text and nonce, in its mempool or on its chain, when the transaction arrived. */
   readonly isRepeat: boolean
-  /** What the rule `apply` sees, if the chain has a state and the text ends in a nonce. */
-  readonly appliedText: string | undefined
   /** In chronological order. Only the node that got the transaction has events that are not about a block. */
   readonly events: readonly SubmissionEvent[]
 }
@@ -30,8 +29,6 @@ export type SubmissionStatus =
   | { readonly kind: 'refused'; readonly reason: string }
   | { readonly kind: 'included'; readonly height: number; readonly name: string }
   | { readonly kind: 'undone'; readonly changes: string }
-
-const maxQuotedCharacters = 60
 
 export const repeatText = 'submitted before, and counts only once'
 
@@ -60,22 +57,6 @@ export function statusText(status: SubmissionStatus): string {
   }
 }
 
-/** Sentences for a reader whose text may not have done what the reader meant. */
-export function adviceOf(submission: Submission, micros: Micros): string[] {
-  const { text, isRepeat, appliedText } = submission
-  const advice: string[] = []
-  if (appliedText !== undefined) {
-    const quoted = JSON.stringify(shortened(appliedText, maxQuotedCharacters))
-    advice.push(`The rule apply sees ${quoted}, without the nonce.`)
-    if (ownEventsOf(submission, micros).at(-1)?.kind === 'refused')
-      advice.push('To send the whole text, add " #1".')
-  }
-  const nonce = text.endsWith(' #2') ? 3 : 2
-  if (isRepeat)
-    advice.push(`To make another one like it, end it with a new nonce, such as " #${nonce}".`)
-  return advice
-}
-
 /** The other nodes whose chains have the transaction, in words. Undefined if none has, or if its own node has it too. */
 export function elsewhereText({ node, events }: Submission, micros: Micros): string | undefined {
   const holders = new Set<NodeId>()
@@ -94,7 +75,7 @@ export function historyText(submission: Submission): string {
   const own = notable.map(statusText).join(', then ') || 'no answer'
   const elsewhere = elsewhereText(submission, Number.POSITIVE_INFINITY)
   const outcome = elsewhere === undefined ? own : `${own}, but ${elsewhere}`
-  const history = submission.isRepeat ? `${repeatText}: ${outcome}` : outcome
-  const advice = adviceOf(submission, Number.POSITIVE_INFINITY).join(' ')
-  return advice ? `${history}. ${advice}` : history
+  if (!submission.isRepeat) return outcome
+  const example = submitCommand({ text: '…', nonce: (submission.nonce ?? 1) + 1 })
+  return `${repeatText}: ${outcome}. To make it count again, give it a new nonce, as in '${example}'.`
 }

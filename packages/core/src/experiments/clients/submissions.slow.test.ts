@@ -4,6 +4,8 @@ import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { Shrinking } from '../shrinking/shrinking.ts'
+import { scenarioAsRecorded, withNoncesOfFile } from '../trace-file/earlier-traces.ts'
+import { decodeTraceFile, encodeTraceFile } from '../trace-file/trace-file.ts'
 
 /** The texts that the rule `apply` has seen. */
 const seen = new Set<string>()
@@ -53,15 +55,15 @@ test.each(['partition:0|1,2,3@0s+100s', 'isolate:0@0s+100s'])(
 )
 
 test('a refusal is immediate, and the same text counts only once', () => {
-  const texts = ['ann buys', 'ben buys', 'ann buys', 'ann buys #2']
-  const requests = texts.map((text, index) => `submit ${text}@${1 + 50 * index}s`)
+  const commands = ['submit ann buys', 'submit ben buys', 'submit ann buys', 'submit#2 ann buys']
+  const requests = commands.map((command, index) => `${command}@${1 + 50 * index}s`)
   const { outcomes = [] } = run({ ...quiet, requests })
   const refused = 'refused (ann has it)'
   expect(outcomes).toEqual([
     includedAndFinal,
     refused,
-    `submitted before, and counts only once: ${outcomes[0]}. To make another one like it, end it with a new nonce, such as " #2".`,
-    `${refused}. The rule apply sees "ann buys", without the nonce. To send the whole text, add " #1".`,
+    `submitted before, and counts only once: ${outcomes[0]}. To make it count again, give it a new nonce, as in 'submit#2 …'.`,
+    refused,
   ])
 })
 
@@ -79,16 +81,42 @@ test.each([
 })
 
 test('the text of a simulated client is a repeat too', () => {
-  const { outcomes } = run({ protocol: 'one-text', for: '61s', requests: ['submit hello #2@60s'] })
-  expect(outcomes?.[0]).toMatch(/^submitted before.*such as " #3"\.$/)
+  const { outcomes } = run({ protocol: 'one-text', for: '61s', requests: ['submit#2 hello@60s'] })
+  expect(outcomes?.[0]).toMatch(/^submitted before.*as in 'submit#3 …'\.$/)
 })
 
-test('only a chain with a state removes a nonce, and only a refusal needs advice', () => {
-  const requests = ['submit seat #5@1s']
-  expect(run({ ...quiet, requests }).outcomes?.[0]).toMatch(
-    /final\. The rule apply sees "seat", without the nonce\.$/,
-  )
-  expect(run({ ...quiet, protocol: 'opaque-texts', requests }).outcomes).toEqual([includedAndFinal])
+test.each([
+  ['one-ticket', 'submit seat #5', false],
+  ['opaque-texts', 'submit seat #5', true],
+  ['opaque-texts', 'submit seat', false],
+])('on %s, is %j a repeat of seat with the nonce 5? %s', (protocol, command, isRepeat) => {
+  const requests = ['submit#5 seat@1s', `${command}@2s`]
+  expect(run({ ...quiet, protocol, for: '3s', requests }).submissions[1]).toMatchObject({
+    isRepeat,
+  })
+})
+
+test('a new trace keeps a text that ends like a nonce whole', () => {
+  const scenario = { ...quiet, for: '2s', requests: ['submit seat #5@1s'] }
+  const { trace } = new Experiment(planOf(scenario), { recordTrace: true }).complete().world
+  const recorded = decodeTraceFile(encodeTraceFile(scenario, trace, true))
+  expect(scenarioAsRecorded(recorded)).toEqual(scenario)
+})
+
+test('a shrunk run lists drawn texts with their nonces, and is not read as one of version 0.8', () => {
+  const { name: protocol } = defineChain({
+    name: 'one-seat',
+    apply: (state, text) => state.set(text, (state.get(text) ?? 0) + 1),
+    transactions: ['seat #5'],
+    invariants: [{ property: 'sold twice', holds: (state) => (state.get('seat #5') ?? 0) < 2 }],
+  })
+  const shrunk = (scenario: Scenario) =>
+    new Shrinking(scenario).finish().result?.scenario as Scenario
+  const listed = expect.stringMatching(/^submit#\d+ seat #5 at 0@/)
+  expect(shrunk({ protocol }).requests).toEqual([listed, listed])
+  const requests = ['submit seat #5@1s', 'submit#2 seat #5@2s']
+  const read = withNoncesOfFile(shrunk({ ...quiet, protocol, requests }))
+  expect(new Experiment(planOf(read)).complete().report(0).verdict).toBe('violated')
 })
 
 test('control characters in a text, a reason or a key are escaped', () => {
@@ -102,13 +130,19 @@ test('control characters in a text, a reason or a key are escaped', () => {
   expect(undone?.changes).toBe('"store\\n\\u001b[2J" "stored" → absent')
 })
 
-test.each([' two  spaces ', 'Meet at 5', 'a@b', 'two\nlines', 'é 🪙'])(
-  'the rule gets the text %j unchanged',
-  (text) => {
-    run({ ...quiet, for: '2s', requests: [`submit ${text} at 1@1s`] })
-    expect(seen).toContain(text)
-  },
-)
+test.each([
+  ' two  spaces ',
+  'Meet at 5',
+  'a@b',
+  'two\nlines',
+  'é 🪙',
+  'seat #7',
+  'seat #7 #0',
+  '#2 a',
+])('the rule gets the text %j unchanged', (text) => {
+  run({ ...quiet, for: '2s', requests: [`submit ${text} at 1@1s`] })
+  expect(seen).toContain(text)
+})
 
 test('a node that is down misses a transaction, and one that crashes loses it to the others', () => {
   const requests = ['submit a at 0@1s', 'submit b at 0@3s']
@@ -148,6 +182,8 @@ test('shrinking keeps only the transactions that a violation needs', () => {
 test.each([
   [{ requests: ['ann buys@1s'] }, "takes only transactions: expected a value like 'submit "],
   [{ requests: ['submit at 0@1s'] }, 'the transaction is missing'],
+  [{ requests: ['submit#0 a@1s'] }, "the nonce is '0': it must be a whole number from 1"],
+  [{ requests: ['submit#1.5 a@1s'] }, "the nonce is '1.5'"],
   [{ requests: ['submit meet at noon@1s'] }, "If 'at noon' is a part of the text, add 'at 0'"],
   [{ commands: ['0>0:submit@1s'] }, "as in --request 'submit alice pays bob 5 at 0@3s'"],
   [{ protocol: 'nakamoto', requests: ['submit a@1s'] }, 'takes no text as a transaction'],

@@ -1,7 +1,7 @@
 import { utf8Bytes } from '../../base/utf8.ts'
 import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
 import { blockNamedBy } from '../../checkers/chain/reported-chain.ts'
-import { chainStateOf, refusalReasonOf, withoutNonce } from '../../model/chain-state.ts'
+import { chainStateOf, refusalReasonOf } from '../../model/chain-state.ts'
 import type {
   AnyNode,
   Checker,
@@ -12,6 +12,8 @@ import type {
   Output,
   RequestId,
 } from '../../model/index.ts'
+import { equalBytes } from '../../model/schema/index.ts'
+import { splitNonce, storedTransaction, type TextWithNonce } from '../../model/transaction-nonce.ts'
 import type { World } from '../../simulator/world.ts'
 import type { Plan } from '../plan/plan.ts'
 import { isSubmission } from '../scenario/request-spec.ts'
@@ -58,12 +60,12 @@ export class Submissions implements Checker {
 
   get all(): Submission[] {
     return [...this.#followed.values()].map(
-      ({ text, node, atMicros, isRepeat, appliedText, events }) => ({
+      ({ text, nonce, node, atMicros, isRepeat, events }) => ({
         text,
+        nonce,
         node,
         atMicros,
         isRepeat,
-        appliedText,
         events: [...events],
       }),
     )
@@ -73,18 +75,18 @@ export class Submissions implements Checker {
    * The node gets the transaction at once, so that an isolated node can get one too.
    * @param endpoint the client to which the node replies
    */
-  submit(world: World, endpoint: number, node: NodeId, text: string): Submission {
+  submit(world: World, endpoint: number, node: NodeId, given: TextWithNonce): Submission {
     this.#world = world
     const { nowMicros: atMicros } = world
-    const { protocol, awaits = 'included' } = this.#plan
-    const applied = chainStateOf(protocol) ? withoutNonce(text) : text
-    const transaction = utf8Bytes(text)
+    const { protocol, scenario, awaits = 'included' } = this.#plan
+    const hasState = chainStateOf(protocol) !== undefined
+    const stored = storedTransaction(given, hasState && !scenario.nonceInText)
+    const transaction = utf8Bytes(stored)
     const followed: Followed = {
-      text,
+      ...(hasState ? splitNonce(stored) : given),
       node,
       atMicros,
       isRepeat: false,
-      appliedText: applied === text ? undefined : applied,
       events: [],
       transaction,
       blocks: new Map(),
@@ -177,11 +179,13 @@ export class Submissions implements Checker {
   }
 
   /** Whether a correct node has the text already. Only a chain with a state lets us look into a mempool. */
-  #isKnown({ text, transaction, blocks }: Followed): boolean {
+  #isKnown({ transaction, blocks }: Followed): boolean {
     if (blocks.size > 0) return true
     const state = chainStateOf(this.#plan.protocol)
     if (!state)
-      return [...this.#followed.values()].some((one) => one.text === text && isInMempool(one))
+      return [...this.#followed.values()].some(
+        (one) => equalBytes(one.transaction, transaction) && isInMempool(one),
+      )
     const nodes = [...(this.#world as World).correct().values()]
     return nodes.some((node) => state.hasTransaction(node, transaction))
   }

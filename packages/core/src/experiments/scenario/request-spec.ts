@@ -1,4 +1,6 @@
 import type { Protocol } from '../../model/index.ts'
+import { minNonce, type TextWithNonce } from '../../model/transaction-nonce.ts'
+import { wholeNumberIn } from '../../settings/setting-text.ts'
 import type { Target } from '../../simulator/faults/fault.ts'
 import { formatTarget, parseNodes, parseTarget } from '../../simulator/faults/target-spec.ts'
 import {
@@ -9,12 +11,10 @@ import {
 } from '../../simulator/triggers/timing.ts'
 import { rolesOfNodes } from '../../system-model/role-assignment.ts'
 import { commandOf, type ParsedRequest, parseRequest } from './request-text.ts'
+import { submitCommandParts } from './submit-command.ts'
 
 /** A membership change that is drawn from the current configuration when it is sent. */
 export const randomChange = 'configure random'
-
-/** The rest of a command that begins so is the text of a transaction. */
-const submitPrefix = 'submit '
 
 /** A request that a scenario scripts: `configure 0,1,2@3s`, `get k1 at 2@restarted`. */
 export interface ScriptedRequest extends Timing {
@@ -39,7 +39,7 @@ export function parseScriptedRequest(spec: string, names: RequestNames): Scripte
     if (what === undefined || when === undefined)
       throw new RangeError(`the time is missing: expected a value like '${exampleFor(names)}'`)
     const timing = parseTiming(when.replace(/\s/g, ''), names.triggers)
-    if (what.trimStart().startsWith(submitPrefix))
+    if (submitCommandParts(what.trimStart()))
       return parseSubmission(what.trimStart(), timing, names)
     const words = what.trim().split(/\s+/)
     const asked = words.length > 2 && words.at(-2) === 'at' && !hasAtAsArgument(words)
@@ -63,7 +63,8 @@ function parseSubmission(what: string, timing: Timing, names: RequestNames): Scr
   if (!protocol.requests.submit || protocol.shape !== 'chain')
     throw new RangeError(`${protocol.title} takes no text as a transaction`)
   const [, command = what, node] = /^(.*) at (\S+) *$/s.exec(what) ?? []
-  if (!transactionIn({ command }))
+  const transaction = transactionIn({ command })
+  if (!transaction?.text && transaction?.nonce === undefined)
     throw new RangeError(`the transaction is missing: expected a value like '${exampleFor(names)}'`)
   try {
     const target = node === undefined ? undefined : parseAskedNode(node, timing, names)
@@ -76,9 +77,18 @@ function parseSubmission(what: string, timing: Timing, names: RequestNames): Scr
   }
 }
 
-/** The text of the transaction, if the request submits one. */
-export function transactionIn({ command }: Pick<ScriptedRequest, 'command'>): string | undefined {
-  return command.startsWith(submitPrefix) ? command.slice(submitPrefix.length) : undefined
+/**
+ * The transaction, if the request submits one.
+ * @throws RangeError for an invalid nonce
+ */
+export function transactionIn({
+  command,
+}: Pick<ScriptedRequest, 'command'>): TextWithNonce | undefined {
+  const parts = submitCommandParts(command)
+  if (!parts) return undefined
+  const { text, nonce } = parts
+  if (nonce === undefined) return { text }
+  return { text, nonce: wholeNumberIn(nonce, 'the nonce', minNonce, Number.MAX_SAFE_INTEGER) }
 }
 
 /** In `put at 2` and `swap k at 2`, the word `at` is a key or a value. */

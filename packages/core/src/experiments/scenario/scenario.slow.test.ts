@@ -35,6 +35,7 @@ const right: { readonly [name in keyof Scenario]-?: fc.Arbitrary<unknown> } = {
   randomFaults: fc.string(),
   chaosDuplicates: fc.boolean(),
   inexactClocks: fc.boolean(),
+  nonceInText: fc.boolean(),
   nodeStart: fc.constantFrom('after-faults', 'before-faults'),
   byzantine: fc.array(fc.string()),
   allowExcessFaults: fc.boolean(),

@@ -43,7 +43,8 @@ export interface Scenario {
   readonly nodeStart?: string
   /**
    * Requests to send at given times or triggers, such as `configure 0,1,2@3s`, `transfer 2@5s`, `put k1 v1@1s`,
-   * `get k1 at it@restarted` or, for a chain, `submit alice pays bob 5 at 2@3s`. The rest of the run proceeds normally.
+   * `get k1 at it@restarted` or, for a chain, `submit alice pays bob 5 at 2@3s`. With `submit#2` in place of `submit`,
+   * the transaction has the nonce 2. The rest of the run proceeds normally.
    */
   readonly requests?: readonly string[]
   /**
@@ -65,6 +66,8 @@ export interface Scenario {
   readonly chaosDuplicates?: boolean
   /** Gives a synchronous protocol that declares no `clocks` the clock errors of any other. Earlier traces need it. */
   readonly inexactClocks?: boolean
+  /** Takes a final ` #N` of a scripted or drawn transaction as its nonce. Files from before version 0.9 need it. */
+  readonly nonceInText?: boolean
   /**
    * The Byzantine nodes: `3=silent`, `2=delayed:500ms`, `0=twins`, `1=corrupting:10%`, `1=lying:10%`, or one of the
    * protocol's attacks. Add a time to delay the start of the behaviour: `0=twins@5s`.

@@ -1,9 +1,11 @@
 import { chainStateOf, isStateProperty, refusalReasonOf } from '../../model/chain-state.ts'
 import type { Checker, RequestId } from '../../model/index.ts'
+import { splitNonce } from '../../model/transaction-nonce.ts'
 import type { ChainCommand } from '../../protocols/chains/chain-node.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import { textOf } from '../../user-chains/state/state-transition.ts'
 import { Experiment } from '../experiment.ts'
+import { submitCommand } from '../scenario/submit-command.ts'
 import { edited, type FailingRun, type Reductions, type Search } from './reduction.ts'
 
 /** A longer list would make each trial slow, and the command that repeats the run too long. */
@@ -37,8 +39,8 @@ function sentTransactions({ plan }: FailingRun) {
     kind: 'safety',
     violation: undefined,
     proposed(node, command, id, { timeMicros }) {
-      const text = textOf((command as ChainCommand).transaction)
-      const request = `submit ${text} at ${node}@${formatDuration(timeMicros)}`
+      const transaction = splitNonce(textOf((command as ChainCommand).transaction) ?? '')
+      const request = `${submitCommand(transaction)} at ${node}@${formatDuration(timeMicros)}`
       const isDrawn = id.client < plan.clients
       if (isDrawn && !sent.has(keyOf(id))) sent.set(keyOf(id), { request, isRefused: false })
     },

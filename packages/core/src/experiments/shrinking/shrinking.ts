@@ -7,6 +7,7 @@ import type { Plan } from '../plan/plan.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { PropertyReport } from '../report.ts'
 import { type Scenario, ScenarioError, scenarioSchema } from '../scenario/scenario.ts'
+import { withNonceInText } from '../trace-file/earlier-traces.ts'
 import { mainViolation } from '../verdict/verdict.ts'
 import { AllowedRuns, type KeptSettings } from './allowed-runs.ts'
 import {
@@ -170,7 +171,7 @@ export class Shrinking {
     const { name, witness } = best.property
     return {
       scenario: inReadingOrder({
-        ...best.scenario,
+        ...withNonceInText(best.scenario, false),
         expect: { verdict: 'violated', property: name },
       }),
       property: name,

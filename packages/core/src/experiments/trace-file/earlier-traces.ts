@@ -1,9 +1,11 @@
 import { goalsOf } from '../../checkers/specification/goals.ts'
 import { hasOwnCommands } from '../../checkers/specification/own-commands.ts'
+import { chainStateOf } from '../../model/chain-state.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { hasExactClocksByDefault } from '../../system-model/default-clocks.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { mayHaveNonceInText } from '../scenario/submit-command.ts'
 import { propertiesKnown } from '../verdict/properties.ts'
 
 /** Whether the runs of a protocol differ from those of version 0.5, which sent no own commands and waited for no goal. */
@@ -30,6 +32,29 @@ export function keepsViolationWithDefaultClocks(scenario: Scenario): boolean {
   return scenario.expect?.verdict === 'violated' && hasDefaultExactClocks(scenario)
 }
 
+/** Whether the run may differ from that of version 0.8, which took a final ` #N` of a transaction as its nonce. */
+export function dependsOnNonceInText({ protocol, requests = [], workload }: Scenario): boolean {
+  const state = chainStateOf(variantNamed(protocol).protocol)
+  if (!state) return false
+  return requests.some(mayHaveNonceInText) || (!!state.drawTransaction && workload !== 'none')
+}
+
+/** States `nonceInText` if the scenario depends on it and lacks it. */
+export function withNonceInText(scenario: Scenario, nonceInText: boolean): Scenario {
+  const isNeeded = scenario.nonceInText === undefined && dependsOnNonceInText(scenario)
+  return isNeeded ? { ...scenario, nonceInText } : scenario
+}
+
+/**
+ * The scenario that a file means. Its protocol must be loaded. Only shrinking writes scenario files. It has always stated
+ * the violation, the seed and the workload, and since version 0.9 it states `nonceInText` too.
+ */
+export function withNoncesOfFile(scenario: Scenario): Scenario {
+  const { expect, seed, workload } = scenario
+  const isShrunk = expect?.verdict === 'violated' && seed !== undefined && workload !== undefined
+  return isShrunk ? withNonceInText(scenario, true) : scenario
+}
+
 /** Up to version 0.5, a rate did not change the number of clients. */
 const earlierClients = 5
 
@@ -50,14 +75,16 @@ export function scenarioAsRecorded({
   followsSpecification,
   followsChannels,
   followsClocks,
+  separatesNonces,
 }: {
   readonly scenario: Scenario
   readonly followsSpecification?: boolean
   readonly followsChannels?: boolean
   readonly followsClocks?: boolean
+  readonly separatesNonces?: boolean
 }): Scenario {
   const scenario = {
-    ...stored,
+    ...(separatesNonces ? stored : withNonceInText(stored, true)),
     ...(hasClientsOfRate(stored) && { clients: earlierClients }),
     ...(hasReliableChaos(stored) && !followsChannels && { chaosDuplicates: true }),
     ...(hasDefaultExactClocks(stored) && !followsClocks && { inexactClocks: true }),

@@ -8,6 +8,7 @@ import {
 import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario.ts'
 import { Checksum } from './checksum.ts'
 import {
+  dependsOnNonceInText,
   hasDefaultExactClocks,
   hasReliableChaos,
   hasSpecification,
@@ -39,6 +40,8 @@ export interface RecordedRun {
   readonly followsChannels?: boolean
   /** @internal Set if the protocol is synchronous and declares no clocks, and the clocks were inexact only on request. */
   readonly followsClocks?: boolean
+  /** @internal Set if a transaction's text may end like a nonce, and that ending was a nonce only on request. */
+  readonly separatesNonces?: boolean
   /** False for a run that was interrupted. */
   readonly complete: boolean
   readonly events: number
@@ -63,6 +66,7 @@ export function* traceFilePieces(
     ...(hasSpecification(scenario.protocol) && { followsSpecification: true }),
     ...(hasReliableChaos(scenario) && { followsChannels: true }),
     ...(hasDefaultExactClocks(scenario) && { followsClocks: true }),
+    ...(dependsOnNonceInText(scenario) && { separatesNonces: true }),
   }
   head.text(JSON.stringify({ ...currentNames(scenario), ...markers }))
   head.natural(complete ? 1 : 0)
@@ -160,6 +164,7 @@ function readRun(source: TraceSource, version: number): RecordedRun {
     ...(markers.followsSpecification === true && { followsSpecification: true }),
     ...(markers.followsChannels === true && { followsChannels: true }),
     ...(markers.followsClocks === true && { followsClocks: true }),
+    ...(markers.separatesNonces === true && { separatesNonces: true }),
     complete,
     events,
     traceHash,

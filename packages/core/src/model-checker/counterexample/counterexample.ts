@@ -1,5 +1,6 @@
 import type { NodeId } from '../../model/identity.ts'
 import type { View } from '../../model/schema/type.ts'
+import { endsLikeNonce } from '../../model/transaction-nonce.ts'
 import type { Step } from '../world/step.ts'
 import { stepFrom } from './step-shape.ts'
 
@@ -38,7 +39,8 @@ export interface Counterexample {
 
 /** Serializes a counterexample as JSON, with one line per step. */
 export function encodeCounterexample(found: Omit<Counterexample, 'schema'>): string {
-  const { quorate, protocol, world, property, message, nodes, steps, lasso } = found
+  const { quorate, protocol, property, message, nodes, steps, lasso } = found
+  const world = withNonceInText(found.world, false)
   const head = { schema, quorate, protocol, world, property, message, nodes }
   const fields = Object.entries(head).map(
     ([name, value]) => `  ${JSON.stringify(name)}: ${JSON.stringify(value)}`,
@@ -97,13 +99,26 @@ export function decodeCounterexample(text: string): Counterexample {
     schema,
     quorate: textIn(data, 'quorate'),
     protocol: textIn(data, 'protocol'),
-    world: world as { readonly [name: string]: View },
+    world: withNonceInText(world as Counterexample['world'], true),
     property: textIn(data, 'property'),
     message: textIn(data, 'message'),
     nodes: nodesIn(data.nodes),
     steps,
     ...(lasso === undefined ? {} : { lasso }),
   }
+}
+
+/**
+ * States `nonceInText` if the world needs it and lacks it. Up to version 0.8, a final ` #N` of a command's `submit` was
+ * its nonce. Later versions write `false`, so a file without the setting is an earlier one.
+ */
+function withNonceInText(world: Counterexample['world'], nonceInText: boolean) {
+  const commands: unknown[] = Array.isArray(world.commands) ? world.commands : []
+  const isNeeded = commands.some((command) => {
+    const { submit, nonce } = Object(command)
+    return typeof submit === 'string' && nonce === undefined && endsLikeNonce(submit)
+  })
+  return isNeeded ? { ...world, nonceInText: world.nonceInText ?? nonceInText } : world
 }
 
 function parsed(text: string): unknown {

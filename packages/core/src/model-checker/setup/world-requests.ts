@@ -1,11 +1,13 @@
 import { Random } from '../../base/random.ts'
 import { utf8Bytes } from '../../base/utf8.ts'
 import { meaningOf } from '../../checkers/request-meaning.ts'
+import { chainStateOf } from '../../model/chain-state.ts'
 import type { CheckWorld, WorldCommand } from '../../model/check-world.ts'
 import { clientSigner, signedRequest } from '../../model/client-signature.ts'
 import type { RequestId } from '../../model/identity.ts'
 import type { Protocol } from '../../model/protocol.ts'
 import { equalBytes, type Type } from '../../model/schema/index.ts'
+import { storedTransaction } from '../../model/transaction-nonce.ts'
 import { IdealSignatures } from '../../simulator/signatures.ts'
 import { serversOf } from '../../system-model/role-assignment.ts'
 import type { ExploredCommand } from '../node/shared-world.ts'
@@ -26,12 +28,16 @@ const readBody = utf8Bytes('?')
  */
 export function requestsOf(
   protocol: Protocol,
-  { commands = [], nodes }: CheckWorld,
+  { commands = [], nodes, nonceInText }: CheckWorld,
 ): WorldRequest[] {
+  const isStripped = chainStateOf(protocol) !== undefined && !nonceInText
   const requests = commands.flatMap((given, index): WorldRequest[] => {
     const { node = 'any', copy, client = index, sequence = 1 } = given
     const request = { client, sequence }
-    const common = { request, ...commandOf(protocol, given, request, `commands[${index}]`) }
+    const common = {
+      request,
+      ...commandOf(protocol, given, request, `commands[${index}]`, isStripped),
+    }
     if (node === 'any') return [common]
     if (node !== 'all') return [{ ...common, node, ...(copy && { copy }) }]
     const { kind } = common.command as { readonly kind: string }
@@ -53,14 +59,17 @@ function commandOf(
   given: WorldCommand,
   request: RequestId,
   path: string,
+  isStripped: boolean,
 ): Pick<WorldRequest, 'kind' | 'body' | 'command'> {
   const { requests, clients, title } = protocol
-  const { write, propose, read, submit, awaits = 'included', command } = given
+  const { write, propose, read, submit, nonce, awaits = 'included', command } = given
   if ([write, propose, read, submit, command].filter((one) => one !== undefined).length !== 1) {
     throw new RangeError(
       `${path} must have exactly one of write, propose, read, submit and command`,
     )
   }
+  if (nonce !== undefined && submit === undefined)
+    throw new RangeError(`${path} has a nonce, which only submit takes: remove the nonce`)
   const sign = (body: Uint8Array) =>
     clients?.signs
       ? signatures.sign(clientSigner(request.client), signedRequest(request, body))
@@ -88,7 +97,7 @@ function commandOf(
   }
   if (submit !== undefined) {
     if (!requests.submit) throw new RangeError(`${title} takes no transactions`)
-    const body = utf8Bytes(submit)
+    const body = utf8Bytes(storedTransaction({ text: submit, nonce }, isStripped))
     return { kind: awaits, body, command: requests.submit(body, awaits) }
   }
   const type = protocol.node.schema.command as Type<unknown>

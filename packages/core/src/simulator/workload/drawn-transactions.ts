@@ -1,9 +1,5 @@
-import { withoutNonce } from '../../model/chain-state.ts'
-
 /** Signs that a chain's own `transactions` do not test what their author meant. */
 export interface DrawnTransactionsReport {
-  /** The first drawn transaction that ends with a nonce, which the rule `apply` does not get. Absent if none does. */
-  readonly drawnWithNonce?: string
   /**
    * The drawn transactions that were refused every time, each with the first reason. Absent if there are none, or if the
    * clients drew more than 100 different transactions.
@@ -33,17 +29,9 @@ export class DrawnTransactions {
 
   report(): DrawnTransactionsReport {
     const all = this.outcomes.sort(([one], [other]) => (one < other ? -1 : 1))
-    const texts = all.map(([text]) => text)
-    // With two nonces, the author has protected the first on purpose.
-    const drawnWithNonce = texts.find((text) => hasNonce(text) && !hasNonce(withoutNonce(text)))
     const alwaysRefused = all.flatMap(([transaction, reason]) =>
       reason === null || all.length > maxTexts ? [] : { transaction, reason },
     )
-    return {
-      ...(drawnWithNonce !== undefined && { drawnWithNonce }),
-      ...(alwaysRefused.length > 0 && { alwaysRefused }),
-    }
+    return alwaysRefused.length > 0 ? { alwaysRefused } : {}
   }
 }
-
-const hasNonce = (text: string) => withoutNonce(text) !== text

@@ -1,6 +1,6 @@
 import { utf8Bytes } from '../../base/utf8.ts'
 import { Waits } from '../../checkers/waits.ts'
-import { refusalReasonOf, withNonce } from '../../model/chain-state.ts'
+import { refusalReasonOf } from '../../model/chain-state.ts'
 import type {
   Awaited,
   ClientContext,
@@ -9,6 +9,7 @@ import type {
   Reply,
   RequestForms,
 } from '../../model/index.ts'
+import { storedTransaction } from '../../model/transaction-nonce.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
 import type { Workload, World } from '../world.ts'
 import { DrawnTransactions } from './drawn-transactions.ts'
@@ -111,7 +112,7 @@ export class TransactionWorkload implements Workload {
       const reason = refusalReasonOf(outcome)
       if (reason === undefined) return
       this.#refusals += 1
-      this.#firstRefusal ??= `'${state.transaction}' (${reason})`
+      this.#firstRefusal ??= `'${state.drawn ?? state.transaction}' (${reason})`
     }
     if (state.drawn !== undefined) this.drawn.add([state.drawn, refusalReasonOf(outcome) ?? null])
     this.completedSinceMark[client] = (this.completedSinceMark[client] as number) + 1
@@ -151,7 +152,7 @@ export class TransactionWorkload implements Workload {
     const nodes = world.hosts.map(({ self }) => self)
     const text = draw({ client, sequence, nodes, random: world.workloadRandom })
     state.drawn = text
-    return withNonce(text, (sequence - 1) * clients + client + 1)
+    return storedTransaction({ text, nonce: (sequence - 1) * clients + client + 1 }, true)
   }
 
   /** The pause varies around its mean, or every transaction would arrive at the same point of a slot. */

@@ -1,5 +1,6 @@
 import { shortened } from '../../base/shortened-text.ts'
 import type { BlockContents } from '../../model/presentation.ts'
+import { nonceLabel, splitNonce } from '../../model/transaction-nonce.ts'
 import { type NodeBlock, sealedOf } from '../messages.ts'
 import { entriesFrom } from './persistent-map.ts'
 import { type StateNode, stateIfAny } from './state-node.ts'
@@ -21,7 +22,8 @@ export function contentsOf(node: StateNode, block: NodeBlock): BlockContents {
   return {
     transactions: transactions
       .slice(0, maxShownTransactions)
-      .map((one) => clipped(textOf(one) ?? '')),
+      .map((one) => splitNonce(textOf(one) ?? ''))
+      .map(({ text, nonce }) => clipped(text) + nonceLabel(nonce)),
     transactionCount: transactions.length,
     state: entries.slice(0, maxShownKeys),
     hasMoreKeys: entries.length > maxShownKeys,

@@ -4,7 +4,7 @@ import type { RuleError, Rules } from '../rules.ts'
 import { deleted } from './draft.ts'
 import { type PersistentMap, valueAt, withEntry, withoutKey } from './persistent-map.ts'
 import { stateHash } from './state-hash.ts'
-import { quoted, StateTransition, textOf } from './state-transition.ts'
+import { quotedTransaction, StateTransition, textOf } from './state-transition.ts'
 import { jsonOf } from './stored-value.ts'
 
 /** The values are JSON. */
@@ -95,7 +95,7 @@ export class BlockStates {
         seen.has(text) || this.#blocksWith.get(text)?.some((one) => one.leadsTo(block.parent))
       const reason = isRepeated ? 'it is on this chain already' : transition.apply(transaction)
       if (reason !== undefined)
-        return `its transaction ${text === undefined ? seen.size + 1 : quoted(text)} is refused: ${reason}`
+        return `its transaction ${text === undefined ? seen.size + 1 : quotedTransaction(text)} is refused: ${reason}`
       seen.add(text)
     }
     transition.payRewards(block)

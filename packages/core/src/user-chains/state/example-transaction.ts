@@ -1,7 +1,7 @@
 import { Random } from '../../base/random.ts'
 import { utf8Bytes } from '../../base/utf8.ts'
-import { withNonce } from '../../model/chain-state.ts'
 import type { ClientContext } from '../../model/index.ts'
+import { storedTransaction, type TextWithNonce } from '../../model/transaction-nonce.ts'
 import type { Rules } from '../rules.ts'
 import { genesisStateOf } from './block-states.ts'
 import { valueAt } from './persistent-map.ts'
@@ -17,25 +17,25 @@ export function exampleTransaction(
   rules: Rules,
   draw: (context: ClientContext) => string,
   index: number,
-): string | undefined {
+): TextWithNonce | undefined {
   const nodes = Array.from({ length: rules.nodes }, (_, node) => node)
   const context = { client: index, sequence: 1, nodes, random: new Random(index + 1) }
   for (let draws = 0; draws < maxDraws; draws += 1) {
-    const text = withNonce(draw(context), index + 1)
-    if (!isRefusedAtGenesis(rules, text)) return text
+    const example = { text: draw(context), nonce: index + 1 }
+    if (!isRefusedAtGenesis(rules, example)) return example
   }
   return undefined
 }
 
 /** A transaction that makes the rule fail is kept, so that the search reports the failure. */
-function isRefusedAtGenesis(rules: Rules, text: string): boolean {
+function isRefusedAtGenesis(rules: Rules, example: TextWithNonce): boolean {
   const state = genesisStateOf(rules)
   const target = { before: (key: string) => valueAt(state, key), changes: new Map() }
   let hasFailed = false
   const transition = new StateTransition(rules, { height: 1, maker: 0 }, target, () => {
     hasFailed = true
   })
-  const transaction = utf8Bytes(text)
+  const transaction = utf8Bytes(storedTransaction(example, true))
   if (transition.isImpureExample(transaction)) return false
   return transition.apply(transaction) !== undefined && !hasFailed
 }

@@ -171,7 +171,7 @@ test('refusals alone are no evidence for progress', () => {
 
 test("the model checker's worlds get a transaction that is valid at genesis", () => {
   const { worlds } = chainOf({ ...coin, transactions: ['b c 1', 'c d 1', 'd b 1', 'alice b 1'] })
-  expect(worlds?.[0]?.commands?.[0]?.submit).toBe('alice b 1 #1')
+  expect(worlds?.[0]?.commands?.[0]).toMatchObject({ submit: 'alice b 1', nonce: 1 })
   expect(chainOf({ apply: () => 'no' }).worlds?.[0]?.commands).toEqual([])
 })
 

@@ -1,7 +1,7 @@
 import { shortened } from '../../base/shortened-text.ts'
 import { isUtf8, readUtf8 } from '../../base/utf8.ts'
-import { withoutNonce } from '../../model/chain-state.ts'
 import type { NodeId } from '../../model/index.ts'
+import { nonceLabel, splitNonce, withoutNonce } from '../../model/transaction-nonce.ts'
 import type { Block } from '../block.ts'
 import type { ApplyContext, StateRules } from '../declaration.ts'
 import { Context } from '../rule-arguments.ts'
@@ -53,7 +53,7 @@ export class StateTransition {
       draft.commit()
       return undefined
     } catch (error) {
-      return encodable(this.#fail(`the rule apply, given ${quoted(text)},`, error))
+      return encodable(this.#fail(`the rule apply, given ${quotedTransaction(text)},`, error))
     }
   }
 
@@ -67,7 +67,9 @@ export class StateTransition {
       impureExamples.get(this.#declared)?.get(withoutNonce(text)) ?? this.#causeOf(transaction)
     if (cause === undefined) return undefined
     const problem = `it is impure: two calls with the same state had different results, because ${cause}`
-    return encodable(this.#fail(`the rule apply, given ${quoted(text)},`, new RangeError(problem)))
+    return encodable(
+      this.#fail(`the rule apply, given ${quotedTransaction(text)},`, new RangeError(problem)),
+    )
   }
 
   /**
@@ -134,6 +136,12 @@ export function textOf(transaction: Uint8Array): string | undefined {
 
 export function quoted(text: string): string {
   return JSON.stringify(shortened(text, 60))
+}
+
+/** A stored transaction as its user gave it: `"alice pays bob 5" (nonce 2)`. */
+export function quotedTransaction(stored: string): string {
+  const { text, nonce } = splitNonce(stored)
+  return quoted(text) + nonceLabel(nonce)
 }
 
 /** Half of a surrogate pair cannot be encoded in a reply. */

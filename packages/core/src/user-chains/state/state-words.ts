@@ -5,13 +5,22 @@ import { blockText } from '../../checkers/chain/block-text.ts'
 import { idOf, type NodeBlock, sealedOf } from '../messages.ts'
 import type { State } from './block-states.ts'
 import { type Difference, entriesFrom } from './persistent-map.ts'
-import { quoted, textOf } from './state-transition.ts'
+import { quoted, quotedTransaction, textOf } from './state-transition.ts'
 
 const maxValueCharacters = 120
 
 export function transactionText(transaction: Uint8Array): string {
+  return bytesText(transaction, quotedTransaction)
+}
+
+/** A chain without a state strips no nonce, so all the bytes of a transaction are its text. */
+export function opaqueTransactionText(transaction: Uint8Array): string {
+  return bytesText(transaction, quoted)
+}
+
+function bytesText(transaction: Uint8Array, quote: (text: string) => string): string {
   const text = textOf(transaction)
-  return text === undefined ? `${transaction.length} bytes` : quoted(text)
+  return text === undefined ? `${transaction.length} bytes` : quote(text)
 }
 
 export function keyText(key: string): string {

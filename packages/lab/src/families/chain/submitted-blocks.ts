@@ -9,13 +9,13 @@ export function submittedBlocksOf(
   micros: Micros,
 ): Map<BlockAt, number> {
   const byName = new Map(blocks.map((block) => [`${block.height} ${block.name}`, block]))
-  // Every node reports the same block, and a repeated text is in that block only once.
+  // Every node reports the same block, and a repeated transaction is in that block only once.
   const texts = new Map<BlockAt, Set<string>>()
-  for (const { text, events } of submissions.toReversed())
+  for (const { text, nonce, events } of submissions.toReversed())
     for (const event of events) {
       if (event.kind !== 'included' || event.atMicros > micros) continue
       const block = byName.get(`${event.height} ${event.name}`)
-      if (block) texts.set(block, (texts.get(block) ?? new Set<string>()).add(text))
+      if (block) texts.set(block, (texts.get(block) ?? new Set<string>()).add(`${nonce} ${text}`))
     }
   return new Map([...texts].map(([block, { size }]) => [block, size]))
 }

@@ -1,0 +1,21 @@
+// The command of a scripted request that submits a transaction: `submit TEXT`, or `submit#NONCE TEXT`. The nonce precedes
+// the text, so that every text can be written as it is.
+
+import type { TextWithNonce } from '../../model/transaction-nonce.ts'
+
+/** The parts of the command as they were typed. Undefined for any other command. */
+export function submitCommandParts(
+  command: string,
+): { readonly text: string; readonly nonce: string | undefined } | undefined {
+  const [, nonce, text] = /^submit(?:#(\S*))? (.*)$/s.exec(command) ?? []
+  return text === undefined ? undefined : { text, nonce }
+}
+
+export function submitCommand({ text, nonce }: TextWithNonce): string {
+  return `submit${nonce === undefined ? '' : `#${nonce}`} ${text}`
+}
+
+/** Whether a request submits a text that ends like a nonce. Up to version 0.8, that ending was the nonce. */
+export function mayHaveNonceInText(request: string): boolean {
+  return /^\s*submit .* #\d+(?: at \S+ *)?@[^@]+$/s.test(request)
+}
