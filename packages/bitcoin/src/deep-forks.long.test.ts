@@ -17,7 +17,7 @@ test('a deep fork of a private network heals, and the node starts again afterwar
   const erin = await startNode({ directory: other })
   const dave = await startNode({ directory: own })
   // This is more than the rewards before the fork.
-  const { id } = dave.pay(someone, 1_000 * coin)
+  const { id } = await dave.pay(someone, 1_000 * coin)
   mineBlocks(dave, 1)
   await dave.rpc('addnode', erin.peerAddress, 'onetry')
   await agreed(dave, erin)

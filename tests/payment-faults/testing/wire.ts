@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto'
 
-export function doubleHash(bytes: Buffer): Buffer {
+function doubleHash(bytes: Buffer): Buffer {
   return hash('sha256', hash('sha256', bytes, 'buffer'), 'buffer')
 }
 

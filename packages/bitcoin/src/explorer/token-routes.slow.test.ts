@@ -14,7 +14,7 @@ const startPair = () => startNetwork({ names: ['alice', 'bob'] })
 
 test('without its own token, a node shows no page and takes no action', async () => {
   const [alice, bob] = await startPair()
-  const { id } = alice.pay(bob.address, coin)
+  const { id } = await alice.pay(bob.address, coin)
   const body = `to=${someone}&amount=5&rate=100&online=false&id=${id}`
   const actions = ['pay', 'hash-rate', 'connection', 'take-back', 'give-up', 'dismiss']
   const pages = ['/', '/search', `/tx/${id}`, `/address/${alice.address}`, '/nothing']

@@ -26,7 +26,7 @@ export async function readText(node: PageServer, path = '/'): Promise<string> {
 }
 
 /** Polls the text of the elements that match, joined by bars. */
-export function textIn(page: Page, selector: string) {
+export function textIn(page: Page, selector: string): ReturnType<typeof eventually<string>> {
   return eventually(async () =>
     (await page.locator(selector).allTextContents()).join('|').replace(/\s+/g, ' '),
   )
