@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Block } from '../../bitcoin-rules/block.ts'
 import type { NodeId } from '../../model/index.ts'
+import { bestOf } from './peer-state.ts'
 import { commitmentPeriod, secondPassOf } from './presync.ts'
 import { maxHeaders } from './synchronisation.ts'
 import { forgeBranch } from './testing/forged-blocks.ts'
@@ -251,4 +252,28 @@ test('a peer that withholds the blocks of many headers does not stop another bra
   heal(network, (envelope) => (envelope.from === 2 || envelope.to === 2 ? undefined : envelope))
   announce(network, 1)
   expect(network.node(0).tip.id).toBe(network.node(1).tip.id)
+})
+
+test('a second pass ends if its peer has a deep reorg, and the new branch is followed', () => {
+  const network = partitioned(3)
+  const isBetween = (one: NodeId, other: NodeId) => (envelope: Envelope) =>
+    [envelope.from, envelope.to].every((id) => id === one || id === other) ? envelope : undefined
+  heal(network, isBetween(1, 2))
+  network.mineChain(1, 3_000)
+  network.pass = () => undefined
+  network.mineChain(0, 9_000)
+  network.mineChain(1, 6_001)
+  network.mineChain(2, 6_005)
+  const node = network.node(0)
+  const isLate = () => secondPassOf(node, 1) !== undefined && bestOf(node, 1).height >= 8_000
+  heal(network, (envelope) => (isLate() ? undefined : isBetween(0, 1)(envelope)))
+  announce(network, 1)
+  heal(network, isBetween(1, 2))
+  announce(network, 2, 1)
+  heal(network, isBetween(0, 1))
+  for (let blocks = 0; blocks < 3; blocks += 1) {
+    network.advance(600_000_000)
+    network.mineChain(1, 1)
+  }
+  expect([node.tip.id, node.tip.height]).toEqual([network.node(1).tip.id, 9_018])
 })

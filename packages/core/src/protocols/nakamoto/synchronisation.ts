@@ -88,7 +88,7 @@ export function receiveHeaders(
     return
   }
   const { end, broken } = node.acceptHeaders(headers)
-  if (end !== undefined && isRepeated(node, from, end)) return
+  if (end !== undefined && isRepeated(node, from, end, headers.length)) return
   const isSwapped = end !== undefined && !checkSecondPass(node, from, end)
   if (end !== undefined) recordHeaders(node, from, end)
   if (broken !== undefined) refuse(node, from, broken)
@@ -117,9 +117,15 @@ function continueFirstPass(
   requestHeaders(node, from)
 }
 
-/** Whether these headers of a second pass have arrived before, so that the next are requested already. */
-function isRepeated(node: Nakamoto, from: NodeId, end: BlockEntry): boolean {
-  return secondPassOf(node, from) !== undefined && bestOf(node, from).descendsFrom(end)
+/**
+ * Whether these headers of a second pass repeat an earlier answer, so that the next are requested already.
+ * After a reorg of the peer, a new answer can have only known headers too, because a locator is sparse.
+ * Such an answer is full, and begins after a block of the current locator.
+ */
+function isRepeated(node: Nakamoto, from: NodeId, end: BlockEntry, count: number): boolean {
+  const best = bestOf(node, from)
+  if (secondPassOf(node, from) === undefined || !best.descendsFrom(end)) return false
+  return count < maxHeaders || !locatorHeights(best.height).includes(end.height - count)
 }
 
 /** Records what a peer has. A presync follows its latest headers, even if it had a better branch before. */
