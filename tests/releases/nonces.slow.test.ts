@@ -33,4 +33,5 @@ test('a link to the lab gives the same run, also after the lab has written it an
 test('a new link is not read as one of version 0.8', () => {
   const settings = [['request', 'submit seat #7 at 0@1s']] as const
   expect(settingsOf(fragmentOf(settings))).toEqual(settings)
+  expect(settingsOf('request=submit a %235@1s&request=submit%232 a %235@2s')).toHaveLength(2)
 })

@@ -113,7 +113,7 @@ test('peers that stall in the headers are dropped, and the download goes on from
   await eventually(() =>
     dave.lines.filter((line) => /not send the headers/.test(line)),
   ).toHaveLength(3)
-  expect(dave.node.tip.height).toBe(maxHeaders)
+  expect(dave.status().download).toEqual({ height: maxHeaders, targetHeight: tip.height })
   alice.setOnline(true)
   await dave.rpc('addnode', alice.peerAddress, 'onetry')
   await agreed(alice, dave)

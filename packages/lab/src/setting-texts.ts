@@ -1,4 +1,7 @@
-import { mayHaveNonceInText } from '@quorate/core/experiments/scenario/submit-command'
+import {
+  hasSeparateNonce,
+  mayHaveNonceInText,
+} from '@quorate/core/experiments/scenario/submit-command'
 
 /** One setting of a scenario as text: the name of its command-line flag, and its value. */
 export type Setting = readonly [name: string, text: string]
@@ -10,9 +13,11 @@ const nonceInText = 'nonce-in-text'
  * `nonce-in-text=false`, so an address that says nothing is an earlier one.
  */
 function lacksNonceInText(settings: readonly Setting[]): boolean {
+  const requests = settings.flatMap(([name, text]) => (name === 'request' ? text : []))
   return (
     textOf(settings, nonceInText) === undefined &&
-    settings.some(([name, text]) => name === 'request' && mayHaveNonceInText(text))
+    requests.some(mayHaveNonceInText) &&
+    !requests.some(hasSeparateNonce)
   )
 }
 

@@ -10,13 +10,15 @@ export function networkCalls(participant: Participant) {
     balances: () => participant.balances(),
     balance: (address: string) => participant.balance(address),
     payment: (id: string) => participant.payment(id),
+    paymentOf: (formKey: string) => participant.paymentOf(formKey),
     blockAt: (height: number) => node.blockAt(height)?.id,
     draft: async (payerPublicKey: string, address: string, satoshis: number) => {
       const draft = await participant.draft(fromHex(payerPublicKey), address, satoshis)
       const inputValues = node.spentBy(draft).map(({ value }) => value)
       return { hex: toHex(encodeTransaction(draft)), inputValues }
     },
-    accept: (hex: string) => participant.accept(decodeTransaction(fromHex(hex))),
+    accept: (hex: string, formKey: string | null) =>
+      participant.accept(decodeTransaction(fromHex(hex)), formKey ?? undefined),
   }
 }
 

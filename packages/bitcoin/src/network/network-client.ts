@@ -60,18 +60,46 @@ export class NetworkClient {
 
   /**
    * Pays with the coins that this node takes to be unspent, and with the key in the payer's directory.
+   * @param nonce With the same nonce, payer, address and amount, this node returns the earlier payment.
    * @throws PaymentRefused
    */
-  async pay(payerDirectory: string, address: string, satoshis: number): Promise<Payment> {
+  async pay(
+    payerDirectory: string,
+    address: string,
+    satoshis: number,
+    nonce?: number,
+  ): Promise<Payment & { readonly isRepeat?: true }> {
     const payer = readNodeSettings(payerDirectory)
     if (payer === undefined)
       throw new RangeError(`${payerDirectory} has no node of a private network`)
     const key = readKey(payerDirectory, payer.address)
+    const formKey =
+      nonce === undefined ? null : `nonce ${nonce} ${payer.address} ${address} ${satoshis}`
+    const repeat = async () => {
+      const earlier = formKey && (await this.#call('paymentOf', [formKey]))
+      return earlier ? ({ ...earlier, isRepeat: true } as const) : undefined
+    }
+    try {
+      return (await repeat()) ?? (await this.#send(key, address, satoshis, formKey))
+    } catch (error) {
+      // A concurrent call with this nonce may just have spent the coins.
+      const earlier = error instanceof PaymentRefused && (await repeat())
+      if (earlier) return earlier
+      throw error
+    }
+  }
+
+  async #send(
+    key: NodeKey,
+    address: string,
+    satoshis: number,
+    formKey: string | null,
+  ): Promise<Payment> {
     for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
       const draft = await this.#call('draft', [toHex(key.publicKey), address, satoshis])
       const transaction = signDraft(draft, key, address, satoshis)
       const hex = toHex(encodeTransaction(transaction))
-      const payment = await this.#call('accept', [hex], transaction.id)
+      const payment = await this.#call('accept', [hex, formKey], transaction.id)
       if (payment !== undefined) return payment
       await sleep(retryMs)
     }

@@ -15,6 +15,8 @@ export interface PaceInput {
   readonly nowSeconds: number
   /** Since when the node has been running. Earlier time may have been a pause of the whole network. */
   readonly sinceSeconds: number
+  /** The height of its tip at that time. A network's first blocks are mined at once, with timestamps in the future. */
+  readonly sinceHeight: number
 }
 
 /** The time from a recent block until now, and the blocks that it has brought. */
@@ -50,14 +52,15 @@ export function paceOf(input: PaceInput): { readonly pace: Pace; readonly isSlow
 }
 
 /** The shortest first. They cover only blocks of the present difficulty. */
-function recentSpans({ tip, nextBits, nowSeconds, sinceSeconds }: PaceInput): Span[] {
+function recentSpans(input: PaceInput): Span[] {
+  const { tip, nextBits, nowSeconds, sinceSeconds, sinceHeight } = input
   let spans: Span[] = []
   let time = sinceSeconds
   for (let blocks = Math.min(tip.height, maxRecentBlocks); blocks >= 0; blocks -= 1) {
-    const { header } = tip.ancestor(tip.height - blocks)
+    const { header, height } = tip.ancestor(tip.height - blocks)
     // One miner's slow clock must not make its block look older than the blocks before it.
     time = Math.max(time, header.time)
-    if (time === sinceSeconds || header.bits !== nextBits) spans = []
+    if (time === sinceSeconds || height <= sinceHeight || header.bits !== nextBits) spans = []
     spans.unshift({ seconds: Math.max(0, nowSeconds - time), blocks })
   }
   return spans

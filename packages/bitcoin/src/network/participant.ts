@@ -55,7 +55,9 @@ export abstract class Participant implements NetworkControls {
   #ticks = 0
   #ticksWithoutPeers = 0
   #tickSeconds = 0
-  #runningSinceSeconds = 0
+  #runningSince = { seconds: 0, height: 0 }
+  /** The greatest height that a peer has claimed, which still holds when that peer has left. */
+  #targetHeight = 0
   /** The kinds of the notices and the txids of the undone payments that are in the log, and still hold. */
   #logged: ReadonlySet<string>
 
@@ -113,10 +115,11 @@ export abstract class Participant implements NetworkControls {
     const { tip, machine } = this.node
     const peers = network.status
     const measured = this.#pace()
-    const targetHeight = maxOf(
+    this.#targetHeight = maxOf(
       peers.map(({ height }) => height),
-      tip.height,
+      Math.max(tip.height, this.#targetHeight),
     )
+    const download = { height: tip.height, targetHeight: this.#targetHeight }
     return {
       name,
       address,
@@ -125,7 +128,7 @@ export abstract class Participant implements NetworkControls {
       peerAddress,
       tip: referenceTo(tip),
       sharedHeight: this.#shared.update(this.#peerTips()),
-      download: this.stored.settings.hasChain ? undefined : { height: tip.height, targetHeight },
+      download: this.stored.settings.hasChain ? undefined : download,
       hashesPerSecond: this.#miner.hashesPerSecond,
       isOnline: network.manager.isActive,
       side: network.side,
@@ -161,13 +164,18 @@ export abstract class Participant implements NetworkControls {
   // Commands.
 
   async pay(address: string, satoshis: number, formKey?: string): Promise<Payment> {
-    const { key, wallet, transactions } = this.stored
+    const { key, wallet } = this.stored
     const form = formKey && `${formKey} ${address} ${satoshis}`
-    return (await this.sender.whenIdle(() => {
-      const earlier = form && transactions.paymentOf(form)
-      if (earlier) return this.payment(earlier)
-      return this.#send(wallet.sign(this.#draft(key.publicKey, address, satoshis)), form)
-    })) as Payment
+    return (await this.sender.whenIdle(
+      () =>
+        this.#paymentOf(form) ??
+        this.#send(wallet.sign(this.#draft(key.publicKey, address, satoshis)), form),
+    )) as Payment
+  }
+
+  /** The payment that was accepted with this idempotency key, if any. */
+  paymentOf(formKey: string): Promise<Payment | undefined> {
+    return this.sender.whenIdle(() => this.#paymentOf(formKey))
   }
 
   /** See `draftPayment`. */
@@ -176,8 +184,8 @@ export abstract class Participant implements NetworkControls {
   }
 
   /** See `PaymentSender.send`. @returns the payment, or undefined if it must be drafted again */
-  accept(signed: Transaction): Promise<Payment | undefined> {
-    return this.sender.whenIdle(() => this.#send(signed))
+  accept(signed: Transaction, formKey?: string): Promise<Payment | undefined> {
+    return this.sender.whenIdle(() => this.#paymentOf(formKey) ?? this.#send(signed, formKey))
   }
 
   setHashRate(hashesPerSecond: number): void {
@@ -204,6 +212,11 @@ export abstract class Participant implements NetworkControls {
     return draftPayment(this.node, payerPublicKey, address, satoshis, this.#tracker.reserved())
   }
 
+  #paymentOf(formKey: string | undefined): Payment | undefined {
+    const id = formKey && this.stored.transactions.paymentOf(formKey)
+    return id ? this.payment(id) : undefined
+  }
+
   async #send(signed: Transaction, formKey?: string): Promise<Payment | undefined> {
     if (!(await this.sender.send(signed, formKey))) return undefined
     this.#miner.restart()
@@ -216,7 +229,7 @@ export abstract class Participant implements NetworkControls {
     const { clock, host, machine } = this.node
     const { network } = this
     if (Math.abs(clock.seconds - this.#tickSeconds) > maxTickGapSeconds)
-      this.#runningSinceSeconds = clock.seconds
+      this.#runningSince = { seconds: clock.seconds, height: this.node.tip.height }
     this.#tickSeconds = clock.seconds
     this.#ticks += 1
     network.tick()
@@ -263,7 +276,8 @@ export abstract class Participant implements NetworkControls {
       tip,
       nextBits: machine.requiredBits(tip, clock.seconds),
       nowSeconds: clock.seconds + offset,
-      sinceSeconds: this.#runningSinceSeconds + offset,
+      sinceSeconds: this.#runningSince.seconds + offset,
+      sinceHeight: this.#runningSince.height,
     })
   }
 

@@ -7,7 +7,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { givenFlags } from '../input/given-flags.ts'
 import { type ConnectionFlags, listedEndpoints } from '../service/connection.ts'
 
-const networkFlags = ['--data', '--node', '--timeout', '--json', '--await', '--prefix']
+const networkFlags = ['--data', '--node', '--timeout', '--json', '--await', '--nonce', '--prefix']
 
 /**
  * The Bitcoin network that `submit`, `get` or `status` is meant for, if any.

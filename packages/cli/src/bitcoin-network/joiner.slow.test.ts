@@ -84,10 +84,23 @@ test('a payment vanishes after a partition, which a joiner does not bridge', asy
   expect(status).toMatch(/Undone payments:\n {2}alice pays (bob|carol) 40/)
 })
 
+test('a payment with a nonce is made once, however often the command runs', async () => {
+  const impatient = await teacher.run(
+    "submit 'bob pays dave 3' --nonce 7 --await final --timeout 1s",
+  )
+  const [one, other] = await Promise.all(
+    [8, 8].map((nonce) => pay('bob pays dave 3', `--nonce ${nonce}`)),
+  )
+  expect(one.txid).toBe(other.txid)
+  const retried = await pay('bob pays dave 3', '--nonce 7')
+  expect(retried.isRepeat).toBe(true)
+  expect(impatient.stdout + impatient.stderr).toContain(retried.txid)
+  expect(retried.txid).not.toBe(one.txid)
+})
+
 test.for([
   ['submit hello', 'PAYER pays PAYEE AMOUNT'],
   ["submit 'alice pays bob 5 #2'", 'PAYER pays PAYEE AMOUNT'],
-  ["submit 'alice pays bob 5' --nonce 2", '--nonce does not apply'],
   ["submit 'erin pays bob 5'", "needs the payer's key"],
   ["submit 'alice pays erin 5'", 'use an address, or one of alice, bob, carol, dave'],
   ["submit 'alice pays bcrt1qqq 5'", 'address'],

@@ -36,24 +36,23 @@ export async function submitPayment(
 ): Promise<PaymentReceipt> {
   const { payer, address, satoshis } = parsePayment(network, text)
   const node = nodeWord === undefined ? payer : nodeByNumberOrName(network, nodeWord)
-  const txid = await new NetworkClient(node.directory, options.timeoutMs)
-    .pay(payer.directory, address, satoshis)
-    .then(
-      ({ id }) => id,
-      (error: unknown) => {
-        if (error instanceof PaymentRefused) throw new TransactionRefusedError(error.message)
-        if (!(error instanceof NodeUnavailable)) throw error
-        if (error.payment === undefined)
-          throw new NodeUnavailable(`nothing was paid, since ${noAnswer(network, [node]).message}`)
-        // The node may have stored the payment before it stopped answering.
-        printNotice(oneLine(error.message))
-        return error.payment
-      },
-    )
+  // An earlier call with this nonce may have paid.
+  const unpaid = options.nonce === undefined ? 'nothing was paid' : 'this call has paid nothing'
+  const { id, isRepeat } = await new NetworkClient(node.directory, options.timeoutMs)
+    .pay(payer.directory, address, satoshis, options.nonce)
+    .catch((error: unknown) => {
+      if (error instanceof PaymentRefused) throw new TransactionRefusedError(error.message)
+      if (!(error instanceof NodeUnavailable)) throw error
+      if (error.payment === undefined)
+        throw new NodeUnavailable(`${unpaid}, since ${noAnswer(network, [node]).message}`)
+      // The node may have stored the payment before it stopped answering.
+      printNotice(oneLine(error.message))
+      return { id: error.payment, isRepeat: undefined }
+    })
   // Each notice is a reason why the payment may take long, or may not last.
   const [status] = await statusesOf([node], options.timeoutMs)
   for (const notice of status?.notices ?? []) printNotice(oneLine(`${node.name}: ${notice.text}`))
-  return await awaitPayment(node, txid, options)
+  return { ...(await awaitPayment(node, id, options)), ...(isRepeat && { isRepeat }) }
 }
 
 function parsePayment(network: LocalNetwork, text: string) {
@@ -102,9 +101,11 @@ async function awaitPayment(
   const state = receipt
     ? `has ${receipt.confirmations} of ${finalConfirmations} confirmations`
     : 'may still be included'
-  throw new NodeUnavailable(
-    `timed out, but payment ${txid} ${state}: look for it on the page of ${node.name}, since submitting it again would pay twice`,
-  )
+  const advice =
+    options.nonce === undefined
+      ? `look for it on the page of ${node.name}, since submitting it again would pay twice. With --nonce, a retry is safe`
+      : 'run the same command again to keep waiting'
+  throw new NodeUnavailable(`timed out, but payment ${txid} ${state}: ${advice}`)
 }
 
 /** While the conflicting payment is only pending too, another miner may still choose this one. */

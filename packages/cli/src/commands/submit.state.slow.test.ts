@@ -127,7 +127,7 @@ export default defineChain({
   })
   const text = 'ann buys seat #7'
   expect((await ask(0, 'submit', text)).stdout).toMatch(/^Included/)
-  expect((await ask(0, 'submit', text)).stdout).toMatch(/submitted before.*--nonce 2/)
+  expect((await ask(0, 'submit', text)).stdout).toMatch(/submitted before.*--nonce/)
   expect((await ask(0, 'submit', text, '--nonce', '2')).stdout).toMatch(/^Included/)
   expect(await ask(0, 'submit', text, '--nonce', '0')).toMatchObject({
     exitCode: 2,

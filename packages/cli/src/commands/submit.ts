@@ -51,16 +51,16 @@ export function addSubmit(program: Command): void {
     .addHelpText(
       'after',
       `
-If you submit the same transaction again, it is not included a second time. The
-command then prints the block that already has it, so a retry is safe. To make
-the same payment again, give --nonce a number that you have not used with that
-text. The rule apply gets the whole text, and not the nonce.
+On most chains, a transaction that you submit again is not included a second
+time. The command then prints the block that already has it, so a retry is
+safe. To make the same payment again, give --nonce a number that you have not
+used with that text. The rule apply gets the whole text, and not the nonce.
 
 On the network of quorate up bitcoin, the transaction is 'PAYER pays PAYEE
-AMOUNT', and every call makes a new payment, without --nonce. The payer is a node
-in the data folder, whose key signs. The payee is such a node or any address.
-The payment goes to the payer's node, unless you give --node. It counts as final
-after 6 confirmations.`,
+AMOUNT'. The payer is a node in the data folder, whose key signs. The payee is
+such a node or any address. The payment goes to the payer's node, unless you
+give --node. It counts as final after 6 confirmations. Without --nonce, every
+call makes a new payment. With --nonce, a retry at the same node is safe.`,
     )
     .action(act)
   const examples = [
@@ -99,7 +99,7 @@ async function act(given: string | undefined, flags: SubmitFlags, command: Comma
 async function printOutcome(send: Send, flags: SubmitFlags): Promise<boolean> {
   try {
     const receipt = await submit(send, flags)
-    print(flags, receipt, textOf(receipt, flags))
+    print(flags, receipt, textOf(receipt))
     return true
   } catch (error) {
     if (!(error instanceof TransactionRefusedError)) throw error
@@ -131,9 +131,10 @@ function submit(send: Send, flags: SubmitFlags): Promise<Receipt> {
   })
 }
 
-function textOf(receipt: Receipt, { nonce = 1 }: SubmitFlags): string {
+function textOf(receipt: Receipt): string {
   const { block, isFinal, undoneBlock, isRepeat } = receipt
-  const repeat = `This transaction was submitted before, and counts only once. To make it count again, give it a new nonce, such as --nonce ${nonce + 1}.`
+  const repeat =
+    'This transaction was submitted before, and counts only once. To make it count again, give --nonce a number that you have not used with this text.'
   return [
     ...(isRepeat ? [repeat] : []),
     ...(undoneBlock ? [undoneText(undoneBlock)] : []),

@@ -20,7 +20,7 @@ export const minNonce = 1
 export function storedTransaction({ text, nonce }: TextWithNonce, isStripped: boolean): string {
   if (nonce === undefined) return isStripped && endsLikeNonce(text) ? `${text} #0` : text
   if (Number.isSafeInteger(nonce) && nonce >= minNonce) return `${text} #${nonce}`
-  const given = typeof nonce === 'string' ? `the text '${String(nonce)}'` : String(nonce)
+  const given = typeof nonce === 'number' ? nonce : `the ${typeof nonce} ${String(nonce)}`
   throw new RangeError(
     `nonce is ${given}: it must be a whole number from ${minNonce} to ${Number.MAX_SAFE_INTEGER}`,
   )

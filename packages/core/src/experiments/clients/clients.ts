@@ -19,7 +19,7 @@ import type { Workload, World } from '../../simulator/world.ts'
 import { blockIntervalOf } from '../../system-model/block-interval.ts'
 import { faultyShare } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
-import { usesKeys } from '../scenario/request-spec.ts'
+import { transactionIn, usesKeys } from '../scenario/request-spec.ts'
 import { StoreWorkload } from '../store/store-workload.ts'
 import { clientTimeoutOf } from './client-timeout.ts'
 import { ListedClients } from './listed-clients.ts'
@@ -159,6 +159,7 @@ export class Clients {
           draw && plan.scenario.nonceInText
             ? (context: ClientContext) => withoutNonce(draw(context))
             : draw,
+        scripted: plan.requests?.flatMap((request) => transactionIn(request) ?? []) ?? [],
       }
       this.transactions = new TransactionWorkload(settings, submit)
     }

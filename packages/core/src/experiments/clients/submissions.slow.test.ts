@@ -80,9 +80,20 @@ test.each([
   expect(submissions.map((one) => one.isRepeat)).toEqual([false, isRepeat])
 })
 
-test('the text of a simulated client is a repeat too', () => {
-  const { outcomes } = run({ protocol: 'one-text', for: '61s', requests: ['submit#2 hello@60s'] })
-  expect(outcomes?.[0]).toMatch(/^submitted before.*as in 'submit#3 …'\.$/)
+test('a simulated client does not use the nonce of a scripted transaction', () => {
+  const scenario = { protocol: 'one-text', for: '61s' }
+  const { submissions } = run({ ...scenario, requests: ['submit#2 hello@60s'] })
+  expect(submissions[0]).toMatchObject({ isRepeat: false })
+  const earlier = run({ ...scenario, nonceInText: true, requests: ['submit hello #2@60s'] })
+  expect(earlier.submissions[0]).toMatchObject({ isRepeat: true })
+})
+
+test.for([
+  { nodes: 1, network: 'bitcoin', requests: ['submit seat #5@1s', 'submit#2 seat #5@2s'] },
+  { requests: ['submit seat #5@1s'] },
+])('a scenario that 0.8 cannot have shrunk keeps its texts whole: %j', (settings) => {
+  const scenario = { ...quiet, seed: 1, expect: { verdict: 'violated' }, ...settings } as const
+  expect(withNoncesOfFile(scenario)).toEqual(scenario)
 })
 
 test.each([

@@ -5,7 +5,7 @@ import { variantNamed } from '../../protocols/catalogue.ts'
 import { hasExactClocksByDefault } from '../../system-model/default-clocks.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { mayHaveNonceInText } from '../scenario/submit-command.ts'
+import { hasSeparateNonce, mayHaveNonceInText } from '../scenario/submit-command.ts'
 import { propertiesKnown } from '../verdict/properties.ts'
 
 /** Whether the runs of a protocol differ from those of version 0.5, which sent no own commands and waited for no goal. */
@@ -47,12 +47,14 @@ export function withNonceInText(scenario: Scenario, nonceInText: boolean): Scena
 
 /**
  * The scenario that a file means. Its protocol must be loaded. Only shrinking writes scenario files. It has always stated
- * the violation, the seed and the workload, and since version 0.9 it states `nonceInText` too.
+ * the violation and these four settings, and since version 0.9 it states `nonceInText` too.
  */
 export function withNoncesOfFile(scenario: Scenario): Scenario {
-  const { expect, seed, workload } = scenario
-  const isShrunk = expect?.verdict === 'violated' && seed !== undefined && workload !== undefined
-  return isShrunk ? withNonceInText(scenario, true) : scenario
+  const { expect, nodes, seed, network, workload, requests = [] } = scenario
+  const isShrunk =
+    expect?.verdict === 'violated' &&
+    [nodes, seed, network, workload].every((one) => one !== undefined)
+  return isShrunk && !requests.some(hasSeparateNonce) ? withNonceInText(scenario, true) : scenario
 }
 
 /** Up to version 0.5, a rate did not change the number of clients. */

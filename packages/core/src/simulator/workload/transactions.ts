@@ -9,7 +9,7 @@ import type {
   Reply,
   RequestForms,
 } from '../../model/index.ts'
-import { storedTransaction } from '../../model/transaction-nonce.ts'
+import { storedTransaction, type TextWithNonce } from '../../model/transaction-nonce.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
 import type { Workload, World } from '../world.ts'
 import { DrawnTransactions } from './drawn-transactions.ts'
@@ -23,7 +23,12 @@ interface TransactionSettings {
   readonly timeoutMicros: Micros
   /** Draws a transaction that a chain with a state understands (default: opaque text). */
   readonly draw?: ((context: ClientContext) => string) | undefined
+  /** The transactions that the scenario submits. The clients avoid their nonces, or they would be repeats. */
+  readonly scripted?: readonly TextWithNonce[]
 }
+
+/** What a client adds to a nonce that the scenario uses. Clients do not count this far in any run. */
+const nonceOffset = 1_000_000_000
 
 interface ClientState {
   sequence: number
@@ -147,12 +152,14 @@ export class TransactionWorkload implements Workload {
 
   #newTransaction(world: World, client: number, state: ClientState): string {
     const { sequence } = state
-    const { draw, clients } = this.#settings
+    const { draw, clients, scripted = [] } = this.#settings
     if (!draw) return `tx ${client}.${sequence}`.padEnd(this.minTransactionBytes)
     const nodes = world.hosts.map(({ self }) => self)
     const text = draw({ client, sequence, nodes, random: world.workloadRandom })
     state.drawn = text
-    return storedTransaction({ text, nonce: (sequence - 1) * clients + client + 1 }, true)
+    const nonce = (sequence - 1) * clients + client + 1
+    const isTaken = scripted.some((one) => one.nonce === nonce && one.text === text)
+    return storedTransaction({ text, nonce: isTaken ? nonce + nonceOffset : nonce }, true)
   }
 
   /** The pause varies around its mean, or every transaction would arrive at the same point of a slot. */
