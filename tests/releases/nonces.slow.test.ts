@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { quorateIn } from '../../packages/cli/src/testing/command.ts'
-import { fragmentOf, scenarioOf, settingsOf } from '../../packages/lab/src/scenario-address.ts'
+import { scenarioOf, settingsOf } from '../../packages/lab/src/scenario-address.ts'
 import { copyOf } from './testing/released-files.ts'
 
 test.for([
@@ -21,17 +21,15 @@ test('a counterexample keeps its transaction', async () => {
   expect(result.stdout).toContain('block 33dfffa0 at height 1 has "ann buys seat" (nonce 1)')
 })
 
-const link = 'protocol=./seats.js&request=submit%20bob@1s&request=submit%20bob%20%232@2s&for=10s'
-
-test('a link to the lab gives the same run, also after the lab has written it anew', async () => {
-  const scenario = JSON.stringify(scenarioOf(settingsOf(fragmentOf(settingsOf(link)))))
-  const words = ['run', scenario, '--no-shrink', '--json']
-  const { stdout } = await quorateIn(copyOf('0.8.0/nonces'), ...words)
-  expect(JSON.parse(stdout)).toMatchObject({ traceHash: 'b214f810cdb16f4e' })
-})
-
-test('a new link is not read as one of version 0.8', () => {
-  const settings = [['request', 'submit seat #7 at 0@1s']] as const
-  expect(settingsOf(fragmentOf(settings))).toEqual(settings)
-  expect(settingsOf('request=submit a %235@1s&request=submit%232 a %235@2s')).toHaveLength(2)
-})
+test.for([
+  ['&nonce-in-text', true],
+  ['', false],
+] as const)(
+  'a link to the lab with %j gives the run of version 0.8: %s',
+  async ([added, isSame]) => {
+    const link = `protocol=./seats.js&request=submit%20bob@1s&request=submit%20bob%20%232@2s&for=10s${added}`
+    const words = ['run', JSON.stringify(scenarioOf(settingsOf(link))), '--no-shrink', '--json']
+    const { stdout } = await quorateIn(copyOf('0.8.0/nonces'), ...words)
+    expect(JSON.parse(stdout).traceHash === 'b214f810cdb16f4e').toBe(isSame)
+  },
+)

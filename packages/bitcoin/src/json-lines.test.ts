@@ -45,5 +45,7 @@ test.each([
   ['a zeroed range', '{"wallet":"","kind"\0\0\0\0{"removed":"3d"}\n'],
   ['an empty line', '\n'],
 ])('a log with %s is refused', (_, line) => {
-  expect(() => reader()(`{"removed":"3d"}\n${line}`)).toThrow(/^line 2 of .* is damaged$/)
+  expect(() => reader()(`{"removed":"3d"}\n${line}`)).toThrow(
+    /^line 2 of .* is damaged: copy the file/,
+  )
 })

@@ -20,7 +20,9 @@ export function readJsonLines<Line, Item>(path: string, decode: (line: Line) => 
       for (const record of recordsIn(bytes.toString('utf8', start, end)))
         items.push(decode(record as Line))
     } catch {
-      throw new RangeError(`line ${number} of ${path} is damaged`)
+      throw new RangeError(
+        `line ${number} of ${path} is damaged: copy the file, and then delete that line`,
+      )
     }
     start = end + 1
   }

@@ -1,5 +1,5 @@
 import { appendFileSync, closeSync, fsyncSync, openSync, statSync, truncateSync } from 'node:fs'
-import { type FileHandle, open } from 'node:fs/promises'
+import { open } from 'node:fs/promises'
 import { plainReason } from '@quorate/core/base/error-text'
 
 /** A write has failed, and has left no trace in its file. The node can go on. */
@@ -55,7 +55,7 @@ export class LogWriter {
     try {
       this.flush()
     } catch (error) {
-      if (this.#backlogBytes > maxBacklogBytes) this.fail((error as Error).cause)
+      if (this.#backlogBytes > maxBacklogBytes) this.fail(error)
     }
   }
 
@@ -77,14 +77,16 @@ export class LogWriter {
    */
   async sync(path: string, change?: string): Promise<void> {
     if (!this.#syncs) return
-    let file: FileHandle | undefined
     try {
-      file = await open(path, 'a')
-      await file.sync()
+      const file = await open(path, 'a')
+      try {
+        await file.sync()
+      } finally {
+        await file.close()
+      }
     } catch (error) {
+      // Nothing may be awaited after this, or the node would stop before it has answered.
       throw this.fail(error, change)
-    } finally {
-      await file?.close()
     }
   }
 
@@ -102,8 +104,15 @@ export class LogWriter {
     }
   }
 
+  /** The error for a write to the directory that has failed without a trace. */
+  refusal(cause: unknown): WriteRefused {
+    return new WriteRefused(this.#problem(cause), { cause })
+  }
+
   /** Refuses all further writes, and asks the node to stop. */
-  fail(cause: unknown, change?: string): StorageFailure {
+  fail(error: unknown, change?: string): StorageFailure {
+    const isOwn = error instanceof WriteRefused || error instanceof StorageFailure
+    const cause = isOwn ? error.cause : error
     const doubt = change
       ? `. It is not known whether ${change} was made: start the node again, and look for it`
       : ''
@@ -125,7 +134,7 @@ export class LogWriter {
       } catch {
         throw this.fail(error, change)
       }
-      throw new WriteRefused(this.#problem(error), { cause: error })
+      throw this.refusal(error)
     }
   }
 

@@ -1,8 +1,22 @@
-import { readFileSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { pageLink, readText } from './explorer/testing/node-page.ts'
+import { DismissedAlerts } from './network/dismissed-alerts.ts'
 import { NetworkClient } from './network/network-client.ts'
+import { openStoredNode } from './network/stored-node.ts'
 import { Regtest } from './regtest.ts'
+import { networkFile } from './storage/network-file.ts'
+import { replacementOf } from './storage/replace-file.ts'
+import { mineAtOnce } from './testing/backdated-network.ts'
 import {
   agreed,
   joinNetwork,
@@ -57,14 +71,70 @@ describe.skipIf(process.platform !== 'linux')('on a full disk (needs Linux)', ()
     await before.mine()
     const makeRoom = fillDisk(join(directory, 'regtest/keys.jsonl'))
     await expect(before.rpc('getnewaddress')).rejects.toThrow('the disk is full')
+    const makeRoomForPayments = fillDisk(join(directory, 'regtest/transactions.jsonl'))
     await expect(before.faucet(someone, coin)).rejects.toThrow('the disk is full')
     expect(await before.rpc('getrawmempool')).toEqual([])
     makeRoom()
+    makeRoomForPayments()
     const address = await before.rpc('getnewaddress')
     await before.stop()
     const after = await Regtest.start({ directory })
     expect(await after.rpc('getnewaddress')).not.toBe(address)
     await after.stop()
+  })
+
+  test('a wallet call that the disk refuses has no effect', async () => {
+    const [alice] = await startNetwork({ names: ['alice'] })
+    const makeRoom = fillDisk(join(alice.directory, 'keys.jsonl'))
+    await expect(alice.rpc('setlabel', someone, 'shop')).rejects.toThrow('the disk is full')
+    await expect(alice.rpc('createwallet', 'shop')).rejects.toThrow('the disk is full')
+    makeRoom()
+    expect(await alice.rpc('listlabels')).not.toContain('shop')
+    expect(await alice.rpc('createwallet', 'shop')).toMatchObject({ name: 'shop' })
+  })
+
+  test('a package says of each transaction whether the disk has refused it', async () => {
+    const [alice] = await startNetwork({ names: ['alice'] })
+    const options = { add_to_wallet: false }
+    const { hex } = await alice.rpc<{ hex: string }>(
+      'send',
+      [{ [someone]: 1 }],
+      null,
+      null,
+      null,
+      options,
+    )
+    fillDisk(join(alice.directory, 'transactions.jsonl'))
+    const result = await alice.rpc<{ 'tx-results': object }>('submitpackage', [hex])
+    expect(Object.values(result['tx-results'])).toMatchObject([
+      { error: expect.stringContaining('the disk is full') },
+    ])
+    expect(await alice.rpc('getrawmempool')).toEqual([])
+  })
+
+  test('an alert stays if the disk refuses to store that it is dismissed', async () => {
+    const [alice] = await startNetwork({ names: ['alice'] })
+    const { directory } = alice
+    await alice.stop()
+    const stored = await openStoredNode(directory)
+    onTestFinished(stored.close)
+    symlinkSync('/dev/full', replacementOf(join(directory, networkFile)))
+    const alerts = new DismissedAlerts(stored)
+    expect(() => alerts.add('00'.repeat(32))).toThrow(`cannot use ${directory}: the disk is full`)
+    expect(alerts.all).toEqual([])
+  })
+
+  test('a request that waits for blocks that cannot be stored has an unknown outcome', async () => {
+    const [alice] = await startNetwork({ names: ['alice'] })
+    const { directory } = alice
+    await alice.stop()
+    const stored = await openStoredNode(directory)
+    onTestFinished(stored.close)
+    stored.directory.logs.fail({ code: 'ENOSPC' })
+    mineAtOnce(stored.node)
+    await expect(stored.node.settled()).rejects.toThrow(
+      /disk is full.*not known whether this request/,
+    )
   })
 
   test('a node whose sync fails says that the outcome is unknown, and stops', async () => {
@@ -74,8 +144,9 @@ describe.skipIf(process.platform !== 'linux')('on a full disk (needs Linux)', ()
     rmSync(path)
     symlinkSync('/dev/null', path)
     const doubt = /the node has stopped\. It is not known whether payment [0-9a-f]{64} was made/
-    const presses = [1, 2].map(() => alice.pay(someone, coin, 'form').catch(String))
-    for (const press of presses) expect(await press).toMatch(doubt)
+    const form = { method: 'POST', body: `key=form&to=${someone}&amount=1` }
+    expect(await (await fetch(pageLink(alice, '/explorer/pay'), form)).text()).toMatch(doubt)
+    await expect(alice.pay(someone, coin, 'form')).rejects.toThrow(doubt)
     await expect(alice.ended).rejects.toThrow(doubt)
     expect([alice.node.machine.pool.size, bob.node.machine.pool.size]).toEqual([0, 0])
   })
@@ -138,10 +209,21 @@ test('a directory whose logs 0.8 continued after torn writes opens whole', async
   expect(await again.rpc('getbalance')).toBe(spendable / coin)
 })
 
+test('a wallet opens if 0.8 has lost the import of a descriptor that issued an address', async () => {
+  const [alice] = await startNetwork({ names: ['alice'] })
+  await alice.rpc('createwallet', 'shop', false, true)
+  await alice.stop()
+  const issued = JSON.stringify({ wallet: 'shop', kind: 'issued', type: 'bech32', isChange: false })
+  appendFileSync(join(alice.directory, 'keys.jsonl'), `{"wallet":"shop","kind":"imp${issued}\n`)
+  const again = await startNode({ directory: alice.directory })
+  expect(again.status().balance.spendable).toBeGreaterThan(0)
+})
+
 test('a node with damaged blocks says how to download them again, and waits for them', async () => {
   const [alice] = await startNetwork({ names: ['alice'] })
   const dave = await joinNetwork(alice)
-  await alice.pay(dave.address, coin)
+  const { id } = await alice.pay(dave.address, coin)
+  await eventually(() => dave.payment(id)?.state).toBe('pending')
   mineBlocks(alice, 1)
   await agreed(alice, dave)
   await dave.stop()
@@ -154,6 +236,7 @@ test('a node with damaged blocks says how to download them again, and waits for 
   alice.setOnline(false)
   const again = await startNode({ directory })
   await expect(again.pay(someone, coin / 2)).rejects.toThrow('still downloading')
+  expect(await readText(again, `/tx/${id}`)).toContain('cannot tell yet')
   alice.setOnline(true)
   await eventually(() => again.status().download).toBeUndefined()
   expect(again.status().balance.spendable).toBe(coin)

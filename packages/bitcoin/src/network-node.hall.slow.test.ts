@@ -66,6 +66,17 @@ test('a node without peers takes the slot of one that has others', async () => {
   expect(inboundOf(alice)).toHaveLength(maxInboundPeers)
 })
 
+test('a node whose other peers are cut off with it takes a slot once it misses blocks', async () => {
+  const [alice] = await startNetwork({ names: ['alice'] })
+  const { id: tip, height } = alice.node.tip
+  await fill(alice, { peerCount: 3 })
+  const xena = { name: 'xena', peerCount: 1, tip, height }
+  await (await scriptedPeer(alice, xena)).connection.closed
+  mineBlocks(alice, 3)
+  await scriptedPeer(alice, xena)
+  await eventually(() => inboundOf(alice).map(({ name }) => name)).toContain('xena')
+})
+
 test('a node that finds no slot anywhere says so', async () => {
   const [alice] = await startNetwork({ names: ['alice'] })
   await fill(alice, { peerCount: 1 })
@@ -94,6 +105,7 @@ test('peers that stall in the headers are dropped, and the download goes on from
   const copy = newDirectory()
   createStoredNode(copy, alice.node.chain.genesis)
   const dave = await startNode({ directory: copy })
+  let requestsToSilent = 0
   // After the first answer, one is silent, one answers with nothing, and one repeats itself.
   for (const [name, later] of Object.entries({
     silent: undefined,
@@ -104,6 +116,7 @@ test('peers that stall in the headers are dropped, and the download goes on from
     await scriptedPeer(dave, { name, tip: tip.id, height: tip.height }, (message, connection) => {
       if (message.kind === 'getheaders') {
         if (answer) connection.send({ kind: 'headers', headers: answer })
+        else requestsToSilent += 1
         answer = later
       } else if (message.kind === 'getdata')
         for (const { id } of message.items)
@@ -114,6 +127,8 @@ test('peers that stall in the headers are dropped, and the download goes on from
     dave.lines.filter((line) => /not send the headers/.test(line)),
   ).toHaveLength(3)
   expect(dave.status().download).toEqual({ height: maxHeaders, targetHeight: tip.height })
+  // On a slow link, each further request would delay the blocks.
+  expect(requestsToSilent).toBeLessThanOrEqual(2)
   alice.setOnline(true)
   await dave.rpc('addnode', alice.peerAddress, 'onetry')
   await agreed(alice, dave)

@@ -245,6 +245,12 @@ test('a peer that disowns a block it has announced is dropped', async () => {
 })
 
 test('an idle node asks again for the headers of a tip that it lacks', async () => {
-  const { received } = await scriptedPeer(await startAlone(), { tip: '1'.repeat(64) })
+  const { received } = await scriptedPeer(
+    await startAlone(),
+    { tip: '1'.repeat(64) },
+    (message, connection) => {
+      if (message.kind === 'getheaders') connection.send({ kind: 'headers', headers: [] })
+    },
+  )
   await eventually(() => received.filter((one) => 'locator' in one).length).toBeGreaterThan(1)
 })

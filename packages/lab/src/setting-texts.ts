@@ -1,30 +1,5 @@
-import {
-  hasSeparateNonce,
-  mayHaveNonceInText,
-} from '@quorate/core/experiments/scenario/submit-command'
-
 /** One setting of a scenario as text: the name of its command-line flag, and its value. */
 export type Setting = readonly [name: string, text: string]
-
-const nonceInText = 'nonce-in-text'
-
-/**
- * Up to version 0.8, a final ` #N` of a scripted transaction was its nonce. Since then, an address with such a text says
- * `nonce-in-text=false`, so an address that says nothing is an earlier one.
- */
-function lacksNonceInText(settings: readonly Setting[]): boolean {
-  const requests = settings.flatMap(([name, text]) => (name === 'request' ? text : []))
-  return (
-    textOf(settings, nonceInText) === undefined &&
-    requests.some(mayHaveNonceInText) &&
-    !requests.some(hasSeparateNonce)
-  )
-}
-
-/** Whether the run takes a final ` #N` of a transaction as its nonce, as those of version 0.8 do. */
-export function hasNonceInText(settings: readonly Setting[]): boolean {
-  return textOf(settings, nonceInText) !== undefined
-}
 
 /**
  * The settings in the fragment of a page's address: `#protocol=raft&nodes=5&chaos&seed=7`.
@@ -35,12 +10,10 @@ export function settingsOf(fragment: string): Setting[] {
     .replace(/^#/, '')
     .split('&')
     .filter((part) => part !== '')
-  const settings = parts.map((part): Setting => {
+  return parts.map((part) => {
     const [name = '', ...text] = part.split('=')
     return [decoded(name), decoded(text.join('='))]
   })
-  if (lacksNonceInText(settings)) return [...settings, [nonceInText, '']]
-  return settings.filter(([name, text]) => name !== nonceInText || text !== 'false')
 }
 
 function decoded(text: string): string {
@@ -53,8 +26,7 @@ function decoded(text: string): string {
 
 /** The fragment of these settings, without `#`. It escapes only what an address must escape. */
 export function fragmentOf(settings: readonly Setting[]): string {
-  const stated: readonly Setting[] = lacksNonceInText(settings) ? [[nonceInText, 'false']] : []
-  const parts = [...settings, ...stated].map(([name, text]) => {
+  const parts = settings.map(([name, text]) => {
     const encodedName = encodeURIComponent(name.toWellFormed())
     return text === '' ? encodedName : `${encodedName}=${readablyEncoded(text)}`
   })

@@ -42,7 +42,7 @@ export function networkDocument({ status, undone }: NetworkView, page: Page): st
         html`<p class="notice">Also undone: ${pluralize(further, 'earlier payment')}.</p>`,
     ]}</div>
     <div id="notices" data-live>${notices}</div>`,
-    ifReplaced: html`Another node now answers at this port, so do not use an address that you have copied from this page.
+    ifReplaced: html`Another node now answers at this port, or the node has a new token. Do not use an address that you have copied from this page.
       Run <code>quorate status</code>, and open the link that it prints.`,
   })
 }

@@ -31,6 +31,16 @@ export function networkPaymentPage(
   const page = paymentPage(view, transaction, query)
   const payment = transaction.isCoinbase ? undefined : controls.payment(transaction.id)
   if (payment === undefined) return page
+  // Without the blocks that came before it, neither its state nor its payer is known.
+  if (status.download && payment.state !== 'confirmed')
+    return {
+      title: page.title,
+      headline: [
+        'The node cannot tell yet what has become of this payment.',
+        'It is still downloading the chain.',
+      ],
+      body: [],
+    }
   const label = paymentLabel(status, payment)
   const takenBack = takenBackLink(view, payment)
   if (payment.waitsForMempool)

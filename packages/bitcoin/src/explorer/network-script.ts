@@ -109,7 +109,10 @@ async function pay(event) {
   setUnsettled(undefined)
   elements.key.value = crypto.getRandomValues(new Uint32Array(4)).join()
   elements.amount.value = ''
-  showReceipt('You have made the payment. Follow it under “Your payments”.')
+  // The first attempt may have paid long ago, and a reorg may have undone that payment since.
+  showReceipt(isRetry
+    ? 'The node has recorded this payment once. See under “Your payments” whether it counts.'
+    : 'You have made the payment. Follow it under “Your payments”.')
   receiptTimer = setTimeout(showReceipt, 10000, '')
   await refresh()
 }

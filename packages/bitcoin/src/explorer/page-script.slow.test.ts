@@ -12,7 +12,7 @@ import { suiteBrowser } from './testing/browser.ts'
 import { pageLink, restart, textIn } from './testing/node-page.ts'
 
 const payAction = /\/explorer\/pay/
-const replaced = 'This is no longer the node that this page was opened for.'
+const replaced = 'This page has lost its node.'
 const retryAdvice = 'It is safe to press Pay again on the unchanged form'
 
 async function startAlice() {
@@ -135,7 +135,7 @@ describe.skipIf(!chromiumFound)(`a page that stays open${unlessFound}`, () => {
     await textIn(page, '#receipt').toContain(retryAdvice)
     expect(await formOf(page)).toEqual([key, someone, '5'])
     await pay(page)
-    await textIn(page, '#receipt').toContain('You have made the payment')
+    await textIn(page, '#receipt').toContain('has recorded this payment once')
     expect(restarted.ownPayments()).toHaveLength(1)
     expect(await formOf(page)).toEqual([expect.not.stringContaining(key as string), someone, ''])
     await page.reload()
@@ -179,7 +179,7 @@ describe.skipIf(!chromiumFound)(`a page that stays open${unlessFound}`, () => {
       child.kill('SIGCONT')
       await textIn(page, '#receipt').toContain('The node answers again')
       await pay(page)
-      await textIn(page, '#receipt').toContain('You have made the payment')
+      await textIn(page, '#receipt').toContain('has recorded this payment once')
       const client = new NetworkClient(alice.directory)
       await eventually(async () => (await client.status()).pendingPayments).toBe(1)
     },

@@ -16,9 +16,14 @@ export class DismissedAlerts {
     return this.#stored.settings.dismissedAlerts ?? []
   }
 
+  /** @throws WriteRefused */
   add(id: string): void {
-    if (!this.all.includes(id))
+    if (this.all.includes(id)) return
+    try {
       this.#stored.save({ dismissedAlerts: [...this.all, id].slice(-maxDismissed) })
+    } catch (error) {
+      throw this.#stored.directory.logs.refusal(error)
+    }
   }
 
   /** Forgets the payments that count again, so that each gets a new alert if it is undone again. */
@@ -28,7 +33,7 @@ export class DismissedAlerts {
     try {
       this.#stored.save({ dismissedAlerts })
     } catch {
-      // A full disk must not stop the node over an alert. The next start prunes the list again.
+      // A full disk must not stop the node over an alert. A later call prunes the list.
     }
   }
 }

@@ -15,20 +15,23 @@ export interface InboundPeer {
 }
 
 /**
- * Chooses the peer that loses its slot: one of a host that has more than its share, or else, for a newcomer without
- * peers, one that has other peers. Nodes behind firewalls have no slots to offer, so without the second rule the first
+ * Chooses the peer that loses its slot: one of a host that has more than its share, or else, for a newcomer that is cut
+ * off, one that has other peers. Nodes behind firewalls have no slots to offer, so without the second rule the first
  * hundred of them would fill every node that can be reached.
  * @param peers the oldest first
+ * @param missesBlocks whether the newcomer lacks this node's recent blocks. If so, its peers are cut off with it.
  */
 export function peerToEvict<T extends InboundPeer>(
   peers: readonly T[],
   newcomer: InboundPeer,
+  missesBlocks = false,
 ): T | undefined {
   const slotsOf = ({ host }: InboundPeer) => peers.filter((peer) => peer.host === host).length
   const exceedsShare = (peer: T) =>
     slotsOf(peer) > sharePerHost && scopeOf(peer.host) !== 'loopback'
   const excess = slotsOf(newcomer) < sharePerHost ? peers.findLast(exceedsShare) : undefined
-  if (excess !== undefined || newcomer.info?.peerCount !== 0) return excess
+  const isCutOff = missesBlocks || newcomer.info?.peerCount === 0
+  if (excess !== undefined || !isCutOff) return excess
   const isReplaceable = (peer: T) =>
     (peer.info?.peerCount ?? 0) > 1 &&
     (peer.host === newcomer.host || slotsOf(newcomer) < sharePerHost)

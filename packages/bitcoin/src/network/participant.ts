@@ -115,11 +115,7 @@ export abstract class Participant implements NetworkControls {
     const { tip, machine } = this.node
     const peers = network.status
     const measured = this.#pace()
-    this.#targetHeight = maxOf(
-      peers.map(({ height }) => height),
-      Math.max(tip.height, this.#targetHeight),
-    )
-    const download = { height: tip.height, targetHeight: this.#targetHeight }
+    const download = { height: tip.height, targetHeight: this.#updateTargetHeight() }
     return {
       name,
       address,
@@ -225,6 +221,12 @@ export abstract class Participant implements NetworkControls {
 
   // Upkeep.
 
+  #updateTargetHeight(): number {
+    const heights = this.network.peers.map(({ info }) => info.height)
+    this.#targetHeight = maxOf([...heights, this.node.tip.height], this.#targetHeight)
+    return this.#targetHeight
+  }
+
   #tick(): void {
     const { clock, host, machine } = this.node
     const { network } = this
@@ -232,6 +234,7 @@ export abstract class Participant implements NetworkControls {
       this.#runningSince = { seconds: clock.seconds, height: this.node.tip.height }
     this.#tickSeconds = clock.seconds
     this.#ticks += 1
+    this.#updateTargetHeight()
     network.tick()
     const isAlone =
       network.manager.isActive && network.side === undefined && network.peers.length === 0

@@ -22,7 +22,7 @@ const maxSilenceSeconds = 30
 /** A requested block may take one block interval, within these limits. */
 const stallSeconds = { min: 4, max: 20 } as const
 /** The answer to a request for headers can be large, and may wait behind blocks. */
-const headersStallSeconds = 10
+const headersStallSeconds = 20
 /** The time that a node gets to fetch addresses if it does not become a peer. */
 const lingerSeconds = 2
 const noSlotReason = 'it has no free slot for another peer'
@@ -181,6 +181,8 @@ export class PeerLink implements MessageReceiver {
   #resumeDownload(): void {
     const { machine } = this.#node
     const id = this.info?.tip
+    // On a slow link, the blocks would wait behind a second copy of the answer.
+    if (this.peer.wirePeer?.isAskedForHeaders) return
     if (id !== undefined && machine.requests.size === 0 && machine.blockOf(id) === undefined)
       this.peer.wirePeer?.receive({ kind: 'inv', items: [{ type: itemType.block, id }] })
   }

@@ -1,5 +1,6 @@
 import { addressText } from '@quorate/cluster/network/address'
 import { equalBytes } from '@quorate/core/model'
+import { forkPoint } from '@quorate/core/protocols/nakamoto'
 import { maxAddressesPerMessage } from '../discovery/address-message.ts'
 import { type Endpoint, isOnLocalNetwork, mayLearn, scopeOf } from '../discovery/address-scope.ts'
 import type { KnownPeers } from '../discovery/known-peers.ts'
@@ -15,6 +16,8 @@ import type { StoredNode } from './stored-node.ts'
 
 /** A node without free slots still answers, so it has more connections than peers. One host cannot take them all. */
 const maxConnections = { inAll: 600, perHost: 300 } as const
+/** A node that lacks more of the latest blocks than this is not just waiting for them. */
+const maxBlocksInTransit = 2
 /** As in Bitcoin Core, only short lists of addresses are relayed, to two peers. */
 const relay = { maxAddresses: 10, peers: 2 } as const
 
@@ -177,9 +180,16 @@ export class PeerNetwork implements Admission, LinkOwner {
   #freeSlotFor(newcomer: PeerLink): boolean {
     const peers = this.#inboundPeers
     if (peers.length < maxInboundPeers) return true
-    const evicted = peerToEvict(peers, newcomer)
+    const evicted = peerToEvict(peers, newcomer, this.#missesBlocks(newcomer))
     evicted?.close('another peer has taken its slot')
     return evicted !== undefined
+  }
+
+  /** A tip that this node does not know is on a branch that has not reached it. */
+  #missesBlocks({ info }: PeerLink): boolean {
+    const { machine, tip } = this.#stored.node
+    const theirs = info && machine.entryOf(info.tip)
+    return !theirs || tip.height - forkPoint(theirs, tip).height > maxBlocksInTransit
   }
 
   /** Two nodes may dial each other at once. Both then keep the connection that the lower nonce has opened. */

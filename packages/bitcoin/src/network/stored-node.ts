@@ -102,15 +102,17 @@ async function load(directory: DataDirectory, clock?: () => number): Promise<Sto
   const log = await keepOnDisk(node, directory).catch((error: unknown) => {
     if (!(error instanceof DataLossError)) throw error
     throw new LogDamageError(
-      `${error.damage}: delete the folder ${join(path, 'blocks')}, and the node downloads the blocks again. It keeps its key and its coins`,
+      `${error.damage}: delete the folder ${join(path, 'blocks')}, and the node downloads the blocks again from another node. It keeps its key`,
     )
   })
   node.start()
   // A node whose blocks were deleted must neither mine nor pay before it has them again.
   if (node.tip.height === 0) Object.assign(settings, { hasChain: false })
   transactions.start(true)
-  const save: StoredNode['save'] = (changes) =>
-    writeNodeSettings(path, Object.assign(settings, changes))
+  const save: StoredNode['save'] = (changes) => {
+    writeNodeSettings(path, { ...settings, ...changes })
+    Object.assign(settings, changes)
+  }
   const close = async () => {
     node.stop()
     await log.close()

@@ -53,6 +53,7 @@ export class WirePeer implements MessageReceiver {
   #askedAfter: Identifier | undefined
   #headersAnswers = 0
   #owesHeaders = false
+  #isAskedForHeaders = false
   #hasMoreHeaders = false
   #lastBlockSeconds = 0
   #lastTransactionSeconds = 0
@@ -90,6 +91,11 @@ export class WirePeer implements MessageReceiver {
   /** While a request for headers has brought none, a number that changes only when the peer sends some. */
   get awaitedHeaders(): number | undefined {
     return this.#owesHeaders ? this.#headersAnswers : undefined
+  }
+
+  /** Whether a request for headers has had no answer, not even an empty one. */
+  get isAskedForHeaders(): boolean {
+    return this.#isAskedForHeaders
   }
 
   /** Requests a block, which is then stored even if its branch has less work. */
@@ -189,10 +195,11 @@ export class WirePeer implements MessageReceiver {
   }
 
   #receiveHeaders(headers: readonly BlockHeader[]): void {
-    const isFull = headers.length === maxHeaders
+    const isFullPage = headers.length === maxHeaders
     // Two requests can get the same answer. If its second copy counted, every later answer would come twice too.
-    if (isFull && headers.at(-1)?.id === this.#askedAfter) return
-    this.#hasMoreHeaders = isFull
+    if (isFullPage && headers.at(-1)?.id === this.#askedAfter) return
+    this.#hasMoreHeaders = isFullPage
+    this.#isAskedForHeaders = false
     if (headers.length > 0) {
       this.#headersAnswers += 1
       this.#owesHeaders = false
@@ -266,6 +273,7 @@ export class WirePeer implements MessageReceiver {
   #requestHeaders(locator = this.#locator()): void {
     this.#askedAfter = locator[0]
     this.#owesHeaders = true
+    this.#isAskedForHeaders = true
     this.#connection.send({ kind: 'getheaders', locator, stop: nullIdentifier })
   }
 

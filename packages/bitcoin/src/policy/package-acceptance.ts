@@ -1,6 +1,7 @@
 /** Mempool acceptance of packages, in which a child can pay for its parents. */
 
 import type { Transaction } from '@quorate/core/bitcoin-rules'
+import { WriteRefused } from '../log-writer.ts'
 import { admit, checkScripts, mempoolFull, singleRules, testTransaction } from './acceptance.ts'
 import { type AcceptanceRules, type Candidate, candidateOf } from './candidate.ts'
 import { checkPackageLimits } from './chain-limits.ts'
@@ -73,8 +74,7 @@ export function acceptPackage(
   const alone = { ...singleRules, allowCarveOuts: false, maxFeeRate }
   const results = new Map<Transaction, TransactionResult>()
   const submit = (some: readonly Transaction[], rules: AcceptanceRules) => {
-    const { candidates = [], ...result } = evaluate(mempool, some, rules)
-    admit(mempool, candidates)
+    const result = admitted(mempool, evaluate(mempool, some, rules))
     for (const [transaction, one] of result.results) results.set(transaction, one)
     return result
   }
@@ -98,6 +98,19 @@ export function acceptPackage(
     outcome = { failure: transactionFailed }
   }
   return { ...outcome, results }
+}
+
+/** An error for the whole package would hide that the disk has taken its earlier transactions. */
+function admitted(mempool: Mempool, { candidates = [], ...result }: Evaluation): PackageResult {
+  try {
+    admit(mempool, candidates)
+    return result
+  } catch (error) {
+    if (!(error instanceof WriteRefused)) throw error
+    const refused = rejection(error.message)
+    const results = new Map(candidates.map(({ entry }) => [entry.transaction, refused]))
+    return { results, failure: transactionFailed }
+  }
 }
 
 function mayPassInPackage(refused: Rejection): boolean {

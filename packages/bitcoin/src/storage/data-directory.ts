@@ -84,7 +84,7 @@ export class DataDirectory {
     try {
       this.logs.flush()
     } catch (error) {
-      this.logs.fail((error as Error).cause)
+      this.logs.fail(error)
     }
     if (this.#cookiePath !== undefined) rmSync(this.#cookiePath, { force: true })
     this.#lock.release()

@@ -1,4 +1,5 @@
 import type { NakamotoRecord } from '@quorate/core/protocols/nakamoto'
+import { StorageFailure } from '../log-writer.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { ChainLog } from './chain-log.ts'
 import type { DataDirectory } from './data-directory.ts'
@@ -10,7 +11,11 @@ export async function keepOnDisk(node: RegtestNode, directory: DataDirectory): P
     durable: (position) => node.host.becameDurable(position),
     failed: (error) => directory.logs.fail(error),
   })
-  void directory.logs.failed.then((failure) => node.fail(failure))
+  // A request that waits for the disk has had its effect in memory, and parts of that may be stored.
+  const doubt = 'It is not known whether this request was carried out'
+  void directory.logs.failed.then(({ message, cause }) =>
+    node.fail(new StorageFailure(`${message}. ${doubt}`, { cause })),
+  )
   node.host.keepRecords(log)
   // New blocks must differ from earlier ones that are now invalid, so the random stream must not
   // restart.

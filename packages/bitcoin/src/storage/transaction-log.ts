@@ -85,7 +85,7 @@ export class TransactionLog {
     return id && this.#node.everSeen(id)?.id
   }
 
-  /** One write stores the whole of a package, so that a refused write stores none of it. */
+  /** One write stores the transactions that enter the mempool together, so that a refused write stores none. */
   #storeAhead(transactions: readonly Transaction[], formKey?: string): void {
     const { clock, tip } = this.#node
     const lines = transactions.map((transaction) => {
@@ -138,7 +138,7 @@ export class TransactionLog {
       this.#writer.flush()
       this.#rewrite()
     } catch (error) {
-      this.#writer.fail((error as Error).cause ?? error)
+      this.#writer.fail(error)
     }
   }
 

@@ -93,7 +93,7 @@ export class WalletKeys {
     this.#gapLimit = gapLimit
     this.#seed = seed
     this.#keep = keep
-    for (const record of earlier) this.#apply(record)
+    for (const record of earlier) if (this.#hasDescriptorOf(record)) this.#apply(record)
   }
 
   get kind(): WalletKind {
@@ -141,14 +141,23 @@ export class WalletKeys {
     const available =
       this.#kind === 'seeded' ? [] : addressTypes.filter((type) => this.#active(type, isChange))
     const type = wanted ?? (available.includes('bech32') ? 'bech32' : (available[0] ?? 'bech32'))
-    const script = this.#issue(type, isChange)
+    const source = this.#source(type, isChange)
     this.#keep({ kind: 'issued', type, isChange })
-    return script
+    return this.#issue(source)
   }
 
+  /** The record is stored first, so that a change that the disk refuses has no effect. */
   record(record: KeyRecord): void {
-    this.#apply(record)
+    if (record.kind === 'imported') checkImport(record)
     this.#keep(record)
+    this.#apply(record)
+  }
+
+  /** On a full disk, releases up to 0.8 could lose the record that introduces a descriptor. */
+  #hasDescriptorOf(record: KeyRecord): boolean {
+    if (record.kind === 'used') return this.#sources.has(record.publicText)
+    if (record.kind !== 'issued' || this.#kind === 'seeded') return true
+    return this.#active(record.type, record.isChange) !== undefined
   }
 
   #apply(record: KeyRecord): void {
@@ -157,17 +166,14 @@ export class WalletKeys {
         this.#kind = record.sort
         return
       case 'issued':
-        return void this.#issue(record.type, record.isChange)
+        return void this.#issue(this.#source(record.type, record.isChange))
       case 'imported':
         return void this.#import(record)
       case 'listed':
         this.#isListed = true
         return void this.#activeSources()
-      case 'used': {
-        // On a full disk, releases up to 0.8 could lose the record that introduces the descriptor.
-        const source = this.#sources.get(record.publicText)
-        return source && this.#use(source, record.index)
-      }
+      case 'used':
+        return this.#use(this.#sources.get(record.publicText) as Source, record.index)
       case 'refilled':
         for (const source of this.#activeSources()) this.#advance(source, source.next, record.size)
         return
@@ -176,8 +182,7 @@ export class WalletKeys {
     }
   }
 
-  #issue(type: AddressType, isChange: boolean): OwnScript {
-    const source = this.#source(type, isChange)
+  #issue(source: Source): OwnScript {
     const scriptPubKey = scriptPubKeyAt(source, source.next)
     this.#advance(source, source.next + 1)
     return this.ofScript(scriptPubKey) as OwnScript
@@ -205,8 +210,6 @@ export class WalletKeys {
 
   #import(imported: Import, master?: HDKey): Source {
     const descriptor = descriptorOf(imported.text)
-    if (imported.isActive && descriptor.variants !== undefined)
-      throw new RpcError('walletError', 'Combo descriptors cannot be set to active')
     const source: Source = {
       ...imported,
       descriptor,
@@ -268,6 +271,14 @@ export class WalletKeys {
     const text = accountDescriptor(type, origin + derive(master, path).privateExtendedKey, isChange)
     return this.#import({ text, range: [0, 0], next: 0, isChange, isActive: true }, master)
   }
+}
+
+/** A stored record that cannot be applied would keep the node from starting. */
+function checkImport({ text, isActive, range: [first] }: Import): void {
+  const descriptor = descriptorOf(text)
+  if (isActive && descriptor.variants !== undefined)
+    throw new RpcError('walletError', 'Combo descriptors cannot be set to active')
+  Array.from(scriptsOf(descriptor, [first, first]))
 }
 
 export function privateKeysOf({ keys }: DescribedScript): number {

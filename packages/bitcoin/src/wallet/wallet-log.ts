@@ -29,9 +29,9 @@ export class WalletLog {
 
   /** @throws WriteRefused or StorageFailure, if a client waits for this record and it is not durable */
   add(wallet: string, record: WalletRecord): void {
-    this.#writer.appendWhenPossible(this.#path, JSON.stringify({ wallet, ...record }))
-    if (followsPayment(record)) return
-    this.#writer.flush()
+    const line = JSON.stringify({ wallet, ...record })
+    if (followsPayment(record)) return this.#writer.appendWhenPossible(this.#path, line)
+    this.#writer.append(this.#path, line)
     this.#writer.syncNow(this.#path)
   }
 }

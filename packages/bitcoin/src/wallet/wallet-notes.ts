@@ -34,8 +34,8 @@ export class WalletNotes {
   }
 
   record(record: NoteRecord): void {
-    this.#apply(record)
     this.#keep(record)
+    this.#apply(record)
   }
 
   #apply(record: NoteRecord): void {

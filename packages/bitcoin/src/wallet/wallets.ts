@@ -65,8 +65,9 @@ export class Wallets {
   }
 
   create(name: string, sort: WalletKind): Wallet {
-    const wallet = this.#open(name, [])
-    wallet.keys.record({ kind: 'created', sort })
+    const record = { kind: 'created', sort } as const
+    this.#log?.add(name, record)
+    const wallet = this.#open(name, [record])
     this.loaded.add(wallet)
     return wallet
   }

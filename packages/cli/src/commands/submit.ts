@@ -73,10 +73,10 @@ call makes a new payment. With --nonce, a retry at the same node is safe.`,
     timeout:
       'how long to wait (default: 20 block intervals, or 200 with --await final, and never less than 30s)',
     maxTimeoutMinutes: 10_000,
-    exitCodes: `Exit codes: 0 success, 1 the chain's rules refuse the transaction, 2 invalid
-usage or a transaction that is too large, 3 a timeout or the chain is
-unavailable. With exit code 3, the error message says whether the transaction
-may still be included.`,
+    exitCodes: `Exit codes: 0 success, 1 the chain's rules or a Bitcoin node refuse the
+transaction, 2 invalid usage or a transaction that is too large, 3 a timeout or
+the chain is unavailable. With exit code 3, the error message says whether the
+transaction may still be included.`,
   })
 }
 

@@ -3,7 +3,7 @@ import { submitCommand } from '@quorate/core/experiments/scenario/submit-command
 import type { Micros, NodeId } from '@quorate/core/model'
 import { endsLikeNonce } from '@quorate/core/model/transaction-nonce'
 import type { RecordedMessage } from '@quorate/core/recording'
-import { hasNonceInText, type Setting, textOf } from '../setting-texts.ts'
+import { type Setting, textOf } from '../setting-texts.ts'
 import { exactText } from '../ui/time-text.ts'
 import type { Edits } from './edits.ts'
 
@@ -78,7 +78,8 @@ export class FaultInjector {
   /** Gives a transaction to a chain's node, just after the cursor. */
   submit(node: NodeId, text: string): void {
     // In a run of version 0.8, only a nonce keeps such a text whole.
-    const needsNonce = hasNonceInText(this.edits.settings.peek()) && endsLikeNonce(text)
+    const nonceInText = textOf(this.edits.settings.peek(), 'nonce-in-text') ?? 'false'
+    const needsNonce = nonceInText !== 'false' && endsLikeNonce(text)
     this.request(node, submitCommand({ text, nonce: needsNonce ? 1 : undefined }))
   }
 

@@ -40,7 +40,7 @@ export interface Counterexample {
 /** Serializes a counterexample as JSON, with one line per step. */
 export function encodeCounterexample(found: Omit<Counterexample, 'schema'>): string {
   const { quorate, protocol, property, message, nodes, steps, lasso } = found
-  const world = withNonceInText(found.world, false)
+  const world = worldWithNonceInText(found.world, false)
   const head = { schema, quorate, protocol, world, property, message, nodes }
   const fields = Object.entries(head).map(
     ([name, value]) => `  ${JSON.stringify(name)}: ${JSON.stringify(value)}`,
@@ -99,7 +99,7 @@ export function decodeCounterexample(text: string): Counterexample {
     schema,
     quorate: textIn(data, 'quorate'),
     protocol: textIn(data, 'protocol'),
-    world: withNonceInText(world as Counterexample['world'], true),
+    world: worldWithNonceInText(world as Counterexample['world'], true),
     property: textIn(data, 'property'),
     message: textIn(data, 'message'),
     nodes: nodesIn(data.nodes),
@@ -112,7 +112,7 @@ export function decodeCounterexample(text: string): Counterexample {
  * States `nonceInText` if the world needs it and lacks it. Up to version 0.8, a final ` #N` of a command's `submit` was
  * its nonce. Later versions write `false`, so a file without the setting is an earlier one.
  */
-function withNonceInText(world: Counterexample['world'], nonceInText: boolean) {
+function worldWithNonceInText(world: Counterexample['world'], nonceInText: boolean) {
   const commands: unknown[] = Array.isArray(world.commands) ? world.commands : []
   const isNeeded = commands.some((command) => {
     const { submit, nonce } = Object(command)

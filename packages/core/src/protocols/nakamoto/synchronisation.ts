@@ -300,7 +300,7 @@ export function fetchFrom(node: Nakamoto, from: NodeId, end = bestOf(node, from)
   const last = free > 0 ? lastWanted(node, from, end) : undefined
   if (last === undefined || node.isStored(last)) return
   const { tip } = node
-  // In a presync, a peer with as much work as `end` may have only the active chain.
+  // Another peer with as much work is no source for a presync's branch, since it may just have the active chain.
   if (peer.unanswered > 0 && !node.isBetter(tip, end) && hasBetterSource(node, peer, end)) return
   if (last.parent === tip) return requestNext(node, from, last)
   const wanted = missingBlocks(node, last, free)
