@@ -12,7 +12,7 @@ import { suiteBrowser } from './testing/browser.ts'
 import { pageLink, restart, textIn } from './testing/node-page.ts'
 
 const payAction = /\/explorer\/pay/
-const replaced = 'This page has lost its node.'
+const replaced = 'This page can no longer show its node.'
 const retryAdvice = 'It is safe to press Pay again on the unchanged form'
 
 async function startAlice() {

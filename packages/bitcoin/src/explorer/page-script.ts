@@ -26,7 +26,7 @@ function setSilent(isSilentNow) {
 /** Removes all that the page has said about its node. Coins that are paid to the old address may be lost. */
 function showReplaced() {
   isReplaced = true
-  document.title = 'Node lost · Quorate'
+  document.title = 'Out of date · Quorate'
   document.querySelector('[role=search]').remove()
   document.querySelector('main').replaceChildren(byId('replaced').content)
 }

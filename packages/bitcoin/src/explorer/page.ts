@@ -66,7 +66,7 @@ export function documentOf(
     <div id="body" data-live>${body}</div>
   </main>
   <template id="replaced"><div id="moment" role="alert">
-    <h1>This page has lost its node.</h1> <p>${ifReplaced}</p>
+    <h1>This page can no longer show its node.</h1> <p>${ifReplaced}</p>
   </div></template>
 </body>
 </html>`.markup
