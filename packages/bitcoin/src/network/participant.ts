@@ -234,7 +234,7 @@ export abstract class Participant implements NetworkControls {
       this.#runningSince = { seconds: clock.seconds, height: this.node.tip.height }
     this.#tickSeconds = clock.seconds
     this.#ticks += 1
-    this.#updateTargetHeight()
+    if (!this.stored.settings.hasChain) this.#updateTargetHeight()
     network.tick()
     const isAlone =
       network.manager.isActive && network.side === undefined && network.peers.length === 0
@@ -247,8 +247,9 @@ export abstract class Participant implements NetworkControls {
       }
       this.#miner.restart()
     }
-    this.#miner.takeBack?.update(this.#peerTips())
-    this.#shared.update(this.#peerTips())
+    const peerTips = this.#peerTips()
+    this.#miner.takeBack?.update(peerTips)
+    this.#shared.update(peerTips)
     if (this.#miner.takeBack?.isOver) this.giveUp()
     this.#tracker.revive()
     this.dismissedAlerts.prune()
