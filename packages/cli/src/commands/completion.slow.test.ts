@@ -28,6 +28,7 @@ describe('tab completion', () => {
     expect(after('quorate', 'run', 'raft', '--no')).toEqual([
       '--nodes',
       '--node-start',
+      '--nonce-in-text',
       '--no-shrink',
     ])
     expect(after('quorate', 'run', 'paxos+lo')).toEqual(['paxos+lowest-ballot'])
