@@ -9,8 +9,9 @@ import {
   newDirectory,
   startNetwork,
   startNode,
+  type TestNode,
 } from './testing/private-network.ts'
-import { coin, eventually, someone } from './testing/started.ts'
+import { type Answer, coin, eventually, someone } from './testing/started.ts'
 
 const names = ['alice', 'bob']
 
@@ -182,6 +183,36 @@ test('the RPC wallet and the page also know of a payment that waits for room in 
   expect(await (await fetchPage(bob, `/tx/${id}`)).text()).toContain(
     'waits for room in the mempool',
   )
+})
+
+const signed = (node: TestNode) =>
+  node.rpc<Answer>('send', [{ [someone]: 1 }], null, null, null, { add_to_wallet: false })
+
+test.each<[string, (node: TestNode) => Promise<string>]>([
+  ['the page', async (node) => (await node.pay(someone, coin)).id],
+  ['sendtoaddress', (node) => node.rpc('sendtoaddress', someone, 1)],
+  ['send', async (node) => (await node.rpc<Answer>('send', [{ [someone]: 1 }])).txid],
+  ['sendrawtransaction', async (node) => node.rpc('sendrawtransaction', (await signed(node)).hex)],
+  [
+    'submitpackage',
+    async (node) => {
+      const { hex, txid } = await signed(node)
+      const answer = await node.rpc<{ package_msg: string }>('submitpackage', [hex])
+      return answer.package_msg === 'success' ? txid : answer.package_msg
+    },
+  ],
+])('%s reports no error for a payment that a full mempool only delays', async (_name, pay) => {
+  const [alice] = await startNetwork({ names: ['alice'] })
+  const { mempool } = alice.node.machine
+  const { maxMempoolBytes } = mempool.policy
+  Object.assign(mempool.policy, { maxMempoolBytes: 1 })
+  const answer = await pay(alice).catch(String)
+  expect(await alice.rpc('getrawmempool')).toEqual([])
+  Object.assign(mempool.policy, { maxMempoolBytes })
+  mempool.rollingFee = { rate: 0, decaysFromSeconds: undefined }
+  mineBlocks(alice, 1)
+  await eventually(() => alice.rpc('getrawmempool')).toHaveLength(1)
+  expect(await alice.rpc('getrawmempool')).toEqual([answer])
 })
 
 test('a miner with too many rewards for one transaction learns the most that it can pay', async () => {

@@ -46,6 +46,7 @@ export class PaymentTracker {
     this.#node = node
     this.#wallet = wallet
     this.#wallets = wallets
+    node.revivesEvicted = true
     for (const id of machine.sideBlocks.keys()) this.#noteUndone(machine.entry(id))
     for (const { transaction } of node.sightings.all) this.noteDropped(transaction)
     machine.mempool.watch(({ kind, transaction }) => {

@@ -165,8 +165,12 @@ export class RegtestMachine extends Nakamoto {
    * Accepts what it can of a client's package and announces that.
    * @param maxFeeRate in satoshis per 1,000 virtual bytes; 0 for no limit
    */
-  submitPackage(transactions: readonly Transaction[], maxFeeRate: number): PackageResult {
-    const result = acceptPackage(this.mempool, transactions, maxFeeRate)
+  submitPackage(
+    transactions: readonly Transaction[],
+    maxFeeRate: number,
+    revivesEvicted = false,
+  ): PackageResult {
+    const result = acceptPackage(this.mempool, transactions, maxFeeRate, revivesEvicted)
     const accepted = transactions.map(({ id }) => id).filter((id) => this.pool.has(id))
     if (accepted.length > 0) offer(this, accepted, undefined)
     return result

@@ -20,6 +20,7 @@ import {
   prefer,
   spendable,
 } from '@quorate/core/protocols/nakamoto'
+import { mempoolFull } from '../policy/acceptance.ts'
 import { type MempoolPolicy, policyWith } from '../policy/mempool-policy.ts'
 import type { PackageResult } from '../policy/package-acceptance.ts'
 import { History } from './history.ts'
@@ -100,6 +101,8 @@ export class RegtestNode {
   readonly machine: RegtestMachine
   /** On a node with a disk, it stores the transactions of clients before the mempool takes them. It may throw. */
   storeSubmitted: ((transactions: readonly Transaction[]) => void) | undefined
+  /** Whether an evicted transaction returns when the mempool has room, as it does on a network's node. */
+  revivesEvicted = false
   /** The active chain as `history` has it, by height. */
   readonly #active: BlockEntry[]
   readonly #watchers = new Set<(event: NodeEvent) => void>()
@@ -264,12 +267,17 @@ export class RegtestNode {
    * @returns the reason for a rejection, or undefined if the transaction was accepted
    */
   submit(transaction: Transaction): MempoolRejection | undefined {
-    return this.#storingFirst(() => this.machine.submitTransaction(transaction))
+    const refused = this.#storingFirst(() => this.machine.submitTransaction(transaction))
+    // A full mempool takes a transaction and evicts it at once. If it returns later, a client that was told of a
+    // rejection would pay twice.
+    return this.revivesEvicted && refused?.core === mempoolFull.core ? undefined : refused
   }
 
   /** @param maxFeeRate in satoshis per 1,000 virtual bytes; 0 for no limit */
   submitPackage(transactions: readonly Transaction[], maxFeeRate: number): PackageResult {
-    return this.#storingFirst(() => this.machine.submitPackage(transactions, maxFeeRate))
+    return this.#storingFirst(() =>
+      this.machine.submitPackage(transactions, maxFeeRate, this.revivesEvicted),
+    )
   }
 
   /**

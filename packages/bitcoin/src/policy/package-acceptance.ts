@@ -63,11 +63,13 @@ export function testPackage(mempool: Mempool, transactions: readonly Transaction
  * Accepts what it can of a child and its parents. Each is tried alone first, so that a parent never pays
  * for its child. Those that lack fees or inputs are then tried together.
  * @param maxFeeRate in satoshis per 1,000 virtual bytes; 0 for no limit
+ * @param revivesEvicted whether a transaction that a full mempool evicts at once returns later, and so is not rejected
  */
 export function acceptPackage(
   mempool: Mempool,
   transactions: readonly Transaction[],
   maxFeeRate = 0,
+  revivesEvicted = false,
 ): PackageResult {
   const malformed = checkPackageShape(transactions)
   if (malformed !== undefined) return packageError(malformed)
@@ -92,6 +94,7 @@ export function acceptPackage(
   )
     outcome = submit(rejected, { ...alone, feeCheck: 'package', allowSiblingEviction: false })
   limitSize(mempool)
+  if (revivesEvicted) return { ...outcome, results }
   for (const [transaction, result] of results) {
     if (!('entry' in result) || mempool.pool.has(transaction.id)) continue
     results.set(transaction, mempoolFull)
