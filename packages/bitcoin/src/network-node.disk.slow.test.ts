@@ -22,6 +22,7 @@ import {
   joinNetwork,
   mineBlocks,
   newDirectory,
+  signedPayment,
   startNetwork,
   startNode,
 } from './testing/private-network.ts'
@@ -32,6 +33,15 @@ function fillDisk(path: string): () => void {
   renameSync(path, `${path}.kept`)
   symlinkSync('/dev/full', path)
   return () => renameSync(`${path}.kept`, path)
+}
+
+/** The directory of a new network's node, opened without its ports. */
+async function newStoredNode() {
+  const [alice] = await startNetwork({ names: ['alice'] })
+  await alice.stop()
+  const stored = await openStoredNode(alice.directory)
+  onTestFinished(stored.close)
+  return stored
 }
 
 describe.skipIf(process.platform !== 'linux')('on a full disk (needs Linux)', () => {
@@ -95,15 +105,7 @@ describe.skipIf(process.platform !== 'linux')('on a full disk (needs Linux)', ()
 
   test('a package says of each transaction whether the disk has refused it', async () => {
     const [alice] = await startNetwork({ names: ['alice'] })
-    const options = { add_to_wallet: false }
-    const { hex } = await alice.rpc<{ hex: string }>(
-      'send',
-      [{ [someone]: 1 }],
-      null,
-      null,
-      null,
-      options,
-    )
+    const { hex } = await signedPayment(alice)
     fillDisk(join(alice.directory, 'transactions.jsonl'))
     const result = await alice.rpc<{ 'tx-results': object }>('submitpackage', [hex])
     expect(Object.values(result['tx-results'])).toMatchObject([
@@ -113,11 +115,8 @@ describe.skipIf(process.platform !== 'linux')('on a full disk (needs Linux)', ()
   })
 
   test('an alert stays if the disk refuses to store that it is dismissed', async () => {
-    const [alice] = await startNetwork({ names: ['alice'] })
-    const { directory } = alice
-    await alice.stop()
-    const stored = await openStoredNode(directory)
-    onTestFinished(stored.close)
+    const stored = await newStoredNode()
+    const directory = stored.directory.path
     symlinkSync('/dev/full', replacementOf(join(directory, networkFile)))
     const alerts = new DismissedAlerts(stored)
     expect(() => alerts.add('00'.repeat(32))).toThrow(`cannot use ${directory}: the disk is full`)
@@ -125,11 +124,7 @@ describe.skipIf(process.platform !== 'linux')('on a full disk (needs Linux)', ()
   })
 
   test('a request that waits for blocks that cannot be stored has an unknown outcome', async () => {
-    const [alice] = await startNetwork({ names: ['alice'] })
-    const { directory } = alice
-    await alice.stop()
-    const stored = await openStoredNode(directory)
-    onTestFinished(stored.close)
+    const stored = await newStoredNode()
     stored.directory.logs.fail({ code: 'ENOSPC' })
     mineAtOnce(stored.node)
     await expect(stored.node.settled()).rejects.toThrow(

@@ -7,6 +7,7 @@ import {
   fetchPage,
   mineBlocks,
   newDirectory,
+  signedPayment,
   startNetwork,
   startNode,
   type TestNode,
@@ -185,18 +186,18 @@ test('the RPC wallet and the page also know of a payment that waits for room in 
   )
 })
 
-const signed = (node: TestNode) =>
-  node.rpc<Answer>('send', [{ [someone]: 1 }], null, null, null, { add_to_wallet: false })
-
 test.each<[string, (node: TestNode) => Promise<string>]>([
   ['the page', async (node) => (await node.pay(someone, coin)).id],
   ['sendtoaddress', (node) => node.rpc('sendtoaddress', someone, 1)],
   ['send', async (node) => (await node.rpc<Answer>('send', [{ [someone]: 1 }])).txid],
-  ['sendrawtransaction', async (node) => node.rpc('sendrawtransaction', (await signed(node)).hex)],
+  [
+    'sendrawtransaction',
+    async (node) => node.rpc('sendrawtransaction', (await signedPayment(node)).hex),
+  ],
   [
     'submitpackage',
     async (node) => {
-      const { hex, txid } = await signed(node)
+      const { hex, txid } = await signedPayment(node)
       const answer = await node.rpc<{ package_msg: string }>('submitpackage', [hex])
       return answer.package_msg === 'success' ? txid : answer.package_msg
     },

@@ -5,7 +5,7 @@ import { onTestFinished } from 'vitest'
 import { bootstrapNetwork } from '../network/bootstrap.ts'
 import { NetworkNode, type NetworkNodeOptions } from '../network-node.ts'
 import { mineAtOnce } from './backdated-network.ts'
-import { eventually } from './started.ts'
+import { type Answer, eventually, someone } from './started.ts'
 
 /** A node that stops when the test is over. Unless it is given a hash rate, it mines only in `mineBlocks`. */
 export type TestNode = NetworkNode & { readonly directory: string; readonly lines: string[] }
@@ -61,6 +61,11 @@ export async function joinNetwork(
 
 export function mineBlocks({ node }: NetworkNode, count: number): void {
   for (let i = 0; i < count; i += 1) mineAtOnce(node)
+}
+
+/** A payment of one coin that the node's wallet has signed, but not submitted. */
+export function signedPayment(node: TestNode): Promise<Answer> {
+  return node.rpc('send', [{ [someone]: 1 }], null, null, null, { add_to_wallet: false })
 }
 
 export async function agreed(...nodes: NetworkNode[]): Promise<void> {
