@@ -36,7 +36,7 @@ export function scopeOf(host: string): Scope {
   return sharedRanges.check(host, family) ? 'shared' : 'other'
 }
 
-/** Whether this is an address by which other machines of a room reach a node. */
+/** Whether other machines of a local network can reach a node at this address. */
 export function isOnLocalNetwork(host: string): boolean {
   return ['private', 'shared'].includes(scopeOf(host))
 }

@@ -60,7 +60,7 @@ export class NetworkClient {
 
   /**
    * Pays with the coins that this node takes to be unspent, and with the key in the payer's directory.
-   * @param nonce With the same nonce, payer, address and amount, this node returns the earlier payment.
+   * @param nonce makes a retry safe: for the same nonce, payer, address and amount, this node returns the earlier payment
    * @throws PaymentRefused
    */
   async pay(

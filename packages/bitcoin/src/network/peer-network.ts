@@ -16,7 +16,7 @@ import type { StoredNode } from './stored-node.ts'
 
 /** A node without free slots still answers, so it has more connections than peers. One host cannot take them all. */
 const maxConnections = { inAll: 600, perHost: 300 } as const
-/** A node that lacks more of the latest blocks than this is not just waiting for them. */
+/** A node that is further behind than this counts as cut off from the network. */
 const maxBlocksInTransit = 2
 /** As in Bitcoin Core, only short lists of addresses are relayed, to two peers. */
 const relay = { maxAddresses: 10, peers: 2 } as const

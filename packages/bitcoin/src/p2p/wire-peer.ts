@@ -88,7 +88,7 @@ export class WirePeer implements MessageReceiver {
     }
   }
 
-  /** While a request for headers has brought none, a number that changes only when the peer sends some. */
+  /** Identifies the current wait for headers. Only a non-empty answer ends a wait. Undefined if none are awaited. */
   get awaitedHeaders(): number | undefined {
     return this.#owesHeaders ? this.#headersAnswers : undefined
   }
@@ -196,7 +196,7 @@ export class WirePeer implements MessageReceiver {
 
   #receiveHeaders(headers: readonly BlockHeader[]): void {
     const isFullPage = headers.length === maxHeaders
-    // Two requests can get the same answer. If its second copy counted, every later answer would come twice too.
+    // Two requests can get the same answer. Its second copy would cause another request, and so another duplicate.
     if (isFullPage && headers.at(-1)?.id === this.#askedAfter) return
     this.#hasMoreHeaders = isFullPage
     this.#isAskedForHeaders = false

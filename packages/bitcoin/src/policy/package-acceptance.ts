@@ -103,7 +103,10 @@ export function acceptPackage(
   return { ...outcome, results }
 }
 
-/** An error for the whole package would hide that the disk has taken its earlier transactions. */
+/**
+ * Adds the candidates to the mempool, or rejects them if the disk refuses the write. An error for the whole package would
+ * hide that its earlier transactions were stored.
+ */
 function admitted(mempool: Mempool, { candidates = [], ...result }: Evaluation): PackageResult {
   try {
     admit(mempool, candidates)

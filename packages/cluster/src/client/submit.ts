@@ -139,7 +139,7 @@ export async function submitTransaction(
   }
 }
 
-/** Only a chain with a state strips a nonce. A guess would change the user's text, so this call retries. */
+/** Only a chain with a state strips a nonce. A wrong guess would change the user's text, so the client asks a node. */
 async function hasState(channel: Channel, timeoutMs: number | undefined): Promise<boolean> {
   const response = await channel.call({
     method: methods.status,

@@ -14,7 +14,8 @@ export const minNonce = 1
 
 /**
  * The transaction that a chain stores for a text. Every sender calls this function.
- * @param isStripped whether the chain strips an ending. If so, a text that ends like a nonce gets ` #0` to lose instead.
+ * @param isStripped whether the chain strips an ending. If so, ` #0` is appended to a text that ends like a nonce,
+ *   and the chain strips only that.
  * @throws RangeError for an invalid nonce
  */
 export function storedTransaction({ text, nonce }: TextWithNonce, isStripped: boolean): string {

@@ -10,7 +10,10 @@ import type { Edits } from './edits.ts'
 /** The setting that holds the faults that the user injects. */
 const interventionSetting = 'intervene'
 
-/** Simulated clients count their nonces from 1, and do not reach this number in a run that the lab can show. */
+/**
+ * Simulated clients count their nonces from 1, and do not reach this number in a run that the lab can show. If the reader
+ * took one of their nonces, a client would choose another, and the run would change before the cursor.
+ */
 const lastNonceOfClients = 1_000_000
 
 /** Manual fault injection at the cursor. Each action adds a setting to the scenario. */

@@ -178,7 +178,7 @@ export class Submissions implements Checker {
     if (reason) note(followed, id, atMicros, { kind: 'refused', reason })
   }
 
-  /** Whether a correct node has the text already. Only a chain with a state lets us look into a mempool. */
+  /** Whether a correct node has the transaction already. Only a chain with a state lets us look into a mempool. */
   #isKnown({ transaction, blocks }: Followed): boolean {
     if (blocks.size > 0) return true
     const state = chainStateOf(this.#plan.protocol)

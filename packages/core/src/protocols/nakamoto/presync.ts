@@ -3,7 +3,7 @@
  * work than the active chain until its last headers, and a node cannot store that many headers on trust.
  * So it downloads them twice:
  *
- * 1. It validates the headers and sums their work, but keeps only a commitment now and then.
+ * 1. It validates the headers and sums their work, but keeps only a commitment at regular heights.
  * 2. Once the sum exceeds the work of its tip, it downloads the headers again and stores them. It requests
  *    blocks only up to the last commitment that has matched, so the peer cannot substitute a cheap branch.
  *

@@ -152,8 +152,8 @@ function isFull(node: Nakamoto): boolean {
 }
 
 /**
- * If too many headers are pending, keeps only the branches that are being downloaded. Of any other branch
- * that a peer has, a presync remains.
+ * If too many headers are pending, keeps only the branches that are being downloaded. Any other branch
+ * of a peer is reduced to a presync.
  */
 export function evictHeaders(node: Nakamoto): void {
   if (!isFull(node)) return
