@@ -25,6 +25,8 @@ dd small { display: block; color: var(--ink-2); font: inherit }
 .home { line-height: var(--target) }
 /* A node that does not answer is not known to mine or to have peers. */
 .silent #actions > :not(button) { visibility: hidden }
+/* A silent node may have been deleted, and coins that are paid to its address would be lost. */
+.silent #wallet .if-answering, body:not(.silent) #wallet .if-silent { display: none }
 main:not(:has(.ladder)) #settings { display: none }
 #moment p { font-size: 1.15rem; line-height: 1.5; letter-spacing: 0 }
 #moment small { display: block; margin-top: 4px; font-size: 1rem }

@@ -69,6 +69,19 @@ describe.skipIf(!chromiumFound)(`a page that stays open${unlessFound}`, () => {
     }
   })
 
+  test('offers no address while its node is silent, since a new network has other ports', async () => {
+    const alice = await startAlice()
+    const page = await open(pageLink(alice))
+    const shown = () => page.locator('#wallet').ariaSnapshot()
+    await alice.stop()
+    await textIn(page, '#problem').toContain('does not answer')
+    expect(await shown()).not.toContain(alice.address)
+    expect(await shown()).toContain('hidden until the node answers')
+    await startNode({ directory: alice.directory })
+    await eventually(shown).toContain(alice.address)
+    expect(await shown()).not.toContain('hidden until')
+  })
+
   test('takes status 401 for another node', async () => {
     const page = await open(pageLink(await startAlice()))
     await page.route('**', (route) => route.fulfill({ status: 401, body: 'Unauthorized' }))

@@ -30,8 +30,9 @@ export function walletForms(status: NetworkStatus, query: URLSearchParams): Html
   const payee = query.get('to') ?? ''
   return html`<div id="wallet">
     <section><h2>Your address</h2>
-      <p class="quiet">Give it to anybody who wants to pay you.</p>
-      <div class="fields"><code id="address">${status.address}</code><button id="copy" type="button" aria-live="polite" hidden>Copy</button></div>
+      <p class="quiet if-answering">Give it to anybody who wants to pay you.</p>
+      <p class="quiet if-silent">It is hidden until the node answers. If you have started a new network, open the link that <code>quorate status</code> prints.</p>
+      <div class="fields if-answering"><code id="address">${status.address}</code><button id="copy" type="button" aria-live="polite" hidden>Copy</button></div>
     </section>
     <form id="pay" method="post" action="/explorer/pay" autocomplete="off" aria-labelledby="pay-title">
       <h2 id="pay-title">Make a payment</h2>
