@@ -19,7 +19,6 @@ interface Sample {
 }
 
 const finalSum = 'final reads return the sum of the adds'
-const linearizable = 'every key is linearizable'
 const strictSerializable = 'transactions satisfy strict-serializable'
 const readCommitted = 'transactions satisfy read-committed'
 
@@ -61,9 +60,9 @@ const samples: readonly Sample[] = [
     workload: 'lin-kv',
     flags: '--node-count 2 --time-limit 10 --rate 30 --latency 200 --latency-dist exponential',
     bugs: {
-      'cached-read': linearizable,
-      'unconditional-cas': linearizable,
-      'fail-on-timeout': linearizable,
+      'cached-read': 'linearizability',
+      'unconditional-cas': 'linearizability',
+      'fail-on-timeout': 'linearizability',
     },
   },
   {

@@ -1,6 +1,6 @@
 import { secondsText } from '@quorate/core/base/quantity'
 import { pluralize, wallTime } from '@quorate/core/experiments'
-import { addAll, displayName } from '@quorate/core/model'
+import { addAll } from '@quorate/core/model'
 import { examined } from '@quorate/core/model/verdict'
 import { propertyResult } from '@quorate/core/user-systems/history/properties'
 import {
@@ -99,9 +99,7 @@ function announcer({ job, replayOf }: SessionOptions): (result: SeedResult | und
     isAnnounced = true
     const { seed, property = '', detail } = result
     const why = detail === undefined ? '' : `\n  ${detail}`
-    job.notify(
-      `Seed ${seed} violates '${displayName(undefined, property)}'.${why}\n  To repeat it: ${replayOf(seed)}`,
-    )
+    job.notify(`Seed ${seed} violates '${property}'.${why}\n  To repeat it: ${replayOf(seed)}`)
   }
 }
 

@@ -2,7 +2,6 @@ import { secondsText, timeSpan } from '@quorate/core/base/quantity'
 import { nodesText } from '@quorate/core/captions/caption-text'
 import { pluralize } from '@quorate/core/experiments'
 import type { Explanation } from '@quorate/core/explanation/explanation'
-import { displayName } from '@quorate/core/model'
 import { statusOf } from '@quorate/core/model/verdict'
 import { propertyFinding, propertyResult } from '@quorate/core/user-systems/history/properties'
 import type {
@@ -97,7 +96,7 @@ export function propertyRow(
   const status = statusOf(propertyFinding(property))
   const words = status === 'not exercised' ? `– ${status}` : verdictWords[status]
   return [
-    displayName(undefined, name),
+    name,
     words,
     (detail && new HostNames(run).inDetail(detail, name)) ?? examined?.text ?? '',
   ]

@@ -111,17 +111,17 @@ describe('a store', () => {
     [
       'refuses a valid cas',
       ({ seconds, body }: Request) => (seconds > 3 && body.type === 'cas' ? error(22) : undefined),
-      'every key is linearizable',
+      'linearizability',
     ],
     [
       'denies a key in a cas',
       ({ seconds, body }: Request) => (seconds > 3 && body.type === 'cas' ? error(20) : undefined),
-      'every key is linearizable',
+      'linearizability',
     ],
     [
       'loses a retired key',
       ({ seconds, body }: Request) => (seconds > 9 && body.key === 0 ? error(20) : undefined),
-      'every key is linearizable',
+      'linearizability',
     ],
   ] as const)('that %s', async ([, change, violated]) => {
     expect(firstViolation((await checked(linKv, store(change))).report)?.name).toBe(violated)

@@ -2,7 +2,6 @@ import { timeSpan } from '../../base/quantity.ts'
 import { explanationOf } from '../../explanation/assembly.ts'
 import { positioned } from '../../explanation/explained-operations.ts'
 import type { ExplainedEvent, Explanation } from '../../explanation/explanation.ts'
-import { displayName } from '../../model/display-name.ts'
 import { type DelayKind, parseDelayName } from '../harness/delays.ts'
 import type { TestFault } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
@@ -67,7 +66,7 @@ export function explainTest(
   const shrunk = 'needs' in checked ? checked : undefined
   return explanationOf({
     subject,
-    property: displayName(undefined, name),
+    property: name,
     because: found?.because ?? names.inDetail(detail, name) + (error ? `, after ${error}` : ''),
     operations:
       found?.operations ??

@@ -1,7 +1,6 @@
 import { capitalize } from '../../captions/caption-text.ts'
 import { singleRowsOf } from '../../diagram/diagram-rows.ts'
 import { rowWords } from '../../diagram/row-words.ts'
-import { displayName } from '../../model/display-name.ts'
 import type { Micros } from '../../model/index.ts'
 import type { NodeRoles } from '../../model/roles.ts'
 import { beforeViolation } from '../../model/verdict.ts'
@@ -107,7 +106,7 @@ function verdictsOf({ run, report }: CheckedRun, events: readonly TraceEvent[], 
         .filter((number) => number < events.length)
       const moments = numbers.map((number) => events[number]?.atMicros ?? 0)
       const last = {
-        property: displayName(undefined, name),
+        property: name,
         atMicros: endMicros,
         status: verdict,
         detail:

@@ -27,7 +27,7 @@ import { anyValue, briefText, call } from './replies.ts'
 /** As in Jepsen: `[key, value]`, and `[key, [from, to]]` for a compare-and-set. */
 type Keyed = readonly [key: number, value: Json]
 
-const linearizable = 'every key is linearizable'
+const linearizability = 'linearizability'
 
 export const linKv: Workload = {
   name: 'lin-kv',
@@ -51,11 +51,11 @@ export const linKv: Workload = {
     const violation = result.verdict === 'violated' ? explain(result, operations) : undefined
     const reason = result.verdict === 'inconclusive' ? result.reason : undefined
     return {
-      properties: [propertyResult(linearizable, examined, violation, reason)],
+      properties: [propertyResult(linearizability, examined, violation, reason)],
     }
   },
   evidenceOf(property, history, _settings, clientOf) {
-    if (property !== linearizable) return undefined
+    if (property !== linearizability) return undefined
     const all = operationsOf(history).map((source) => ({ ...registerOperation(source), source }))
     return linearizabilityEvidence({
       operations: all.filter(({ source }) => mayHaveEffect(source)),
