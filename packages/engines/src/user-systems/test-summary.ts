@@ -269,7 +269,7 @@ export function warnings(finding: Finding, leftOut?: 'exceptions' | 'half-open')
     )
   // Many systems have no leader, and their search aims at one unasked.
   const isUnasked = run.connections && run.plan.isSwarm
-  const isUnaimed = run.nemesis.hasGuessedLeader && run.facts.leader === undefined && !isUnasked
+  const isUnaimed = run.injector.hasGuessedLeader && run.facts.leader === undefined && !isUnasked
   const names = new HostNames(run)
   const halfOpen = leftOut === 'half-open' ? (run.connections?.halfOpen ?? []) : []
   const ofRun = [

@@ -1,20 +1,20 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
+import type { FaultInjector } from './fault-injector.ts'
 import { minLongOutageMicros } from './long-outage.ts'
-import type { Nemesis } from './nemesis.ts'
 import type { TestPlan } from './plan.ts'
 import { minProbingMicros } from './workload-clients.ts'
 
 interface RunParts {
   readonly plan: TestPlan
-  readonly nemesis: Nemesis
+  readonly injector: FaultInjector
 }
 
 /** Maelstrom's own faults last up to this long, and programs are written for its fixed wait after them. */
 export const maxMaelstromFaultMicros = 20 * microsPerSecond
 
 /** What each wait for recovery is extended by. An exponential backoff can wait about as long again as an outage has lasted. */
-export function backoffMicrosOf({ plan, nemesis }: RunParts): Micros {
-  const micros = nemesis.longestOutageMicros
+export function backoffMicrosOf({ plan, injector }: RunParts): Micros {
+  const micros = injector.longestOutageMicros
   const isLong = plan.isSwarm ? micros >= minLongOutageMicros : micros > maxMaelstromFaultMicros
   return isLong ? microsPerSecond * Math.ceil(micros / microsPerSecond) : 0
 }

@@ -2,8 +2,8 @@ import { microsPerSecond } from '../../model/index.ts'
 import type { HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
 import { probingMicrosOf } from './backoff.ts'
 import type { Facts } from './facts.ts'
+import type { FaultInjector } from './fault-injector.ts'
 import { withoutLateReplies } from './late-replies.ts'
-import type { Nemesis } from './nemesis.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import type { Operator } from './operator.ts'
 import type { TestPlan } from './plan.ts'
@@ -16,7 +16,7 @@ interface RunParts {
   readonly timeline: Timeline
   readonly clients: WorkloadClients
   readonly facts: Facts
-  readonly nemesis: Nemesis
+  readonly injector: FaultInjector
   readonly operator: Operator
   readonly nodes: ReadonlyMap<string, NodeUnderTest>
 }
@@ -44,11 +44,11 @@ export class CatchUp {
   }
 
   get lagging(): string[] {
-    const { plan, facts, nemesis } = this.#run
+    const { plan, facts, injector } = this.#run
     const { system } = this.#run.workload
     // In a system, only some roles may be replicas.
     const isReplica = (node: string) =>
-      !system || (facts.replicas.hasEverReported(node) && !nemesis.stayingDown.has(node))
+      !system || (facts.replicas.hasEverReported(node) && !injector.stayingDown.has(node))
     return plan.settings.nodeIds.filter(
       (node) => isReplica(node) && facts.replicas.indexOf(node) < (this.target ?? 0n),
     )
@@ -103,12 +103,12 @@ export class CatchUp {
  * Whether all nodes have served within one stretch without faults. After a fault, each must have served three times over, or
  * nodes that serve only while they lead could have done it by a few elections.
  */
-function haveAllServed({ nemesis, clients, plan }: RunParts): boolean {
+function haveAllServed({ injector, clients, plan }: RunParts): boolean {
   const { length: nodes } = plan.settings.nodeIds
   const served = withoutLateReplies(clients.history).filter(
     ({ type, isFinal }) => type === 'ok' && !isFinal,
   )
-  return nemesis.calmSpans.some(({ fromMicros, toMicros }, index) => {
+  return injector.calmSpans.some(({ fromMicros, toMicros }, index) => {
     const inSpan = served.filter(
       ({ timeMicros }) => timeMicros >= fromMicros && timeMicros < toMicros,
     )

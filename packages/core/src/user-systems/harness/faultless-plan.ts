@@ -48,9 +48,9 @@ export function drawFaultlessPlan(
 }
 
 /** If no request has succeeded, either the faults have left no time, or the system has a bug such as a deadlock. This plan tells which. */
-export function planOfUnservedRun({ plan, clients, nemesis }: TestRun): TestPlan | undefined {
+export function planOfUnservedRun({ plan, clients, injector }: TestRun): TestPlan | undefined {
   const { history } = clients
   const isUnserved = history.length > 0 && !history.some(({ type }) => type === 'ok')
-  if (!isUnserved || nemesis.struck.length === 0) return undefined
+  if (!isUnserved || injector.struck.length === 0) return undefined
   return { ...plan, settings: { ...plan.settings, nemeses: [], faults: [] }, faults: [] }
 }

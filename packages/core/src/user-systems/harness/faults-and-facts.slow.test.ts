@@ -205,7 +205,7 @@ describe('a fact', () => {
     ['pause:it@4s,event-ready+1s', [1], 4],
   ] as const)('aims %s', async ([fault, nodes, seconds]) => {
     const { run } = await checked({ faults: [fault] }, n1Leads)
-    const [{ action, atMicros } = { action: undefined, atMicros: 0 }] = run.nemesis.struck
+    const [{ action, atMicros } = { action: undefined, atMicros: 0 }] = run.injector.struck
     expect([action, Math.floor(atMicros / 1e6)]).toEqual([
       { kind: 'pause', target: { kind: 'nodes', nodes } },
       seconds,

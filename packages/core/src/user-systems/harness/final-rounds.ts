@@ -1,8 +1,8 @@
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import type { Invocation, Workload } from '../protocol/workload.ts'
+import type { FaultInjector } from './fault-injector.ts'
 import type { Holders } from './holders/holders.ts'
 import { maxLeaseMicros } from './holders/lease-outages.ts'
-import type { Nemesis } from './nemesis.ts'
 import type { TestPlan } from './plan.ts'
 import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './stalled-requests.ts'
 
@@ -20,7 +20,7 @@ export interface FinalRounds {
 
 export interface FinalParts extends StalledParts {
   readonly finalRounds: FinalRounds
-  readonly nemesis: Nemesis
+  readonly injector: FaultInjector
   readonly workload: Workload
   readonly plan: TestPlan
   readonly holders: Holders | undefined
@@ -34,9 +34,9 @@ const minRecoveryMicros = 120 * microsPerSecond
 const recoveryLeases = 3
 
 /** How long a system may take to recover, from now on. */
-export function recoveryLimitMicros({ timeline, nemesis, holders, workload }: FinalParts): Micros {
+export function recoveryLimitMicros({ timeline, injector, holders, workload }: FinalParts): Micros {
   // An exponential backoff can wait about as long again as a fault has lasted.
-  const outages = nemesis.struck
+  const outages = injector.struck
     .filter(({ action }) => action.kind !== 'snapshot')
     .map(({ atMicros, forMicros = Number.POSITIVE_INFINITY }) =>
       Math.min(forMicros, timeline.testMicros - atMicros),

@@ -2,9 +2,9 @@ import { type Micros, microsPerSecond, minOf } from '../../model/index.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, Workload } from '../protocol/workload.ts'
 import type { Facts } from './facts.ts'
+import type { FaultInjector, FaultSpan } from './fault-injector.ts'
 import { withoutLateReplies } from './late-replies.ts'
 import { minLongOutageMicros } from './long-outage.ts'
-import type { FaultSpan, Nemesis } from './nemesis.ts'
 import type { TestPlan } from './plan.ts'
 import { hostsOf } from './settings.ts'
 import type { TestAction } from './test-fault.ts'
@@ -13,7 +13,7 @@ import type { WorkloadClients } from './workload-clients.ts'
 interface RunParts {
   readonly plan: TestPlan
   readonly workload: Workload
-  readonly nemesis: Nemesis
+  readonly injector: FaultInjector
   readonly clients: WorkloadClients
   readonly facts: Facts
 }
@@ -37,7 +37,7 @@ export interface MinorityOutage {
 /** Only a cluster that reports a leader is expected to tolerate the loss of a minority. */
 export function minorityOutagesOf(run: RunParts): MinorityOutage[] {
   if (run.facts.leader === undefined || !hasClientForEachReplica(run)) return []
-  return run.nemesis.spans.flatMap((span) => {
+  return run.injector.spans.flatMap((span) => {
     const isLong = span.toMicros - span.fromMicros >= minLongOutageMicros
     const minority = isLong ? minorityIn(span, run) : undefined
     return minority ? [outageOf(span, minority, run)] : []
@@ -51,13 +51,13 @@ function hasClientForEachReplica({ workload: { system } }: RunParts): boolean {
   return roles.size === 1 && system.clients.length >= system.servers.length
 }
 
-function minorityIn(span: FaultSpan, { plan, nemesis }: RunParts): string[] | undefined {
+function minorityIn(span: FaultSpan, { plan, injector }: RunParts): string[] | undefined {
   const { servers } = hostsOf(plan.settings)
   const struck = span.faults.map(({ action, nodes }) => nodesLostTo(action, nodes, servers))
   const minority = [...new Set(struck.flatMap((nodes) => nodes ?? []))]
   if (minority.length === 0 || struck.includes(undefined)) return undefined
   // A node that was removed or emptied may not be a voter again yet.
-  const doubtful = nemesis.struck.flatMap(({ action, atMicros }) =>
+  const doubtful = injector.struck.flatMap(({ action, atMicros }) =>
     (action.kind === 'remove' || action.kind === 'disk-loss') &&
     action.target.kind === 'nodes' &&
     atMicros < span.toMicros

@@ -95,5 +95,5 @@ test('a pause can aim at the client that has reported an event', async () => {
   const { run } = await runScript(plan, ({ self, type }) =>
     self === 'n2' && type === 'generate' ? { log: '[quorate] event holding' } : undefined,
   )
-  expect(run.nemesis.struck).toMatchObject([{ action: { target: { nodes: [2] } } }])
+  expect(run.injector.struck).toMatchObject([{ action: { target: { nodes: [2] } } }])
 })

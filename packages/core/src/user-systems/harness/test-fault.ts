@@ -53,8 +53,8 @@ const outageKinds = ['crash', 'disk-loss', 'pause', 'disk-stall', 'partition', '
 /** Whether a fault keeps some node from hearing another for as long as it lasts. */
 export const isOutage = ({ action }: TestFault) => outageKinds.includes(action.kind)
 
-/** The faults that `Nemesis` can inject into programs: those of nodes, of the network and of messages. */
-const nemesisKinds = [
+/** The faults that `FaultInjector` can inject into programs: those of nodes, of the network and of messages. */
+const injectedKinds = [
   ['crash', 'restart', 'pause', 'clock', 'drift', 'disk-slow', 'disk-loss'],
   ['partition', 'cut', 'isolate', 'loss', 'duplicate', 'reorder', 'delay', 'heal'],
   ['reset', 'redeliver', 'drop', 'deliver', 'hold', 'repeat'],
@@ -66,7 +66,13 @@ const suggestedForSystems = [
   ['disk-slow', 'disk-stall', 'disk-loss'],
   ['partition', 'cut', 'isolate', 'loss', 'delay', 'reset', 'heal'],
 ].flat()
-const suggestedForPrograms = ['kill', 'power-loss', 'disk-stall', ...nemesisKinds, ...operatorKinds]
+const suggestedForPrograms = [
+  'kill',
+  'power-loss',
+  'disk-stall',
+  ...injectedKinds,
+  ...operatorKinds,
+]
 
 /**
  * These fire within a step: after a write, before a sync takes effect, after a message is sent, and after a node has
@@ -116,7 +122,7 @@ export function parseTestFault(
   const parsed = parseFault(plain, count, aimedRoles, undefined, { triggers, nodeRoles, kinds })
   const fault = { ...parsed, action: withTargets(parsed.action, (one) => ofRole(one, nodeRoles)) }
   const { action } = fault
-  if (!nemesisKinds.includes(action.kind))
+  if (!injectedKinds.includes(action.kind))
     throw new RangeError(
       `fault '${spec}': ${action.kind} applies only to simulated protocols, not to programs`,
     )

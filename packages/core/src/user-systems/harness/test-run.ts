@@ -17,13 +17,13 @@ import { Connections } from './connections/connections.ts'
 import { CrashPoints } from './crash-points.ts'
 import { DelaySchedule } from './delays.ts'
 import { Facts } from './facts.ts'
+import { FaultInjector } from './fault-injector.ts'
 import { type FinalRounds, recoveryLimitMicros, retryFinalRequests } from './final-rounds.ts'
 import { Holders } from './holders/holders.ts'
 import { IncidentLog } from './incident-log.ts'
 import { withoutLateReplies } from './late-replies.ts'
 import { isClient, type Message, parseLine } from './message.ts'
 import { maxFailoverMicros, minorityOutagesOf } from './minority-outages.ts'
-import { Nemesis } from './nemesis.ts'
 import { type NodeContext, NodeUnderTest } from './node-under-test.ts'
 import { Operator } from './operator.ts'
 import type { TestPlan } from './plan.ts'
@@ -98,7 +98,7 @@ export class TestRun {
   readonly trace = new TestTrace(this.timeline)
   readonly nodes: ReadonlyMap<string, NodeUnderTest>
   readonly clients: WorkloadClients
-  readonly nemesis: Nemesis
+  readonly injector: FaultInjector
   readonly operator: Operator
   /** @internal */
   readonly supervisor: Supervisor
@@ -174,7 +174,8 @@ export class TestRun {
     this.supervisor = this.#newSupervisor()
     const { supervisor } = this
     this.#shutdowns = new Shutdowns({ plan, timeline, nodes, supervisor })
-    this.nemesis = this.#newNemesis(random.split('nemesis'))
+    // The name of a stream decides its numbers, so another name would change the run of every seed.
+    this.injector = this.#newInjector(random.split('nemesis'))
     this.clients = new WorkloadClients({ workload, settings, timeline, trace, calls, malformed })
   }
 
@@ -186,16 +187,16 @@ export class TestRun {
       trace,
       nodes,
       incidents: this.incidents,
-      refresh: (host) => this.nemesis.refresh(host),
+      refresh: (host) => this.injector.refresh(host),
       keepsCrashing: (host, why, cause) =>
         this.#fail(host, why, { ...cause, property: stopsCrashing }),
     })
   }
 
-  #newNemesis(random: Random): Nemesis {
+  #newInjector(random: Random): FaultInjector {
     const { connections, timeline, trace, network, nodes, facts, holders, operator } = this
     const diskOf = (node: string) => this.disks.get(node) ?? this.#options.ownDiskOf?.(node)
-    return new Nemesis({
+    return new FaultInjector({
       settings: this.plan.settings,
       connections,
       timeline,
@@ -227,9 +228,9 @@ export class TestRun {
   #newCrashPoints(system: SystemHosts): CrashPoints {
     return new CrashPoints({
       system,
-      isCalm: () => this.timeline.testMicros > startUpMicros && this.nemesis.struck.length === 0,
+      isCalm: () => this.timeline.testMicros > startUpMicros && this.injector.struck.length === 0,
       isRunning: (host) => this.nodes.get(host)?.hasProcess ?? false,
-      fire: (trigger, host, moment) => this.nemesis.fireAtPoint(trigger, host, moment),
+      fire: (trigger, host, moment) => this.injector.fireAtPoint(trigger, host, moment),
     })
   }
 
@@ -269,7 +270,7 @@ export class TestRun {
         timeline,
         trace,
         nodes,
-        fire: (trigger, host) => this.nemesis.fire(trigger, host),
+        fire: (trigger, host) => this.injector.fire(trigger, host),
         violated: ({ host, why, property }) => this.#fail(host, why, { kind: 'fact', property }),
       })
     )
@@ -323,7 +324,8 @@ export class TestRun {
     const groups = [servicesOf(this.workload), hostsOf(settings).servers, settings.nodeIds]
     const { size: ready } = this.#readyNodes
     if (ready > 0 && !groups.some(({ length }) => length === ready)) return
-    for (const name of groups.find(({ length }) => length > ready) ?? []) this.nemesis.refresh(name)
+    for (const name of groups.find(({ length }) => length > ready) ?? [])
+      this.injector.refresh(name)
   }
 
   /** @param words follow the node's name */
@@ -380,7 +382,7 @@ export class TestRun {
     const isKept = (spec: string) => isSupported(spec) || plan.settings.faults.includes(spec)
     if (skipsUnsupported) this.plan = { ...plan, faults: plan.faults.filter(isKept) }
     this.timeline.beginTest()
-    for (const spec of this.plan.faults) this.nemesis.schedule(parse(spec))
+    for (const spec of this.plan.faults) this.injector.schedule(parse(spec))
     this.#scheduleRequest(0)
   }
 
@@ -397,12 +399,12 @@ export class TestRun {
 
   /** The recovery begins only when the shutdowns that are under way have ended. */
   #endFaults(): void {
-    const { nemesis, supervisor, clients, plan } = this
-    if (this.#shutdowns.isUnderWay || supervisor.supervisedHosts > 0) nemesis.stop()
+    const { injector, supervisor, clients, plan } = this
+    if (this.#shutdowns.isUnderWay || supervisor.supervisedHosts > 0) injector.stop()
     this.#shutdowns.awaitEnd(() => {
       supervisor.faultsEnded(recoveryLimitMicros(this))
-      if (nemesis.stayingDown.size > 0)
-        clients.keepOnly(clientsApartFrom(plan.settings, nemesis.stayingDown))
+      if (injector.stayingDown.size > 0)
+        clients.keepOnly(clientsApartFrom(plan.settings, injector.stayingDown))
       this.#recover()
     })
   }
@@ -418,15 +420,15 @@ export class TestRun {
   }
 
   #recover(): void {
-    const { workload, clients, nemesis, holders, timeline } = this
+    const { workload, clients, injector, holders, timeline } = this
     if (holders) holders.faultsEndedMicros = timeline.testMicros
     const invocations = workload.finalInvocations?.(clients.history) ?? (holders && [])
     const probes = invocations ? undefined : workload.probes?.(clients.history)
     // After a permanent crash, we cannot demand that the node recovers.
-    if (!invocations && nemesis.hasLastingCrash)
+    if (!invocations && injector.hasLastingCrash)
       return this.#afterStalledRequests(() => this.#probeMajority(probes))
     const checksRecovery = invocations || probes || this.facts.replicas.measure
-    if (checksRecovery || hasStalledRequests(this)) nemesis.stop()
+    if (checksRecovery || hasStalledRequests(this)) injector.stop()
     if (!checksRecovery) this.#afterStalledRequests(() => this.#finish())
     else if (probes) clients.probe(probes, () => this.#awaitEachNode(probes), probingMicrosOf(this))
     else if (invocations && workload.hasSettled)
@@ -481,7 +483,7 @@ export class TestRun {
     this.#conflicts.reported(node)
     // The fault strikes after the node's step.
     for (const trigger of effect.triggers)
-      this.timeline.after(0, () => this.nemesis.fire(trigger, node))
+      this.timeline.after(0, () => this.injector.fire(trigger, node))
   }
 
   #printed(node: NodeUnderTest, line: string): void {
@@ -520,8 +522,8 @@ export class TestRun {
 
   #fireAfterSend(node: NodeUnderTest, dest: string): void {
     const isAck = node.step?.hasWritten && node.step.sender === dest
-    this.nemesis.fire('send', node.name)
-    if (isAck) this.nemesis.fire('ack', node.name)
+    this.injector.fire('send', node.name)
+    if (isAck) this.injector.fire('ack', node.name)
   }
 
   #sendBody(src: string, dest: string, body: JsonObject): void {

@@ -236,7 +236,7 @@ class VirtualProcess implements NodeProcess {
 
   /** @returns what the node printed after its last file operation */
   *#applyInOrder(stdout: string): Generator<void, string> {
-    const { nemesis, disks, timeline, crashPoints } = this.#run
+    const { injector, disks, timeline, crashPoints } = this.#run
     const node = this.#node
     const lines = stdout.split(/(?<=\n)/)
     let printed = 0
@@ -246,7 +246,7 @@ class VirtualProcess implements NodeProcess {
       printed = operation.linesBefore
       const path = 'path' in operation ? operation.path : this.#paths.get(operation.inode)
       if (!this.#isKilled && path !== undefined) crashPoints?.reachFile(node.name, operation, path)
-      if (operation.kind === 'sync' && !this.#isKilled) nemesis.fire('sync', node.name)
+      if (operation.kind === 'sync' && !this.#isKilled) injector.fire('sync', node.name)
       if (
         operation.kind === 'sync' &&
         !operation.isAsync &&
@@ -263,7 +263,7 @@ class VirtualProcess implements NodeProcess {
       this.#noteInTrace(operation)
       if (operation.kind === 'sync' || operation.kind === 'open') continue
       if (node.step) node.step.hasWritten = true
-      nemesis.fire('write', node.name)
+      injector.fire('write', node.name)
       if (this.#isKilled) break
     }
     return lines.slice(printed).join('')

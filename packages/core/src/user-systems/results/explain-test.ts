@@ -115,14 +115,14 @@ function waitsIn(
 
 /** The faults that struck, the writes that they lost, and how processes have ended and come back, up to an event. */
 function faultsOf(run: TestRun, names: HostNames, end: number): ExplainedEvent[] {
-  const { nemesis, trace, supervisor, restored } = run
+  const { injector, trace, supervisor, restored } = run
   const endMicros =
     trace.length > trace.events.length ? Infinity : (trace.events[end]?.atMicros ?? 0)
-  const struck = nemesis.struck.map((fault) => ({
+  const struck = injector.struck.map((fault) => ({
     timeMicros: fault.atMicros,
     text: faultWords(fault, false, names.roles) + durationClause(fault, trace.events),
   }))
-  const lost = nemesis.lostWrites.map(({ atMicros, node, what }) => ({
+  const lost = injector.lostWrites.map(({ atMicros, node, what }) => ({
     timeMicros: atMicros,
     text: `${names.of(node)}’s disk: ${what}`,
   }))

@@ -31,12 +31,12 @@ export function faultCoverage(run: TestRun): TestProperty[] {
 }
 
 /** After a key has been renamed, a test that waits for its crash point must not hold. */
-function pointCoverage({ plan: { settings }, crashPoints, nemesis }: TestRun): TestProperty[] {
+function pointCoverage({ plan: { settings }, crashPoints, injector }: TestRun): TestProperty[] {
   const parse = (spec: string) => parseTestFault(spec, settings.nodeIds, nodeRolesOf(settings))
   const pointsIn = (spec: string) => triggersIn(parse(spec)).filter(isPointTrigger)
   const given = crashPoints ? settings.faults.flatMap(pointsIn) : []
   if (given.length === 0) return []
-  const missed = nemesis.missed.flatMap(pointsIn).find((trigger) => given.includes(trigger))
+  const missed = injector.missed.flatMap(pointsIn).find((trigger) => given.includes(trigger))
   const names = crashPoints?.all.map(({ name }) => name) ?? []
   const name = missed?.replace(/^(before|after)-/, '')
   const undecided =
@@ -68,8 +68,8 @@ function clientCoverage({ incidents: { firstMistake } }: TestRun): TestProperty[
 
 /** In virtual time a node cannot open a socket, so nodes without messages really need none. */
 function networkCoverage(run: TestRun): TestProperty[] {
-  const { nemesis, network, realTime, plan, workload, messageCounts } = run
-  if (!realTime || plan.settings.nodeIds.length < 2 || !nemesis.struck.some(isOnNetwork)) return []
+  const { injector, network, realTime, plan, workload, messageCounts } = run
+  if (!realTime || plan.settings.nodeIds.length < 2 || !injector.struck.some(isOnNetwork)) return []
   const name = 'network faults reach the nodes’ messages'
   const isSilent = messageCounts.servers === 0 && workload.needsMessages?.(plan.settings) !== false
   const why = realTime.usesSockets
@@ -82,8 +82,8 @@ function networkCoverage(run: TestRun): TestProperty[] {
 }
 
 /** Random faults that never outlast a timeout leave failover untested. A user who names a fault may well want a short one. */
-function electionCoverage({ plan: { settings }, nemesis, facts }: TestRun): TestProperty[] {
-  const areDrawn = !settings.nemeses.every(isExtraNemesis) && nemesis.struck.some(isOutage)
+function electionCoverage({ plan: { settings }, injector, facts }: TestRun): TestProperty[] {
+  const areDrawn = !settings.nemeses.every(isExtraNemesis) && injector.struck.some(isOutage)
   if (!areDrawn || facts.terms === 0 || hostsOf(settings).servers.length < 2) return []
   const undecided =
     facts.terms > 1
@@ -95,8 +95,8 @@ function electionCoverage({ plan: { settings }, nemesis, facts }: TestRun): Test
 }
 
 /** Data that a crash cannot reach would hide any missing sync, and any reply that comes before its write. */
-function diskCoverage({ nemesis, disks }: TestRun): TestProperty[] {
-  const losesPower = nemesis.struck.some((fault) => fault.losesPower)
+function diskCoverage({ injector, disks }: TestRun): TestProperty[] {
+  const losesPower = injector.struck.some((fault) => fault.losesPower)
   const name = losesPower
     ? 'power loss reaches every file'
     : 'a kill within a step reaches every file'
@@ -109,8 +109,8 @@ function diskCoverage({ nemesis, disks }: TestRun): TestProperty[] {
   return []
 }
 
-function syncCoverage({ nemesis, nodes }: TestRun): TestProperty[] {
-  if (!nemesis.struck.some(slowsDisk)) return []
+function syncCoverage({ injector, nodes }: TestRun): TestProperty[] {
+  if (!injector.struck.some(slowsDisk)) return []
   const count = [...nodes.values()].reduce((sum, node) => sum + node.delayedSyncs, 0)
   // In some seeds the slow node is down or cut off, and has nothing to sync.
   const undecided = count > 0 ? undefined : 'no node synced while its disk was slow'

@@ -3,9 +3,9 @@ import type { TestRun } from '../harness/test-run.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 
 /** A warning about the first request to a system that got no reply, although no fault had struck. It violates no property. */
-export function hungRequestOf({ clients, connections, nemesis }: TestRun): string | undefined {
+export function hungRequestOf({ clients, connections, injector }: TestRun): string | undefined {
   if (!connections) return undefined
-  const firstFaultMicros = nemesis.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY
+  const firstFaultMicros = injector.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY
   const hung = clients.history.find(({ code }) => code === errorCodes.timeout)
   if (!hung || hung.timeMicros >= firstFaultMicros) return undefined
   const time = secondsText(hung.timeMicros, { decimals: 3 })

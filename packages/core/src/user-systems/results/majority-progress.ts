@@ -40,8 +40,8 @@ function stallResult(outage: MinorityOutage): TestProperty {
 }
 
 /** Undefined if nobody would expect the check. */
-function whyUnchecked({ plan, workload, nemesis, facts }: TestRun): string | undefined {
-  const hasOutage = nemesis.longestOutageMicros > 0 || nemesis.hasLastingCrash
+function whyUnchecked({ plan, workload, injector, facts }: TestRun): string | undefined {
+  const hasOutage = injector.longestOutageMicros > 0 || injector.hasLastingCrash
   const { servers } = hostsOf(plan.settings)
   const roles = new Set(servers.map((node) => workload.system?.roles.get(node)))
   const isCluster = servers.length > 2 && roles.size === 1 && servicesOf(workload).length === 0

@@ -1,9 +1,9 @@
 import { percentText } from '../../base/quantity.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import { examined, judge } from '../../model/verdict.ts'
+import type { LostWrite } from '../harness/fault-injector.ts'
 import { withoutLateReplies } from '../harness/late-replies.ts'
 import { isAnswerAboutState } from '../harness/minority-outages.ts'
-import type { LostWrite } from '../harness/nemesis.ts'
 import type { Restart } from '../harness/restored-data.ts'
 import type { TestSettings } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
@@ -126,8 +126,8 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
     operations,
     messages,
     faults: plan.faults,
-    missedFaults: run.nemesis.missed,
-    lostWrites: run.nemesis.lostWrites,
+    missedFaults: run.injector.missed,
+    lostWrites: run.injector.lostWrites,
     restarts: run.restored.restarts,
     sometimes: Object.fromEntries(run.facts.sometimes),
     exceptions: [...run.nodes.values()].flatMap(({ name, log }) =>
@@ -167,7 +167,7 @@ function byFunctionOf(history: readonly HistoryEvent[]): Map<string, HistoryEven
 
 /** A violation that makes the history worthless, so that nothing else is judged. */
 function fatalViolation(
-  { failure, connections, clients, nemesis, plan }: TestRun,
+  { failure, connections, clients, injector, plan }: TestRun,
   ofNodes: string,
 ): TestProperty | undefined {
   // A run that a node cut short has open operations and no final reads.
@@ -185,9 +185,9 @@ function fatalViolation(
   const first = history.find(({ type }) => type !== 'invoke')
   if (plan.isFurtherRun) return undefined
   if (!connections || !first || history.some(({ type }) => type === 'ok')) return undefined
-  if (first.timeMicros >= (nemesis.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY))
+  if (first.timeMicros >= (injector.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY))
     return undefined
-  const when = nemesis.struck.length > 0 ? 'not even before a fault' : 'although no fault struck'
+  const when = injector.struck.length > 0 ? 'not even before a fault' : 'although no fault struck'
   const detail = `no request ever succeeded, ${when}. The first was ${first.f} on ${first.node}, which ended with ${first.error}`
   return {
     name: eachKindSucceeds,
@@ -273,7 +273,7 @@ function eachFunctionSucceeds(
       const unlucky = `${detail}. ${answered} failed because of what the key held, which may be chance: ${remedy('--for or --rate')}`
       return { name, verdict: 'inconclusive', detail: unlucky, needsOneSeed: true }
     }
-    const [firstFault] = run.nemesis.struck
+    const [firstFault] = run.injector.struck
     if (firstFault && !isRejected) {
       const early = events.find(({ type }) => type !== 'invoke')
       const starved =

@@ -44,7 +44,7 @@ export function runProperties(run: TestRun): TestProperty[] {
 }
 
 function progress(run: TestRun): TestProperty[] {
-  const { clients, workload, nemesis } = run
+  const { clients, workload, injector } = run
   const name = 'the cluster makes progress after the faults'
   const completions = withoutLateReplies(clients.history).filter(
     ({ isFinal, type }) => isFinal && type !== 'invoke',
@@ -52,7 +52,7 @@ function progress(run: TestRun): TestProperty[] {
   const last = completions.at(-1)
   if (workload.system)
     return workload.system.clients.length > 0 ? [systemProgress(run, completions)] : []
-  if (nemesis.hasLastingCrash)
+  if (injector.hasLastingCrash)
     return [propertyResult(name, { count: 0, text: 'a --fault has crashed a node permanently' })]
   if (!last) return []
   if (completions.some(({ type }) => type === 'ok'))
@@ -69,7 +69,7 @@ function systemProgress(run: TestRun, completions: readonly HistoryEvent[]): Tes
   if (
     completions.length === 0 &&
     run.workload.finalInvocations &&
-    run.nemesis.stayingDown.size > 0
+    run.injector.stayingDown.size > 0
   ) {
     const detail =
       'no client sent the final requests, since the server of each stayed down: raise --clients'

@@ -53,8 +53,8 @@ const gentlerModels: {
     without: { orderedLinks: true },
   },
   posixFileSystem: {
-    isIn: ({ plan, nemesis }) =>
-      plan.settings.fileSystem !== 'ext4' && nemesis.lostWrites.length > 0,
+    isIn: ({ plan, injector }) =>
+      plan.settings.fileSystem !== 'ext4' && injector.lostWrites.length > 0,
     without: { fileSystem: 'ext4' },
   },
 }
@@ -157,7 +157,7 @@ class Shrinker {
       return this.#fails({ ...this.#plan, faults: this.#plan.faults.with(index, smaller) })
     }
     // With other targets, a trigger may fire at another time.
-    const struck = this.best.run.nemesis.struck.find(
+    const struck = this.best.run.injector.struck.find(
       (one) => one.action.kind === action.kind && faultNodes(one).join() === nodes.join(),
     )
     for (const timed of fault.chain && struck ? [fault, struck] : [fault])

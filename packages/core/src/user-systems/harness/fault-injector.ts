@@ -78,7 +78,7 @@ export interface FaultSpan {
 const firstHolder = { waits: [{ trigger: 'acquired', isSameNode: false }], repeats: false }
 
 /** Starts and ends the faults of a test. A node stays down or paused until every fault that keeps it so has ended. */
-export class Nemesis {
+export class FaultInjector {
   /** The faults that have struck, each with its time and its nodes. */
   readonly struck: TestFault[] = []
   readonly lostWrites: LostWrite[] = []
