@@ -47,7 +47,7 @@ export default defineSystem({
     },
   },
   clients: 1,
-  nemeses: ['pause'],
+  faults: ['pause'],
   client: ({ server }) => ({ get: async () => (await fetch('http://127.0.0.1:' + server.port)).json() }),
   requests: () => () => ({ type: 'get' }),
   model: { initial: value, step: () => [value, value] },

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { randomFaultNames } from '@quorate/core/simulator/faults/fault-names'
-import { nemeses } from '@quorate/core/user-systems/index'
+import { faultKinds } from '@quorate/core/user-systems/index'
 import { faults as clusterFaults } from '@quorate/engines/chaos/faults'
 import { describe, expect, test } from 'vitest'
 import { engines } from './testing/bundled-engines.ts'
@@ -19,7 +19,7 @@ async function resultOf(line: string, folder = temporaryFolder()) {
 
 test('the list of faults has exactly the kinds that the harness and the cluster inject', () => {
   const kinds = Object.values(randomFaultNames)
-  expect(new Set(kinds.flatMap(({ harness }) => harness ?? []))).toEqual(new Set(nemeses))
+  expect(new Set(kinds.flatMap(({ harness }) => harness ?? []))).toEqual(new Set(faultKinds))
   expect(new Set(kinds.flatMap(({ cluster }) => cluster ?? []))).toEqual(
     new Set(Object.keys(clusterFaults)),
   )

@@ -15,7 +15,7 @@ export const replicasSystem = (snapshotEntriesChoices: readonly number[]) =>
   defineSystem({
     roles: { replica: { count: 3, start: ({ index, port }) => serve(new Agent(index), port) } },
     clients: 1,
-    nemeses: ['partition', 'kill', 'pause', 'power-loss', 'reset', 'disk-slow', 'clock'],
+    faults: ['partition', 'kill', 'pause', 'power-loss', 'reset', 'disk-slow', 'clock'],
     // An action waits for several things in turn, and reports a violation itself if one of them takes too long.
     timeoutMs: 5 * maxWaitMs,
 

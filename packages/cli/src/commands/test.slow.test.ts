@@ -246,12 +246,14 @@ test.for([
   ['--bin node.js --plan node.js', 'node.js: '],
   ['--bin node.js --plan plan.json', "plan.json: the plan has no 'settings'"],
   ['--bin node.js --plan plan.json --rate 5', '--rate has no effect beside --plan'],
+  ['--bin node.js --plan later.json', 'reads plans only up to "quorate.test-plan/2"'],
   ['--bin broken -w echo', 'cannot run'],
   ['--bin bad.ts -w echo', 'bad.ts:1'],
 ])('%s is refused in one line', async ([words = '', why = '']) => {
   const folder = folderWith({
     'node.js': lossyBroadcast,
     'plan.json': '{"schema":"quorate.test-plan/1"}',
+    'later.json': '{"schema":"quorate.test-plan/3"}',
     'bad.ts': 'const answer: = 42\n',
     broken: '#!/no/such/interpreter\n',
   })

@@ -2,8 +2,9 @@
 export type { NodeProcess, NodeUnderTest } from './harness/node-under-test.ts'
 export { drawPlan, type PlannedRequest, type TestPlan } from './harness/plan.ts'
 export {
+  type FaultKind,
+  faultKinds,
   latencyDistributions,
-  nemeses,
   type TestSettings,
   workloadNamed,
 } from './harness/settings.ts'

@@ -12,7 +12,7 @@ test.for([
   expect(() => planOf(0, true)).toThrow(message)
 })
 
-test('the nemesis reset is refused for a test that is no system', async () => {
+test('the random fault reset is refused for a test that is no system', async () => {
   await expect(plansOf({ bin: 'node.js', nemesis: ['reset'] })).rejects.toThrow('only to a system')
 })
 

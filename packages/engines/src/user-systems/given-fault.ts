@@ -33,7 +33,7 @@ export function parseGivenFault(
   }
 }
 
-/** @throws RangeError for a kind of fault or a nemesis that needs Maelstrom's messages */
+/** @throws RangeError for a kind of fault, given or random, that needs Maelstrom's messages */
 export function checkFaultsOfSystem(kinds: readonly string[]): void {
   const ofMessages = kinds.find((kind) =>
     /^(duplicate|reorder|redeliver|drop|deliver|hold|repeat)$/.test(kind),

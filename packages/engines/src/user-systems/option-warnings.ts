@@ -36,10 +36,10 @@ function rolesThatNeverRestart(settings: TestSettings): Set<string> {
 }
 
 function faultWarnings({ settings, endMicros }: TestPlan): string[] {
-  const { faults, nodeIds, nemeses } = settings
+  const { faults, nodeIds, randomFaults } = settings
   const roles = nodeRolesOf(settings)
   const parse = (spec: string) => parseGivenFault(spec, nodeIds, roles)
-  const mayCrash = nemeses.length > 0 || faults.map(parse).some(endsProcess)
+  const mayCrash = randomFaults.length > 0 || faults.map(parse).some(endsProcess)
   return faults.flatMap((spec) => {
     const fault = parse(spec)
     if (earliestMicros(fault) > endMicros)

@@ -6,7 +6,6 @@ import { nodeRolesOf } from '@quorate/core/user-systems/harness/settings'
 import { isAimed, needsHolders, waitsForPoint } from '@quorate/core/user-systems/harness/test-fault'
 import {
   drawPlan,
-  isObject,
   jsonText,
   parseJson,
   type TestPlan,
@@ -23,14 +22,13 @@ import {
   parseGivenFault,
 } from './given-fault.ts'
 import { maxNodes } from './test-options.ts'
-import { storedSettingsShape, withDefaultSettings } from './test-settings.ts'
+import { storedSettingsShape } from './test-settings.ts'
+import { planSchema, upgradePlan } from './upgrade-plan.ts'
 import { loadWorkload } from './user-workload.ts'
-
-const schema = 'quorate.test-plan/1'
 
 /** A plan as JSON, with one request on each line so that people can edit it. */
 export function planText({ requests, ...rest }: TestPlan): string {
-  const head = JSON.stringify({ schema, ...rest }, undefined, 2).slice(0, -2)
+  const head = JSON.stringify({ schema: planSchema, ...rest }, undefined, 2).slice(0, -2)
   return `${head},\n  "requests": [${requests.map((request) => `\n    ${jsonText({ ...request })}`).join(',')}\n  ]\n}\n`
 }
 
@@ -44,8 +42,8 @@ const planShape: JsonShape = {
     faults: repeatedText.shape,
     endMicros: wholeNumber().shape,
     requests: { type: 'array' },
-    resumesInAnyOrder: onOrOff.shape,
-    killClosesConnections: onOrOff.shape,
+    resumesInArrivalOrder: onOrOff.shape,
+    killAlwaysResets: onOrOff.shape,
     delays: {
       type: 'object',
       required: ['workMicros', 'splitShare'],
@@ -67,16 +65,16 @@ const planShape: JsonShape = {
 
 /** @throws RangeError for a fault that cannot be parsed, or that names a node which does not exist */
 export function checkGivenFaults(settings: TestSettings): void {
-  const { faults, nodeIds, nemeses, workload } = settings
+  const { faults, nodeIds, randomFaults, workload } = settings
   const { system } = workloadNamed(workload)
   const parse = (spec: string) => parseGivenFault(spec, nodeIds, nodeRolesOf(settings))
   const kinds = faults.map((spec) => parse(spec).action.kind)
   if (system) {
     // A single snapshot can be one of Redis, which depends on its target.
-    checkFaultsOfSystem([...kinds.filter((kind) => kind !== 'snapshot'), ...nemeses])
+    checkFaultsOfSystem([...kinds.filter((kind) => kind !== 'snapshot'), ...randomFaults])
     checkFaultsOfRoles(settings, faults)
     checkStoppedHosts(settings)
-  } else if ([...kinds, ...nemeses].includes('shutdown'))
+  } else if ([...kinds, ...randomFaults].includes('shutdown'))
     throw new RangeError('the fault shutdown applies only to a system: use kill')
   for (const spec of faults.filter((one) => waitsForPoint(parse(one)))) {
     if (!system)
@@ -98,15 +96,10 @@ export function checkGivenFaults(settings: TestSettings): void {
 export async function readPlan(path: string, system?: string): Promise<TestPlan> {
   refuseMovedLink(path)
   try {
-    const data = parseJson(readText(path))
-    if (!isObject(data) || data.schema !== schema)
-      throw new RangeError(`it is not a plan, whose "schema" is "${schema}"`)
+    const data = upgradePlan(parseJson(readText(path)))
     checkShape(data, planShape, 'the plan')
     const stored = data as unknown as TestPlan
-    const settings = withDefaultSettings({
-      ...stored.settings,
-      ...(system && { workload: system }),
-    })
+    const settings = { ...stored.settings, ...(system && { workload: system }) }
     const plan = { ...stored, settings }
     checkNodeIds(settings)
     if (system === undefined) await loadWorkload(settings.workload)
@@ -172,7 +165,7 @@ function checkDelays({ delays, settings: { nodeIds } }: TestPlan): void {
 function checkRequests({ settings, requests }: TestPlan): void {
   // A short plan of the same settings shows whether they fit, and which functions the workload has.
   const sample = drawPlan(
-    { ...settings, rate: 1_000, timeLimitSeconds: 1, nemeses: [], faults: [] },
+    { ...settings, rate: 1_000, timeLimitSeconds: 1, randomFaults: [], faults: [] },
     1,
   )
   const requestShape: JsonShape = {

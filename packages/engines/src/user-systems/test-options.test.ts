@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { drawPlan, type TestPlan } from '@quorate/core/user-systems/index'
 import { describe, expect, test } from 'vitest'
@@ -67,21 +67,27 @@ describe('a stored plan', () => {
   test.for([
     {},
     { keyCount: 0, maxTxnLength: 0, maxWritesPerKey: 0 },
-    { nemeses: ['flood'] },
+    { randomFaults: ['flood'] },
     { rate: 2e6, latencyMs: 2e6, availability: 2 },
   ])('is read as it was written, with %j', async (settings) => {
     expect(await readWith(settings)).toMatchObject({ ...plan, settings })
   })
 
-  test('gets the default of a setting that it lacks', async () => {
-    expect((await readWith({ topology: undefined })).settings.topology).toBe('grid')
+  test('of version 1 gets the default of a setting that it lacks, and its file stays as it is', async () => {
+    const path = join(temporaryFolder(), 'plan.json')
+    const settings = { workload: 'echo', nodeIds: ['n0'], concurrency: 1 }
+    const text = JSON.stringify({ ...plan, schema: 'quorate.test-plan/1', settings })
+    writeFileSync(path, text)
+    expect((await readPlan(path)).settings.topology).toBe('grid')
+    expect(readFileSync(path, 'utf8')).toBe(text)
   })
 
   test.for<[object, string]>([
     [{ rate: -1 }, 'settings.rate must be at least 0, not -1'],
-    [{ nemesisIntervalSeconds: 0 }, 'the nemesis interval is 0'],
+    [{ faultIntervalSeconds: 0 }, 'the fault interval is 0'],
     [{ concurrency: 0 }, 'settings.concurrency must be at least 1, not 0'],
     [{ workload: undefined }, "settings has no 'workload'"],
+    [{ topology: undefined }, "settings has no 'topology'"],
     [{ latency: 5 }, "settings has the unknown field 'latency'"],
     [{ nodeIds: ['n0', 'n2'] }, 'settings.nodeIds must be'],
     [{ nodeIds: [] }, 'settings.nodeIds must be'],

@@ -2,6 +2,7 @@ import { seedRangeIn } from '@quorate/core/settings/seed-range'
 import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
 import { fileSystems } from '@quorate/core/user-systems/harness/settings'
 import {
+  type FaultKind,
   latencyDistributions,
   type TestSettings,
   workloads,
@@ -29,7 +30,7 @@ import { validOptions } from '../input/options.ts'
 import { timeBudget } from '../input/time-budget.ts'
 import { numberOf, secondsAsTime, timeMicros, timeWithin } from '../input/time-options.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
-import { faultList, nemesesNamed, nemesisList, withImpliedResets } from './fault-list.ts'
+import { faultKindList, faultKindsNamed, faultList, withImpliedResets } from './fault-list.ts'
 
 /** The flags of `quorate test`, in camel case. Latencies are in milliseconds. */
 export interface TestOptions {
@@ -142,7 +143,7 @@ export interface TestOptions {
   /** Maelstrom's name for `runs`. */
   readonly testCount?: number
   /** Maelstrom's name for `faults`. In the search of a system, its `partition` also means `reset`. */
-  readonly nemesis?: TestSettings['nemeses']
+  readonly nemesis?: readonly FaultKind[]
   /** Maelstrom's name for `faultInterval`, in seconds. */
   readonly nemesisInterval?: number
 }
@@ -307,8 +308,8 @@ export const testOptions = {
     flag: '--faults <kinds>',
     help: `kinds of random fault, separated by commas: ${randomFaultsOf('harness').join(', ')}. With all, the test draws the kinds that a search draws`,
     default: [],
-    setting: 'nemeses',
-    toSetting: (names: readonly string[], flag: string) => nemesesNamed(names, flag) ?? [],
+    setting: 'randomFaults',
+    toSetting: (names: readonly string[], flag: string) => faultKindsNamed(names, flag) ?? [],
     storedType: repeatedText,
   },
   faultInterval: {
@@ -316,7 +317,7 @@ export const testOptions = {
     flag: '--fault-interval <time>',
     help: 'mean time from one start or end of a random fault to the next',
     default: '10s',
-    setting: 'nemesisIntervalSeconds',
+    setting: 'faultIntervalSeconds',
     toSetting: secondsIn,
     storedType: decimal(),
   },
@@ -431,11 +432,11 @@ export const testOptions = {
   timeLimit: { ...inSeconds, flag: '--time-limit <seconds>', aliasOf: 'for' },
   testCount: { type: wholeNumber(1), flag: '--test-count <n>', aliasOf: 'runs', besidePlan: true },
   nemesis: {
-    type: nemesisList,
+    type: faultKindList,
     flag: '--nemesis <kinds>',
     aliasOf: 'faults',
     help: 'in the search of a system, partition also means reset',
-    withImplied: (kinds: TestSettings['nemeses'], given: TestOptions) =>
+    withImplied: (kinds: readonly FaultKind[], given: TestOptions) =>
       given.system !== undefined && isSearch(given) ? withImpliedResets(kinds) : kinds,
   },
   nemesisInterval: { ...inSeconds, flag: '--nemesis-interval <seconds>', aliasOf: 'faultInterval' },

@@ -68,8 +68,8 @@ test('all faults are those that a search draws', async () => {
   )
   const { faults, settings } = await planWith({ faults: ['all'] })
   expect(faults).not.toEqual([])
-  expect(settings.nemeses).toContain('power-loss')
-  expect(settings.nemeses).not.toContain('disk-loss')
+  expect(settings.randomFaults).toContain('power-loss')
+  expect(settings.randomFaults).not.toContain('disk-loss')
 })
 
 test('a seed has the same plan in a shard as in the whole search', async () => {

@@ -7,12 +7,13 @@ import {
 import { withSnapshots } from '@quorate/core/user-systems/harness/planned-snapshots'
 import { deploymentOf } from '@quorate/core/user-systems/harness/role-faults'
 import { withSecondLook } from '@quorate/core/user-systems/harness/second-look'
-import { defaultNemesesOfSystem, hostsOf } from '@quorate/core/user-systems/harness/settings'
+import { defaultFaultsOfSystem, hostsOf } from '@quorate/core/user-systems/harness/settings'
 import { drawSwarmPlan } from '@quorate/core/user-systems/harness/swarm'
 import { parseTestFault } from '@quorate/core/user-systems/harness/test-fault'
 import {
   drawPlan,
-  nemeses,
+  type FaultKind,
+  faultKinds,
   type TestPlan,
   type TestRun,
   type TestSettings,
@@ -46,7 +47,7 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
     if (given.shard !== undefined) throw new UsageError('give --plan or --shard, not both')
     const plan = await readPlan(given.plan, given.system)
     // Its faults are no longer drawn at random, so they need not lead to an election.
-    const settings = { ...plan.settings, ...settingsBesidePlan(given), nemeses: [] }
+    const settings = { ...plan.settings, ...settingsBesidePlan(given), randomFaults: [] }
     return (index) => ({ ...plan, settings, seed: (given.seed ?? plan.seed) + index })
   }
   const { workload, seed } = withDefaults(given)
@@ -63,10 +64,10 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
     const ownSeed = seed + seedOffset(shard, index)
     if (!isSearch(given) && !hasAllFaults(given)) return drawPlan(settings, ownSeed)
     const defaults = system
-      ? nemesesOfSystem(system, version)
-      : defaultNemeses(given).filter((name) => isVirtual || worksInRealTime(name))
-    const withFaults = isChosen ? settings : { ...settings, nemeses: defaults }
-    if (isChosen || system?.nemeses) checkCrashesHaveVictims(withFaults)
+      ? faultsOfSystem(system, version)
+      : defaultFaults(given).filter((name) => isVirtual || worksInRealTime(name))
+    const withFaults = isChosen ? settings : { ...settings, randomFaults: defaults }
+    if (isChosen || system?.randomFaults) checkCrashesHaveVictims(withFaults)
     const fixed = fixedSettings(given, settings, isVirtual)
     const plan = isSearch(given)
       ? drawSwarmPlan(withFaults, ownSeed, fixed, version === '0.6')
@@ -79,8 +80,10 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
   }
 }
 
-function nemesesOfSystem(system: LoadedSystem, version?: EarlierVersion): TestSettings['nemeses'] {
-  return system.nemeses ?? defaultNemesesOfSystem.filter((name) => !version || name !== 'shutdown')
+function faultsOfSystem(system: LoadedSystem, version?: EarlierVersion): readonly FaultKind[] {
+  return (
+    system.randomFaults ?? defaultFaultsOfSystem.filter((name) => !version || name !== 'shutdown')
+  )
 }
 
 /** The plans that follow the first run of the seed with this index. */
@@ -98,7 +101,7 @@ export function furtherPlansOf(written: TestOptions, system?: LoadedSystem): Fur
     if (!isSearch(given)) return unserved ? [unserved] : []
     const settings = settingsOf(given)
     const isChosen = given.faults !== undefined && !hasAllFaults(given)
-    const kinds = isChosen ? settings.nemeses : nemesesOfSystem(system)
+    const kinds = isChosen ? settings.randomFaults : faultsOfSystem(system)
     const fixed = fixedSettings(given, settings, true)
     return [
       unserved,
@@ -113,7 +116,7 @@ function checkCrashesHaveVictims(settings: TestSettings): void {
   const { leases } = workloadNamed(settings.workload).system ?? {}
   const hosts = leases ? settings.nodeIds : hostsOf(settings).servers
   const crashes = hosts.map((host) => deploymentOf(settings, host).crashes)
-  const kind = settings.nemeses.find((name) => {
+  const kind = settings.randomFaults.find((name) => {
     const needsRestart = name === 'shutdown' || name === 'disk-loss'
     if (needsRestart) return !crashes.includes('recover')
     return (name === 'kill' || name === 'power-loss') && crashes.every((one) => one === 'never')
@@ -154,11 +157,11 @@ export function earlierRuns(
 
 /** The settings that the seeds of a search do not draw. */
 function fixedSettings(given: TestOptions, settings: TestSettings, isVirtual: boolean) {
-  const { latencyMs, latencyDistribution, nemesisIntervalSeconds, timeLimitSeconds } = settings
+  const { latencyMs, latencyDistribution, faultIntervalSeconds, timeLimitSeconds } = settings
   return {
     ...(given.latency !== undefined && { latencyMs }),
     ...(given.latencyDist !== undefined && { latencyDistribution }),
-    ...(given.faultInterval !== undefined && { nemesisIntervalSeconds }),
+    ...(given.faultInterval !== undefined && { faultIntervalSeconds }),
     // Idle minutes are cheap only in virtual time.
     ...((given.for !== undefined || !isVirtual) && { timeLimitSeconds }),
   }
@@ -169,24 +172,24 @@ function hasAllFaults({ faults }: TestOptions): boolean {
 }
 
 /** Raft and Paxos tolerate neither an emptied directory nor, if they have leases, a wrong clock. Only a system has resets and shutdowns. */
-function defaultNemeses(given: TestOptions) {
+function defaultFaults(given: TestOptions) {
   // Echo requires a reply to every request, which no correct node can give while it is down.
   return given.workload === 'echo' && !hasAllFaults(given)
     ? []
-    : nemeses.filter(
+    : faultKinds.filter(
         (name) =>
           name !== 'disk-loss' && name !== 'clock' && name !== 'reset' && name !== 'shutdown',
       )
 }
 
-/** The nemeses that a search leaves out if it has to fall back to real time. */
+/** The kinds of fault that a search leaves out if it has to fall back to real time. */
 export function droppedInRealTime(given: TestOptions): string[] {
   const hasDefaults = hasAllFaults(given) || (given.budget !== undefined && !given.faults)
   if (!hasDefaults || given.realTime) return []
-  return defaultNemeses(given).filter((name) => !worksInRealTime(name))
+  return defaultFaults(given).filter((name) => !worksInRealTime(name))
 }
 
-function worksInRealTime(nemesis: string): boolean {
-  if (nemesis === 'pause') return process.platform !== 'win32'
-  return nemesis !== 'power-loss' && nemesis !== 'disk-slow'
+function worksInRealTime(kind: string): boolean {
+  if (kind === 'pause') return process.platform !== 'win32'
+  return kind !== 'power-loss' && kind !== 'disk-slow'
 }

@@ -27,7 +27,11 @@ const copiedOptions = Object.entries<TestEntry>(testOptions).flatMap(([name, ent
 /** The settings of a stored plan. */
 export const storedSettingsShape: JsonShape = {
   type: 'object',
-  required: ['workload', 'nodeIds', 'concurrency'],
+  required: [
+    'nodeIds',
+    'concurrency',
+    ...copiedOptions.filter((entry) => entry.default !== undefined).map(({ setting }) => setting),
+  ],
   additionalProperties: false,
   properties: {
     nodeIds: { type: 'array', items: text.shape },
@@ -36,14 +40,6 @@ export const storedSettingsShape: JsonShape = {
       copiedOptions.map(({ setting, type, storedType = type }) => [setting, storedType.shape]),
     ),
   },
-}
-
-/** A plan has no value for an option that was added after it was stored. */
-export function withDefaultSettings(stored: TestSettings): TestSettings {
-  const defaults = copiedOptions.flatMap((entry) =>
-    entry.default === undefined ? [] : [[entry.setting, settingOf(entry, entry.default)]],
-  )
-  return { ...Object.fromEntries(defaults), ...stored }
 }
 
 /** @throws RangeError for an unknown workload */

@@ -101,7 +101,7 @@ async function runProgram(
   const shard = given.shard === undefined ? undefined : shardIn(given.shard)
   const runs = shard ? runsOfShard(shard, options.runs) : options.runs
   const firstPlan = await stoppable(() => planOf(0, true))
-  for (const warning of optionWarnings(given, firstPlan, system?.nemeses)) notify(warning)
+  for (const warning of optionWarnings(given, firstPlan, system?.randomFaults)) notify(warning)
   const workload = workloadNamed(firstPlan.settings.workload).name
   const runner = new ProgramRunner({ program: system ?? bin, args, isRealTime, signal, notify })
   try {

@@ -64,11 +64,11 @@ interface Aim {
 
 /**
  * The second run of a seed, if it has one. It begins just before a full hour, and strikes at crash points.
- * @param nemeses the kinds of fault of the whole search
+ * @param randomFaults the kinds of fault of the whole search
  */
 export function drawCrashPointPlan(
   first: TestRun,
-  nemeses: TestSettings['nemeses'],
+  randomFaults: TestSettings['randomFaults'],
   { timeLimitSeconds: limit }: FixedSettings,
 ): TestPlan | undefined {
   const limitMicros = limit === undefined ? undefined : Math.round(limit * microsPerSecond)
@@ -77,13 +77,13 @@ export function drawCrashPointPlan(
   const fits = (limitMicros ?? Infinity) >= firstStrikeMicros + gapMicros
   if (!Number.isInteger(turn) || !fits || hasPassMarks(first.plan.settings)) return undefined
   const random = new Random(seed).split('crash points')
-  const settings = { ...first.plan.settings, nemeses }
+  const settings = { ...first.plan.settings, randomFaults }
   const { faults, strikesMicros, periodMicros, endMicros } = drawStrikes(
     { settings, points: first.crashPoints?.all ?? [], turn, random },
     limitMicros,
   )
-  // With `nemeses`, the report would demand evidence of random faults, which this run does not have.
-  const own = { ...settings, nemeses: [], timeLimitSeconds: endMicros / microsPerSecond }
+  // With `randomFaults`, the report would demand evidence of random faults, which this run does not have.
+  const own = { ...settings, randomFaults: [], timeLimitSeconds: endMicros / microsPerSecond }
   if (own.rate * own.timeLimitSeconds > maxRequests) return undefined
   const plan = drawPlan(own, seed)
   const requests = plan.requests.filter(({ atMicros }) =>
@@ -118,7 +118,9 @@ export function hostsToCrash(settings: TestSettings): string[] {
 }
 
 function crashKindsOf(settings: TestSettings): Kind[] {
-  const kinds = (['kill', 'power-loss'] as const).filter((kind) => settings.nemeses.includes(kind))
+  const kinds = (['kill', 'power-loss'] as const).filter((kind) =>
+    settings.randomFaults.includes(kind),
+  )
   return hostsToCrash(settings).length > 0 ? kinds : []
 }
 
@@ -127,7 +129,7 @@ function drawStrikes(aim: Aim, limitMicros: Micros | undefined) {
   const { leases } = workloadNamed(settings.workload).system ?? {}
   const mayCrash = crashKindsOf(settings).length > 0
   const isOfPauses =
-    settings.nemeses.includes('pause') && (!mayCrash || (turn + 1) % turnsPerPauses === 0)
+    settings.randomFaults.includes('pause') && (!mayCrash || (turn + 1) % turnsPerPauses === 0)
   const pauseMicros = leases ? outlasting(leases, random) : between(random, ...pauseRangeMs)
   const leaseMicros = leases ? maxLeaseMicros(leases) : 0
   const periodMicros = (isOfPauses ? pauseMicros : leaseMicros) + gapMicros
@@ -140,7 +142,7 @@ function drawStrikes(aim: Aim, limitMicros: Micros | undefined) {
     (_, i) => firstStrikeMicros + i * periodMicros,
   )
   const strikesEndMicros = firstStrikeMicros + strikesMicros.length * periodMicros
-  const earlierPauseTurns = settings.nemeses.includes('pause')
+  const earlierPauseTurns = settings.randomFaults.includes('pause')
     ? Math.floor(turn / turnsPerPauses)
     : 0
   const faults = isOfPauses
@@ -208,7 +210,7 @@ function takeover(settings: TestSettings, kind: Kind, atMicros: Micros): TestFau
 function faultsAtFullHour(settings: TestSettings, turn: number, random: Random): TestFault[] {
   const [crash] = crashKindsOf(settings)
   const isDown = turn % 4 === 3 && crash !== undefined
-  const isLate = turn % 2 === 0 && settings.nemeses.includes('pause')
+  const isLate = turn % 2 === 0 && settings.randomFaults.includes('pause')
   const hosts = isDown ? hostsToCrash(settings) : hostsToStrike(settings)
   if (!(isDown || isLate) || hosts.length === 0) return []
   const target: Target = { kind: 'nodes', nodes: [numberOf(random.pick(hosts))] }

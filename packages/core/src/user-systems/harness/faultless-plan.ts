@@ -31,7 +31,7 @@ export function drawFaultlessPlan(
       ? Math.max(minMicros, leasesPerRun * maxLeaseMicros(leases))
       : Math.round(given.timeLimitSeconds * microsPerSecond)
   const busyMicros = Math.min(endMicros, requestMicros)
-  const settings = { ...ofSearch, ...defaultLatency, ...given, nemeses: [], faults: [] }
+  const settings = { ...ofSearch, ...defaultLatency, ...given, randomFaults: [], faults: [] }
   const plan = drawPlan({ ...settings, timeLimitSeconds: busyMicros / microsPerSecond }, seed)
   const gapMicros = 1_000 * Math.floor((endMicros - busyMicros) / bursts / 1_000)
   return {
@@ -52,5 +52,5 @@ export function planOfUnservedRun({ plan, clients, injector }: TestRun): TestPla
   const { history } = clients
   const isUnserved = history.length > 0 && !history.some(({ type }) => type === 'ok')
   if (!isUnserved || injector.struck.length === 0) return undefined
-  return { ...plan, settings: { ...plan.settings, nemeses: [], faults: [] }, faults: [] }
+  return { ...plan, settings: { ...plan.settings, randomFaults: [], faults: [] }, faults: [] }
 }

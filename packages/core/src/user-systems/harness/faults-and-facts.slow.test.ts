@@ -9,7 +9,7 @@ import { shrinkTest } from '../results/shrink.ts'
 import type { Message } from './message.ts'
 import { drawPlan } from './plan.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
-import { basicNemeses, nemeses, type TestSettings } from './settings.ts'
+import { basicFaultKinds, faultKinds, type TestSettings } from './settings.ts'
 import { drawSwarmPlan } from './swarm.ts'
 import { earliestMicros, parseTestFault } from './test-fault.ts'
 import { echoSettings } from './testing/echo-settings.ts'
@@ -20,7 +20,7 @@ const defaults = {
   workload: 'unique-ids',
   timeLimitSeconds: 10,
   latencyMs: 0,
-  nemesisIntervalSeconds: 1,
+  faultIntervalSeconds: 1,
 }
 
 interface Request {
@@ -133,7 +133,7 @@ describe('a store', () => {
         seconds > 12 && seconds < 12.5 && body.type === 'read' ? error(20) : undefined,
       )
     const failing = await checked(
-      { ...linKv, timeLimitSeconds: 30, rate: 30, nemeses: ['partition'] },
+      { ...linKv, timeLimitSeconds: 30, rate: 30, randomFaults: ['partition'] },
       program(),
     )
     const plans = new Set<string>()
@@ -237,10 +237,10 @@ test('exceptions in the logs are counted', async () => {
 })
 
 test.for([
-  ['the basic nemeses', basicNemeses, 0.45],
-  ['all nemeses', nemeses, 0.3],
+  ['the basic kinds of fault', basicFaultKinds, 0.45],
+  ['all kinds of fault', faultKinds, 0.3],
 ] as const)('%s together leave enough calm, also in a swarm', ([, chosen, minShare]) => {
-  const settings = { ...defaults, nemeses: chosen, rate: 0, timeLimitSeconds: 30 }
+  const settings = { ...defaults, randomFaults: chosen, rate: 0, timeLimitSeconds: 30 }
   const seeds = Array.from({ length: 40 }, (_, seed) => seed)
   const swarm = seeds
     .map((seed) => drawSwarmPlan(settings, seed, {}))
@@ -260,30 +260,30 @@ test.for([
     expect(calmSeconds.length / (30 * seeds.length)).toBeGreaterThan(minShare)
   }
   expect(new Set(swarm.map(({ settings: own }) => own.latencyMs)).size).toBeGreaterThan(3)
-  expect(new Set(swarm.map(({ settings: own }) => own.nemeses.length)).size).toBe(4)
+  expect(new Set(swarm.map(({ settings: own }) => own.randomFaults.length)).size).toBe(4)
 })
 
 describe('a swarm', () => {
   const seeds = Array.from({ length: 120 }, (_, seed) => seed)
-  const planOf = (chosen: TestSettings['nemeses'], seed: number) =>
-    drawSwarmPlan({ ...defaults, nemeses: chosen, rate: 0, timeLimitSeconds: 30 }, seed, {})
+  const planOf = (chosen: TestSettings['randomFaults'], seed: number) =>
+    drawSwarmPlan({ ...defaults, randomFaults: chosen, rate: 0, timeLimitSeconds: 30 }, seed, {})
 
-  test('gives about a third of the seeds one nemesis, and no extra faults', () => {
+  test('gives about a third of the seeds one kind of fault, and no extra faults', () => {
     const basicKinds = /^(isolate|partition|cut|crash|pause|power-loss):/
     const plain = seeds
-      .map((seed) => planOf(nemeses, seed))
-      .filter(({ settings }) => settings.nemeses.length === 1)
+      .map((seed) => planOf(faultKinds, seed))
+      .filter(({ settings }) => settings.randomFaults.length === 1)
       .filter(({ faults }) => faults.every((fault) => basicKinds.test(fault)))
     expect(plain.length / seeds.length).toBeGreaterThan(0.25)
     expect(plain.length / seeds.length).toBeLessThan(0.45)
-    expect(new Set(plain.flatMap(({ settings }) => settings.nemeses))).toEqual(
-      new Set(basicNemeses),
+    expect(new Set(plain.flatMap(({ settings }) => settings.randomFaults))).toEqual(
+      new Set(basicFaultKinds),
     )
   })
 
-  test('draws the same plans for any order of the nemeses', () => {
+  test('draws the same plans for any order of the kinds of fault', () => {
     for (const seed of seeds)
-      expect(planOf(nemeses.toReversed(), seed)).toEqual(planOf(nemeses, seed))
+      expect(planOf(faultKinds.toReversed(), seed)).toEqual(planOf(faultKinds, seed))
   })
 })
 

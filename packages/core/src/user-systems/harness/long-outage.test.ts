@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { firstViolation } from '../results/report.ts'
 import { shrinkTest } from '../results/shrink.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
-import { basicNemeses, registerWorkload, type TestSettings, workloadNamed } from './settings.ts'
+import { basicFaultKinds, registerWorkload, type TestSettings, workloadNamed } from './settings.ts'
 import { drawSwarmPlan } from './swarm.ts'
 import { parseTestFault } from './test-fault.ts'
 import { echoSettings } from './testing/echo-settings.ts'
@@ -10,7 +10,7 @@ import { runScript, type Script, scriptedNodes } from './testing/scripted-nodes.
 import { runInVirtualTime } from './virtual-time.ts'
 
 const defaults = { ...echoSettings, workload: 'unique-ids', timeLimitSeconds: 30, rate: 2 }
-const search = { ...defaults, nemeses: basicNemeses }
+const search = { ...defaults, randomFaults: basicFaultKinds }
 const seeds = Array.from({ length: 40 }, (_, index) => index + 1)
 const planOf = (settings: Partial<TestSettings>) => drawPlan({ ...defaults, ...settings }, 1)
 
@@ -49,13 +49,17 @@ describe('a search', () => {
   test('cuts a client off from a single server for long', () => {
     const system = { roles: new Map(), servers: ['n0'], clients: ['n1', 'n2'] }
     registerWorkload('one-server', { ...workloadNamed('unique-ids'), system })
-    const plan = drawSwarmPlan({ ...search, workload: 'one-server', nemeses: ['partition'] }, 3, {})
+    const plan = drawSwarmPlan(
+      { ...search, workload: 'one-server', randomFaults: ['partition'] },
+      3,
+      {},
+    )
     expect(longFaultsOf(plan)).toMatchObject([{ action: { kind: 'partition' } }])
   })
 
-  test('follows a given nemesis interval', () => {
-    const countOf = (nemesisIntervalSeconds: number) =>
-      seeds.flatMap((seed) => drawSwarmPlan(search, seed, { nemesisIntervalSeconds }).faults).length
+  test('follows a given fault interval', () => {
+    const countOf = (faultIntervalSeconds: number) =>
+      seeds.flatMap((seed) => drawSwarmPlan(search, seed, { faultIntervalSeconds }).faults).length
     expect(countOf(0.5)).toBeGreaterThan(2 * countOf(10))
   })
 })
@@ -83,8 +87,8 @@ test('final reads wait longer after a long outage', async () => {
 })
 
 test.for([
-  [{ nemeses: ['partition'] }, 99, 'inconclusive'],
-  [{ nemeses: ['partition'] }, 5, 'held'],
+  [{ randomFaults: ['partition'] }, 99, 'inconclusive'],
+  [{ randomFaults: ['partition'] }, 5, 'held'],
   [{ faults: ['isolate:1@1s+1s'] }, 99, 'held'],
 ] as const)('%j with a second term at %d s is %s', async ([settings, termSeconds, verdict]) => {
   const { report } = await runScript(planOf(settings), ({ self, seconds }) =>

@@ -2,7 +2,7 @@ import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import { nodeFault, partitionOf, shuffledVictims } from './planned-faults.ts'
 import {
-  type basicNemeses,
+  type BasicFaultKind,
   hasPassMarks,
   maxRequests,
   type TestSettings,
@@ -12,8 +12,6 @@ import { between, leader } from './swarm-extras.ts'
 import { earliestMicros, type TestFault } from './test-fault.ts'
 
 // Real systems have timeouts of many seconds or minutes, which the other faults of a search never outlast.
-
-type Nemesis = (typeof basicNemeses)[number]
 
 export const minLongOutageMicros = 10 * microsPerSecond
 /** Seeds take turns, since chance would leave some short searches without a long outage. */
@@ -44,11 +42,11 @@ export interface LongOutage {
  */
 export function drawLongOutage(
   settings: TestSettings,
-  nemeses: readonly Nemesis[],
+  randomFaults: readonly BasicFaultKind[],
   seed: number,
   isTimeLimitFixed: boolean,
 ): LongOutage | undefined {
-  const kinds = nemeses.filter((name) => name !== 'partition' || settings.nodeIds.length > 1)
+  const kinds = randomFaults.filter((name) => name !== 'partition' || settings.nodeIds.length > 1)
   const turn = (seed - firstSeedWithOutage) / seedsPerOutage
   if (!Number.isInteger(turn) || kinds.length === 0 || hasPassMarks(settings)) return undefined
   const random = new Random(seed).split('long outage')
@@ -69,7 +67,7 @@ export function drawLongOutage(
 }
 
 function actionsOf(
-  kind: Nemesis,
+  kind: BasicFaultKind,
   settings: TestSettings,
   random: Random,
 ): Pick<TestFault, 'action' | 'losesPower'>[] {

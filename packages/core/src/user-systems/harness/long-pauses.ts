@@ -40,7 +40,8 @@ export function drawLongPauses(
   isTimeLimitFixed: boolean,
 ): LongOutage | undefined {
   const turn = seed / seedsPerTurn
-  const mayPause = workloadNamed(settings.workload).system && settings.nemeses.includes('pause')
+  const mayPause =
+    workloadNamed(settings.workload).system && settings.randomFaults.includes('pause')
   if (!mayPause || !Number.isInteger(turn) || hasPassMarks(settings)) return undefined
   const random = new Random(seed).split('long pauses')
   const [lowMs, highMs] = turn % 2 === 1 ? upperRangeMs : lowerRangeMs

@@ -2,7 +2,7 @@ import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Invocation } from '../protocol/workload.ts'
 import { type Delays, drawDelays } from './delays.ts'
-import { nemesisFaults, plannedFaults } from './planned-faults.ts'
+import { drawRandomFaults, plannedFaults } from './planned-faults.ts'
 import { drawShutdowns } from './planned-shutdowns.ts'
 import { drawLastingCrashes } from './role-faults.ts'
 import { maxRequests, type TestSettings, workloadNamed } from './settings.ts'
@@ -20,11 +20,11 @@ export interface TestPlan {
   readonly faults: readonly string[]
   /** When the requests end, and the recovery begins if the workload has one. */
   readonly endMicros: Micros
-  /** A resumed node reads its senders in any order. Plans of earlier versions lack this, and may rely on the order of arrival. */
-  readonly resumesInAnyOrder?: true
-  /** A killed process closes its connections as on Linux. Plans of earlier versions lack this, and may rely on a reset. */
-  readonly killClosesConnections?: true
-  /** Plans of earlier versions lack them, and may rely on work that takes no time. */
+  /** A resumed node reads its messages in the order of their arrival (default: its senders in any order). */
+  readonly resumesInArrivalOrder?: true
+  /** A kill resets every connection of the process (default: it closes them as Linux does). */
+  readonly killAlwaysResets?: true
+  /** Without delays, work takes no time. */
   readonly delays?: Delays
   /** Its latencies depend on when a message is sent, so a shrunk run keeps those of the messages that are left. */
   readonly isSwarm?: true
@@ -66,19 +66,17 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
     requests.push({ atMicros: 1_000 * (1 + Math.floor(micros / 1_000)), client, ...next(client) })
   }
   const faultRandom = random.split('faults')
-  const shutdowns = settings.nemeses.includes('shutdown')
+  const shutdowns = settings.randomFaults.includes('shutdown')
     ? drawShutdowns(settings, 0, endMicros, random.split('shutdown'))
     : []
   const lasting = drawLastingCrashes(settings, endMicros, random.split('lasting crashes'))
-  const drawn = [...nemesisFaults(settings, faultRandom), ...shutdowns, ...lasting]
+  const drawn = [...drawRandomFaults(settings, faultRandom), ...shutdowns, ...lasting]
   return {
     settings,
     seed,
     requests,
     faults: plannedFaults(settings, drawn, faultRandom),
     endMicros,
-    resumesInAnyOrder: true,
-    ...(workload.system && { killClosesConnections: true }),
     delays: drawDelays(rate, random.split('delays')),
   }
 }

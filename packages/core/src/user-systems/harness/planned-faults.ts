@@ -4,9 +4,9 @@ import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
 import type { Timing } from '../../simulator/triggers/timing.ts'
 import { allowedNodes, mayRestart, withinRoles } from './role-faults.ts'
 import {
-  type ExtraNemesis,
+  type ExtraFaultKind,
   hostsOf,
-  isExtraNemesis,
+  isExtraFaultKind,
   nodeRolesOf,
   numberOf,
   type TestSettings,
@@ -55,17 +55,17 @@ function givenFault(spec: string, settings: TestSettings, random: Random): TestF
 
 /**
  * As in Jepsen, the first fault begins at once, and faults and calm alternate after up to twice the interval. Several
- * nemeses share that schedule, so that half of the time stays calm.
+ * kinds of fault share that schedule, so that half of the time stays calm.
  */
-export function nemesisFaults(settings: TestSettings, faultRandom: Random): TestFault[] {
+export function drawRandomFaults(settings: TestSettings, faultRandom: Random): TestFault[] {
   // Shutdowns have a schedule of their own.
-  const nemeses = settings.nemeses.filter((name) => name !== 'shutdown')
+  const kinds = settings.randomFaults.filter((name) => name !== 'shutdown')
   // Time would never advance in the loop below.
-  if (settings.nemesisIntervalSeconds === 0 && settings.timeLimitSeconds > 0)
-    throw new RangeError('the nemesis interval is 0: it must be more than 0 seconds')
-  const random = faultRandom.split(nemeses.join())
+  if (settings.faultIntervalSeconds === 0 && settings.timeLimitSeconds > 0)
+    throw new RangeError('the fault interval is 0: it must be more than 0 seconds')
+  const random = faultRandom.split(kinds.join())
   const gapMicros = () =>
-    1_000 * Math.ceil(random.uniform(0, 2_000 * settings.nemesisIntervalSeconds))
+    1_000 * Math.ceil(random.uniform(0, 2_000 * settings.faultIntervalSeconds))
   const faults: TestFault[] = []
   for (
     let atMicros = 0, turn = 0;
@@ -73,77 +73,74 @@ export function nemesisFaults(settings: TestSettings, faultRandom: Random): Test
     turn += 1
   ) {
     const forMicros = gapMicros()
-    const isDue = (_: unknown, i: number) => i === turn % nemeses.length || random.bernoulli(0.3)
-    for (const nemesis of nemeses.filter(isDue)) {
-      const shuffled = shuffledVictims(nemesis, settings, random)
-      if (nemesis === 'partition') {
+    const isDue = (_: unknown, i: number) => i === turn % kinds.length || random.bernoulli(0.3)
+    for (const kind of kinds.filter(isDue)) {
+      const shuffled = shuffledVictims(kind, settings, random)
+      if (kind === 'partition') {
         for (const action of partitionOf(shuffled, atMicros === 0, random))
           faults.push({ action, atMicros, forMicros })
         continue
       }
-      if (isExtraNemesis(nemesis)) {
+      if (isExtraFaultKind(kind)) {
         // A second emptied node could take the last copy of a write with it.
-        if (nemesis === 'disk-loss' && faults.some(({ action }) => action.kind === nemesis))
-          continue
+        if (kind === 'disk-loss' && faults.some(({ action }) => action.kind === kind)) continue
         const target: Target =
-          nemesis === 'transfer'
+          kind === 'transfer'
             ? { kind: 'non-leader' }
             : { kind: 'nodes', nodes: shuffled.slice(0, 1) }
         // At the start there is nothing to save or lose, and nobody leads.
         const halfMicros = 1_000 * Math.floor(forMicros / 2_000)
-        faults.push(
-          extraFault(nemesis, target, atMicros + halfMicros, forMicros - halfMicros, random),
-        )
+        faults.push(extraFault(kind, target, atMicros + halfMicros, forMicros - halfMicros, random))
         continue
       }
       const target = { kind: 'nodes', nodes: victimsOf(shuffled, atMicros === 0, random) } as const
-      const isInStep = nemesis !== 'pause' && random.bernoulli(0.5)
+      const isInStep = kind !== 'pause' && random.bernoulli(0.5)
       const timing = timingOf(atMicros, isInStep ? random.pick(stepTriggers) : undefined)
-      faults.push({ ...nodeFault(nemesis, target), ...timing, forMicros })
+      faults.push({ ...nodeFault(kind, target), ...timing, forMicros })
     }
     atMicros += forMicros + gapMicros()
   }
   return faults
 }
 
-/** The nodes that a nemesis may strike, in a random order. In a system, some faults also concern the clients' hosts. */
-export function shuffledVictims(nemesis: string, settings: TestSettings, random: Random): NodeId[] {
-  return random.shuffle(eligibleHosts(nemesis, settings, random).map(numberOf))
+/** The nodes that a fault of this kind may strike, in a random order. In a system, some faults also concern the clients' hosts. */
+export function shuffledVictims(kind: string, settings: TestSettings, random: Random): NodeId[] {
+  return random.shuffle(eligibleHosts(kind, settings, random).map(numberOf))
 }
 
-function eligibleHosts(nemesis: string, settings: TestSettings, random: Random): readonly string[] {
+function eligibleHosts(kind: string, settings: TestSettings, random: Random): readonly string[] {
   const { nodeIds, availability } = settings
   const { servers, clients } = hostsOf(settings)
-  if (nemesis === 'kill' || nemesis === 'power-loss' || nemesis === 'disk-loss')
+  if (kind === 'kill' || kind === 'power-loss' || kind === 'disk-loss')
     return servers.filter((host) => mayRestart(settings, host))
   if (servers.length === nodeIds.length) return servers
-  if (nemesis === 'reset') return nodeIds
-  if (nemesis === 'partition')
+  if (kind === 'reset') return nodeIds
+  if (kind === 'partition')
     return servers.length === 1 || random.bernoulli(1 / 3) ? nodeIds : servers
   // The requests of a paused client time out, which says nothing about the availability of the servers.
-  const mayPauseClients = nemesis === 'pause' && availability === undefined
+  const mayPauseClients = kind === 'pause' && availability === undefined
   return mayPauseClients && random.bernoulli(1 / 3) ? clients : servers
 }
 
 export function nodeFault(
-  nemesis: 'kill' | 'power-loss' | 'pause',
+  kind: 'kill' | 'power-loss' | 'pause',
   target: Target,
 ): Pick<TestFault, 'action' | 'losesPower'> {
-  const action = { kind: nemesis === 'pause' ? 'pause' : 'crash', target } as const
-  return nemesis === 'power-loss' ? { action, losesPower: true } : { action }
+  const action = { kind: kind === 'pause' ? 'pause' : 'crash', target } as const
+  return kind === 'power-loss' ? { action, losesPower: true } : { action }
 }
 
 export function extraFault(
-  nemesis: Exclude<ExtraNemesis, 'shutdown'>,
+  kind: Exclude<ExtraFaultKind, 'shutdown'>,
   target: Target,
   atMicros: Micros,
   forMicros: Micros,
   random: Random,
 ): TestFault {
-  if (nemesis === 'snapshot' || nemesis === 'transfer' || nemesis === 'reset')
-    return { action: { kind: nemesis, target }, atMicros, forMicros: undefined }
+  if (kind === 'snapshot' || kind === 'transfer' || kind === 'reset')
+    return { action: { kind, target }, atMicros, forMicros: undefined }
   const sign = random.pick([-1, 1])
-  const choices: { readonly [name in typeof nemesis]: readonly TestAction[] } = {
+  const choices: { readonly [name in typeof kind]: readonly TestAction[] } = {
     members: [{ kind: 'remove', target }],
     'disk-loss': [{ kind: 'disk-loss', target }],
     'disk-slow': [
@@ -155,7 +152,7 @@ export function extraFault(
       { kind: 'drift', target, ppm: sign * random.pick([10_000, 300_000]) },
     ],
   }
-  return { action: random.pick(choices[nemesis]), atMicros, forMicros }
+  return { action: random.pick(choices[kind]), atMicros, forMicros }
 }
 
 /** At a time, or at the first trigger after it. */

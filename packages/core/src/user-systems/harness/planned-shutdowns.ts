@@ -43,10 +43,10 @@ export function shutdownsOfSeed(
   seed: number,
   { endMicros, hasOutage, isTimeLimitFixed }: OtherFaults,
 ): { readonly faults: TestFault[]; readonly addedMicros: Micros } {
-  const hasKills = settings.nemeses.includes('kill')
+  const hasKills = settings.randomFaults.includes('kill')
   // A process may be out of service for its whole grace period, which would decide a pass mark.
   const isSpared = hasKills && (seed % seedsPerPhase !== 0 || hasPassMarks(settings))
-  if (!settings.nemeses.includes('shutdown') || isSpared) return { faults: [], addedMicros: 0 }
+  if (!settings.randomFaults.includes('shutdown') || isSpared) return { faults: [], addedMicros: 0 }
   const fits = settings.rate * ((endMicros + phaseMicros) / microsPerSecond) <= maxRequests
   const isAtEnd = hasKills || hasOutage
   const addedMicros = isAtEnd && fits && !isTimeLimitFixed ? phaseMicros : 0

@@ -5,7 +5,7 @@ import type { LockstepProgram } from '../protocol/lockstep.ts'
 import { testReportOf } from '../results/report.ts'
 import { shrinkTest } from '../results/shrink.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
-import { nemeses, type TestSettings } from './settings.ts'
+import { faultKinds, type TestSettings } from './settings.ts'
 import { drawSwarmPlan } from './swarm.ts'
 import { formatTestFault, parseTestFault } from './test-fault.ts'
 import { echoSettings } from './testing/echo-settings.ts'
@@ -228,7 +228,11 @@ describe('the operator', () => {
     const specs = Array.from(
       { length: 60 },
       (_, seed) =>
-        drawSwarmPlan({ ...defaults, timeLimitSeconds: 30, rate: 0, nemeses }, seed, {}).faults,
+        drawSwarmPlan(
+          { ...defaults, timeLimitSeconds: 30, rate: 0, randomFaults: faultKinds },
+          seed,
+          {},
+        ).faults,
     ).flat()
     const parsed = specs.map((spec) => parseTestFault(spec, defaults.nodeIds))
     expect(parsed.map(formatTestFault)).toEqual(specs)
@@ -248,9 +252,11 @@ describe('the operator', () => {
 
   test('of a search sometimes follow an election, or are repeated during a fault', () => {
     const plans = Array.from({ length: 60 }, (_, seed) =>
-      drawSwarmPlan({ ...defaults, timeLimitSeconds: 30, rate: 0, nemeses }, seed, {}).faults.join(
-        ' ',
-      ),
+      drawSwarmPlan(
+        { ...defaults, timeLimitSeconds: 30, rate: 0, randomFaults: faultKinds },
+        seed,
+        {},
+      ).faults.join(' '),
     )
     for (const pattern of [
       /snapshot:leader@\S+,elected,/,

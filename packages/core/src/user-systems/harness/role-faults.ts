@@ -89,7 +89,9 @@ export function drawLastingCrashes(
   endMicros: Micros,
   random: Random,
 ): TestFault[] {
-  const kinds = settings.nemeses.filter((name) => name === 'kill' || name === 'power-loss').sort()
+  const kinds = settings.randomFaults
+    .filter((name) => name === 'kill' || name === 'power-loss')
+    .sort()
   if (kinds.length === 0 || !random.bernoulli(shareWithLastingCrashes)) return []
   const given = hostsOfGivenLastingCrashes(settings)
   const down = new Set(given)

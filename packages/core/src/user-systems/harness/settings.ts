@@ -4,8 +4,8 @@ import { workloads } from '../maelstrom/workloads/workloads.ts'
 import type { SystemHosts, Workload, WorkloadSettings } from '../protocol/workload.ts'
 
 export const latencyDistributions = ['constant', 'uniform', 'exponential'] as const
-export const basicNemeses = ['partition', 'kill', 'pause', 'power-loss'] as const
-const extraNemeses = [
+export const basicFaultKinds = ['partition', 'kill', 'pause', 'power-loss'] as const
+const extraFaultKinds = [
   'disk-slow',
   'snapshot',
   'transfer',
@@ -15,14 +15,16 @@ const extraNemeses = [
   'reset',
   'shutdown',
 ] as const
-export type ExtraNemesis = (typeof extraNemeses)[number]
-export const nemeses = [...basicNemeses, ...extraNemeses] as const
-export const defaultNemesesOfSystem = [...basicNemeses, 'reset', 'shutdown'] as const
+export type BasicFaultKind = (typeof basicFaultKinds)[number]
+export type ExtraFaultKind = (typeof extraFaultKinds)[number]
+export const faultKinds = [...basicFaultKinds, ...extraFaultKinds] as const
+export type FaultKind = (typeof faultKinds)[number]
+export const defaultFaultsOfSystem = [...basicFaultKinds, 'reset', 'shutdown'] as const
 export const fileSystems = ['posix', 'ext4'] as const
 export const maxRequests = 5_000_000
 
-export function isExtraNemesis(name: string): name is ExtraNemesis {
-  return extraNemeses.some((extra) => extra === name)
+export function isExtraFaultKind(name: string): name is ExtraFaultKind {
+  return extraFaultKinds.some((extra) => extra === name)
 }
 
 /** Everything that a test is given besides its program and its seed. */
@@ -36,8 +38,9 @@ export interface TestSettings extends WorkloadSettings {
   readonly orderedLinks?: boolean | undefined
   /** What a power loss may do (default: all that POSIX allows). */
   readonly fileSystem?: (typeof fileSystems)[number] | undefined
-  readonly nemeses: readonly (typeof nemeses)[number][]
-  readonly nemesisIntervalSeconds: number
+  /** The kinds of fault that are drawn at random. */
+  readonly randomFaults: readonly FaultKind[]
+  readonly faultIntervalSeconds: number
   /** As for `quorate run`. Node 2 is `n2`. */
   readonly faults: readonly string[]
   /** The least share of the operations that must succeed. */

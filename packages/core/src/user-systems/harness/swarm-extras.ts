@@ -2,7 +2,7 @@ import type { Random } from '../../base/random.ts'
 import { addAll, type Micros, type NodeId } from '../../model/index.ts'
 import type { Target } from '../../simulator/faults/fault.ts'
 import { extraFault, nodeFault, timingOf } from './planned-faults.ts'
-import type { ExtraNemesis, TestSettings } from './settings.ts'
+import type { ExtraFaultKind, FaultKind } from './settings.ts'
 import { earliestMicros, isOperatorKind, type TestFault } from './test-fault.ts'
 
 // The operator's requests, the resets, and the faults of disks and clocks, which a swarm plan has on top of its other faults.
@@ -19,28 +19,28 @@ export function between(random: Random, lowMs: number, highMs: number): Micros {
 }
 
 /** Shutdowns have a schedule of their own. */
-type Extra = Exclude<ExtraNemesis, 'shutdown'>
+type Extra = Exclude<ExtraFaultKind, 'shutdown'>
 
 interface Swarm {
   readonly nodes: readonly NodeId[]
-  readonly nemeses: TestSettings['nemeses']
+  readonly randomFaults: readonly FaultKind[]
   /** The plan's other faults. */
   readonly others: readonly TestFault[]
   readonly endMicros: Micros
 }
 
 /** In half of the seeds, the operator reacts to the other faults. Otherwise the two only overlap by chance. */
-export function extraFaults(nemesis: Extra, swarm: Swarm, random: Random): TestFault[] {
-  if (nemesis === 'reset') return resets(swarm, random)
+export function extraFaults(kind: Extra, swarm: Swarm, random: Random): TestFault[] {
+  if (kind === 'reset') return resets(swarm, random)
   const reacts = random.split('reacts').bernoulli(0.5)
   const outages = swarm.others.filter(({ forMicros = 0 }) => forMicros >= minOutageMicros)
   if (reacts && outages.length > 0) {
-    if (nemesis === 'snapshot' || nemesis === 'members')
-      return outages.map((outage) => requestAfterElection(nemesis, outage, swarm, random))
-    if (nemesis === 'transfer')
+    if (kind === 'snapshot' || kind === 'members')
+      return outages.map((outage) => requestAfterElection(kind, outage, swarm, random))
+    if (kind === 'transfer')
       return outages.flatMap((outage) => repeatedTransfer(outage, swarm, random))
   }
-  return independentFaults(nemesis, swarm, random)
+  return independentFaults(kind, swarm, random)
 }
 
 /** A connection may exist only during a request, so half of the resets come just after the host has sent something. */
@@ -70,17 +70,17 @@ export function legacyResets(
 
 /** A new leader has committed little of its own yet, and the old one may still have entries that conflict. */
 function requestAfterElection(
-  nemesis: 'snapshot' | 'members',
+  kind: 'snapshot' | 'members',
   outage: TestFault,
   { nodes }: Swarm,
   random: Random,
 ): TestFault {
   const target: Target =
-    nemesis === 'snapshot' ? leader : { kind: 'nodes', nodes: [random.pick(nodes)] }
+    kind === 'snapshot' ? leader : { kind: 'nodes', nodes: [random.pick(nodes)] }
   const delayMicros = between(random, 0, random.pick([100, 300, 600]))
   const waits = [earliestMicros(outage), { trigger: 'elected', isSameNode: false }, delayMicros]
   return {
-    ...extraFault(nemesis, target, 0, between(random, 10, 4_000), random),
+    ...extraFault(kind, target, 0, between(random, 10, 4_000), random),
     chain: { waits, repeats: false },
   }
 }
@@ -97,11 +97,11 @@ function repeatedTransfer(outage: TestFault, swarm: Swarm, random: Random): Test
   }
 }
 
-function independentFaults(nemesis: Extra, swarm: Swarm, random: Random): TestFault[] {
+function independentFaults(kind: Extra, swarm: Swarm, random: Random): TestFault[] {
   const { nodes, others, endMicros } = swarm
   const faults: TestFault[] = []
   // A second emptied node could take the last copy of a write with it.
-  const maxCount = nemesis === 'disk-loss' ? 1 : Number.POSITIVE_INFINITY
+  const maxCount = kind === 'disk-loss' ? 1 : Number.POSITIVE_INFINITY
   for (let due = between(random, 2_500, 5_000); due < endMicros && faults.length < maxCount; ) {
     // Half of them come just before another fault, which then interrupts them.
     const near = others.map(earliestMicros).find((micros) => micros > due && micros < due + 3e6)
@@ -112,18 +112,18 @@ function independentFaults(nemesis: Extra, swarm: Swarm, random: Random): TestFa
       : between(random, 1_500, 4_000)
     const node: Target = { kind: 'nodes', nodes: [random.pick(nodes)] }
     const target =
-      nemesis === 'transfer' ? ({ kind: 'non-leader' } as const) : random.pick([node, node, leader])
+      kind === 'transfer' ? ({ kind: 'non-leader' } as const) : random.pick([node, node, leader])
     const fault = extraFault(
-      nemesis,
-      nemesis === 'snapshot' && random.bernoulli(0.3) ? { kind: 'all' } : target,
+      kind,
+      kind === 'snapshot' && random.bernoulli(0.3) ? { kind: 'all' } : target,
       atMicros,
       forMicros,
       random,
     )
     faults.push(fault)
-    const { kind } = fault.action
-    if (isOperatorKind(kind) && random.bernoulli(0.5))
-      addAll(faults, interruption(kind, atMicros, swarm, random))
+    const { action } = fault
+    if (isOperatorKind(action.kind) && random.bernoulli(0.5))
+      addAll(faults, interruption(action.kind, atMicros, swarm, random))
     due = atMicros + (fault.forMicros ?? 0) + between(random, 1_000, 4_000)
   }
   return faults
@@ -133,10 +133,10 @@ function independentFaults(nemesis: Extra, swarm: Swarm, random: Random): TestFa
 function interruption(
   trigger: string,
   atMicros: Micros,
-  { nemeses }: Swarm,
+  { randomFaults }: Swarm,
   random: Random,
 ): TestFault[] {
-  const kinds = nemeses.filter(
+  const kinds = randomFaults.filter(
     (name) => name === 'kill' || name === 'power-loss' || name === 'pause' || name === 'partition',
   )
   if (kinds.length === 0) return []

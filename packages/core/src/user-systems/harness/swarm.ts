@@ -17,10 +17,11 @@ import { shutdownsOfSeed } from './planned-shutdowns.ts'
 import { withBursts } from './request-bursts.ts'
 import { drawLastingCrashes, mayRestart } from './role-faults.ts'
 import {
-  nemeses as allNemeses,
-  basicNemeses,
+  type BasicFaultKind,
+  basicFaultKinds,
+  faultKinds,
   hostsOf,
-  isExtraNemesis,
+  isExtraFaultKind,
   latencyDistributions,
   numberOf,
   type TestSettings,
@@ -28,8 +29,6 @@ import {
 } from './settings.ts'
 import { between, extraFaults, instantMicros, leader, legacyResets } from './swarm-extras.ts'
 import { stepTriggers, type TestFault } from './test-fault.ts'
-
-type Nemesis = (typeof basicNemeses)[number]
 
 const latenciesMs = [0, 2, 10, 25, 50, 80]
 /**
@@ -42,12 +41,12 @@ const singleKindShare = 1 / 3
 export type FixedSettings = Partial<
   Pick<
     TestSettings,
-    'latencyMs' | 'latencyDistribution' | 'timeLimitSeconds' | 'nemesisIntervalSeconds'
+    'latencyMs' | 'latencyDistribution' | 'timeLimitSeconds' | 'faultIntervalSeconds'
   >
 >
 
 /**
- * A plan for swarm testing (Groce et al., 2012): each seed has its own latency and its own subset of the nemeses.
+ * A plan for swarm testing (Groce et al., 2012): each seed has its own latency and its own subset of the faults.
  * Some seeds also have a long outage. Some seeds of a system have long pauses, outages that outlast its
  * lease, bursts of requests, shutdowns, or hosts that stay down.
  * @param hasLegacyResets draws the resets of 0.6, and leaves out the outages and bursts that 0.6 did not have
@@ -59,7 +58,7 @@ export function drawSwarmPlan(
   hasLegacyResets = false,
 ): TestPlan {
   const random = new Random(seed).split('swarm')
-  const basic = basicNemesesOf(settings)
+  const basic = basicKindsOf(settings)
   const isSingleKind = basic.length > 0 && random.split('single').bernoulli(singleKindShare)
   const isTimeLimitFixed = given.timeLimitSeconds !== undefined
   const outage = drawOutage({ ...settings, ...given }, seed, isTimeLimitFixed, hasLegacyResets)
@@ -69,7 +68,7 @@ export function drawSwarmPlan(
     latencyDistribution: random.pick(latencyDistributions),
     ...given,
     ...(outage && { timeLimitSeconds: outage.timeLimitSeconds }),
-    nemeses: random
+    randomFaults: random
       .shuffle([...basic])
       .slice(0, isSingleKind ? 1 : 1 + random.below(Math.max(1, basic.length))),
   }
@@ -81,15 +80,15 @@ export function drawSwarmPlan(
   })
   const timeLimitSeconds = own.timeLimitSeconds + shutdowns.addedMicros / microsPerSecond
   const plan = drawPlan({ ...own, timeLimitSeconds }, seed)
-  const others = swarmFaults(own.nemeses, own, endMicros, given.nemesisIntervalSeconds, random)
-  const extras = extraNemesesOf(settings).flatMap((nemesis) => {
-    const ofKind = new Random(seed).split(nemesis)
-    const nodes = (nemesis === 'reset' ? own.nodeIds : hostsOf(own).servers).map(numberOf)
-    if (hasLegacyResets && nemesis === 'reset')
+  const others = swarmFaults(own.randomFaults, own, endMicros, given.faultIntervalSeconds, random)
+  const extras = extraKindsOf(settings).flatMap((kind) => {
+    const ofKind = new Random(seed).split(kind)
+    const nodes = (kind === 'reset' ? own.nodeIds : hostsOf(own).servers).map(numberOf)
+    if (hasLegacyResets && kind === 'reset')
       return basic.includes('partition') ? legacyResets(nodes, endMicros, ofKind) : []
     const isChosen = basic.length === 0 || (!isSingleKind && ofKind.bernoulli(0.5))
     return isChosen
-      ? extraFaults(nemesis, { nodes, nemeses: own.nemeses, others, endMicros }, ofKind)
+      ? extraFaults(kind, { nodes, randomFaults: own.randomFaults, others, endMicros }, ofKind)
       : []
   })
   const drawn = [...others, ...extras]
@@ -98,7 +97,7 @@ export function drawSwarmPlan(
     ...shutdowns.faults,
     ...drawLastingCrashes(settings, endMicros, new Random(seed).split('lasting crashes')),
   ]
-  const hasKills = settings.nemeses.includes('kill')
+  const hasKills = settings.randomFaults.includes('kill')
   const hasBursts = workloadNamed(own.workload).system !== undefined && !hasLegacyResets
   return {
     ...plan,
@@ -115,7 +114,7 @@ function drawOutage(
   isTimeLimitFixed: boolean,
   hasLegacyResets: boolean,
 ): LongOutage | undefined {
-  const long = drawLongOutage(settings, basicNemesesOf(settings), seed, isTimeLimitFixed)
+  const long = drawLongOutage(settings, basicKindsOf(settings), seed, isTimeLimitFixed)
   if (long || hasLegacyResets) return long
   return (
     drawLeaseOutages(settings, seed, isTimeLimitFixed) ??
@@ -124,19 +123,20 @@ function drawOutage(
 }
 
 /** The order in which the user has named the kinds must not change the plan. */
-function basicNemesesOf(settings: TestSettings): Nemesis[] {
+function basicKindsOf(settings: TestSettings): BasicFaultKind[] {
   const mayCrash = hostsOf(settings).servers.some((host) => mayRestart(settings, host))
-  return basicNemeses.filter(
+  return basicFaultKinds.filter(
     (name) =>
-      settings.nemeses.includes(name) && (mayCrash || name === 'partition' || name === 'pause'),
+      settings.randomFaults.includes(name) &&
+      (mayCrash || name === 'partition' || name === 'pause'),
   )
 }
 
-function extraNemesesOf({ nemeses }: TestSettings) {
-  return allNemeses
-    .filter(isExtraNemesis)
+function extraKindsOf({ randomFaults }: TestSettings) {
+  return faultKinds
+    .filter(isExtraFaultKind)
     .filter((name) => name !== 'shutdown')
-    .filter((name) => nemeses.includes(name))
+    .filter((name) => randomFaults.includes(name))
 }
 
 /** @param addedMicros the time for shutdowns at the end of the plan, whose requests leave the earlier ones as they are */
@@ -163,7 +163,7 @@ function requestsOf(
  * @param intervalSeconds the mean calm between faults, if the user has chosen it
  */
 function swarmFaults(
-  nemeses: readonly Nemesis[],
+  randomFaults: readonly BasicFaultKind[],
   settings: TestSettings,
   endMicros: Micros,
   intervalSeconds: number | undefined,
@@ -172,18 +172,18 @@ function swarmFaults(
   const pace = random.split('pace')
   const quickShare = pace.pick([0, 0, 0.6])
   const faults: TestFault[] = []
-  const crashes = nemeses.filter((name) => name === 'kill' || name === 'power-loss')
+  const crashes = randomFaults.filter((name) => name === 'kill' || name === 'power-loss')
   let atMicros = Math.min(between(random, 2_000, 3_500), 1_000 * Math.ceil(endMicros / 4_000))
-  while (nemeses.length > 0 && atMicros < endMicros) {
-    const nemesis = random.pick(nemeses)
-    const nodes = shuffledVictims(nemesis, settings, random)
+  while (randomFaults.length > 0 && atMicros < endMicros) {
+    const kind = random.pick(randomFaults)
+    const nodes = shuffledVictims(kind, settings, random)
     // A long fault outlasts a typical election timeout.
     const [short, long] = [between(random, 10, 500), between(random, 2_500, 4_000)]
-    const isCrash = nemesis === 'kill' || nemesis === 'power-loss'
+    const isCrash = kind === 'kill' || kind === 'power-loss'
     const forMicros = random.pick(
       isCrash ? [instantMicros, instantMicros, short, long] : [short, long, long, long],
     )
-    for (const fault of faultsOf(nemesis, nodes, settings, atMicros, random))
+    for (const fault of faultsOf(kind, nodes, settings, atMicros, random))
       faults.push({ ...fault, forMicros })
     if (crashes.length > 0 && random.bernoulli(0.8))
       faults.push(
@@ -204,25 +204,23 @@ function swarmFaults(
 }
 
 function faultsOf(
-  nemesis: Nemesis,
+  kind: BasicFaultKind,
   shuffled: readonly NodeId[],
   settings: TestSettings,
   atMicros: Micros,
   random: Random,
 ): Omit<TestFault, 'forMicros'>[] {
-  if (nemesis === 'partition')
+  if (kind === 'partition')
     return networkFaults(shuffled, random).map((action) => ({ action, atMicros }))
-  const nodes = nemesis === 'pause' ? shuffled.slice(0, 1) : victimsOf(shuffled, false, random)
+  const nodes = kind === 'pause' ? shuffled.slice(0, 1) : victimsOf(shuffled, false, random)
   const isServer = hostsOf(settings).servers.includes(`n${shuffled[0]}`)
   const target: Target =
-    isServer && random.bernoulli(nemesis === 'pause' ? 0.8 : 0.4)
-      ? leader
-      : { kind: 'nodes', nodes }
+    isServer && random.bernoulli(kind === 'pause' ? 0.8 : 0.4) ? leader : { kind: 'nodes', nodes }
   // A node that is paused just after it has sent a message finds the reply when it resumes.
-  const trigger = nemesis === 'pause' ? 'send' : random.pick(stepTriggers)
+  const trigger = kind === 'pause' ? 'send' : random.pick(stepTriggers)
   return [
     {
-      ...nodeFault(nemesis, target),
+      ...nodeFault(kind, target),
       ...timingOf(atMicros, random.bernoulli(0.7) ? trigger : undefined),
     },
   ]
@@ -244,16 +242,16 @@ function networkFaults(shuffled: readonly NodeId[], random: Random): FaultAction
  * The servers of a system mostly have storage code of their own, so their power also fails while a write can still tear.
  */
 function crashInRecovery(
-  nemesis: 'kill' | 'power-loss',
+  kind: 'kill' | 'power-loss',
   { workload }: TestSettings,
   atMicros: Micros,
   random: Random,
 ): TestFault {
-  const mayTear = nemesis === 'power-loss' && workloadNamed(workload).system !== undefined
+  const mayTear = kind === 'power-loss' && workloadNamed(workload).system !== undefined
   const afterPromise = () => (random.bernoulli(0.2) ? 'fact' : 'ack')
   const trigger = mayTear && random.bernoulli(0.5) ? 'write' : afterPromise()
   return {
-    ...nodeFault(nemesis, { kind: 'it' }),
+    ...nodeFault(kind, { kind: 'it' }),
     ...timingOf(atMicros, trigger),
     forMicros: instantMicros,
   }

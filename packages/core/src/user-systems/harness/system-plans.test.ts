@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { drawPlan, type TestPlan } from './plan.ts'
 import {
-  basicNemeses,
-  defaultNemesesOfSystem,
+  basicFaultKinds,
+  defaultFaultsOfSystem,
   registerWorkload,
   type TestSettings,
   workloadNamed,
@@ -24,7 +24,7 @@ const search: TestSettings = {
   nodeIds: ['n0', 'n1', 'n2', 'n3'],
   timeLimitSeconds: 20,
   rate: 10,
-  nemeses: defaultNemesesOfSystem,
+  randomFaults: defaultFaultsOfSystem,
 }
 const plansOf = (settings: Partial<TestSettings> = {}, given = {}) =>
   Array.from({ length: 30 }, (_, i) => drawSwarmPlan({ ...search, ...settings }, i + 1, given))
@@ -54,8 +54,8 @@ describe('a search of a system', () => {
         expect(last[0]?.atMicros).toBeLessThan(endMicros)
       }
       // The time that a seed adds for its shutdowns has requests at the full rate.
-      const nemeses = search.nemeses.filter((name) => name !== 'shutdown')
-      const { endMicros } = drawSwarmPlan({ ...search, nemeses }, seed, {})
+      const randomFaults = search.randomFaults.filter((name) => name !== 'shutdown')
+      const { endMicros } = drawSwarmPlan({ ...search, randomFaults }, seed, {})
       expect(requests.filter(({ atMicros }) => atMicros <= endMicros).length).toBeLessThan(350)
     }
   })
@@ -65,11 +65,11 @@ describe('a search of a system', () => {
     expect(new Set(ends)).toEqual(new Set([40e6]))
   })
 
-  test('resets connections if and only if reset is among the nemeses', () => {
+  test('resets connections if and only if reset is among the random faults', () => {
     expect(having(/^reset:/, plans).length).toBeGreaterThan(5)
-    expect(having(/^reset:/, plansOf({ nemeses: ['reset'] }))).toHaveLength(30)
-    expect(having(/^reset:/, plansOf({ nemeses: basicNemeses }))).toEqual([])
-    expect(having(/^reset:/, [drawPlan({ ...search, nemeses: ['reset'] }, 1)])).toHaveLength(1)
+    expect(having(/^reset:/, plansOf({ randomFaults: ['reset'] }))).toHaveLength(30)
+    expect(having(/^reset:/, plansOf({ randomFaults: basicFaultKinds }))).toEqual([])
+    expect(having(/^reset:/, [drawPlan({ ...search, randomFaults: ['reset'] }, 1)])).toHaveLength(1)
   })
 
   test('has bursts of requests, some of which also arrive together', () => {
@@ -86,12 +86,12 @@ describe('a search of a system', () => {
 })
 
 test('a search of other programs has no bursts', () => {
-  const plans = plansOf({ workload: 'unique-ids', nemeses: basicNemeses })
+  const plans = plansOf({ workload: 'unique-ids', randomFaults: basicFaultKinds })
   expect(plans.filter(hasBursts)).toEqual([])
 })
 
 test('a pause can aim at the client that has reported an event', async () => {
-  const plan = drawPlan({ ...search, nemeses: [], faults: ['pause:it@event-holding+1s'] }, 1)
+  const plan = drawPlan({ ...search, randomFaults: [], faults: ['pause:it@event-holding+1s'] }, 1)
   const { run } = await runScript(plan, ({ self, type }) =>
     self === 'n2' && type === 'generate' ? { log: '[quorate] event holding' } : undefined,
   )

@@ -180,7 +180,10 @@ test.for(['uniform', 'exponential'] as const)(
 )
 
 test('a seed fixes the trace', async () => {
-  const settings = { nemeses: ['partition', 'kill', 'pause'], nemesisIntervalSeconds: 0.2 } as const
+  const settings = {
+    randomFaults: ['partition', 'kill', 'pause'],
+    faultIntervalSeconds: 0.2,
+  } as const
   const [one, again, other] = await Promise.all(
     [1, 1, 2].map(async (seed) => (await run(settings, { seed })).hash),
   )
@@ -201,11 +204,11 @@ test('pass marks and the rate are kept', async () => {
   ])
 })
 
-test('the partition nemesis begins at once, and each node of a ring hears a majority', () => {
+test('the first random partition begins at once, and each node of a ring hears a majority', () => {
   for (const count of [2, 3, 4, 5, 8, 25]) {
     const nodeIds = Array.from({ length: count }, (_, node) => `n${node}`)
     const { faults } = drawPlan(
-      { ...defaults, nodeIds, rate: 0, nemeses: ['partition'], timeLimitSeconds: 1_000 },
+      { ...defaults, nodeIds, rate: 0, randomFaults: ['partition'], timeLimitSeconds: 1_000 },
       1,
     )
     const parsed = faults.map((spec) => parseTestFault(spec, nodeIds))

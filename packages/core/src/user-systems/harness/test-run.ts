@@ -242,7 +242,7 @@ export class TestRun {
       trace,
       network,
       delays,
-      killAlwaysResets: !plan.killClosesConnections,
+      killAlwaysResets: plan.killAlwaysResets === true,
       warn: (node, words) => this.warn(node, words),
       triedUnusedPort: (host, port) =>
         this.incidents.add(this.nodes.get(host) as NodeUnderTest, {
@@ -299,12 +299,12 @@ export class TestRun {
       isService: ({ name }) => servicesOf(this.workload).includes(name),
       logEndsInOldTerm: ({ name }) => this.facts.replicas.endsInOldTerm(name),
       resumeOrder: ({ name }, messages) =>
-        plan.resumesInAnyOrder
-          ? inAnyOrderOfSenders(
+        plan.resumesInArrivalOrder
+          ? messages
+          : inAnyOrderOfSenders(
               messages,
               random.split('resume').split(name).split(timeline.testMicros),
-            )
-          : messages,
+            ),
       failed: (node, why, cause) => this.#fail(node.name, why, cause),
     }
   }

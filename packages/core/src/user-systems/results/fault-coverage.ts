@@ -2,7 +2,7 @@ import { didYouMean } from '../../base/nearest-name.ts'
 import { examined } from '../../model/verdict.ts'
 import { triggersIn } from '../../simulator/triggers/timing.ts'
 import { supportFor } from '../harness/facts.ts'
-import { hostsOf, isExtraNemesis, nodeRolesOf } from '../harness/settings.ts'
+import { hostsOf, isExtraFaultKind, nodeRolesOf } from '../harness/settings.ts'
 import {
   isOnNetwork,
   isOutage,
@@ -83,7 +83,7 @@ function networkCoverage(run: TestRun): TestProperty[] {
 
 /** Random faults that never outlast a timeout leave failover untested. A user who names a fault may well want a short one. */
 function electionCoverage({ plan: { settings }, injector, facts }: TestRun): TestProperty[] {
-  const areDrawn = !settings.nemeses.every(isExtraNemesis) && injector.struck.some(isOutage)
+  const areDrawn = !settings.randomFaults.every(isExtraFaultKind) && injector.struck.some(isOutage)
   if (!areDrawn || facts.terms === 0 || hostsOf(settings).servers.length < 2) return []
   const undecided =
     facts.terms > 1

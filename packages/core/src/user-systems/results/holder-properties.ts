@@ -106,7 +106,9 @@ const longerLease = 'Also check that leaseMs is not below the real lease'
 
 /** Without such an action, a missing fence goes unnoticed. The faults that a user names need not cause one. */
 function staleActionCoverage({ plan }: TestRun, { staleActions }: Holders): TestProperty[] {
-  const isExpected = plan.settings.nemeses.some((name) => name === 'pause' || name === 'partition')
+  const isExpected = plan.settings.randomFaults.some(
+    (name) => name === 'pause' || name === 'partition',
+  )
   return [...staleActions.counts].flatMap(([kind, count]) => {
     if (count === 0 && !isExpected) return []
     const undecided =
@@ -122,7 +124,7 @@ function staleActionCoverage({ plan }: TestRun, { staleActions }: Holders): Test
 }
 
 function takeoverCoverage({ plan }: TestRun, { counts: { takeovers } }: Holders): TestProperty[] {
-  if (takeovers === 0 && !plan.settings.nemeses.includes('pause')) return []
+  if (takeovers === 0 && !plan.settings.randomFaults.includes('pause')) return []
   const undecided =
     takeovers > 0
       ? undefined

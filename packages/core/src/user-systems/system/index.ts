@@ -5,7 +5,7 @@
  */
 import type { Random } from '../../base/random.ts'
 import type { Literals, Unchecked } from '../../model/specification.ts'
-import type { TestSettings } from '../harness/settings.ts'
+import type { FaultKind } from '../harness/settings.ts'
 import type { WorkloadOperation, WorkloadViolation } from '../protocol/user-operations.ts'
 
 export { acquired, elected, type FencingToken, type Holder, type Leader } from './holders.ts'
@@ -190,9 +190,9 @@ export interface SystemDefinition<Client extends SystemClient = SystemClient, St
    * The faults that the system must tolerate (default: `partition`, `kill`, `pause`, `power-loss`, `reset` and
    * `shutdown`). To spare a role, set its `crashes`.
    */
-  readonly faults?: readonly (TestSettings['nemeses'][number] | 'crash')[]
+  readonly faults?: readonly (FaultKind | 'crash')[]
   /** The earlier name of `faults`. In a search, its `partition` also means `reset`. */
-  readonly nemeses?: TestSettings['nemeses']
+  readonly nemeses?: readonly FaultKind[]
   /**
    * How long a client waits for a reply before it goes on (default: 5,000). A later reply still completes its
    * operation.

@@ -28,7 +28,7 @@ function numbers(next: string, start = ''): string {
       clients: 2,
       client: ({ server }) => ({ next: async () => JSON.parse(await text(connect(server.port, '127.0.0.1'))) }),
       requests: () => () => ({ type: 'next' }),
-      nemeses: [],
+      faults: [],
       model: { initial: 0, step: (count) => [count + 1, count + 1] },
     })`,
   )
@@ -67,7 +67,7 @@ describe('a server that awaits a file between its read and its write', () => {
 
     const again = () => testProgram({ system, plan: file, testCount: 1, shrink: false })
     expect((await again()).traceHash).toBe(found.shrunk?.traceHash)
-    // A plan of an earlier version has no delays.
+    // Without delays, work takes no time.
     writeFileSync(file, JSON.stringify(plan))
     expect((await again()).verdict).toBe('held')
     writeFileSync(file, JSON.stringify({ ...plan, delays: { ...delays, only: ['disk:n0'] } }))

@@ -31,7 +31,7 @@ test.for<[string, string[]]>([
   ["nemeses: ['pause']", ['pause']],
   ["faults: ['partition']", ['partition']],
 ])('a search of a system with %s draws %j', async ([members, kinds]) => {
-  expect((await loadSystem(systemWith(members))).nemeses).toEqual(kinds)
+  expect((await loadSystem(systemWith(members))).randomFaults).toEqual(kinds)
 })
 
 test.for<[string, string, number[]]>([

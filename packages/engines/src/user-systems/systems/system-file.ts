@@ -5,7 +5,7 @@ import { catalogue } from '@quorate/core/protocols'
 import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
 import type { Host, HostContext, Role, SystemDefinition } from '@quorate/core/system'
 import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
-import { nemeses } from '@quorate/core/user-systems/index'
+import { type FaultKind, faultKinds } from '@quorate/core/user-systems/index'
 import type { Leases } from '@quorate/core/user-systems/protocol/workload'
 import { readText } from '../../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../../usage-error.ts'
@@ -14,7 +14,7 @@ import { defaultExportOf } from '../../user-files/default-export.ts'
 import { fileHint } from '../../user-files/file-hint.ts'
 import { isSourceCode } from '../../user-files/file-kinds.ts'
 import { exportsOf } from '../../user-files/user-protocol.ts'
-import { nemesesNamed, withImpliedResets } from '../fault-list.ts'
+import { faultKindsNamed, withImpliedResets } from '../fault-list.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
@@ -28,7 +28,7 @@ import { systemWorkload } from './system-workload.ts'
 /** A system's file, once it is loaded and checked. */
 export interface LoadedSystem {
   /** The kinds of fault that a search draws, if the file lists them. */
-  readonly nemeses: SystemDefinition['nemeses']
+  readonly randomFaults: readonly FaultKind[] | undefined
   /** By name: how the process of each host starts, if Node.js runs it. */
   readonly hosts: ReadonlyMap<string, HostLaunch>
   /** By name: the hosts of the ready role `redis`. */
@@ -102,7 +102,7 @@ const systemShape: JsonShape = {
     },
     election: { ...closed, required: ['leaseMs'], properties: { leaseMs } },
     faults: { type: 'array', items: { enum: randomFaultsOf('harness') } },
-    nemeses: { type: 'array', items: { enum: nemeses } },
+    nemeses: { type: 'array', items: { enum: faultKinds } },
     timeoutMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
     settleMs: { type: 'integer', minimum: 0, maximum: 86_400_000 },
   } satisfies { [Name in keyof SystemDefinition]-?: JsonShape },
@@ -150,8 +150,8 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     .filter((host) => !isRedis(host))
     .map((host) => [host.name, hostLaunchOf(file, system, host, contexts)] as const)
   return {
-    nemeses: system.faults
-      ? nemesesNamed(system.faults, 'faults')
+    randomFaults: system.faults
+      ? faultKindsNamed(system.faults, 'faults')
       : system.nemeses && withImpliedResets(system.nemeses),
     hosts: new Map(launches),
     redisHosts: new Map(redisHosts),

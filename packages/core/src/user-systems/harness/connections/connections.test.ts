@@ -154,7 +154,7 @@ describe('a kill', () => {
     expect(after(1)).toEqual([`n1 ${event}`])
   })
 
-  test('resets the connection in a plan of an earlier version', () => {
+  test('resets the connection if the plan says that a kill always resets', () => {
     const { after, connections } = connected({}, 1, { killAlwaysResets: true })
     connections.killed('n0', new Set())
     expect(after(1)).toEqual(['n1 ECONNRESET'])

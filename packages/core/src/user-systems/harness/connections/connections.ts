@@ -26,7 +26,7 @@ interface ConnectionsContext {
   readonly delays: DelaySchedule
   /** @internal */
   readonly crashPoints?: CrashPoints | undefined
-  /** For the plans of earlier versions. */
+  /** Whether a kill also resets the connections that Linux would close in order. */
   readonly killAlwaysResets: boolean
   /** Gives an event to the process of `message.dest`. */
   deliver(message: Message): void

@@ -21,7 +21,7 @@ const maxSendsToRelease = 6
 
 /** The outages of the holder that the kinds of fault allow. A leader may never act, so some wait for no trigger. */
 export function outagesOfHolder(settings: TestSettings, { lock, election }: Leases): OutageKind[] {
-  const { nemeses, services, crash, mayCrashHolder } = partsOf(settings)
+  const { randomFaults, services, crash, mayCrashHolder } = partsOf(settings)
   const atEachMoment = (kind: OutageKind): OutageKind[] => [
     ...(election ? [kind] : []),
     ...(lock ? [{ ...kind, triggers: ['acquired'] }] : []),
@@ -34,9 +34,9 @@ export function outagesOfHolder(settings: TestSettings, { lock, election }: Leas
   const cutOffFromService: OutageKind = {
     action: { kind: 'partition', groups: [], sides: [[holder], [named(services)]] },
   }
-  const mayPartition = nemeses.includes('partition')
+  const mayPartition = randomFaults.includes('partition')
   return [
-    nemeses.includes('pause') && atEachMoment(nodeFault('pause', holder)),
+    randomFaults.includes('pause') && atEachMoment(nodeFault('pause', holder)),
     mayCrashHolder && crash && whileHolding(nodeFault(crash, holder)),
     mayPartition && services.length > 0 && whileHolding(cutOffFromService),
     mayPartition && atEachMoment(isolate(holder)),
@@ -44,10 +44,10 @@ export function outagesOfHolder(settings: TestSettings, { lock, election }: Leas
 }
 
 /** These stall a holder just before it acts. They spare a lock that is tested already, or a busy one would get them all. */
-export function outagesBeforeActions({ nemeses }: TestSettings): OutageKind[] {
+export function outagesBeforeActions({ randomFaults }: TestSettings): OutageKind[] {
   const kinds = [
-    nemeses.includes('pause') && nodeFault('pause', holder),
-    nemeses.includes('partition') && isolate(holder),
+    randomFaults.includes('pause') && nodeFault('pause', holder),
+    randomFaults.includes('partition') && isolate(holder),
   ]
   return kinds.flatMap((kind) => (kind ? { ...kind, triggers: ['untested-action'] } : []))
 }
@@ -73,7 +73,7 @@ export function outagesOfOthers(
   { lock }: Leases,
   random: Random,
 ): OutageKind[] {
-  const { nemeses, services, crash } = partsOf(settings)
+  const { randomFaults, services, crash } = partsOf(settings)
   const name = random.pick(settings.nodeIds.filter((one) => !services.includes(one)))
   const host = named([name])
   const triggers = lock ? Array<string>(1 + random.below(maxSends)).fill('send') : []
@@ -81,17 +81,17 @@ export function outagesOfOthers(
   return [
     crash && crashing.length > 0 && nodeFault(crash, named(crashing)),
     crash && mayRestart(settings, name) && { ...nodeFault(crash, host), triggers },
-    nemeses.includes('pause') && nodeFault('pause', host),
-    nemeses.includes('partition') && isolate(host),
+    randomFaults.includes('pause') && nodeFault('pause', host),
+    randomFaults.includes('partition') && isolate(host),
   ].flatMap((kind) => kind || [])
 }
 
 function partsOf(settings: TestSettings) {
-  const { nemeses, workload, nodeIds } = settings
+  const { randomFaults, workload, nodeIds } = settings
   const services = servicesOf(workloadNamed(workload))
-  const crash = nemeses.find((name) => name === 'kill' || name === 'power-loss')
+  const crash = randomFaults.find((name) => name === 'kill' || name === 'power-loss')
   const mayCrashHolder = nodeIds.some((one) => !services.includes(one) && mayRestart(settings, one))
-  return { nemeses, services, crash, mayCrashHolder }
+  return { randomFaults, services, crash, mayCrashHolder }
 }
 
 function named(hosts: readonly string[]): Target {

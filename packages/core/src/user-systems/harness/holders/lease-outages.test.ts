@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import {
-  defaultNemesesOfSystem,
+  defaultFaultsOfSystem,
   registerWorkload,
   type TestSettings,
   workloadNamed,
@@ -29,9 +29,9 @@ const settings: TestSettings = {
 }
 
 /** The faults of a search that outlast the lease, without their times. */
-function longFaults(nemeses: TestSettings['nemeses']): Set<string> {
+function longFaults(randomFaults: TestSettings['randomFaults']): Set<string> {
   const plans = Array.from({ length: 30 }, (_, i) =>
-    drawSwarmPlan({ ...settings, nemeses }, i + 1, {}),
+    drawSwarmPlan({ ...settings, randomFaults }, i + 1, {}),
   )
   const specs = plans.flatMap(({ faults }) => faults)
   const long = specs.filter(
@@ -41,7 +41,7 @@ function longFaults(nemeses: TestSettings['nemeses']): Set<string> {
 }
 
 test('a search has each outage of the holder, also if the holder is a client', () => {
-  expect([...longFaults(defaultNemesesOfSystem)]).toEqual(
+  expect([...longFaults(defaultFaultsOfSystem)]).toEqual(
     expect.arrayContaining([
       'pause:holder@untested-action',
       'pause:holder@acquired',
@@ -54,7 +54,7 @@ test('a search has each outage of the holder, also if the holder is a client', (
   )
 })
 
-test.for(['pause', 'kill'] as const)('with only %s, it has no other kind', (nemesis) => {
-  const kinds = new Set([...longFaults([nemesis])].map((spec) => spec.split(':')[0]))
-  expect([...kinds]).toEqual([nemesis === 'kill' ? 'crash' : nemesis])
+test.for(['pause', 'kill'] as const)('with only %s, it has no other kind', (kind) => {
+  const kinds = new Set([...longFaults([kind])].map((spec) => spec.split(':')[0]))
+  expect([...kinds]).toEqual([kind === 'kill' ? 'crash' : kind])
 })

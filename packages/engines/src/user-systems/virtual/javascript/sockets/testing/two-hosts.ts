@@ -44,7 +44,7 @@ export async function runOnTwoHosts({ server = '', client }: Programs, options: 
           if (answered) fs.writeFileSync(${JSON.stringify(output)}, answered.reply)
         },
       },
-      nemeses: [],
+      faults: [],
       timeoutMs: 3_600_000,
     }`,
   )
