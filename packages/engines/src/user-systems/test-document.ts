@@ -25,7 +25,7 @@ import {
  * each seed.
  */
 export interface TestResult extends TestReport {
-  readonly schema: 'quorate.test/1'
+  readonly schema: 'quorate.test/2'
   readonly workload: string
   readonly time: 'virtual' | 'real'
   /** Why the program cannot run in virtual time. */
@@ -94,7 +94,7 @@ export function testResult(finding: Finding): TestResult {
   const { shown, shrunk, isVirtual } = finding
   const { properties, ...report } = shown.report
   return {
-    schema: 'quorate.test/1',
+    schema: 'quorate.test/2',
     workload: shown.run.plan.settings.workload,
     time: isVirtual ? 'virtual' : 'real',
     realTimeReason: finding.realTimeReason,
