@@ -18,6 +18,7 @@ const replacements = {
   nodeSummary: { standing: 'status, which is leader, follower, candidate or decided' },
   messageSummary: { sense: 'kind, which is request, vote, data, response or heartbeat' },
   specification: { follow: 'beginSearch', likeness: 'equivalenceClass' },
+  system: { nemeses: 'faults, and add reset to the list if it has partition' },
   experimentOptions: { mostOperations: 'maxOperations', standIn: 'fastPath' },
   shrinkOptions: { maximumEvents: 'maxEvents' },
   diagramOptions: { most: 'maxEvents' },

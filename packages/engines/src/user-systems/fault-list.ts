@@ -14,7 +14,7 @@ export function faultKindsNamed(
 }
 
 /**
- * What a list means to the search of a system, if it is spelled `nemeses` or `--nemesis`. In 0.6, partitions brought
+ * What a list means to the search of a system, if it is spelled `--nemesis`. In 0.6, partitions brought
  * resets with them, and tests that were written then rely on those resets to find their bugs.
  */
 export function withImpliedResets(kinds: readonly FaultKind[]): readonly FaultKind[] {

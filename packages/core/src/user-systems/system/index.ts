@@ -191,8 +191,6 @@ export interface SystemDefinition<Client extends SystemClient = SystemClient, St
    * `shutdown`). To spare a role, set its `crashes`.
    */
   readonly faults?: readonly (FaultKind | 'crash')[]
-  /** The earlier name of `faults`. In a search, its `partition` also means `reset`. */
-  readonly nemeses?: readonly FaultKind[]
   /**
    * How long a client waits for a reply before it goes on (default: 5,000). A later reply still completes its
    * operation.

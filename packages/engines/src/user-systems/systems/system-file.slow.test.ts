@@ -27,18 +27,17 @@ function systemWith(members: string): string {
 }
 
 test.for<[string, string[]]>([
-  ["nemeses: ['partition']", ['partition', 'reset']],
-  ["nemeses: ['pause']", ['pause']],
+  ["faults: ['crash', 'pause']", ['kill', 'pause']],
   ["faults: ['partition']", ['partition']],
 ])('a search of a system with %s draws %j', async ([members, kinds]) => {
   expect((await loadSystem(systemWith(members))).randomFaults).toEqual(kinds)
 })
 
 test.for<[string, string, number[]]>([
-  ["nemeses: ['partition']", '7-10', [3]],
+  ["faults: ['partition', 'reset']", '7-10', [3]],
   ['', '10-10', [0]],
-  ["nemeses: ['partition']", '7-9', []],
-  ["nemeses: ['partition']", '1-10', [1, 5, 9]],
+  ["faults: ['partition', 'reset']", '7-9', []],
+  ["faults: ['partition', 'reset']", '1-10', [1, 5, 9]],
   ['', '1-30', []],
   ["faults: ['partition']", '7-10', []],
 ])(
@@ -66,10 +65,10 @@ test.for<[string, string, TestOptions?]>([
   ['clients: 100', 'at most 100 hosts'],
   ['properties: {}', 'nothing would be checked'],
   ['converges: true', 'converges compares the replies to finalRequests'],
-  ["nemeses: ['crash']", 'nemeses[0]'],
+  ["faults: ['flood']", 'faults[0]'],
   ["requests: () => ({ type: 'get' })", 'requests must return a function'],
   [withCommand("'./server.js 80'"), 'it must return a list'],
-  ["faults: ['kill'], nemeses: ['kill']", 'so add reset to faults'],
+  ["nemeses: ['partition']", 'nemeses has been removed: use faults, and add reset'],
   [withCommand("['npm', 'start']"), 'name the file at which your program begins'],
   [withCommand("['./sever.js']"), "its path is relative to the system's file"],
   [withCommand("['./sever.js']"), '(Did you mean server.js?)'],

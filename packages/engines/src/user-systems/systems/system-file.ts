@@ -1,11 +1,12 @@
 import { dirname, resolve } from 'node:path'
 import { checkDeclared, type JsonShape } from '@quorate/core/base/json-shape'
 import { didYouMean } from '@quorate/core/base/nearest-name'
+import { refuseRemovedMembers } from '@quorate/core/base/removed-members'
 import { catalogue } from '@quorate/core/protocols'
 import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
 import type { Host, HostContext, Role, SystemDefinition } from '@quorate/core/system'
 import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
-import { type FaultKind, faultKinds } from '@quorate/core/user-systems/index'
+import type { FaultKind } from '@quorate/core/user-systems/index'
 import type { Leases } from '@quorate/core/user-systems/protocol/workload'
 import { readText } from '../../input/text-file.ts'
 import { UsageError, withUsageErrors } from '../../usage-error.ts'
@@ -14,7 +15,7 @@ import { defaultExportOf } from '../../user-files/default-export.ts'
 import { fileHint } from '../../user-files/file-hint.ts'
 import { isSourceCode } from '../../user-files/file-kinds.ts'
 import { exportsOf } from '../../user-files/user-protocol.ts'
-import { faultKindsNamed, withImpliedResets } from '../fault-list.ts'
+import { faultKindsNamed } from '../fault-list.ts'
 import { guardOf } from '../user-workload.ts'
 import type { ScriptLaunch } from '../virtual/launch/launch.ts'
 import type { HostSettings } from '../virtual/lockstep/adapter.ts'
@@ -102,7 +103,6 @@ const systemShape: JsonShape = {
     },
     election: { ...closed, required: ['leaseMs'], properties: { leaseMs } },
     faults: { type: 'array', items: { enum: randomFaultsOf('harness') } },
-    nemeses: { type: 'array', items: { enum: faultKinds } },
     timeoutMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
     settleMs: { type: 'integer', minimum: 0, maximum: 86_400_000 },
   } satisfies { [Name in keyof SystemDefinition]-?: JsonShape },
@@ -150,9 +150,7 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     .filter((host) => !isRedis(host))
     .map((host) => [host.name, hostLaunchOf(file, system, host, contexts)] as const)
   return {
-    randomFaults: system.faults
-      ? faultKindsNamed(system.faults, 'faults')
-      : system.nemeses && withImpliedResets(system.nemeses),
+    randomFaults: system.faults && faultKindsNamed(system.faults, 'faults'),
     hosts: new Map(launches),
     redisHosts: new Map(redisHosts),
     notes: readyRoleNotes(system),
@@ -225,6 +223,7 @@ function checkSystem(file: string, system: SystemDefinition): void {
     throw new RangeError(`${file}: ${why}`)
   }
   try {
+    refuseRemovedMembers('system', system)
     const [unknown] = checkDeclared(system, systemShape, 'the system')
     if (unknown)
       throw new Error(
@@ -246,10 +245,6 @@ function checkSystem(file: string, system: SystemDefinition): void {
   const problem = clientProblem(system, hasLeases) ?? readyRoleProblem(system)
   if (problem) refuse(problem)
   if (names.length === 0) refuse('roles is empty: say how to start at least one server')
-  if (system.faults && system.nemeses)
-    refuse(
-      'nemeses is the earlier name of faults: give only one of them. Only in nemeses does partition also mean reset, so add reset to faults',
-    )
   if (names.includes('client'))
     refuse("the role 'client' is that of the clients' own hosts: choose another name")
   if (typeof clients === 'string' && !names.includes(clients))
