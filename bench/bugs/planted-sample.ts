@@ -3,16 +3,16 @@ import { Random } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 
 const livenessProperties = new Set([
-  'a leader in time',
+  'timely election',
   'chain growth',
   'convergence',
   'eventual strong accuracy',
   'finality resumes',
-  'honest peers are heard',
+  'no honest peer is banned',
   'progress',
   'strong completeness',
   'termination',
-  'timeouts in time',
+  'bounded timeouts',
 ])
 
 /** The planted bugs that break safety, in a random order that is always the same. */

@@ -51,7 +51,7 @@ export const rows: readonly Row[] = [
     ...twoThreads(
       'pbft',
       // oxlint-disable-next-line vocabulary/no-retired-words -- the name of a world
-      'four replicas, a backup with two faces: one for the primary, one for the others',
+      'four replicas, a backup as twins: one for the primary, one for the others',
     ),
   },
   ...usersModel('commit', '2PC'),

@@ -1,5 +1,4 @@
 import { planOf } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
 import { catalogue, protocolNamed } from '@quorate/core/protocols'
 import { realSystems } from '@quorate/core/protocols/real-systems'
 import { Recorder } from '@quorate/core/recording'
@@ -29,12 +28,11 @@ const listed: Catalogue = {
       : protocol.synchrony,
     finality: protocol.finality,
     paper: `${protocol.paper.authors}, ${protocol.paper.title}, ${protocol.paper.year}`,
-    displayNames: protocol.displayNames ?? {},
     attacks: protocol.attacks.map(({ name, what }) => ({ name, what })),
     plantedBugs: protocol.mutants.map(({ name, bug, breaks }) => ({
       name,
       bug,
-      breaks: [...new Set(breaks.map((property) => displayName(protocol, property)))],
+      breaks,
     })),
   })),
   networks: networkProfiles.map(({ name, summary }) => ({ name, summary })),

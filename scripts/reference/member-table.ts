@@ -4,7 +4,6 @@ import {
   type StandardProperty,
   standardProperties,
 } from '@quorate/core/checkers/standard-properties'
-import { displayName } from '@quorate/core/model'
 import { declarationTable } from '@quorate/core/user-protocols/declaration-table'
 import { worldShape } from '@quorate/core/worlds/world-shape'
 import { table, withTable } from './markdown-table.ts'
@@ -38,7 +37,7 @@ export function withPropertyTable(page: string): string {
       ]
       return [
         shape === 'any' ? shape : `\`${shape}\``,
-        displayName(undefined, name),
+        name,
         kind,
         what,
         needs.filter(Boolean).join(' and '),

@@ -1,10 +1,8 @@
 import type { Comparison, SweepReport } from '@quorate/core/experiments'
 import type { Explanation } from '@quorate/core/explanation/explanation'
-import { displayName } from '@quorate/core/model'
 import { firstViolation } from '@quorate/core/user-systems/index'
 import type { CheckReport } from './check/check-report.ts'
 import { withCodeOf } from './job-code.ts'
-import { displayedCommand, displayNameIn } from './output/display-names.ts'
 import { explanationReport } from './output/explanation-report.ts'
 import type { RunResult } from './run/run.ts'
 import type { SweepResult } from './sweep/sweep.ts'
@@ -27,11 +25,11 @@ export function assertHeld(
 
 function failureLines(result: Parameters<typeof assertHeld>[0]): string[] {
   switch (result.schema) {
-    case 'quorate.check/1':
+    case 'quorate.check/2':
       return checkLines(result)
-    case 'quorate.run/1':
+    case 'quorate.run/2':
       return runLines(result)
-    case 'quorate.sweep/1':
+    case 'quorate.sweep/2':
       return sweepLines(result)
     case 'quorate.test/1':
       return testLines(result)
@@ -49,19 +47,14 @@ function failureLines(result: Parameters<typeof assertHeld>[0]): string[] {
 
 function checkLines({ subject, verdict, because, explanation }: CheckReport): string[] {
   if (verdict === 'held') return []
-  return explained(explanation) ?? [`${displayNameIn(subject, subject)}: ${verdict}: ${because}`]
+  return explained(explanation) ?? [`${subject}: ${verdict}: ${because}`]
 }
 
 function runLines(result: RunResult): string[] {
   const { protocol, verdict, because, asExpected, replay, explanation } = result
   if (asExpected ?? verdict === 'held') return []
   const reason = because ?? 'this is not what the scenario expects'
-  return (
-    explained(explanation) ?? [
-      `${displayNameIn(protocol, protocol)}: ${verdict}: ${reason}`,
-      `replay: ${displayedCommand(replay)}`,
-    ]
-  )
+  return explained(explanation) ?? [`${protocol}: ${verdict}: ${reason}`, `replay: ${replay}`]
 }
 
 function sweepLines(report: SweepResult): string[] {
@@ -72,12 +65,12 @@ function sweepLines(report: SweepResult): string[] {
   const first = explained(report.explanation)
   return [
     ...(first ? [...first, ''] : []),
-    `${displayNameIn(protocol, protocol)}: of ${plannedRuns} runs, ${failed} failed, ${inconclusive} were inconclusive and ${plannedRuns - doneRuns} did not finish`,
+    `${protocol}: of ${plannedRuns} runs, ${failed} failed, ${inconclusive} were inconclusive and ${plannedRuns - doneRuns} did not finish`,
     ...failures
       .slice(0, maxListed)
       .flatMap(({ seed, because, replay, shrunk }) => [
         `seed ${seed}: ${because}`,
-        `  replay: ${displayedCommand(shrunk?.replay ?? replay)}`,
+        `  replay: ${shrunk?.replay ?? replay}`,
       ]),
     ...crashed.slice(0, maxListed).map(({ run, message }) => `run ${run} crashed: ${message}`),
   ]
@@ -88,7 +81,7 @@ function testLines(result: TestResult): string[] {
   if (verdict === 'held') return []
   const property =
     firstViolation(result) ?? properties.find((one) => one.verdict !== 'held' && one.detail)
-  const name = property && displayName(undefined, property.name)
+  const name = property && property.name
   const why = [name, property?.detail].filter(Boolean).join(': ')
   return [
     ...(explained(explanation) ?? [

@@ -4,7 +4,16 @@ import { recordingSetting } from './served-files.ts'
 import { type Setting, textOf } from './setting-texts.ts'
 
 /** The page reads these settings itself. All others belong to the scenario, and are validated with it. */
-const pageSettings = ['at', 'compare', 'map', 'challenge', 'file', recordingSetting, 'exact']
+const pageSettings = [
+  'at',
+  'compare',
+  'map',
+  'challenge',
+  'file',
+  recordingSetting,
+  'exact',
+  'drawn',
+]
 /** Each of these determines the whole screen, so it allows no other setting. */
 const completeSettings = ['map', 'file', recordingSetting]
 

@@ -4,6 +4,9 @@ import {
   scenarioFrom,
   withDrawnSettings,
 } from '@quorate/core/experiments'
+import { withEarlierDraws } from '@quorate/core/experiments/scenario/drawn-settings'
+import { within } from '@quorate/core/experiments/scenario/scenario'
+import { asEarlierRun } from '@quorate/core/experiments/scenario/upgrade-scenario'
 import {
   didYouMean,
   fieldNamed,
@@ -19,13 +22,13 @@ export { fragmentOf, type Setting, settingsOf } from './setting-texts.ts'
 
 /**
  * Converts settings to a scenario. As on the command line, a chaos run draws the missing settings from its
- * seed, unless `exact` is given.
+ * seed, unless `exact` is given. If `drawn` states what the seed drew, the run has those settings instead.
  * @throws ScenarioError if a setting is invalid
  */
 export function scenarioOf(settings: readonly Setting[]): Scenario {
   const scenario: { [field: string]: unknown } = {}
   for (const [name, text] of settings) {
-    if (name === 'exact') continue
+    if (name === 'exact' || name === 'drawn') continue
     const field = fieldNamed(name)
     if (!field) {
       const known = settingFields.flatMap((one) => nameOf(one) ?? [])
@@ -37,26 +40,38 @@ export function scenarioOf(settings: readonly Setting[]): Scenario {
     scenario[field] = read(field, text, name, scenario[field])
   }
   const exact = textOf(settings, 'exact')
-  if (exact === undefined) {
-    const given = scenarioFrom(scenario)
-    return given.chaos ? withDrawnSettings(given) : given
-  }
-  for (const [field, value] of Object.entries(unsaidIn(exact))) {
+  for (const [field, value] of Object.entries(fieldsIn('exact', exact))) {
     const given = scenario[field]
     scenario[field] = Array.isArray(value) ? value.concat(given ?? []) : (given ?? value)
   }
-  return scenarioFrom(scenario)
+  const given = scenarioFrom(scenario)
+  const drawn = textOf(settings, 'drawn')
+  const stated = drawn ? scenarioFrom(fieldsIn('drawn', drawn)) : undefined
+  // Somebody who edits the protocol or the seed in the address wants new draws.
+  if (stated?.protocol === given.protocol && stated.seed === given.seed)
+    return { ...stated, ...given, parameters: { ...stated.parameters, ...given.parameters } }
+  if (drawn === undefined && given.version === undefined)
+    return upgradeLink(given, exact !== undefined)
+  return exact === undefined ? withDrawnSettings(given) : given
 }
 
-/** Parses the scenario fields that no flag can express: see `exactSettings`. */
-function unsaidIn(text: string): object {
+/** The lab of 0.8 or earlier wrote neither `drawn` nor a version. If its link has `chaos` or `exact`, it keeps its run. */
+function upgradeLink(given: Scenario, isExact: boolean): Scenario {
+  return within('', () => {
+    if (isExact) return asEarlierRun(given)
+    return given.chaos ? withEarlierDraws(given) : given
+  })
+}
+
+/** Parses a setting whose value is a part of a scenario in JSON. */
+function fieldsIn(name: string, text: string | undefined): object {
   try {
     const fields: unknown = JSON.parse(text || '{}')
     if (typeof fields === 'object' && fields !== null && !Array.isArray(fields)) return fields
   } catch {
     // Refused below, like JSON that is not an object.
   }
-  throw new ScenarioError('exact: write it alone, or with a part of a scenario in JSON')
+  throw new ScenarioError(`${name}: write it alone, or with a part of a scenario in JSON`)
 }
 
 function read(field: SettingField, text: string, name: string, earlier: unknown): unknown {

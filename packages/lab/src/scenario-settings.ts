@@ -1,6 +1,6 @@
 import type { Scenario } from '@quorate/core/experiments'
-import { nameOf, settingFields, settingTexts } from '@quorate/core/settings'
-import type { Setting } from './setting-texts.ts'
+import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/core/settings'
+import { type Setting, textOf, withSetting } from './setting-texts.ts'
 
 /** The settings of a scenario that have a flag on the command line. */
 export function settingsIn(scenario: Partial<Scenario>): Setting[] {
@@ -14,12 +14,14 @@ export function settingsIn(scenario: Partial<Scenario>): Setting[] {
 
 /**
  * Settings that reproduce this scenario exactly. `exact` stops chaos from drawing more settings, and its
- * value holds, as JSON, the fields that no flag can express.
+ * value holds, as JSON, the version and the fields that no flag can express.
+ * @param scenario of the current version
  */
 export function exactSettings(scenario: Scenario): Setting[] {
-  const { steps, interventions = [], byzantine, faults, chaos } = scenario
+  const { version, steps, interventions = [], byzantine, faults, chaos, inexactClocks } = scenario
   const unsaid = {
     ...(steps && { steps }),
+    ...(inexactClocks && { inexactClocks }),
     ...(interventions.some((one) => typeof one !== 'string') && { interventions }),
     // An empty list overrides what chaos draws, or what a planted bug brings.
     ...(byzantine?.length === 0 && { byzantine }),
@@ -27,6 +29,26 @@ export function exactSettings(scenario: Scenario): Setting[] {
     ...Object.fromEntries(Object.entries(scenario).filter(([, value]) => value === false)),
   }
   const said = settingsIn('interventions' in unsaid ? { ...scenario, interventions: [] } : scenario)
-  if (Object.keys(unsaid).length > 0) return [...said, ['exact', JSON.stringify(unsaid)]]
-  return chaos ? [...said, ['exact', '']] : said
+  const isNeeded = chaos || Object.keys(unsaid).length > 0
+  return isNeeded ? [...said, ['exact', JSON.stringify({ version, ...unsaid })]] : said
+}
+
+/**
+ * The settings of a run as a link should state them. A release may draw other settings from a seed, so `drawn` holds
+ * all that the settings of a chaos run leave out.
+ * @param scenario the scenario that these settings gave
+ */
+export function withStatedDraws(
+  settings: readonly Setting[],
+  scenario: Scenario,
+): readonly Setting[] {
+  const named = withSetting(settings, 'protocol', scenario.protocol)
+  if (textOf(settings, 'chaos') === undefined || !scenario.chaos) return named
+  const isDrawn = (field: SettingField) => {
+    const name = nameOf(field)
+    if (['version', 'protocol', 'seed', 'parameters'].includes(field)) return true
+    return name !== undefined && field !== 'interventions' && textOf(settings, name) === undefined
+  }
+  const drawn = settingFields.filter(isDrawn).map((field) => [field, scenario[field]])
+  return withSetting(named, 'drawn', JSON.stringify(Object.fromEntries(drawn)))
 }

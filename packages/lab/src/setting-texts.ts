@@ -59,3 +59,9 @@ export function withSetting(
     ...settings.slice(index).filter(([other]) => other !== name),
   ]
 }
+
+/** Settings whose chaos draws as the command does. An empty `drawn` tells them apart from a link of version 0.8. */
+export function withNewDraws(settings: readonly Setting[]): readonly Setting[] {
+  const given = withSetting(settings, 'drawn', '')
+  return textOf(given, 'chaos') === undefined ? given : [...given, ['drawn', '']]
+}

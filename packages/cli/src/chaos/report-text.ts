@@ -1,7 +1,6 @@
 import { formatInteger } from '@quorate/core/experiments'
 import type { ChaosReport } from '@quorate/engines/chaos/chaos-report'
 import type { RequestCounts } from '@quorate/engines/chaos/workload'
-import { displayNameIn } from '@quorate/engines/output/display-names'
 import { labelled } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 
@@ -21,7 +20,7 @@ export function reportText(report: Report, moreRows: readonly Row[], columns: nu
   const rows: Row[] = [
     ...properties.map(
       ({ name, status, evidence }): Row => [
-        `${status === 'not exercised' ? '–' : verdictWords[status][0]} ${displayNameIn(protocol, name)}`,
+        `${status === 'not exercised' ? '–' : verdictWords[status][0]} ${name}`,
         evidence,
       ],
     ),
@@ -30,7 +29,7 @@ export function reportText(report: Report, moreRows: readonly Row[], columns: nu
   ]
   const width = rows.reduce((max, [label]) => Math.max(max, `  ${label}  `.length), minLabelWidth)
   return [
-    `${displayNameIn(protocol, protocol)}  ${nodes} ${nodes === 1 ? 'process' : 'processes'}, seed ${seed}`,
+    `${protocol}  ${nodes} ${nodes === 1 ? 'process' : 'processes'}, seed ${seed}`,
     styledAs(verdict, verdictWords[verdict]),
     ...rows.map(([label, text]) => labelled(`  ${label}`, width, text, columns)),
     '',

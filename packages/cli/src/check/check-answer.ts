@@ -1,7 +1,6 @@
 import { listText } from '@quorate/core/captions/caption-text'
 import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
 import { pluralize } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
 import { becauseInWorld, type CheckReport } from '@quorate/engines/check/check-report'
 import type { CheckSubject } from '@quorate/engines/check/check-subject'
 
@@ -18,7 +17,7 @@ export function checkAnswer(report: CheckReport, subject: CheckSubject): [string
     case 'inconclusive':
       return [
         `the check found no violation in ${subject.title}, but that proves nothing yet.`,
-        `Reason: ${reason(report, subject)}`,
+        `Reason: ${reason(report)}`,
       ]
   }
 }
@@ -26,8 +25,8 @@ export function checkAnswer(report: CheckReport, subject: CheckSubject): [string
 /** A violation that has no run to explain it. */
 function violation(report: CheckReport, subject: CheckSubject): [string, ...string[]] {
   const { counterexample } = report.worlds.find((one) => one.counterexample) ?? {}
-  if (!counterexample) return [`${subject.title} fails the check: ${reason(report, subject)}`]
-  const name = displayName(subject.protocol, counterexample.property)
+  if (!counterexample) return [`${subject.title} fails the check: ${reason(report)}`]
+  const { property: name } = counterexample
   const how = counterexample.message.replace(/\.$/, '')
   return [`${subject.title} breaks the property ‘${name}’: ${how}.`, 'The node fails as it starts.']
 }
@@ -47,7 +46,7 @@ function coverage({ worlds, skipped, deepSearch, simulations }: CheckReport): st
 }
 
 /** The report's reason may begin with the name of a world, which means nothing to a reader unless it is called one. */
-function reason({ because = '', worlds }: CheckReport, { protocol }: CheckSubject): string {
-  const world = worlds.find((one) => because === becauseInWorld(protocol, one))
-  return world ? `in the world ‘${displayName(protocol, world.name)}’, ${world.because}` : because
+function reason({ because = '', worlds }: CheckReport): string {
+  const world = worlds.find((one) => because === becauseInWorld(one))
+  return world ? `in the world ‘${world.name}’, ${world.because}` : because
 }

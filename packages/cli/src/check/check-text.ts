@@ -1,7 +1,6 @@
 import { styleText } from 'node:util'
 import { listText } from '@quorate/core/captions/caption-text'
 import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
 import { statusOf } from '@quorate/core/model/verdict'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import { canProve, certaintyText } from '@quorate/engines/check/certainty-text'
@@ -32,7 +31,6 @@ export function checkText(
   typed: readonly string[],
   columns = columnsOf(process.stdout),
 ): string {
-  const shown: Shown = (identifier) => displayName(subject.protocol, identifier)
   const properties = report.properties.filter(
     ({ kind }) => kind !== 'sometimes' || !subject.protocol,
   )
@@ -58,24 +56,19 @@ export function checkText(
         searchLines(report, subject, columns),
         [
           ...report.worlds.flatMap((world) => worldLines(world, subject, columns)),
-          ...report.skipped.flatMap((world) =>
-            skippedLines({ ...world, name: shown(world.name) }, columns),
-          ),
+          ...report.skipped.flatMap((world) => skippedLines(world, columns)),
         ],
         simulationLines(report, columns),
-        deepSearchLines(report, shown, columns),
-        properties.map((property) => propertyLine(property, report, shown, columns)),
+        deepSearchLines(report, columns),
+        properties.map((property) => propertyLine(property, report, columns)),
         livenessClaimLines(report, columns),
         evidenceLines(report, columns),
         parameterLines(report, columns),
-        leftOutLines(report, shown, columns),
+        leftOutLines(report, columns),
       ]
   const printed = paragraphs.filter((lines) => lines.length > 0)
   return `${printed.map((lines) => lines.join('\n')).join('\n\n')}\n`
 }
-
-/** Returns the display name of a property or a world. */
-type Shown = (identifier: string) => string
 
 function answerLines(report: CheckReport, subject: CheckSubject, columns: number): string[] {
   const { verdict } = report
@@ -122,7 +115,7 @@ function searchLines(report: CheckReport, subject: CheckSubject, columns: number
   const inAll = worlds.length > 1 ? ` in ${worlds.length} worlds` : ''
   const figures = `${pluralize(uniqueStates, 'state')}${inAll}, ${pluralize(generatedStates, 'transition')}, ${wallTime(seconds)}, ${formatInteger(statesPerSecond)} states per second`
   return [
-    `${styleText('bold', displayName(subject.protocol, report.subject))}  ${subject.title}${simulations ? '' : `, ${report.search}`}`,
+    `${styleText('bold', report.subject)}  ${subject.title}${simulations ? '' : `, ${report.search}`}`,
     ...(uniqueStates === 0 || simulations?.failure ? [] : wrapped(figures, columns)),
   ]
 }
@@ -134,7 +127,7 @@ function skippedLines({ name, because }: SkippedWorld, columns: number): string[
   ]
 }
 
-function deepSearchLines({ deepSearch }: CheckReport, shown: Shown, columns: number): string[] {
+function deepSearchLines({ deepSearch }: CheckReport, columns: number): string[] {
   if (!deepSearch) return []
   const { runs, depth, steps, seed, seconds, worlds, healedStates } = deepSearch
   const healed =
@@ -147,7 +140,7 @@ function deepSearchLines({ deepSearch }: CheckReport, shown: Shown, columns: num
       `${pluralize(runs, 'run')} of up to ${pluralize(depth, 'event')}, ${pluralize(steps, 'step')} from seed ${seed}, ${wallTime(seconds)}${healed}`,
       columns,
     ),
-    labelled('', 2, `in: ${worlds.map(shown).join('; ')}`, columns),
+    labelled('', 2, `in: ${worlds.join('; ')}`, columns),
   ]
 }
 
@@ -172,11 +165,11 @@ function evidenceLines(report: CheckReport, columns: number): string[] {
 
 function leftOutLines(
   { leftOut, skipped, deepSearch }: CheckReport,
-  shown: Shown,
+
   columns: number,
 ): string[] {
   if (!leftOut) return []
-  const items = [...leftOut, ...skipped.map(({ name }) => `the skipped world ‘${shown(name)}’`)]
+  const items = [...leftOut, ...skipped.map(({ name }) => `the skipped world ‘${name}’`)]
   return [
     styleText(
       'bold',
@@ -191,7 +184,7 @@ function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: n
   const what =
     planned?.what ??
     (subject.protocol ? worldText(subject.protocol, world.world as CheckWorld) : '')
-  const name = styleText('bold', displayName(subject.protocol, world.name))
+  const name = styleText('bold', world.name)
   const isSample = world.sampled && world.verdict !== 'violated'
   const word = verdictWords[world.verdict].slice(0, 1)
   const mark = styledAs(world.verdict, word)
@@ -271,12 +264,12 @@ const nameColumns = 34
 function propertyLine(
   property: CheckedProperty,
   { complete, remarks = [] }: CheckReport,
-  shown: Shown,
+
   columns: number,
 ): string {
   const { kind, held, undecided, searched, simulated, steps, examined, bounds, undecidedIn } =
     property
-  const name = shown(property.name)
+  const { name } = property
   const status = statusOf({
     violation: held || undecided ? undefined : name,
     undecided: undecided && name,
@@ -286,7 +279,7 @@ function propertyLine(
   const after = steps === undefined ? '' : ` after ${pluralize(steps, 'event')}`
   const within = bounds === undefined ? '' : `, in worlds of at most ${bounds}`
   const except = undecidedIn
-    ? `; the model checker could not decide it in ‘${undecidedIn.map(shown).join('’, ‘')}’`
+    ? `; the model checker could not decide it in ‘${undecidedIn.join('’, ‘')}’`
     : ''
   const inWorlds = {
     safety: held

@@ -1,5 +1,4 @@
 import { formatInteger, pluralize, sizeText } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import type { CheckReport } from '@quorate/engines/check/check-report'
 import type { CheckSubject } from '@quorate/engines/check/check-subject'
@@ -32,5 +31,5 @@ export function foundText({ worlds, simulations }: CheckReport, subject: CheckSu
     foundAfter !== undefined && foundAfter > steps.length
       ? `, and shrunk from ${formatInteger(foundAfter)} events to ${steps.length}`
       : ''
-  return `Found in the world ‘${displayName(protocol, name)}’${what ? ` (${what})` : ''}${after}${shrunk}.`
+  return `Found in the world ‘${name}’${what ? ` (${what})` : ''}${after}${shrunk}.`
 }

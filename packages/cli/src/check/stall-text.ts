@@ -1,7 +1,7 @@
 import { styleText } from 'node:util'
 import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import { shellWord } from '@quorate/core/experiments'
-import { displayName, type Protocol } from '@quorate/core/model'
+import type { Protocol } from '@quorate/core/model'
 import type { CheckReport } from '@quorate/engines/check/check-report'
 import type { CheckSubject } from '@quorate/engines/check/check-subject'
 import { labelled, labelledCommand } from '@quorate/engines/output/text-layout'
@@ -21,7 +21,7 @@ export function stallLines(
   const isUnsafe = violated.some(({ kind }) => kind === 'safety')
   if (!protocol || verdict !== 'violated' || !stall || isUnsafe) return []
   const safety = properties.filter(({ kind }) => kind === 'safety')
-  const names = new Set(safety.map(({ name }) => displayName(protocol, name)))
+  const names = new Set(safety.map(({ name }) => name))
   const lines = [
     ...safetyAloneLines([...names], typed, columns),
     ...replacementLines(protocol, stall.name, columns),

@@ -9,7 +9,7 @@ describe('quorate check', () => {
     const document = await quorateJson('check', 'ben-or', '--steps', '0')
     expect(Object.keys(document)[0]).toBe('schema')
     expect(document).toMatchObject({
-      schema: 'quorate.check/1',
+      schema: 'quorate.check/2',
       subject: 'ben-or',
       verdict: 'held',
       complete: true,
@@ -46,7 +46,7 @@ describe('quorate check', () => {
   })
 
   test('shows display names, accepts them in flags, and keeps the identifiers in --json', async () => {
-    const released = ['raft+retry-run-again', 'a request asked twice', 'committed entries last']
+    const released = ['raft+retry-applied-twice', 'a retried request', 'committed entries last']
     const displayed = ['raft+retry-applied-twice', 'a retried request', 'state-machine safety']
     const words = ([bug = '', world = '', property = '']: string[]) => [
       'check',
@@ -263,7 +263,12 @@ describe('quorate check', () => {
 
   test('shows an unreachable goal as a path and a cycle, which quorate replay draws', async () => {
     const file = join(temporaryFolder(), 'lasso.json')
-    const { exitCode, stdout } = await quorate('check', 'raft+never-steps-back', '--trace', file)
+    const { exitCode, stdout } = await quorate(
+      'check',
+      'raft+next-index-not-lowered',
+      '--trace',
+      file,
+    )
     expect(exitCode).toBe(1)
     const [answer = ''] = stdout.split('\n')
     expect(answer).toContain('‘progress’: within the bounds the same 2 events can repeat forever')

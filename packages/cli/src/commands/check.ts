@@ -1,5 +1,4 @@
 import { shellWord } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
 import { prepareCheck } from '@quorate/engines/check/check'
@@ -239,11 +238,11 @@ async function listWorlds(name: string, asJson: boolean): Promise<number> {
   const { protocol } = variant
   const worlds = worldsFor(variant)
   if (asJson) {
-    process.stdout.write(`${JSON.stringify({ schema: 'quorate.worlds/1', worlds }, null, 2)}\n`)
+    process.stdout.write(`${JSON.stringify({ schema: 'quorate.worlds/2', worlds }, null, 2)}\n`)
   } else {
     for (const [i, world] of worlds.entries()) {
       process.stdout.write(
-        `${i + 1}  ${displayName(protocol, world.name)}${world.large ? ' (large)' : ''}\n   ${worldText(protocol, world)}\n`,
+        `${i + 1}  ${world.name}${world.large ? ' (large)' : ''}\n   ${worldText(protocol, world)}\n`,
       )
     }
   }

@@ -1,4 +1,3 @@
-import { displayName } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 import { UsageError } from '@quorate/engines/usage-error'
 import { Command } from 'commander'
@@ -47,7 +46,7 @@ async function completion(addAll: AddAll): Promise<Completion> {
     protocols: catalogue
       .flatMap((protocol) => [
         protocol.name,
-        ...protocol.mutants.map(({ name }) => `${protocol.name}+${displayName(protocol, name)}`),
+        ...protocol.mutants.map(({ name }) => `${protocol.name}+${name}`),
       ])
       .concat('bitcoin'),
   }

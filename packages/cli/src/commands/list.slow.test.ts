@@ -1,5 +1,4 @@
 import { planOf } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 import { describe, expect, test } from 'vitest'
 import { quorate, quorateJson } from '../testing/command.ts'
@@ -55,7 +54,7 @@ describe('quorate list', () => {
     for (const name of Object.keys(raft?.node.schema.parameters ?? {}))
       expect(stdout).toContain(name)
     for (const { name, bug } of raft?.mutants ?? []) {
-      expect(stdout).toMatch(new RegExp(`\\n    ${displayName(raft, name)} +`))
+      expect(stdout).toMatch(new RegExp(`\\n    ${name} +`))
       expect(stdout).toContain(` ${bug}\n`)
     }
     expect(stdout).not.toContain(nakamoto?.summary)

@@ -1,18 +1,12 @@
 import { styleText } from 'node:util'
 import { formatInteger, replayCommand, shellWord, triggersOf } from '@quorate/core/experiments'
-import {
-  type DefinedProtocol,
-  type DesignAxes,
-  designAxes,
-  displayName,
-  maxOf,
-} from '@quorate/core/model'
+import { type DefinedProtocol, type DesignAxes, designAxes, maxOf } from '@quorate/core/model'
 import { channelFaultsOf } from '@quorate/core/model/channels'
 import { catalogue, protocolNamed as knownProtocol } from '@quorate/core/protocols'
 import { unknownProtocol } from '@quorate/core/protocols/variant-name'
 import { plainName } from '@quorate/core/settings'
+import { scenarioVersion } from '@quorate/core/settings/settings'
 import { faultKinds, networkProfiles } from '@quorate/core/simulator'
-import { displayedCommand } from '@quorate/engines/output/display-names'
 import { synchronyText } from '@quorate/engines/output/synchrony-text'
 import {
   columnsOf,
@@ -238,7 +232,7 @@ function parameters(protocol: DefinedProtocol, columns: number): string[] {
 
 function plantedBugs(protocol: DefinedProtocol, columns: number): string[] {
   const all = protocol.mutants.map(({ name, bug }) => ({
-    name: displayName(protocol, name),
+    name,
     what: bug,
   }))
   if (all.length === 0) return []
@@ -263,7 +257,7 @@ function triggers(protocol: DefinedProtocol, columns: number): string[] {
 function attacks(protocol: DefinedProtocol, columns: number): string[] {
   if (protocol.attacks.length === 0) return []
   const all = protocol.attacks.map(({ name, what }) => ({
-    name: displayName(protocol, name),
+    name,
     what,
   }))
   const rows = describedRows(all, columns)
@@ -275,12 +269,12 @@ function attacks(protocol: DefinedProtocol, columns: number): string[] {
 function brokenAssumptions(protocol: DefinedProtocol, columns: number): string[] {
   if (protocol.brokenAssumptions.length === 0) return []
   const rows = protocol.brokenAssumptions.flatMap(({ name, what, scenario }) => [
-    `    ${displayName(protocol, name)}`,
+    `    ${name}`,
     labelled('', 6, what, columns),
     labelledCommand(
       '',
       6,
-      displayedCommand(replayCommand({ ...scenario, protocol: protocol.name })),
+      replayCommand({ ...scenario, version: scenarioVersion, protocol: protocol.name }),
       columns,
     ),
   ])

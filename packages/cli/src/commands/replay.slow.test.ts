@@ -269,7 +269,7 @@ describe('quorate replay', () => {
 
 test('a counterexample that is not UTF-8 is refused', async () => {
   const path = join(temporaryFolder(), 'found.json')
-  writeFileSync(path, '{"schema": "quorate.counterexample/1", "protocol": "é"}', 'latin1')
+  writeFileSync(path, '{"schema": "quorate.counterexample/2", "protocol": "é"}', 'latin1')
   expect(await quorate('replay', path)).toMatchObject({
     exitCode: 2,
     stderr: `quorate: ${path} is not UTF-8 text: save it as UTF-8\n`,

@@ -7,7 +7,6 @@ import {
   shellWord,
   type TraceSource,
 } from '@quorate/core/experiments'
-import { scenarioAsRecorded } from '@quorate/core/experiments/trace-file/earlier-traces'
 import { maxOf } from '@quorate/core/model'
 import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexample/counterexample'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
@@ -138,7 +137,7 @@ function traceIn(source: TraceSource, path: string): RecordedRun {
   }
 }
 
-async function replay(path: string, stored: RecordedRun, flags: ReplayFlags): Promise<number> {
+async function replay(path: string, recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
   const modes = (['to', 'events', 'past', 'order', 'concurrency', 'diagram'] as const).filter(
     (mode) => flags[mode] !== undefined,
   )
@@ -146,8 +145,7 @@ async function replay(path: string, stored: RecordedRun, flags: ReplayFlags): Pr
     throw new UsageError(
       `${modes.map((mode) => `--${mode}`).join(' and ')} cannot be used together`,
     )
-  await loadNamedProtocols([stored.scenario.protocol])
-  const recorded = { ...stored, scenario: scenarioAsRecorded(stored) }
+  await loadNamedProtocols([recorded.scenario.protocol])
   if (wantsDiagram(flags) && modes.every((mode) => mode === 'past' || mode === 'diagram'))
     return diagram(recorded, flags)
   if (flags.svg !== undefined || flags.html !== undefined)

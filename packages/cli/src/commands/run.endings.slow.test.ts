@@ -126,6 +126,6 @@ describe('an interrupted run', () => {
   test('still prints its JSON document', async () => {
     const { exitCode, stdout } = await interrupted('SIGTERM', 400, '--json')
     expect(exitCode).toBe(130)
-    expect(JSON.parse(stdout)).toMatchObject({ schema: 'quorate.run/1', verdict: 'inconclusive' })
+    expect(JSON.parse(stdout)).toMatchObject({ schema: 'quorate.run/2', verdict: 'inconclusive' })
   })
 })

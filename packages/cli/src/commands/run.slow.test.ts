@@ -80,7 +80,7 @@ describe('quorate run', () => {
     expect([exitCode, stderr]).toEqual([0, ''])
     expect(Object.keys(report)[0]).toBe('schema')
     expect(report).toMatchObject({
-      schema: 'quorate.run/1',
+      schema: 'quorate.run/2',
       protocol: 'raft',
       nodes: 3,
       seed: 1,

@@ -1,6 +1,5 @@
 import { type Experiment, planOf, type Scenario, traceFilePieces } from '@quorate/core/experiments'
 import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
-import { displayNameIn } from '@quorate/engines/output/display-names'
 import { OutputFile } from '@quorate/engines/output/output-file'
 import { labelled } from '@quorate/engines/output/text-layout'
 import { type RunResult, runPlan } from '@quorate/engines/run/run'
@@ -187,7 +186,7 @@ function wantsShrinking({ shrink, shrunk }: ShrinkFlags): boolean | undefined {
   return shrunk === undefined ? undefined : true
 }
 
-function unexpected({ protocol, expect }: Scenario): string {
-  const of = expect?.property === undefined ? '' : ` of ${displayNameIn(protocol, expect.property)}`
+function unexpected({ expect }: Scenario): string {
+  const of = expect?.property === undefined ? '' : ` of ${expect.property}`
   return `this is not what the scenario expects: ${expect?.verdict}${of}`
 }

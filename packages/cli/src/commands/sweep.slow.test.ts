@@ -54,7 +54,7 @@ describe('quorate sweep', () => {
     expect(one.stdout).toBe(two.stdout)
     const report = reportOf(one)
     expect(Object.keys(report)[0]).toBe('schema')
-    expect(report.schema).toBe('quorate.sweep/1')
+    expect(report.schema).toBe('quorate.sweep/2')
     expect(report.complete).toBe(true)
     expect(report.doneRuns).toBe(40)
     expect(report.points[0].settings).toEqual({ nodes: 3 })

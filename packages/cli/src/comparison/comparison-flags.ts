@@ -12,7 +12,7 @@ import type { GivenOptions } from '../input/table-flags.ts'
 import { printNotice } from '../process/terminal-job.ts'
 import { isName } from '../run/run-flags.ts'
 
-const descriptiveFields: readonly string[] = ['title', '$schema']
+const descriptiveFields: readonly string[] = ['version', 'title', '$schema']
 
 /** For each flag that says where the nodes are, the settings of a file that say so in another way. */
 const replacedByFlag = {

@@ -1,6 +1,5 @@
 import { type MessageDiagram, textDiagram } from '@quorate/core/diagram'
 import type { Counterexample } from '@quorate/core/model-checker'
-import { displayNameIn } from '@quorate/engines/output/display-names'
 import { columnsOfFiles } from '@quorate/engines/output/explanation-report'
 import { columnsOf } from '@quorate/engines/output/text-layout'
 
@@ -24,8 +23,8 @@ export function wholeDiagramText(diagram: MessageDiagram, ascii = false): string
 }
 
 /** The name of the explored world; for a model, its parameters. */
-export function worldName({ protocol, world }: Counterexample): string {
-  if (typeof world.name === 'string') return displayNameIn(protocol, world.name)
+export function worldName({ world }: Counterexample): string {
+  if (typeof world.name === 'string') return world.name
   return Object.entries(world)
     .map(([name, value]) => `${name} ${JSON.stringify(value)}`)
     .join(', ')

@@ -54,7 +54,7 @@ describe('quorate replay of a counterexample', () => {
   test('gives the steps of the path, what each sent, and the diagram as JSON', async () => {
     const document = await quorateJson('replay', written())
     expect(document).toMatchObject({
-      schema: 'quorate.counterexample-replay/1',
+      schema: 'quorate.counterexample-replay/2',
       protocol: name,
       violated: true,
       property,

@@ -12,7 +12,6 @@ import {
   ImpossibleStep,
 } from '@quorate/core/model-checker/counterexample/replay'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
-import { displayNameIn } from '@quorate/engines/output/display-names'
 import { writeDiagram } from '@quorate/engines/pictures/diagram-files'
 import { UsageError } from '@quorate/engines/usage-error'
 import { exitCodes } from '../exit-codes.ts'
@@ -40,14 +39,15 @@ export async function showCounterexample(
   text: string,
   flags: CounterexampleFlags,
 ): Promise<number> {
-  const found = within(path, () => decodeCounterexample(text))
-  await loadNamedProtocols([found.protocol])
+  const decode = () => within(path, () => decodeCounterexample(text))
+  // The upgrade of an earlier release's file needs its protocol.
+  await loadNamedProtocols([decode().protocol])
+  const found = decode()
   const to = flags.to === undefined ? undefined : stepCount(flags.to, found)
   const replayed = within(path, () => replaySteps(found))
   if (!replayed.broken) {
     const after = pluralize(found.steps.length, 'step')
-    const property = displayNameIn(found.protocol, found.property)
-    throw new UsageError(`${path}: ${property} holds after its ${after}: ${otherwise(found)}`)
+    throw new UsageError(`${path}: ${found.property} holds after its ${after}: ${otherwise(found)}`)
   }
   const diagram = diagramOfCounterexample(found, replayed, to)
   const command = `quorate replay ${shellWord(path)}`
@@ -99,7 +99,7 @@ function documentOf(
   diagram: MessageDiagram,
 ): object {
   return {
-    schema: 'quorate.counterexample-replay/1',
+    schema: 'quorate.counterexample-replay/2',
     quorate,
     protocol,
     world,

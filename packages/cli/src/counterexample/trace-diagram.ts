@@ -9,7 +9,6 @@ import {
   type RecordedRun,
   type RunReport,
 } from '@quorate/core/experiments'
-import { displayedCommand } from '@quorate/engines/output/display-names'
 import { type DiagramFlags, writeDiagram } from '@quorate/engines/pictures/diagram-files'
 import { explainUnshrunk } from '@quorate/engines/run/explained-run'
 import { runToEnd, toVerdict } from '@quorate/engines/run/run-to-end'
@@ -78,7 +77,7 @@ export async function showRunDiagram(
     title: diagram.title,
     lead: isKnown ? `${report.verdict}${because}.` : about,
     counts: 'event',
-    foot: `${displayedCommand(report.replay)}; trace hash ${recorded.traceHash}`,
+    foot: `${report.replay}; trace hash ${recorded.traceHash}`,
   })
   if (flags.json) {
     const document = { schema: 'quorate.diagram/1', diagram }

@@ -3,7 +3,6 @@ import { styleText } from 'node:util'
 import { pluralize } from '@quorate/core/experiments'
 import type { CaseFailure, Checked } from '@quorate/engines/exercises/case-result'
 import type { Exercise } from '@quorate/engines/exercises/exercise'
-import { displayNameIn } from '@quorate/engines/output/display-names'
 import { columnsOf, labelled } from '@quorate/engines/output/text-layout'
 import { styledAs } from '@quorate/engines/output/verdict-style'
 import { diagramText } from '../counterexample/counterexample-text.ts'
@@ -68,8 +67,7 @@ function ruleText(rule: string, { protocol }: Exercise): string {
   return readmeRules(dirname(protocol)).get(rule) ?? 'see README.md'
 }
 
-function propertyText(property: string, { protocol, explanations }: Exercise): string {
-  const name = displayNameIn(protocol, property)
+function propertyText(property: string, { explanations }: Exercise): string {
   const explanation = explanations[property]
-  return explanation === undefined ? name : `${name}: ${explanation}`
+  return explanation === undefined ? property : `${property}: ${explanation}`
 }

@@ -1,13 +1,22 @@
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { planOf, type Scenario } from '@quorate/core/experiments'
+import { withCurrentNames } from '@quorate/core/experiments/scenario/current-names'
+import { upgradeScenario } from '@quorate/core/experiments/scenario/upgrade-scenario'
 import { type Recording, recordHistory } from '@quorate/core/recording'
 import { nameOf, type SettingField, settingFields } from '@quorate/core/settings'
 import { protocolFile } from '@quorate/core/user-protocols'
 import { checkHistoryFile, defaultCheck } from '@quorate/engines/linearizable/check-history'
 import type { HistoryReport } from '@quorate/engines/linearizable/history-report'
 import { UsageError } from '@quorate/engines/usage-error'
-import { firstSettings, fragmentOf, openedPath, recordingSetting, settingsIn } from '@quorate/lab'
+import {
+  firstSettings,
+  fragmentOf,
+  openedPath,
+  recordingSetting,
+  settingsIn,
+  withNewDraws,
+} from '@quorate/lab'
 import { Interrupted } from '../process/interrupted.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import {
@@ -56,13 +65,14 @@ export async function subjectAddress(
 }
 
 /** @param isDrawn whether a chaos run draws the missing settings from its seed, as it does in an address */
-export function scenarioAddress(files: ServedFiles, scenario: Scenario, isDrawn: boolean): string {
+export function scenarioAddress(files: ServedFiles, given: Scenario, isDrawn: boolean): string {
+  const scenario = withCurrentNames(upgradeScenario(given))
   if (!isDrawn && !fitsAddress(scenario)) {
     const content = Buffer.from(JSON.stringify(scenario))
     return fileAddress(files, 'scenario.json', () => content, [scenario.protocol])
   }
   serveUserProtocols(files, [scenario.protocol])
-  return `#${fragmentOf(settingsIn(scenario))}`
+  return `#${fragmentOf(withNewDraws(settingsIn(scenario)))}`
 }
 
 /** @param protocols the protocols that the file refers to */
@@ -102,7 +112,7 @@ function serveUserProtocols(files: ServedFiles, protocols: readonly string[]): v
  * missing settings.
  */
 function fitsAddress(scenario: Scenario): boolean {
-  const isNote = (field: SettingField) => ['title', '$schema', 'expect'].includes(field)
+  const isNote = (field: SettingField) => ['version', 'title', '$schema', 'expect'].includes(field)
   return (
     !scenario.chaos &&
     settingFields.every(

@@ -1,19 +1,18 @@
 import type { Scenario } from '@quorate/core/experiments'
+import { withCurrentNames } from '@quorate/core/experiments/scenario/current-names'
 import { sourceOf } from '@quorate/core/experiments/scenario/network-source'
 import { visibleText } from '@quorate/core/settings'
-import { displayNameIn } from '@quorate/engines/output/display-names'
 
 /**
  * The call of the library's `run` that repeats a run.
  * @param given the scenario without the settings that the seed drew
  */
 export function libraryCall(given: Scenario, drawsSettings: boolean): string {
-  const { randomFaults, ...others } = given
-  const { protocol, network, faults = [] } = given
+  const { version: _, randomFaults, ...others } = withCurrentNames(given)
+  const { network, faults = [] } = given
   const scenario = {
     ...others,
     ...(randomFaults && { faults: [...randomFaults.split(','), ...faults] }),
-    protocol: displayNameIn(protocol, protocol),
     network: sourceOf(network) ?? network,
   }
   const fields = Object.entries(scenario)

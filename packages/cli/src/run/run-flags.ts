@@ -5,7 +5,6 @@ import {
   shellWord,
   withDrawnSettings,
 } from '@quorate/core/experiments'
-import { withFaultsBeforeStart } from '@quorate/core/experiments/scenario/node-start'
 import {
   isRepeatable,
   nameOf,
@@ -16,6 +15,7 @@ import {
   settings,
   wholeNumberIn,
 } from '@quorate/core/settings'
+import { scenarioVersion } from '@quorate/core/settings/settings'
 import { allFaults } from '@quorate/core/simulator/faults/fault-names'
 import { timeMicros } from '@quorate/engines/input/time-options'
 import {
@@ -108,8 +108,7 @@ export function drawnAround(given: Scenario, subject: string): Scenario {
 
 /** A scenario file or a protocol, changed by the flags. A protocol in a user's file is loaded. */
 export async function givenScenario(subject: string, flags: RunFlags): Promise<Scenario> {
-  const given = withFlags(await baseOf(subject, flags), flags)
-  return isName(subject) ? withFaultsBeforeStart(given) : given
+  return withFlags(await baseOf(subject, flags), flags)
 }
 
 /** A scenario, changed by the flags. */
@@ -175,7 +174,7 @@ async function baseOf(subject: string, { regions }: RunFlags): Promise<Scenario>
     const protocol = read('protocol', subject, 'protocol') as string
     checkNotSystemName(protocol)
     await load(protocol)
-    return { protocol }
+    return { version: scenarioVersion, protocol }
   }
   const complete =
     regions === undefined ? undefined : (scenario: Scenario) => withFlags(scenario, { regions })

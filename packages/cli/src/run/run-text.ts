@@ -12,11 +12,10 @@ import {
   wallTime,
 } from '@quorate/core/experiments'
 import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
-import { addAll, displayName } from '@quorate/core/model'
+import { addAll } from '@quorate/core/model'
 import { defaultDelayBound } from '@quorate/core/simulator/network/synchrony'
 import { difficultyRangeText } from '@quorate/core/user-chains/pace/pace-text'
 import { entriesText } from '@quorate/core/user-chains/state/state-words'
-import { displayedCommand } from '@quorate/engines/output/display-names'
 import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { placementText } from '@quorate/engines/run/placement-text'
@@ -34,12 +33,7 @@ export function runText(
 ): string {
   const paragraphs = [
     heading(report, experiment, columns),
-    report.properties.map((property) =>
-      propertyText(
-        { ...property, name: displayName(experiment.plan.protocol, property.name) },
-        columns,
-      ),
-    ),
+    report.properties.map((property) => propertyText(property, columns)),
     figures(report, experiment, columns),
   ]
   const shown = paragraphs.filter((lines) => lines.length > 0)
@@ -52,11 +46,10 @@ export function violatedRunText(
   experiment: Experiment,
   columns = columnsOf(process.stdout),
 ): string {
-  const { plan } = experiment
   const namesOf = (status: string) =>
     report.properties
       .filter((property) => outcomeOf(property).status === status)
-      .map(({ name }) => displayName(plan.protocol, name))
+      .map(({ name }) => name)
   const lists = (['violated', 'held'] as const).flatMap((status) => {
     const names = namesOf(status).join(', ')
     return names === '' ? [] : [labelled(`  ${verdictWords[status]}`, labelWidth, names, columns)]
@@ -72,15 +65,14 @@ export function violatedRunText(
 /** The scenario's title, and a line with its protocol and its settings. */
 function scenarioLines(report: RunReport, { plan }: Experiment, columns: number): string[] {
   const { scenario } = report
-  const shown = (identifier: string) => displayName(plan.protocol, identifier)
   const parts = [
     `${pluralize(report.nodes, 'node')} on ${plan.network.name === 'file' ? 'a custom network' : plan.network.name}`,
     ...synchronyWords(plan),
     ...(scenario.chaos ? ['chaos'] : []),
-    ...(report.byzantine ? [`Byzantine ${report.byzantine.map(shown).join(' ')}`] : []),
+    ...(report.byzantine ? [`Byzantine ${report.byzantine.join(' ')}`] : []),
     `seed ${report.seed}`,
   ]
-  const name = shown(report.protocol)
+  const name = report.protocol
   const world = labelled(name, name.length + 2, parts.join(', '), columns)
   const title = scenario.title === undefined ? [] : wrapped(scenario.title, columns)
   return [...title, styleText('bold', name) + world.slice(name.length)]
@@ -88,7 +80,7 @@ function scenarioLines(report: RunReport, { plan }: Experiment, columns: number)
 
 function heading(report: RunReport, experiment: Experiment, columns: number): string[] {
   const { plan } = experiment
-  const because = becauseOf(report, (identifier) => displayName(plan.protocol, identifier))
+  const because = becauseOf(report)
   const isOutside = report.verdict !== 'held' && report.outside !== undefined
   const where = isOutside ? `, outside the assumptions of ${plan.protocol.title}` : ''
   const { unexercised, chain } = report
@@ -128,11 +120,8 @@ function synchronyWords({ scenario, synchrony, network }: Experiment['plan']): s
 }
 
 /** Why the verdict is not `held`. Only the property's name, if the line of that property says the rest. */
-function becauseOf(
-  { because, properties }: RunReport,
-  shown: (identifier: string) => string,
-): string | undefined {
-  const names = properties.filter(({ held }) => !held).map(({ name }) => shown(name))
+function becauseOf({ because, properties }: RunReport): string | undefined {
+  const names = properties.filter(({ held }) => !held).map(({ name }) => name)
   // oxlint-disable-next-line error-text/no-matching -- finds a property's name, whatever the reason says
   return names.find((name) => because?.startsWith(`${name}: `)) ?? because
 }
@@ -189,6 +178,7 @@ function figures(
     ...(report.outside ?? []).map((what, i) => row(i === 0 ? 'outside' : '', what)),
     ...requestLines(report).map((line, i) => row(i === 0 ? 'requests' : '', line)),
     ...(report.missed ?? []).map((what, i) => row(i === 0 ? 'missed' : '', what)),
+    ...(report.note ? [row('note', report.note)] : []),
     ...(withLatency ? latencyLines(report, experiment, row) : []),
     ...(chain ? [...attackerRows(chain, experiment, row), ...chainLines(chain, row)] : []),
     row('events', `${formatInteger(metrics.events)} in ${wallTime(metrics.wallSeconds)}${speed}`),
@@ -358,7 +348,7 @@ function forkLines(chain: ChainReport): string[] {
 
 /** A command as the user can type it. */
 export function asTyped(command: string): string {
-  return withNpx(displayedCommand(command))
+  return withNpx(command)
 }
 
 const maxRequestRows = 10

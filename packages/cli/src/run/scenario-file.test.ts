@@ -38,7 +38,10 @@ test.each<[string, string | Uint8Array]>([
   ['accents of their own', text.normalize('NFD')],
   ['the fence of a page', `\`\`\`yaml\n${text}\`\`\`\n`],
 ])('a scenario file in %s is parsed correctly', async (_, content) => {
-  expect(await readScenarioFile(written('scenario.yaml', content))).toEqual(scenario)
+  expect(await readScenarioFile(written('scenario.yaml', content))).toEqual({
+    version: 1,
+    ...scenario,
+  })
 })
 
 test.each<[string, string | Uint8Array, RegExp]>([
@@ -107,6 +110,7 @@ test('a network file may have any name, and a scenario may refer to it', async (
   writeFileSync(join(folder, 'Net.csv'), table)
   writeFileSync(join(folder, 'scenario.yaml'), 'protocol: raft\nnetwork: Net.csv\n')
   expect(await readScenarioFile(join(folder, 'scenario.yaml'))).toEqual({
+    version: 1,
     protocol: 'raft',
     network,
   })

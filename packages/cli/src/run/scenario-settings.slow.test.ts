@@ -17,6 +17,7 @@ import { addScenarioFlags, type RunFlags, scenarioOf } from './run-flags.ts'
 
 /** A value of every setting, with the protocol that it needs. */
 const examples: { readonly [field in SettingField]: Partial<Scenario> } = {
+  version: { version: 2 },
   protocol: { protocol: 'raft+two-votes-in-a-term' },
   title: { title: 'it’s \\ "one" line' },
   seed: { seed: 7 },

@@ -12,7 +12,6 @@ import {
   sizeText,
 } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
-import { displayNameIn } from '@quorate/engines/output/display-names'
 import { labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import type { SweepResult } from '@quorate/engines/sweep/sweep'
@@ -70,7 +69,7 @@ function head({ sweep, points, plannedRuns, doneRuns, complete, hash }: SweepRep
       ? seedsText(sweep.seeds)
       : `${formatInteger(points.length)} points, each with ${seedsText(sweep.seeds)}`
   const { protocol } = sweep.scenario
-  return `${styleText('bold', displayNameIn(protocol, protocol))}: ${runs}, ${what} (sweep ${hash})`
+  return `${styleText('bold', protocol)}: ${runs}, ${what} (sweep ${hash})`
 }
 
 function verdictLines({ verdicts, failed, doneRuns, sweep, unexercised }: SweepReport): string[] {

@@ -114,16 +114,14 @@ describe.for(pairs)('a %s %s', ([family, shape]) => {
       'held',
     ])
     expect(exercised(simulated)).toEqual(rows.map(({ name }) => name).sort())
-    expect(exercised(checked)).toEqual(
-      checkedRows.map(({ name, checkedAs }) => checkedAs ?? name).sort(),
-    )
+    expect(exercised(checked)).toEqual(checkedRows.map(({ name }) => name).sort())
   })
 
-  test.for(checkedRows)('both engines name $name if it is broken', async ({ name, checkedAs }) => {
+  test.for(checkedRows)('both engines name $name if it is broken', async ({ name }) => {
     const simulated = await simulate(smallProtocol(family, shape, name))
     const checked = await modelCheck(smallProtocol(family, shape, name))
     expect(simulated.properties.flatMap((one) => (one.witness ? one.name : []))).toContain(name)
-    expect(checked.worlds.at(-1)?.counterexample?.property).toBe(checkedAs ?? name)
+    expect(checked.worlds.at(-1)?.counterexample?.property).toBe(name)
     expect([simulated.verdict, checked.verdict]).toEqual(['violated', 'violated'])
   })
 
@@ -163,7 +161,7 @@ test.for([
   ['wrong result', 'linearizability'],
   ['old snapshot', 'prefix order'],
   ['from 0', 'prefix order'],
-  ['other no-ops', 'committed entries last'],
+  ['other no-ops', 'state-machine safety'],
 ])('check finds the bug %s of a log with one write', async ([bug, property]) => {
   const { worlds } = await modelCheck(smallProtocol('crash', 'log', bug), {
     commands: [{ write: 'a' }],

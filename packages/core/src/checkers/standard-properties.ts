@@ -13,8 +13,6 @@ interface Row {
   readonly model?: true
   readonly kind: 'safety' | 'liveness'
   readonly name: string
-  /** Its identifier in the model checker's files and JSON, where that differs. */
-  readonly checkedAs?: string
   /** Only simulations check it, because the few requests of a world cannot show it. */
   readonly simulatedOnly?: true
   /** The definition in the manual. */
@@ -29,7 +27,7 @@ interface Row {
 export const standardProperties = [
   { shape: 'decision', kind: 'safety', name: 'validity', family: 'crash', request: 'propose',
     what: 'A client proposed the decided value.' },
-  { shape: 'decision', kind: 'safety', name: 'agreement', checkedAs: 'decisions last',
+  { shape: 'decision', kind: 'safety', name: 'agreement',
     what: 'No two decisions differ, even if a node has crashed since it decided.' },
   { shape: 'decision', kind: 'safety', name: 'integrity',
     what: 'A node decides once. After a restart it may repeat its decision.' },
@@ -39,7 +37,7 @@ export const standardProperties = [
     what: 'Every correct node decides.' },
   { shape: 'log', kind: 'safety', name: 'validity',
     what: 'Every committed request was sent by a client. If a Byzantine node could make up a request, this is checked only if clients sign their requests.' },
-  { shape: 'log', kind: 'safety', name: 'state-machine safety', checkedAs: 'committed entries last',
+  { shape: 'log', kind: 'safety', name: 'state-machine safety',
     what: 'No two nodes commit different entries at one index.' },
   { shape: 'log', kind: 'safety', name: 'prefix order',
     what: 'A node commits in order from index 1 without gaps, and a snapshot never takes it back.' },
@@ -55,7 +53,7 @@ export const standardProperties = [
     what: 'No two nodes finalise different blocks at one height.' },
   { shape: 'chain', kind: 'safety', name: 'the head extends the finalised block',
     what: 'A node finalises only blocks of its own chain, in order, and never disconnects one.' },
-  { shape: 'chain', kind: 'safety', name: 'receipts are true', request: 'submit',
+  { shape: 'chain', kind: 'safety', name: 'receipts are valid', request: 'submit',
     what: 'The block that a reply names contains the transaction, and is on the node’s chain or was there until a reorg. If the client waited for finality, the block is also final.' },
   { shape: 'chain', kind: 'liveness', name: 'chain growth',
     what: 'The highest chain keeps growing.' },

@@ -9,8 +9,7 @@ const seeds = Array.from({ length: scaled(1) }, (_, i) => i + 1)
 /** CI runs these strategies for one protocol only, since the simulator implements them for all. */
 const generalStrategy = /nodes (silent|delayed|twins|corrupting:30%) as/
 /** These need long runs, or many seeds. */
-const costly =
-  /asynchrony for ever|duelling proposers|selfish mining|bouncing|nonce changes|knows the split/
+const costly = /no GST|duelling proposers|selfish mining|bouncing|nonce changes|knows the split/
 
 function runsInCi(protocol: string, title: string): boolean {
   if (generalStrategy.test(title)) return protocol === 'pbft'

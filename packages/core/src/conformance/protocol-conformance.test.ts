@@ -48,7 +48,7 @@ describe('the suite detects a protocol that', () => {
       }
     }
     expect(failureOf(sameRuns, censusUnderTest({}, Forgetful))).toMatch(
-      /durable fields equal the fold of the records: node \d changed counted without a record/,
+      /durable fields match the records: node \d changed counted without a record/,
     )
   })
 

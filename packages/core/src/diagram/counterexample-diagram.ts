@@ -1,5 +1,4 @@
 import { hasNarration } from '../model/complete-protocol.ts'
-import { displayName } from '../model/display-name.ts'
 import type { CounterexampleReplay } from '../model-checker/counterexample/counterexample-replay.ts'
 import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
 import { hostStatesOf } from '../model-checker/counterexample/host-states.ts'
@@ -19,17 +18,16 @@ export function diagramOfCounterexample(
   replay: CounterexampleReplay,
   to: number = found.steps.length,
 ): MessageDiagram {
-  const { protocol: name, property: identifier, steps: all } = found
+  const { protocol: name, property, steps: all } = found
   const { options, broken, continuation } = replay
   const { steps, lasso } = stepsWithLoop(found, replay)
   const { protocol, nodes, twins = [], attackers = [], opening } = options
-  const property = displayName(protocol, identifier)
   const byzantine = [...twins, ...attackers].map(({ node }) => node)
   const whole = to >= all.length
   const violation = whole && broken
   const drawn = whole ? steps : steps.slice(0, to)
   const diagram = diagramOfPath({
-    title: `${displayName(protocol, name)}: ${property}, violated`,
+    title: `${name}: ${property}, violated`,
     nodes,
     roles: protocol && rolesOfNodes(protocol, nodes),
     twins: twins.map(({ node }) => node),

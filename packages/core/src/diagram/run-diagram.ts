@@ -4,7 +4,6 @@ import { Experiment, type Plan, type PropertyReport } from '../experiments/index
 import { mainViolation } from '../experiments/verdict/verdict.ts'
 import { outputText, replyText } from '../experiments/words/output-words.ts'
 import { answerWords, faultEventOf } from '../experiments/words/run-words.ts'
-import { displayName } from '../model/display-name.ts'
 import { maxOf } from '../model/index.ts'
 import type { Reply } from '../model/output.ts'
 import { ProtocolError } from '../model/protocol-error.ts'
@@ -185,9 +184,9 @@ function drawn(
   const { witness, name = '' } = broken ?? {}
   const last = events.at(-1) ?? 0
   if (witness && (witness.events.length === 0 || maxOf(witness.events) <= last)) {
-    drawing.violated(witness.nodes, `${displayName(plan.protocol, name)}: ${witness.message}`)
+    drawing.violated(witness.nodes, `${name}: ${witness.message}`)
   }
-  const title = `${displayName(plan.protocol, plan.scenario.protocol)}, ${plan.nodes} nodes, seed ${plan.seed}`
+  const title = `${plan.scenario.protocol}, ${plan.nodes} nodes, seed ${plan.seed}`
   const diagram = drawing.builder.build(title, omitted)
   // A reply is wrong already in the step that sends it.
   const witnesses = (witness?.events ?? []).flatMap((event) =>

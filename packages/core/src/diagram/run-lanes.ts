@@ -1,6 +1,5 @@
 import type { Plan } from '../experiments/index.ts'
 import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
-import { displayName } from '../model/display-name.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import type { Lane } from './message-diagram.ts'
@@ -37,11 +36,7 @@ export class RunLanes {
     const lanes = ascending(nodes).map((node, index) => {
       this.#nodes.set(node, index)
       const strategy = plan.byzantine.get(node)
-      return laneOf(
-        roles,
-        node,
-        strategy && `Byzantine: ${displayName(plan.protocol, formatStrategy(strategy))}`,
-      )
+      return laneOf(roles, node, strategy && `Byzantine: ${formatStrategy(strategy)}`)
     })
     const shared = asking.size > maxClientLanes
     for (const [client, number] of [...asking].sort(([left], [right]) => left - right)) {

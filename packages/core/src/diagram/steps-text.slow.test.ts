@@ -81,7 +81,7 @@ describe('records that are not on disk', () => {
   const path = (...more: Step[]): string => {
     const command = { kind: 'propose', value: '61' }
     const found: Counterexample = {
-      schema: 'quorate.counterexample/1',
+      schema: 'quorate.counterexample/2',
       quorate: '',
       protocol: 'paxos',
       world: {
@@ -138,7 +138,7 @@ describe('a long run', () => {
   test('that stalls shows the fault, the last round and the states in 80 lines', () => {
     const lines = abridged(
       diagramOf({
-        protocol: 'raft+never-steps-back',
+        protocol: 'raft+next-index-not-lowered',
         nodes: 2,
         seed: 10,
         network: 'wan',

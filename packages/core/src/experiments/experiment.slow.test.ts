@@ -101,7 +101,7 @@ describe('a report', () => {
     const report = experiment.report(0.5)
     const { metrics } = report
     expect(report).toMatchObject({
-      schema: 'quorate.run/1',
+      schema: 'quorate.run/2',
       protocol: 'raft',
       nodes: 3,
       seed: 1,

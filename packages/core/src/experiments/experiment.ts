@@ -48,6 +48,7 @@ import { Progress } from './verdict/progress.ts'
 import { chainsOf, isSelected, propertiesOf, standardPropertiesIn } from './verdict/properties.ts'
 import { RunEvidence } from './verdict/run-evidence.ts'
 import { StallDetector } from './verdict/stalls.ts'
+import { startNoteOf } from './verdict/start-note.ts'
 import {
   assertionReportOf,
   type Ending,
@@ -121,6 +122,7 @@ export class Experiment {
   /** The latencies of the operations that completed or were given up. */
   private readonly waited = new LatencyHistogram()
   private readonly outages = new Outages(() => this.clients.waits(this.world))
+  private readonly startNote: string | undefined
   private clientCheck: ClientHistoryCheck | undefined
 
   constructor(plan: Plan, options: ExperimentOptions = {}) {
@@ -173,7 +175,7 @@ export class Experiment {
       // Chaos heals triggered faults with all others.
       ...(plan.chaos ? {} : { onTriggered: this.postponeProgress.bind(this) }),
       keepsOldMessages: hasFault(plan, 'redeliver'),
-      precedesStart: plan.scenario.nodeStart === 'after-faults',
+      precedesStart: plan.scenario.nodeStart !== 'before-faults',
     })
     this.requests =
       plan.requests &&
@@ -183,6 +185,7 @@ export class Experiment {
     // Scheduled last, so that other events at the same time run as they would without them.
     for (const fault of plan.timedInterventions) this.interveneAt(fault)
     this.world.start()
+    this.startNote = startNoteOf(plan, this.world)
   }
 
   /** The latencies of all client operations so far, including those that are still waiting. */
@@ -421,7 +424,7 @@ export class Experiment {
     const { expect } = plan.scenario
     const events = world.trace.length
     const report: Omit<RunReport, 'replay'> = {
-      schema: 'quorate.run/1',
+      schema: 'quorate.run/2',
       protocol: plan.scenario.protocol,
       nodes: plan.nodes,
       ...(reportsPlacement(plan) && {
@@ -434,9 +437,10 @@ export class Experiment {
       ...verdict,
       ...(outside.length > 0 ? { outside } : {}),
       ...(missed.length > 0 ? { missed } : {}),
+      ...(this.startNote && { note: this.startNote }),
       ...this.unexercised(properties, chain),
       ...(this.requests ? { requests: this.requests.report() } : {}),
-      ...(expect && { asExpected: isAsExpected(plan, expect, verdict.verdict, properties) }),
+      ...(expect && { asExpected: isAsExpected(expect, verdict.verdict, properties) }),
       properties,
       metrics: {
         decisions,

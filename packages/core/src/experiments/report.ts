@@ -96,7 +96,7 @@ export interface DecidedReport {
 
 /** The report on one simulated run, as `quorate run --json` prints it. */
 export interface RunReport {
-  readonly schema: 'quorate.run/1'
+  readonly schema: 'quorate.run/2'
   readonly protocol: string
   readonly nodes: number
   /**
@@ -121,6 +121,11 @@ export interface RunReport {
    * Absent if every fault had an effect.
    */
   readonly missed?: readonly string[]
+  /**
+   * Says whether the faults from time 0 applied to the nodes' `start()`. Present only if that matters, and if the
+   * scenario sets `nodeStart` or is not of the current version.
+   */
+  readonly note?: string
   /**
    * The parts of the protocol's declaration that the run did not exercise, such as `the goal 'totality'`. Absent if the
    * run exercised all of them.
@@ -149,9 +154,8 @@ export interface RunReport {
     readonly stillWaiting: number
     /**
      * The longest period during which clients were waiting and no client got a reply. Null if there were no operations.
-     * Absent only in reports that older versions stored.
      */
-    readonly longestOutageMs?: number | null
+    readonly longestOutageMs: number | null
     readonly faults: number
     readonly events: number
     readonly wallSeconds: number

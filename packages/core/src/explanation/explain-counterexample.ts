@@ -3,7 +3,6 @@ import { diagramOfCounterexample } from '../diagram/counterexample-diagram.ts'
 import { type MessageDiagram, momentWords } from '../diagram/message-diagram.ts'
 import { openingEventText, secondCopyNote } from '../diagram/path-diagram.ts'
 import { slotOf } from '../experiments/words/output-words.ts'
-import { displayName } from '../model/display-name.ts'
 import type { CheckWorld, NodeId, Protocol } from '../model/index.ts'
 import type { NodeRoles } from '../model/roles.ts'
 import type { CounterexampleReplay } from '../model-checker/counterexample/counterexample-replay.ts'
@@ -67,7 +66,7 @@ export function explainCounterexample(
   ])
   return explanationOf({
     subject: subjectOf(protocol, found.protocol),
-    property: displayName(protocol, property),
+    property: property,
     because:
       history?.because ??
       withBlamed(protocol ? withRoleNames(message, protocol, property, roles) : message, states),

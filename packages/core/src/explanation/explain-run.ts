@@ -13,7 +13,6 @@ import { brokenAssumptionsOf } from '../experiments/verdict/broken-assumptions.t
 import { messageWithoutWait } from '../experiments/verdict/progress.ts'
 import { membersOf } from '../experiments/verdict/properties.ts'
 import { isStateProperty } from '../model/chain-state.ts'
-import { displayName } from '../model/display-name.ts'
 import { nodeName } from '../model/roles.ts'
 import { faultText } from '../simulator/faults/fault-table.ts'
 import type { DelayPattern } from '../simulator/network/extreme-delays.ts'
@@ -71,7 +70,7 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
   const last = diagram.moments.at(-1)?.number ?? 0
   return explanationOf({
     subject: subjectOf(protocol, plan.scenario.protocol),
-    property: displayName(protocol, name),
+    property: name,
     because:
       history?.because ??
       withBlamed(withRoleNames(messageWithoutWait(witness), protocol, name, roles), states),
@@ -229,7 +228,7 @@ const delayWords: { readonly [Pattern in DelayPattern]: (bound: string) => strin
 function faultsOf({ plan, faults }: Experiment, untilMicros: number): ExplainedEvent[] {
   const roles = rolesOfNodes(plan.protocol, plan.nodes)
   const byzantine = [...plan.byzantine].map(([node, strategy]) => ({
-    text: `${nodeName(roles, node)} is Byzantine: ${displayName(plan.protocol, formatStrategy(strategy))}`,
+    text: `${nodeName(roles, node)} is Byzantine: ${formatStrategy(strategy)}`,
   }))
   const struck = faults.injected
     .filter(({ atMicros, action }) => atMicros <= untilMicros && action.kind !== 'reseed')

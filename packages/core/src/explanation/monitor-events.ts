@@ -4,6 +4,7 @@ import { plainValueWords } from '../checkers/specification/request-text.ts'
 import { RunningMonitor } from '../checkers/specification/running-monitor.ts'
 import { commandWords } from '../checkers/value-text.ts'
 import { outputText } from '../experiments/words/output-words.ts'
+import { checkedName } from '../model/checked-name.ts'
 import type { CheckerContext, Output, Protocol } from '../model/index.ts'
 import { nodeName } from '../model/roles.ts'
 import {
@@ -38,8 +39,9 @@ const maxCallsFed = 2_000_000
 export function monitorOf(protocol: Protocol, property: string): Monitor | undefined {
   const own = protocol.monitors?.find((monitor) => monitor.property === property)
   if (own || protocol.shape !== 'decision') return own
-  const name = property === 'decisions last' ? 'agreement' : property
-  return Object.values(decisionMonitors(proposalsBy(protocol))).find((one) => one.property === name)
+  return Object.values(decisionMonitors(proposalsBy(protocol))).find((one) =>
+    [one.property, checkedName(protocol, one.property)].includes(property),
+  )
 }
 
 /** Notes what a monitor sees in a run, and then finds the fewest of those events that make it fail. */

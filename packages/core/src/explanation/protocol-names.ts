@@ -1,4 +1,3 @@
-import { displayName } from '../model/display-name.ts'
 import type { Protocol } from '../model/index.ts'
 import { type NodeRoles, nodeName } from '../model/roles.ts'
 
@@ -9,7 +8,7 @@ import { type NodeRoles, nodeName } from '../model/roles.ts'
 export function subjectOf(protocol: Protocol | undefined, variant: string): string {
   const bug = protocol?.mutants.find(({ name }) => variant.endsWith(`+${name}`))
   const title = protocol?.title ?? variant
-  return bug ? `${title} with ${displayName(protocol, bug.name)}` : title
+  return bug ? `${title} with ${bug.name}` : title
 }
 
 /** Quorate's own checkers know nodes only by their numbers. What a user's check says stays as it is. */

@@ -25,7 +25,7 @@ const sameTip = allAlike('all chains end in the same block', (node) => node.tip.
 
 /** Every chain begins at the genesis block, and each block in it builds on the one before. */
 const unbrokenChains: Invariant<Nakamoto> = {
-  property: 'chains are unbroken',
+  property: 'blocks link to their parents',
   broken: (nodes) => {
     for (const [id, { activeChain, blocks }] of nodes) {
       const parents = new Map(blocks.map((block) => [block.id, block.header.previous]))

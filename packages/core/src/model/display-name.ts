@@ -1,40 +1,67 @@
+import type { CheckWorld } from './check-world.ts'
+import { checkedName } from './checked-name.ts'
+import { formerNames } from './former-names.ts'
+import { parameterValues } from './parameters.ts'
 import type { Protocol } from './protocol.ts'
 
-/** The part of a protocol that decides how its names are displayed. */
-type Naming = Partial<Pick<Protocol, 'displayNames' | 'invariants'>>
+type Replacements = Iterable<readonly [former: string, current: string]>
 
-/** The properties that Quorate checks for any protocol. */
-const commonNames = new Map([
-  ['decisions last', 'agreement'],
-  ['committed entries last', 'state-machine safety'],
-  ['durable fields equal the fold of the records', 'durable fields match the records'],
-  ['receipts are true', 'receipts are valid'],
-  ['leases last their time', 'no early lease expiry'],
-  ['revisions never go back', 'monotonic revisions'],
-  ['a lock has one holder', 'mutual exclusion'],
-  ['every key is linearizable', 'linearizability'],
-  ['linearizable', 'linearizability'],
-])
+/** Where a user's protocol keeps the `displayNames` that have been applied to it. A spread copies it. */
+export const replacedWords = Symbol.for('quorate.replacedWords')
+
+/** The part of a protocol that has names. */
+export type Naming = Partial<Protocol> & { readonly [replacedWords]?: Replacements }
 
 /**
- * Returns the name that reports show for a property, world, planted bug or attack. For example, the identifier
- * `decisions last` is shown as `agreement`. Identifiers never change, because files and `--json` contain them. Flags
- * and scenario files accept both the identifier and the display name.
- * @param identifier an identifier, or a text that contains identifiers, such as `raft+retry-run-again`
+ * Returns today's name of a property, world, planted bug or attack. For example, the `decisions last` of version 0.8 is
+ * now `agreement`. A name that the protocol declares stays as it is.
  */
-export function displayName(protocol: Naming | undefined, identifier: string): string {
-  const own = Object.entries(protocol?.displayNames ?? {})
-  const common = commonNames.get(identifier)
-  if (common === undefined)
-    return own.reduce((text, [old, name]) => text.replaceAll(old, name), identifier)
-  // An invariant sees only the nodes that are up. The uniform property also covers those that have crashed.
-  const isTaken = protocol?.invariants?.some(
-    ({ property }) => (protocol.displayNames?.[property] ?? property) === common,
+export function displayName(protocol: Naming | undefined, name: string): string {
+  const naming = protocol ?? {}
+  const former = formerNames.get(name)
+  // Only the model checker had these two names.
+  const isChecked = name === 'decisions last' || name === 'committed entries last'
+  const current = former && isChecked ? checkedName(naming, former) : (former ?? name)
+  const reworded = [name, withWordsReplaced(name, formerNames)].map((one) =>
+    withWordsReplaced(one, naming[replacedWords] ?? []),
   )
-  return isTaken ? `uniform ${common}` : common
+  if (reworded.every((one) => one === name)) return name
+  const declared = declaredNames(naming)
+  const candidates = isChecked ? [name] : [name, ...reworded]
+  return candidates.find((one) => declared.includes(one)) ?? current
 }
 
-/** Whether a user who typed `given` means this identifier. */
-export function isNameOf(protocol: Naming, identifier: string, given: string | undefined): boolean {
-  return identifier === given || displayName(protocol, identifier) === given
+export function withWordsReplaced(text: string, replacements: Replacements): string {
+  let replaced = text
+  for (const [former, current] of replacements) replaced = replaced.replaceAll(former, current)
+  return replaced
+}
+
+/** A world with today's names of its properties and attacks. */
+export function worldWithCurrentNames(protocol: Naming, world: CheckWorld): CheckWorld {
+  const { properties, attackers } = world
+  return {
+    ...world,
+    ...(properties && { properties: properties.map((name) => displayName(protocol, name)) }),
+    ...(attackers && {
+      attackers: attackers.map((one) => ({ ...one, attack: displayName(protocol, one.attack) })),
+    }),
+  }
+}
+
+function declaredNames(protocol: Naming): string[] {
+  const { node, invariants, sometimes, monitors, goals, eventually, mutants, attacks } = protocol
+  const checkers =
+    node &&
+    protocol.checkers?.({
+      nodes: Array.from({ length: protocol.defaultNodes ?? 3 }, (_, id) => id),
+      parameters: parameterValues(node.schema.parameters),
+      byzantine: new Set(),
+    })
+  const properties = [invariants, sometimes, monitors, goals, eventually, checkers].flat()
+  const others = [mutants, attacks, protocol.worlds, mutants?.map(({ world }) => world)].flat()
+  return [
+    ...properties.flatMap((one) => one?.property ?? []),
+    ...others.flatMap((one) => one?.name ?? []),
+  ]
 }

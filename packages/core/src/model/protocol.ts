@@ -278,8 +278,8 @@ export interface Protocol<N extends AnyNode = AnyNode> extends ClientSpecificati
    */
   readonly attacks: readonly Attack<N>[]
   /**
-   * Replacements for words in the names of properties, worlds, planted bugs, attacks and broken assumptions. The
-   * replacements are applied in order. They change only what reports show: files and `--json` keep the original names.
+   * Replacements for words in the names of the protocol's own properties, worlds, planted bugs, attacks and broken
+   * assumptions. `defineProtocol` applies them in order. Flags and stored files may still use the original names.
    */
   readonly displayNames?: { readonly [words: string]: string }
   /**
@@ -445,11 +445,6 @@ export interface Attack<N extends AnyNode = AnyNode> {
    * settings. The protocol's swarm settings may still draw such an attack, together with those settings.
    */
   readonly inChaos: boolean
-  /**
-   * The first seed for which chaos may choose this attack. Runs with smaller seeds therefore stay unchanged when the
-   * attack is added.
-   */
-  readonly firstChaosSeed?: number
 }
 
 /** The number of batches that a node has executed, and the total number of log entries in them. */

@@ -1,6 +1,6 @@
 import { everyProtocol } from '#every-protocol'
 import { didYouMean } from '../base/nearest-name.ts'
-import { displayName, isNameOf } from '../model/display-name.ts'
+import { displayName } from '../model/display-name.ts'
 import { extendsClass } from '../model/honest-classes.ts'
 import type { AnyNodeClass, DefinedProtocol, Mutant } from '../model/index.ts'
 import { userProtocolNamed } from '../user-protocols/registry.ts'
@@ -29,6 +29,8 @@ export function isBuiltOn({ node }: { readonly node: object }, name: string): bo
 
 /** A protocol with an optional planted bug, as named by `raft` or `raft+vote-not-persisted`. */
 export interface Variant {
+  /** The name as it was given, but with today's name of the planted bug. */
+  readonly name: string
   readonly protocol: DefinedProtocol
   readonly mutant: Mutant | undefined
   readonly node: AnyNodeClass
@@ -45,15 +47,14 @@ export function variantNamed(name: string): Variant {
     const names = catalogue.map((known) => known.name)
     throw unknownProtocol(name, names)
   }
-  if (mutantName === undefined) return { protocol, mutant: undefined, node: protocol.node }
-  const mutant = protocol.mutants.find((known) => isNameOf(protocol, known.name, mutantName))
+  if (mutantName === undefined) return { name, protocol, mutant: undefined, node: protocol.node }
+  const wanted = displayName(protocol, mutantName)
+  const mutant = protocol.mutants.find((known) => known.name === wanted)
   if (!mutant) {
-    const names = protocol.mutants.map((known) =>
-      displayName(protocol, `${protocol.name}+${known.name}`),
-    )
+    const names = protocol.mutants.map((known) => `${protocol.name}+${known.name}`)
     throw new RangeError(
       `unknown planted bug '${name}': there are ${names.join(', ')}${didYouMean(name, names)}`,
     )
   }
-  return { protocol, mutant, node: mutant.node }
+  return { name: `${protocolName}+${wanted}`, protocol, mutant, node: mutant.node }
 }

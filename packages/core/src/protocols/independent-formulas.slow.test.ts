@@ -61,9 +61,9 @@ const cases: readonly [Protocol, AnyNodeClass, string][] = [
   [tendermint as Protocol, SmallerTendermint, 'certificates have a quorum'],
   [hotstuff as Protocol, SmallerHotStuff, 'certificates have a quorum'],
   [dls as Protocol, SmallerDls, 'locks are proven'],
-  [pbft as Protocol, AlwaysFirstPbft, 'leaders take turns'],
-  [tendermint as Protocol, AlwaysFirstTendermint, 'leaders take turns'],
-  [hotstuff as Protocol, AlwaysFirstHotStuff, 'leaders take turns'],
+  [pbft as Protocol, AlwaysFirstPbft, 'leader rotation'],
+  [tendermint as Protocol, AlwaysFirstTendermint, 'leader rotation'],
+  [hotstuff as Protocol, AlwaysFirstHotStuff, 'leader rotation'],
 ]
 
 describe('a quorum that is one too small, and a leader that never rotates, are detected', () => {

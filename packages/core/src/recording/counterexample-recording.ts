@@ -3,7 +3,6 @@ import { diagramOfCounterexample } from '../diagram/counterexample-diagram.ts'
 import type { MessageDiagram } from '../diagram/message-diagram.ts'
 import { messageWords } from '../diagram/value-words.ts'
 import { explainCounterexample } from '../explanation/explain-counterexample.ts'
-import { displayName } from '../model/display-name.ts'
 import {
   type AnyNode,
   type Micros,
@@ -47,11 +46,10 @@ export function recordCounterexample(
   found: Counterexample,
   replay: CounterexampleReplay,
 ): Recording {
-  const { options, broken } = replay
+  const { broken } = replay
   if (!broken) {
-    const property = displayName(options.protocol, found.property)
     throw new RangeError(
-      `${property} holds at the end: another version found it (${found.quorate}), or it was changed`,
+      `${found.property} holds at the end: another version found it (${found.quorate}), or it was changed`,
     )
   }
   const recording = recordPath(found, { ...replay, broken }, diagramOfCounterexample(found, replay))
@@ -68,7 +66,7 @@ export function recordPath(
   diagram: MessageDiagram,
 ): Recording {
   const { options, broken } = replay
-  const property = displayName(options.protocol, found.property)
+  const { property } = found
   const { steps, lasso } = stepsWithLoop(found, replay)
   const endMicros = steps.length * microsPerSecond
   const recorder = new PathRecorder(replay, diagram, endMicros)

@@ -1,5 +1,4 @@
 import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
-import { displayName } from '../model/display-name.ts'
 import type { AnyNode, Micros, NodeId, NodeSummary, Presentation } from '../model/index.ts'
 import type { SimulatedNode } from '../simulator/node/simulated-node.ts'
 import type { World } from '../simulator/world.ts'
@@ -90,11 +89,10 @@ export class NodeRecorder {
 
   /** The node's Byzantine strategy, if one is active. */
   #strategyAt(atMicros: Micros): string | undefined {
-    const { byzantine, protocol } = this.#world.options
-    const strategy = byzantine.get(this.id)
+    const strategy = this.#world.options.byzantine.get(this.id)
     if (!strategy) return undefined
     const { sinceMicros = 0, ...active } = strategy
-    return sinceMicros <= atMicros ? displayName(protocol, formatStrategy(active)) : undefined
+    return sinceMicros <= atMicros ? formatStrategy(active) : undefined
   }
 
   /** The summaries of the node and its twin. Returns the same object while they are unchanged, to save memory. */

@@ -1,6 +1,5 @@
 import { Random } from '../base/random.ts'
 import { chainStateOf } from '../model/chain-state.ts'
-import { displayName } from '../model/display-name.ts'
 import type { Protocol } from '../model/index.ts'
 import { ProtocolError } from '../model/protocol-error.ts'
 import { assignmentsOf, rolesOfNodes } from '../system-model/role-assignment.ts'
@@ -20,7 +19,7 @@ export function recordedProtocol(
     title,
     family,
     shape,
-    ...(bug && { bug: displayName(protocol, bug) }),
+    ...(bug && { bug: bug }),
     attacks: names,
     ...(shape === 'chain' &&
       protocol.requests.submit && { transactions: drawnTransactions(protocol, nodes) }),

@@ -1,4 +1,5 @@
 import { Experiment, type Plan } from '../experiments/index.ts'
+import { statedScenario } from '../experiments/scenario/stated-scenario.ts'
 import type {
   Caption,
   FaultState,
@@ -188,7 +189,7 @@ export class Recorder {
     for (const { id, isDown } of this.#nodes) if (isDown) this.#messages.wasDown(id, nowMicros)
     const recording: Recording = {
       protocol: this.#protocol,
-      scenario: plan.scenario,
+      scenario: statedScenario(plan),
       nodes: plan.nodes,
       fromMicros: this.#fromMicros,
       toMicros: nowMicros,

@@ -1,7 +1,6 @@
 import type { Experiment } from '../experiments/index.ts'
 import { standardPropertiesIn } from '../experiments/verdict/properties.ts'
 import { outcomeOf } from '../experiments/verdict/verdict.ts'
-import { displayName } from '../model/display-name.ts'
 import { maxOf } from '../model/index.ts'
 import { beforeViolation } from '../model/verdict.ts'
 import type { RecordedVerdict } from './recording.ts'
@@ -16,7 +15,7 @@ export function verdictsSoFar(experiment: Experiment): RecordedVerdict[] {
     const status = report && outcomeOf(report).status
     const known = status === 'held' ? { status, detail: '' } : pending
     return {
-      property: displayName(plan.protocol, name),
+      property: name,
       atMicros: 0,
       events: [],
       moments: [],
@@ -32,8 +31,7 @@ export function verdictsAtEnd(experiment: Experiment): RecordedVerdict[] {
   const { trace, nowMicros } = experiment.world
   const momentOf = (event: number) => trace.at(event).timeMicros
   return experiment.properties().flatMap((report) => {
-    const { name, kind } = report
-    const property = displayName(experiment.plan.protocol, name)
+    const { name: property, kind } = report
     const { status, detail } = outcomeOf(report)
     if (status === 'not exercised') return []
     const events = report.witness?.events ?? []

@@ -1,6 +1,9 @@
 import type { JsonShape } from '../base/json-shape.ts'
 import { storeBugs } from './store-bugs.ts'
 
+/** The version of the format of scenarios that this release writes. */
+export const scenarioVersion = 2
+
 /** The type of a setting's value. `setting-text.ts` parses and formats each. */
 type Content =
   /** A keyword, or a number with its unit. Case and spaces are ignored. */
@@ -47,6 +50,12 @@ export type Setting = Content & {
  * form, the JSON Schema of scenario files and the replay command are all generated from this table.
  */
 export const settings = {
+  version: {
+    kind: 'whole',
+    least: 1,
+    most: scenarioVersion,
+    what: 'the version of the format. A file without a version has the version 1',
+  },
   protocol: {
     kind: 'protocol',
     name: 'protocol',
@@ -104,7 +113,7 @@ export const settings = {
     name: 'node-start',
     value: '<when>',
     choices: ['after-faults', 'before-faults'],
-    what: 'whether the nodes start after the faults from time 0, which then apply to start(): after-faults or before-faults (default: after-faults if the command is given a protocol, and before-faults in a scenario)',
+    what: 'whether the nodes start after the faults from time 0, which then apply to start(): after-faults or before-faults (default: after-faults)',
   },
   requests: {
     kind: 'texts',

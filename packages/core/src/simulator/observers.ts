@@ -23,7 +23,7 @@ const eventsPerPoll = 64
 /** The properties that the host itself checks. */
 export const hostProperties = {
   assertion: 'assertion',
-  fold: 'durable fields equal the fold of the records',
+  fold: 'durable fields match the records',
 } as const
 
 /** Forwards events to the checkers that subscribe to them, and keeps the first violation. */

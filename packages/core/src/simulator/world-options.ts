@@ -61,7 +61,7 @@ export interface WorldOptions {
    * needs its own.
    */
   readonly schedule?: Schedule | undefined
-  /** Verifies after every step that the durable fields equal the fold of the records. For tests: it doubles the cost of a record. */
+  /** Verifies after every step that the durable fields match the records. For tests: it doubles the cost of a record. */
   readonly verifyFold?: boolean
   /** If false, the class handles every message even if the protocol has a `FastPath`. The run is the same. */
   readonly fastPath?: boolean

@@ -28,7 +28,7 @@ export interface RunRow {
   readonly undecided?: readonly string[]
   /** What the protocol declares and the run has not exercised; absent if there is nothing. */
   readonly unexercised?: readonly string[]
-  /** How many cases each property examined; absent in older rows. */
+  /** How many cases each property examined. */
   readonly examined?: { readonly [property: string]: number }
   readonly virtualSeconds: number
   readonly decisions: number
@@ -38,9 +38,9 @@ export interface RunRow {
   readonly latencyMs?: NonNullable<RunReport['metrics']['latencyMs']>
   /** Operations that clients gave up; absent if there are none. */
   readonly givenUp?: number
-  /** Present if the run did not reach the scenario's `rate`; absent in older rows. */
+  /** Present if the run did not reach the scenario's `rate`. */
   readonly missedRate?: true
-  /** The longest outage; absent if there were no operations, and in older rows. */
+  /** The longest outage; absent if there were no operations. */
   readonly longestOutageMs?: number
   readonly faults: number
   readonly events: number
@@ -49,10 +49,10 @@ export interface RunRow {
     readonly blocks: number
     readonly staleRate: number
     readonly maxReorgDepth: number
-    /** The share of the chain's blocks that Byzantine nodes mined; absent if all are honest, and in older rows. */
+    /** The share of the chain's blocks that Byzantine nodes mined; absent if all are honest. */
     readonly byzantineShare?: number
   }
-  /** Whether the run reached each witness and `sometimes` condition; absent in older rows. */
+  /** Whether the run reached each witness and `sometimes` condition. */
   readonly evidence?: { readonly [name: string]: boolean }
   /** Present if clients asked for a decision. */
   readonly hasRequests?: true

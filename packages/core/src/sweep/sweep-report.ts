@@ -74,7 +74,7 @@ export interface CrashedRun {
  * runs, or in what order.
  */
 export interface SweepReport {
-  readonly schema: 'quorate.sweep/1'
+  readonly schema: 'quorate.sweep/2'
   readonly sweep: Sweep
   readonly hash: string
   readonly plannedRuns: number
@@ -83,16 +83,12 @@ export interface SweepReport {
   readonly confidence: number
   /**
    * The verdict on the whole sweep. Even if every run held, the verdict is inconclusive in two cases: clients made
-   * requests and nothing was decided, or a `sometimes` condition was never reached. Absent in the reports of older
-   * versions.
+   * requests and nothing was decided, or a `sometimes` condition was never reached.
    */
   readonly verdict?: Verdict
   /** Why the verdict is inconclusive. */
   readonly because?: string
-  /**
-   * For each situation that Quorate tracks and each `sometimes` condition, the number of runs that reached it. Absent
-   * in the reports of older versions.
-   */
+  /** For each situation that Quorate tracks and each `sometimes` condition, the number of runs that reached it. */
   readonly evidence?: readonly Evidence[]
   /** For each property, the number of runs that exercised it. */
   readonly exercised?: readonly Evidence[]
@@ -217,7 +213,7 @@ export function sweepReport(
   const failed = failuresOf(plan, rows).length
   const evidence = evidenceOf(done, 'evidence')
   return {
-    schema: 'quorate.sweep/1',
+    schema: 'quorate.sweep/2',
     sweep: plan.sweep,
     hash: plan.hash,
     plannedRuns: plan.runs,

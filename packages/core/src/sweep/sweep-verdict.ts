@@ -3,7 +3,6 @@ import type { Verdict } from '../experiments/report.ts'
 import { isSelected } from '../experiments/verdict/properties.ts'
 import { type Evidence, witnesses } from '../model/evidence.ts'
 import { judge } from '../model/verdict.ts'
-import { variantNamed } from '../protocols/catalogue.ts'
 import type { RunRow } from './run-row.ts'
 import type { SweepPlan } from './sweep.ts'
 
@@ -53,12 +52,11 @@ function doubtOf(
   const { scenario } = plan.sweep
   // A scenario that states its verdict may show on purpose that nothing is decided.
   if (scenario.expect !== undefined) return undefined
-  const { protocol } = variantNamed(scenario.protocol)
   const automatic: readonly string[] = Object.values(witnesses)
   const isRequired = (name: string) =>
     name === witnesses.decision
       ? rows.some(({ hasRequests }) => hasRequests)
-      : !automatic.includes(name) && isSelected({ scenario, protocol }, name)
+      : !automatic.includes(name) && isSelected({ scenario }, name)
   const missing = evidence.filter(({ name, reached }) => !reached && isRequired(name))
   if (missing.length > 0)
     return `no run reached ${missing.map(({ name }) => `'${name}'`).join(' or ')}`

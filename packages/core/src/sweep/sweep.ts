@@ -2,6 +2,7 @@ import type { JsonShape } from '../base/json-shape.ts'
 import { didYouMean } from '../base/nearest-name.ts'
 import { formatInteger, pluralize } from '../base/quantity.ts'
 import { planOf } from '../experiments/plan/plan-of.ts'
+import { withCurrentNames } from '../experiments/scenario/current-names.ts'
 import { withDrawnSettings } from '../experiments/scenario/drawn-settings.ts'
 import { fingerprint } from '../experiments/scenario/fingerprint.ts'
 import { sourceOf } from '../experiments/scenario/network-source.ts'
@@ -12,6 +13,8 @@ import {
   scenarioFrom,
   scenarioSchema,
 } from '../experiments/scenario/scenario.ts'
+import { withoutDefaultStart } from '../experiments/scenario/stated-scenario.ts'
+import { upgradeScenario } from '../experiments/scenario/upgrade-scenario.ts'
 import { joinedList } from '../settings/normalize-settings.ts'
 import { seedRangeIn } from '../settings/seed-range.ts'
 import { settingTexts } from '../settings/setting-text.ts'
@@ -55,7 +58,7 @@ const maxRuns = 1_000_000
 const maxRunsPlanned = 1_000
 
 /** Fields that cannot be varied: they do not change a run, or are the same for all runs. */
-const fixedFields = ['seed', 'title', 'expect', 'interventions', '$schema', 'parameters']
+const fixedFields = ['version', 'seed', 'title', 'expect', 'interventions', '$schema', 'parameters']
 
 /**
  * A validated sweep whose runs are numbered. A point is one combination of the varied values. The first runs cover all
@@ -79,7 +82,7 @@ export class SweepPlan {
   constructor(given: Sweep) {
     const { seed: _, ...scenario } = given.scenario
     const drawSettings = given.drawSettings ? { drawSettings: true } : {}
-    this.sweep = { scenario, vary: given.vary, seeds: given.seeds, ...drawSettings }
+    this.sweep = { ...namedSweep(scenario, given.vary), seeds: given.seeds, ...drawSettings }
     const [first, last] = seedsOf(given.seeds)
     this.firstSeed = first
     this.seedCount = last - first + 1
@@ -91,7 +94,7 @@ export class SweepPlan {
     const planned = given.drawSettings ? maxRunsPlanned : this.points.length
     for (let run = 0; run < Math.min(planned, this.runs); run++)
       within(this.points[this.pointOf(run)]?.label ?? '', () => planOf(this.scenarioOf(run)))
-    const points = this.points.map(({ name }) => name)
+    const points = this.points.map((point) => scenarioName(upgradeScenario(point.scenario)))
     this.hash = fingerprint({ points, first, last, ...drawSettings })
   }
 
@@ -123,8 +126,15 @@ export class SweepPlan {
   }
 }
 
-/** A scenario's fingerprint. It ignores the seed, the title and `$schema`. */
-export function scenarioName({ seed: _, title: __, $schema: ___, ...decides }: Scenario): string {
+/** A scenario's fingerprint. It ignores the version, the seed, the title, `$schema` and a default `nodeStart`. */
+export function scenarioName(scenario: Scenario): string {
+  const {
+    version: _,
+    seed: __,
+    title: ___,
+    $schema: ____,
+    ...decides
+  } = withoutDefaultStart(scenario)
   // The order of the regions numbers the nodes, and a fingerprint ignores the order of a map.
   const { regions } = decides
   return fingerprint({ ...decides, regions: regions && settingTexts('regions', regions) })
@@ -156,6 +166,22 @@ const sweepShape: JsonShape = {
     seeds: { type: ['string', 'integer'] },
     drawSettings: { type: 'boolean' },
   },
+}
+
+/** A sweep with today's names of its planted bugs, attacks and properties. */
+function namedSweep(scenario: Scenario, vary: Sweep['vary']): Pick<Sweep, 'scenario' | 'vary'> {
+  const named = (changes: object) => {
+    try {
+      return withCurrentNames(scenarioFrom({ ...scenario, ...changes }))
+    } catch {
+      // The plans of the points report the mistake, and say at which point it is.
+      return { ...scenario, ...changes }
+    }
+  }
+  const varied = (['protocol', 'byzantine', 'properties'] as const).flatMap((field) =>
+    vary[field] ? [[field, vary[field].map((value) => named({ [field]: value })[field])]] : [],
+  )
+  return { scenario: named({}), vary: { ...vary, ...Object.fromEntries(varied) } }
 }
 
 function seedsOf(text: string): [number, number] {

@@ -86,7 +86,7 @@ export class ClusterSizes {
   get simulated(): number[] {
     if (this.areFixed) return [...this.declared]
     const first = this.#smallestTolerant
-    // In this order, a seed has the same run as in earlier releases.
+    // Stored links of the lab that do not state their nodes depend on this order.
     const wanted =
       first <= smallCluster
         ? [first, first + 1, first + 2, first + 2]

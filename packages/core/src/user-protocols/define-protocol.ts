@@ -32,6 +32,7 @@ import { membersFromRoles } from './declared-roles.ts'
 import { defaultFaultsText } from './default-faults-text.ts'
 import { defaultSwarmSettings } from './default-swarm-settings.ts'
 import { defaultWorlds } from './default-worlds.ts'
+import { withDisplayNames } from './display-names.ts'
 import { guardedCallbacks } from './guarded-callbacks.ts'
 import { guardedSpecification } from './guarded-specification.ts'
 import { InvariantChecker } from './invariant-checker.ts'
@@ -116,10 +117,11 @@ export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelStat
     if (members[member] === undefined || isDerived(declared, member))
       Object.assign(derived, { [member]: defined[member] })
   Object.assign(defined, guardedSpecification(defined as never))
-  const worlds = defined.worlds ?? defaultWorlds(defined)
+  const named = withDisplayNames(defined)
+  const worlds = named.worlds ?? defaultWorlds(named)
   if (!members.worlds) Object.assign(derived, { worlds })
   return registerProtocol(
-    withDerivedMembers(withOwnVariants({ ...defined, worlds, checkers: withInvariants(defined) })),
+    withDerivedMembers(withOwnVariants({ ...named, worlds, checkers: withInvariants(named) })),
   )
 }
 

@@ -38,7 +38,7 @@ function linearizability({ outcome, recorded, examined }: HistoryReport): Proper
   const violation = outcome.verdict === 'violated' ? evidence : undefined
   const undecided =
     outcome.verdict === 'inconclusive' && examined.count > 0 ? outcome.reason : undefined
-  return { name: 'linearizable', examined, evidence, violation, undecided }
+  return { name: 'linearizability', examined, evidence, violation, undecided }
 }
 
 function durability({ acknowledged, lost }: ChaosResult): Property {

@@ -15,7 +15,6 @@ import {
   encodeCounterexample,
   replayCounterexample,
 } from '@quorate/core/model-checker'
-import { displayedCommand, displayNameIn } from '../output/display-names.ts'
 import { shortCommand } from '../output/explanation-report.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { DiagramFiles, type DiagramFlags } from '../pictures/diagram-files.ts'
@@ -104,7 +103,7 @@ function ofWorld(report: CheckReport): FoundCounterexample | undefined {
       title: titleOf(subject, property),
       lead: `${message}.`,
       counts: 'step',
-      foot: `Quorate ${version}; ${displayNameIn(subject, found.name)}; found by quorate check, ${search}.`,
+      foot: `Quorate ${version}; ${found.name}; found by quorate check, ${search}.`,
     },
   }
 }
@@ -121,13 +120,13 @@ function ofSimulation({ subject }: CheckReport, failure: SimulationFailure): Fou
       title: titleOf(subject, failure.property),
       lead: `${failure.because}.`,
       counts: 'event',
-      foot: `Quorate ${version}; found by quorate check; ${displayedCommand(replayCommand(scenario))}`,
+      foot: `Quorate ${version}; found by quorate check; ${replayCommand(scenario)}`,
     },
   }
 }
 
 function titleOf(subject: string, property: string): string {
-  return `${displayNameIn(subject, subject)}: how ${displayNameIn(subject, property)} breaks`
+  return `${subject}: how ${property} breaks`
 }
 
 /** The files that a violation is written to. */

@@ -10,6 +10,7 @@ import {
 } from '@quorate/core/checkers/standard-properties'
 import type { Evidence } from '@quorate/core/model'
 import { chainStateOf } from '@quorate/core/model/chain-state'
+import { checkedName } from '@quorate/core/model/checked-name'
 import { witnesses } from '@quorate/core/model/evidence'
 import { compareExamined, examined } from '@quorate/core/model/verdict'
 import type { CheckWorld } from '@quorate/core/model-checker'
@@ -45,9 +46,11 @@ export function mergedProperties(
   if (protocol && promisesResults(protocol)) declared.push('progress')
   const isAsked = (name: string) =>
     search?.plan.liveness && !protocol?.eventually && !declared.includes(name)
-  const safety = (protocol ? standardPropertiesOf(protocol) : []).flatMap((row) =>
-    row.kind === 'safety' ? (row.checkedAs ?? row.name) : [],
-  )
+  const safety = protocol
+    ? standardPropertiesOf(protocol).flatMap(({ kind, name }) =>
+        kind === 'safety' ? checkedName(protocol, name) : [],
+      )
+    : []
   const all = [
     ...worlds.flatMap(({ properties, complete }) =>
       properties.map((one) =>
@@ -182,7 +185,7 @@ function hasAppliedTransaction(
   simulations: SimulationsOutcome | undefined,
 ): boolean {
   if (simulations?.batches.some(({ transactions }) => transactions.applied > 0)) return true
-  const receipts = properties.find(({ name }) => name === 'receipts are true')
+  const receipts = properties.find(({ name }) => name === 'receipts are valid')
   if (receipts) return Boolean(receipts.examined?.count)
   // The user has chosen other properties. A derived world submits only a transaction that is valid at genesis.
   return searched.some(({ world }) => (world.data as CheckWorld).commands?.length)

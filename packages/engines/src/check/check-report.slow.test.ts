@@ -34,7 +34,7 @@ test('the evidence for agreement says that all proposals were equal only if no r
     const world = { name: 'proposers', nodes: 2, commands }
     const { properties } = await check(protocol.name, { steps: 0, world })
     // The report's text calls this property `agreement`.
-    return properties.find(({ name }) => name === 'decisions last')?.examined?.text
+    return properties.find(({ name }) => name === 'agreement')?.examined?.text
   }
   expect(await evidenceFor(['a'])).toBe('1 decision, compared on 2 nodes; all proposals were equal')
   expect(await evidenceFor(['a', 'b'])).toBe('1 decision, compared on 2 nodes')

@@ -1,7 +1,7 @@
 import type { Unexercised } from '@quorate/core/checkers/specification/declared-checks'
 import { ifUnexercised } from '@quorate/core/checkers/standard-properties'
 import type { Explanation } from '@quorate/core/explanation/explanation'
-import { displayName, type Evidence, maxOf } from '@quorate/core/model'
+import { type Evidence, maxOf } from '@quorate/core/model'
 import { doubt, type Finding, findingOf, judge } from '@quorate/core/model/verdict'
 import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
 import { maxSearchedNodes } from '@quorate/core/system-model/cluster-sizes'
@@ -48,7 +48,7 @@ export interface CheckReport
     | 'seconds'
     | 'statesPerSecond'
   > {
-  readonly schema: 'quorate.check/1'
+  readonly schema: 'quorate.check/2'
   /** What was checked: the protocol, including any planted bug, or the reference model. */
   readonly subject: string
   readonly search: string
@@ -156,7 +156,7 @@ export function checkReport(
   )
   const mayHold = verdict.verdict !== 'violated' && !interrupted
   return {
-    schema: 'quorate.check/1',
+    schema: 'quorate.check/2',
     subject: subject.name,
     search,
     ...verdict,
@@ -313,7 +313,7 @@ function verdictOf(
   const { protocol } = subject
   const findings = deciding
     .filter(({ because }) => because !== nothingExercised)
-    .map((world) => findingOf({ verdict: world.verdict, because: becauseInWorld(protocol, world) }))
+    .map((world) => findingOf({ verdict: world.verdict, because: becauseInWorld(world) }))
   const open = properties.find(({ undecided, searched }) => undecided && searched)
   return judge(
     [
@@ -337,9 +337,6 @@ function verdictOf(
 }
 
 /** The reason of a whole check, if one world has decided its verdict. */
-export function becauseInWorld(
-  protocol: CheckSubject['protocol'],
-  { name, because }: CheckReport['worlds'][number],
-): string {
-  return `${displayName(protocol, name)}: ${because}`
+export function becauseInWorld({ name, because }: CheckReport['worlds'][number]): string {
+  return `${name}: ${because}`
 }

@@ -1,8 +1,8 @@
 import { goalsOf } from '@quorate/core/checkers/specification/goals'
 import { promisesResults } from '@quorate/core/checkers/standard-properties'
 import { pluralize } from '@quorate/core/experiments'
-import type { LivenessGoal } from '@quorate/core/model'
-import { displayName, type Goal, type Protocol } from '@quorate/core/model'
+import type { Goal, LivenessGoal, Protocol } from '@quorate/core/model'
+import { displayName, worldWithCurrentNames } from '@quorate/core/model/display-name'
 import { type CheckWorld, type ExploreOptions, worldOptions } from '@quorate/core/model-checker'
 import { hasDerivedWorlds } from '@quorate/core/model-checker/deep/deep-worlds'
 import type { TrialPlan } from '@quorate/core/model-checker/deep/trials'
@@ -96,21 +96,19 @@ interface ChosenWorld {
 }
 
 /** @throws UsageError if the protocol or the world does not exist */
-export function protocolSubject(name: string, choice: WorldChoice): CheckSubject {
-  const { world: wanted, change, liveness } = choice
-  const variant = variantOf(name)
-  const { protocol, mutant } = variant
+export function protocolSubject(typedName: string, typed: WorldChoice): CheckSubject {
+  const variant = variantOf(typedName)
+  const { name, protocol, mutant } = variant
+  const change = (world: CheckWorld) => worldWithCurrentNames(protocol, typed.change(world))
+  const choice = { ...typed, change }
+  const { world: wanted, liveness } = choice
   const isExplicit = wanted !== undefined || choice.isCustom
   const listed = worldsOf(variant, choice).map((one, index) =>
     listedWorld(variant, choice, one, index + 1),
   )
   const given = listed.map(({ unchanged }) => unchanged)
   const worlds = listed.map(({ checked }) => checked)
-  const title = mutant
-    ? `${protocol.title} with ${displayName(protocol, mutant.name)}`
-    : protocol.title
-  // The report names a planted bug by its identifier, even if its display name was given.
-  const identifier = mutant ? name.replace(/[\w-]+$/, mutant.name) : name
+  const title = mutant ? `${protocol.title} with ${mutant.name}` : protocol.title
   const plan = {
     protocol,
     node: variant.node,
@@ -131,7 +129,7 @@ export function protocolSubject(name: string, choice: WorldChoice): CheckSubject
     ({ options, goal, goals, progress }) =>
       isExplicit || goal || goals?.length || progress || hasSafetyProperty(options),
   )
-  return { name: identifier, title, protocol, worlds: useful, deep: { name: identifier, plan } }
+  return { name, title, protocol, worlds: useful, deep: { name, plan } }
 }
 
 /**
@@ -286,8 +284,9 @@ function worldsOf(
 }
 
 function worldNamed(own: readonly CheckWorld[], wanted: string, protocol: Protocol): CheckWorld {
-  const names = own.map(({ name }) => displayName(protocol, name))
-  const world = own.find(({ name }, i) => [name, names[i], String(i + 1)].includes(wanted))
+  const names = own.map(({ name }) => name)
+  const current = displayName(protocol, wanted)
+  const world = own.find(({ name }, i) => name === current || String(i + 1) === wanted)
   if (world) return world
   if (/[./\\]/.test(wanted)) return readDataFile(wanted, shapedWorld)
   const known =

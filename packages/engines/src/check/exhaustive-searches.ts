@@ -1,4 +1,4 @@
-import { displayName, type Protocol } from '@quorate/core/model'
+import type { Protocol } from '@quorate/core/model'
 import { type CheckWorld, ImpossibleOpening } from '@quorate/core/model-checker'
 import { containsWorld, smallerWorlds } from '@quorate/core/model-checker/setup/world-sizes'
 import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
@@ -85,7 +85,7 @@ export class ExhaustiveSearches {
     }
     const [first] = this.skipped
     if (first && this.searched.every(({ world }) => world.sampled))
-      throw new UsageError(`${displayName(protocol, first.name)}: ${first.because}`)
+      throw new UsageError(`${first.name}: ${first.because}`)
     if (!protocol || this.searched.some(isProof)) return
     if (!this.searched.some(({ searched }) => searched.result.hasDecided))
       await this.#exploreWithAllProposals(protocol)

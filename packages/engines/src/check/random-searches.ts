@@ -1,5 +1,4 @@
 import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
 import { type Trial, trialsOf, userSettingsOf } from '@quorate/core/model-checker/deep/trials'
 import { protocolFile } from '@quorate/core/user-protocols'
 import type { Ended, Job } from '../job.ts'
@@ -186,8 +185,7 @@ export class RandomSearches {
       budgetSeconds === undefined
         ? `${formatInteger(done)} of ${pluralize(this.#steps, 'step')}`
         : `${pluralize(done, 'step')}, ${wallTime(Math.max(0, Math.round(budgetSeconds - seconds)))} left`
-    const { protocol } = this.#subject.plan
-    return `deep search: ${share}${current ? `; ${displayName(protocol, current.world.name)}` : ''}`
+    return `deep search: ${share}${current ? `; ${current.world.name}` : ''}`
   }
 }
 

@@ -1,6 +1,5 @@
 import { totalmem } from 'node:os'
-import type { AnyNode, Protocol } from '@quorate/core/model'
-import { displayName, type View } from '@quorate/core/model'
+import type { AnyNode, Protocol, View } from '@quorate/core/model'
 import {
   Exploration,
   type ExplorationResult,
@@ -68,7 +67,7 @@ export async function searchWorld(
   const { options } = world
   const plainSearch = async (create: () => Search): Promise<Searched> => {
     const search = withUsageErrors(create)
-    const ended = await runSearch(search, displayName(world.options.protocol, world.name), job)
+    const ended = await runSearch(search, world.name, job)
     return { ...ended, result: search.result(), liveness: [] }
   }
   const steps = Math.min(sampleSettings.steps, maxWork?.states ?? Number.POSITIVE_INFINITY)
@@ -107,11 +106,7 @@ async function breadthFirst(
   const { symmetry, reduction, memoryBytes = Math.floor(totalmem() * defaultMemoryShare) } = choice
   const options = { ...world.options, symmetry, reduction, memoryBytes }
   const search = withUsageErrors(() => new Exploration(options))
-  const ended = await runSearch(
-    maxWork ? capped(search, maxWork) : search,
-    displayName(world.options.protocol, world.name),
-    job,
-  )
+  const ended = await runSearch(maxWork ? capped(search, maxWork) : search, world.name, job)
   const result = search.result()
   const isGraph = symmetry === 'none' && reduction === 'none'
   const checks = isGraph && result.complete ? livenessChecks(search, world, maxWork) : []
@@ -119,11 +114,7 @@ async function breadthFirst(
   let { wallSeconds, interrupted } = ended
   for (const create of checks) {
     if (interrupted || results.at(-1)?.violation) break
-    const next = await runLiveness(
-      withUsageErrors(create),
-      displayName(world.options.protocol, world.name),
-      job,
-    )
+    const next = await runLiveness(withUsageErrors(create), world.name, job)
     results.push(next.result)
     wallSeconds += next.wallSeconds
     interrupted = next.interrupted

@@ -1,6 +1,6 @@
-import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import { type Plan, planOf, type Shrunk } from '@quorate/core/experiments'
 import { type CheckWorld, protocolErrorText } from '@quorate/core/model'
+import { checkedName } from '@quorate/core/model/checked-name'
 import { thrownLocationOf } from '@quorate/core/model/protocol-error'
 import type { ExploredViolation } from '@quorate/core/model-checker'
 import { type FailureOutline, guidedTrials } from '@quorate/core/model-checker/deep/guided-trials'
@@ -83,11 +83,9 @@ function outlineOf(plan: Plan, shrunk: Shrunk, isLiveness: boolean): FailureOutl
   const { protocol, nodes, faults, byzantine, scenario, workload, steps = [] } = plan
   const has = (kind: string) => faults.some(({ action }) => action.kind === kind)
   const [twin] = byzantine.keys()
-  const standard = standardPropertiesOf(protocol).find(({ name }) => name === shrunk.property)
   const configures = steps.some((step) => 'command' in step && step.command.startsWith('configure'))
   return {
-    property:
-      shrunk.property === 'assertion' ? undefined : (standard?.checkedAs ?? shrunk.property),
+    property: shrunk.property === 'assertion' ? undefined : checkedName(protocol, shrunk.property),
     isLiveness,
     kind: {
       nodes,

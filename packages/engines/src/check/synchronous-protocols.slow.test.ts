@@ -6,7 +6,7 @@ import { check } from './check.ts'
 
 for (const [name, verdict] of [
   ['signed-generals', 'held'],
-  ['signed-generals+nothing-passed-on', 'violated'],
+  ['signed-generals+orders-not-relayed', 'violated'],
   ['perfect-failure-detector', 'held'],
   ['perfect-failure-detector+suspected-until-heard', 'violated'],
 ] as const)

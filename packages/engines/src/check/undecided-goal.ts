@@ -1,5 +1,4 @@
 import { goalsOf } from '@quorate/core/checkers/specification/goals'
-import { displayName } from '@quorate/core/model'
 import type { CheckSubject } from './check-subject.ts'
 import type { DeepOutcome } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'
@@ -28,14 +27,14 @@ export function undecidedGoal(
         examined.some(({ name, count }) => name === property && count > 0),
       )
     if (!isWanted || isSampled) continue
-    const goal = `the goal '${displayName(protocol, property)}'`
+    const goal = `the goal '${property}'`
     const verdicts = searched.flatMap(({ world, searched: { liveness } }) =>
       liveness.flatMap((one) => (one.property === property ? { world, ...one } : [])),
     )
     if (verdicts.some(({ verdict, states }) => verdict === 'held' && states > 0)) continue
     const open = verdicts.find(({ verdict }) => verdict === 'inconclusive')
     if (open)
-      return `${goal} was not decided in the world '${displayName(protocol, open.world.name)}': add --liveness, which lifts the limit on that work`
+      return `${goal} was not decided in the world '${open.world.name}': add --liveness, which lifts the limit on that work`
     if (verdicts.length === 0)
       return `${goal} was not decided by any search: check it with the default search, or choose the other properties with --property`
   }

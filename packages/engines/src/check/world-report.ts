@@ -1,5 +1,4 @@
 import { pluralize } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
 import { doubt, type Examined, examined, type Finding, judge } from '@quorate/core/model/verdict'
 import type {
   ExplorationResult,
@@ -143,7 +142,7 @@ function faultOf(
   const broken = properties.find(
     ({ kind, held, undecided }) => kind !== 'sometimes' && !held && !undecided,
   )
-  if (broken) return `${displayName(options.protocol, broken.name)}: ${broken.message}`
+  if (broken) return `${broken.name}: ${broken.message}`
   if (!result.complete) return undefined
   // That no state shows a possibility means something only if all states were seen.
   const unseen = properties.find(({ kind, held }) => kind === 'sometimes' && !held)

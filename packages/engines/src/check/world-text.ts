@@ -1,6 +1,6 @@
 import { timeSpan } from '@quorate/core/base/quantity'
 import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { displayName, type Protocol } from '@quorate/core/model'
+import type { Protocol } from '@quorate/core/model'
 import { nodeName } from '@quorate/core/model/roles'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
@@ -12,7 +12,7 @@ export function worldText(protocol: Protocol, world: CheckWorld): string {
     ...commandWords(world),
     ...clientWords(world),
     ...twinWords(world),
-    ...attackerWords(protocol, world),
+    ...attackerWords(world),
   ]
   const limits = boundWords(world)
   if (limits.length > 0) parts.push(`up to ${limits.join(', ')}`)
@@ -74,10 +74,10 @@ function twinWords({ twins = [] }: CheckWorld): string[] {
   })
 }
 
-function attackerWords(protocol: Protocol, { attackers = [] }: CheckWorld): string[] {
+function attackerWords({ attackers = [] }: CheckWorld): string[] {
   return attackers.map(({ node, attack, hears = 'in time' }) => {
     const when = hears === 'at once' ? ', immediate delivery' : ''
-    return `attacker ${node} (${displayName(protocol, attack)}${when})`
+    return `attacker ${node} (${attack}${when})`
   })
 }
 

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs'
 import type { ExerciseEvent, ExerciseRule } from '@quorate/core'
 import type { Scenario } from '@quorate/core/experiments'
 import type { AnyNode, CheckWorld } from '@quorate/core/model'
+import { displayName } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
 import type { SearchOptions } from '../check/search-choice.ts'
 import { UsageError } from '../usage-error.ts'
@@ -100,5 +101,9 @@ export async function loadExercise(
   const hasStages = Array.isArray(stages) && stages.length > 0 && stages.every(hasCases)
   if (!hasStages || !rules || !explanations || !describeNode)
     throw new UsageError(`${protocol} does not have the stages of an exercise: ${advice}`)
-  return { protocol, stages, rules, explanations, describeNode }
+  const current = Object.entries(explanations).map(([property, text]) => [
+    displayName(protocolNamed(protocol), property),
+    text,
+  ])
+  return { protocol, stages, rules, explanations: Object.fromEntries(current), describeNode }
 }

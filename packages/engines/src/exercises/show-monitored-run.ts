@@ -20,7 +20,7 @@ export function failureOfRun(run: MonitoredRun, situation: string, problem: Prob
   const isBlamed = last && (unfinished || problem.brokenRule || problem.property === 'assertion')
   const broken = { nodes: isBlamed ? [nodeOf(last)] : [], message }
   const found: Counterexample = {
-    schema: 'quorate.counterexample/1',
+    schema: 'quorate.counterexample/2',
     quorate: version,
     protocol: exercise.protocol,
     world: {},

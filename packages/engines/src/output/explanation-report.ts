@@ -2,7 +2,6 @@ import { styleText } from 'node:util'
 import type { Explanation } from '@quorate/core/explanation/explanation'
 import { explanationLines } from '@quorate/core/explanation/explanation-text'
 import { headings } from '@quorate/core/explanation/sections'
-import { displayedCommand } from './display-names.ts'
 import { labelledCommand, wrapped } from './text-layout.ts'
 import { styledAs, verdictWords } from './verdict-style.ts'
 
@@ -25,7 +24,7 @@ interface ReportStyle {
 
 /** An explanation as the beginning of a report: the verdict, the parts, and the command that repeats the run. */
 export function explanationReport(explanation: Explanation, style: ReportStyle): string[] {
-  const { columns, ascii = false, isStyled = false, typed = displayedCommand } = style
+  const { columns, ascii = false, isStyled = false, typed = String } = style
   const { summary, command } = explanation
   const word = verdictWords.violated
   const emphasize = (heading: string) => (isStyled ? styleText('bold', heading) : heading)

@@ -1,6 +1,5 @@
 import type { Explanation } from '@quorate/core/explanation/explanation'
 import { explanationHtml, explanationStyle } from '@quorate/core/explanation/explanation-html'
-import { displayedCommand } from '../output/display-names.ts'
 import { verdictWords } from '../output/verdict-style.ts'
 import { page, type Section } from './page.ts'
 
@@ -17,6 +16,6 @@ export function explanationPage(
 /** The parts of an explanation that follow its summary, with their style. */
 export function explanationMarkup(explanation: Explanation): string {
   const { command } = explanation
-  const typed = command === undefined ? {} : { command: `npx ${displayedCommand(command)}` }
+  const typed = command === undefined ? {} : { command: `npx ${command}` }
   return `<style>${explanationStyle}</style>${explanationHtml({ ...explanation, ...typed })}`
 }

@@ -1,16 +1,10 @@
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { planOf, rememberSource, type Scenario, ScenarioError } from '@quorate/core/experiments'
 import {
-  planOf,
-  rememberSource,
-  type Scenario,
-  ScenarioError,
-  scenarioFrom,
-} from '@quorate/core/experiments'
-import {
-  keepsViolationWithDefaultClocks,
-  withNoncesOfFile,
-} from '@quorate/core/experiments/trace-file/earlier-traces'
+  scenarioOfFile,
+  upgradeScenario,
+} from '@quorate/core/experiments/scenario/upgrade-scenario'
 import { normalizeSettings, plainName, visibleText } from '@quorate/core/settings'
 import {
   latencyPairs,
@@ -55,27 +49,21 @@ export async function scenarioIn(
   { load, complete, notify }: ScenarioContext = {},
 ): Promise<Scenario> {
   const scenario = within(location, text, () =>
-    scenarioFrom(settingsIn(dataIn(text), [dirname(location)], notify)),
+    scenarioOfFile(settingsIn(dataIn(text), [dirname(location)], notify)),
   )
   await load?.(scenario.protocol)
   // Checked here, before flags are added, so that an error names the file.
-  within(location, text, () => {
-    if (!complete || !isValid(() => complete(scenario))) planOf(scenario)
-  })
-  const meant = withNoncesOfFile(scenario)
+  const { nonceInText } = within(location, text, () =>
+    complete && isValid(() => complete(scenario))
+      ? upgradeScenario(complete(scenario))
+      : planOf(scenario).scenario,
+  )
   // A file that was written by hand can look like a shrunk one.
-  if (meant !== scenario)
+  if (nonceInText && !scenario.nonceInText)
     notify?.(
-      `${location} looks like a shrunk run of version 0.8, so a final ' #N' of a transaction is taken as its nonce. To keep each text whole, set nonceInText to false.`,
+      `${location} looks like a shrunk run of version 0.8, so a final ' #N' of a transaction is taken as its nonce. To keep each text whole, add version: 2.`,
     )
-  return withClocksOfFile(meant)
-}
-
-function withClocksOfFile(scenario: Scenario): Scenario {
-  if (!keepsViolationWithDefaultClocks(scenario)) return scenario
-  // Only this release knows a pattern of delays.
-  const { inexactClocks = !scenario.synchrony?.startsWith('sync:'), ...exact } = scenario
-  return inexactClocks ? { ...exact, inexactClocks } : exact
+  return scenario
 }
 
 function isValid(scenarioOf: () => Scenario): boolean {
@@ -146,10 +134,7 @@ export function readDataFile<T>(path: string, read: (data: unknown) => T): T {
 }
 
 /** A scenario as the content of a file: JSON if the file's name ends with `.json`, else YAML. */
-export function scenarioBytes(given: Scenario, path: string): Uint8Array {
-  const scenario = keepsViolationWithDefaultClocks(given)
-    ? { ...given, inexactClocks: given.inexactClocks ?? false }
-    : given
+export function scenarioBytes(scenario: Scenario, path: string): Uint8Array {
   const isJson = path.endsWith('.json')
   const text = isJson ? `${JSON.stringify(scenario, null, 2)}\n` : stringify(scenario)
   return new TextEncoder().encode(text)

@@ -117,7 +117,7 @@ describe('a results file', () => {
   test.each([
     ['of other text', 'my own notes', /is not a results file of a sweep/],
     ['of other text in lines', 'my own\nnotes\n', /is not a results file of a sweep/],
-    ['of JSON of another kind', '{"schema":"quorate.run/1"}\n', /is not a results file of a sweep/],
+    ['of JSON of another kind', '{"schema":"quorate.run/2"}\n', /is not a results file of a sweep/],
   ])('%s is refused, and left as it is', (_, text, message) => {
     const path = join(temporaryFolder(), 'results')
     writeFileSync(path, text)

@@ -10,11 +10,11 @@ import {
 } from 'node:fs'
 import { promisify } from 'node:util'
 import { plainReason } from '@quorate/core/base/error-text'
-import { ScenarioError, type SweepPlan } from '@quorate/core/experiments'
+import { ScenarioError, SweepPlan, sweepFrom } from '@quorate/core/experiments'
 import { UsageError } from '../usage-error.ts'
 import { type Result, resultFrom } from './task.ts'
 
-const schema = 'quorate.sweep-results/1'
+const schema = 'quorate.sweep-results/2'
 /**
  * How often lines are synced to the disk. Only a crash of the machine can lose them, not the end of the
  * process.
@@ -159,7 +159,7 @@ function contentOf(path: string, header: string, plan: SweepPlan, program: strin
     const data = dataIn(line)
     // If two commands began the file at once, both have written a header.
     if (number === 1 || data?.schema !== undefined) {
-      checkHeader(path, data, plan)
+      checkHeader(path, data && upgradeHeader(data), plan)
       first ??= data?.version
     } else if (data && (data.program ?? first) !== program) others++
     else if (data) earlier.push(keptFrom(data, plan, `${path}, line ${number}`))
@@ -192,6 +192,21 @@ function* linesOf(path: string): Generator<string> {
 }
 
 type Data = { readonly [name: string]: unknown }
+
+/**
+ * The hash of version 1 depends on names and defaults that have changed, so it is computed again. The results need no
+ * upgrade, because only those of this program are used.
+ */
+function upgradeHeader(header: Data): Data {
+  if (header.schema !== 'quorate.sweep-results/1') return header
+  try {
+    return { ...header, schema, hash: new SweepPlan(sweepFrom(header.sweep)).hash }
+  } catch (error) {
+    // It is another sweep, whose protocol is not loaded.
+    if (error instanceof ScenarioError) return { ...header, schema }
+    throw error
+  }
+}
 
 function checkHeader(path: string, data: Data | undefined, plan: SweepPlan): void {
   const another = 'name another file with --results'

@@ -7,7 +7,6 @@ import {
   pluralize,
   type SweepReport,
 } from '@quorate/core/experiments'
-import { displayNameIn } from '../output/display-names.ts'
 import { shortNumber } from '../pictures/number-text.ts'
 
 /** A column of the table of points: the measure, its title, and the estimate that is shown. */
@@ -52,22 +51,13 @@ export function shareText(share: Estimate): string {
   return estimateText(share, shareOfRunsText).replace(/%(?=[,\]])/g, '')
 }
 
-/** The protocol of a point, which a sweep may vary. */
-export function protocolAt(
-  { scenario }: SweepReport['sweep'],
-  { protocol }: PointReport['settings'],
-): string {
-  return typeof protocol === 'string' ? protocol : scenario.protocol
-}
-
 /** One sentence for each property that is judged by its rate, at each point. */
-export function rateSentences({ points, sweep }: SweepReport): string[] {
-  return points.flatMap(({ label, settings, runs, rates = [] }) =>
+export function rateSentences({ points }: SweepReport): string[] {
+  return points.flatMap(({ label, runs, rates = [] }) =>
     rates.map(({ property, violated, rate, maxRate, exceeded }) => {
       const count = `${formatInteger(violated)} of ${formatInteger(runs)} runs, ${shareText(rate)}`
       const bound = `${exceeded ? 'above' : 'consistent with'} its bound of ${percentText(maxRate, { significantDigits: 3 })}`
-      const name = displayNameIn(protocolAt(sweep, settings), property)
-      return `${label === '' ? '' : `${label}: `}${name} was violated in ${count}, which is ${bound}.`
+      return `${label === '' ? '' : `${label}: `}${property} was violated in ${count}, which is ${bound}.`
     }),
   )
 }
@@ -87,10 +77,10 @@ export function missedRateRows({ points }: SweepReport): { text: string; replay:
 
 /** How often each witness and `sometimes` condition was reached, and each property was exercised. */
 export function evidenceRows(report: SweepReport): [string, string][] {
-  const { evidence = [], exercised = [], doneRuns, sweep } = report
+  const { evidence = [], exercised = [], doneRuns } = report
   const rows = (all: typeof evidence, some: string, none: string) =>
     all.map(({ name, runs = 0 }): [string, string] => [
-      displayNameIn(sweep.scenario.protocol, name),
+      name,
       runs === 0 ? none : `${some} ${pluralize(runs, 'run')} (${shareOfRunsText(runs / doneRuns)})`,
     ])
   return [...rows(evidence, 'in', 'never'), ...rows(exercised, 'exercised in', 'not exercised')]

@@ -10,7 +10,6 @@ import {
   valueText,
 } from '@quorate/core/experiments'
 import { maxOf, minOf } from '@quorate/core/model'
-import { displayedCommand, displayNameIn } from '../output/display-names.ts'
 import { explanationMarkup } from '../pictures/explanation-page.ts'
 import { intervalChart } from '../pictures/interval-chart.ts'
 import { lineChart } from '../pictures/line-chart.ts'
@@ -27,7 +26,6 @@ import {
   missedRateRows,
   missedRateText,
   missedRateTitle,
-  protocolAt,
   rateSentences,
   shareText,
 } from './sweep-columns.ts'
@@ -73,7 +71,7 @@ export function sweepPage(report: SweepResult): string {
   ]
   const foot = `Sweep ${hash}; the hash of all results is ${runsHash}.`
   return page(
-    `${displayNameIn(sweep.scenario.protocol, sweep.scenario.protocol)}: ${pluralize(plannedRuns, 'run')}`,
+    `${sweep.scenario.protocol}: ${pluralize(plannedRuns, 'run')}`,
     lead + partial,
     sections,
     foot,
@@ -117,7 +115,7 @@ function missedRateSection(report: SweepReport): Section[] {
   const points = missedRateRows(report).map(({ text, replay }) => ({
     title: text,
     sentences: [],
-    commands: [`npx ${displayedCommand(replay)}`],
+    commands: [`npx ${replay}`],
   }))
   if (points.length === 0) return []
   return [{ title: missedRateTitle, text: missedRateText, content: items(points) }]
@@ -171,10 +169,10 @@ function verdictSection(report: SweepReport): Section[] {
   ]
 }
 
-function propertyRows({ points, sweep }: SweepReport): string[][] {
-  return points.flatMap(({ label, settings, properties }) =>
+function propertyRows({ points }: SweepReport): string[][] {
+  return points.flatMap(({ label, properties }) =>
     properties.map(({ name, violated, undecided }) => [
-      displayNameIn(protocolAt(sweep, settings), name),
+      name,
       label || 'all runs',
       formatInteger(violated),
       formatInteger(undecided),
@@ -344,9 +342,7 @@ function failureSection({ failures, failed, points }: SweepReport): Section[] {
           ]
         : []),
     ],
-    commands: [replay, ...(shrunk ? [shrunk.replay] : [])].map(
-      (command) => `npx ${displayedCommand(command)}`,
-    ),
+    commands: [replay, ...(shrunk ? [shrunk.replay] : [])].map((command) => `npx ${command}`),
   }))
   return [
     {
@@ -370,7 +366,7 @@ function crashSection({ crashed }: SweepReport): Section[] {
         crashed.map(({ message, replay }) => ({
           title: message.split('\n')[0] ?? '',
           sentences: [],
-          commands: [`npx ${displayedCommand(replay)}`],
+          commands: [`npx ${replay}`],
         })),
       ),
     },

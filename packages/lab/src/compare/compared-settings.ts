@@ -1,4 +1,5 @@
 import type { RecordedProtocol } from '@quorate/core/recording'
+import { scenarioVersion } from '@quorate/core/settings/settings'
 import { lightLoadSettings } from '../page/scenario/light-load.ts'
 import { type Setting, settingsOf, textOf, withSetting } from '../setting-texts.ts'
 
@@ -41,7 +42,11 @@ export function settingsFor(
   return [
     ['protocol', protocol],
     ...withDefaults(withSetting(common, 'compare', ''), own),
-    ['exact', ''],
+    // A link of version 0.8 with chaos keeps its runs.
+    [
+      'exact',
+      textOf(common, 'chaos') === undefined ? JSON.stringify({ version: scenarioVersion }) : '',
+    ],
   ]
 }
 

@@ -9,6 +9,7 @@ import { useOwned } from '../ui/use-owned.ts'
 import { isNarrow } from '../ui/viewport.ts'
 import { RunViews } from './run-views.tsx'
 import { Sentence } from './scenario/sentence.tsx'
+import { useStatedAddress } from './scenario/stated-address.ts'
 import { OpenButton, Top } from './top.tsx'
 import { tourStartMicros } from './tour/stops.ts'
 import { Tour } from './tour/tour.tsx'
@@ -37,6 +38,7 @@ export function Lab({ address }: { readonly address: PageAddress }) {
 
 /** A scenario, and every view of its run. */
 function FullLab({ session: { run, edits, injector } }: { readonly session: Session }) {
+  useStatedAddress(run, edits)
   const sentence = <Sentence edits={edits} />
   return (
     <>

@@ -29,7 +29,7 @@ export default function StrategyPicker({ injector, node, onClose }: Props) {
     <optgroup label={label}>
       {strategies.map((one) => (
         <option key={one} value={one}>
-          {inWords(name, one)}
+          {inWords(one)}
         </option>
       ))}
     </optgroup>

@@ -17,7 +17,6 @@ interface ListedProtocol {
   readonly synchrony: string
   readonly finality: string
   readonly paper: string
-  readonly displayNames: { readonly [words: string]: string }
   readonly attacks: readonly { readonly name: string; readonly what: string }[]
   readonly plantedBugs: readonly {
     readonly name: string
@@ -39,7 +38,7 @@ export function listedProtocol(variant: string): ListedProtocol | undefined {
   return catalogue.value.protocols.find((protocol) => protocol.name === name)
 }
 
-/** A planted bug or an attack of this protocol, as words: `vote not persisted`. */
-export function inWords(variant: string, identifier: string): string {
-  return (listedProtocol(variant)?.displayNames[identifier] ?? identifier).replaceAll('-', ' ')
+/** A planted bug or an attack as words: `vote not persisted`. */
+export function inWords(name: string): string {
+  return name.replaceAll('-', ' ')
 }

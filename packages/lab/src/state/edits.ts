@@ -1,10 +1,18 @@
 import { type Signal, signal } from '@preact/signals'
 import type { Micros } from '@quorate/core/model'
-import type { Setting } from '../setting-texts.ts'
+import { fragmentOf, type Setting, withNewDraws } from '../setting-texts.ts'
 import type { PageAddress } from './page-address.ts'
 import type { Player } from './player.ts'
 
 type Settings = readonly Setting[]
+
+/** What the user adds at the cursor must not change the past, so chaos keeps what it has drawn. */
+const addedAtCursor = ['intervene', 'request', 'byzantine', 'allow-excess-faults']
+
+/** The settings on which the draws of chaos depend, as text. */
+function decisiveText(settings: Settings): string {
+  return fragmentOf(settings.filter(([name]) => !addedAtCursor.includes(name)))
+}
 
 /** A scenario's settings, with undo and redo. */
 export class Edits {
@@ -27,7 +35,9 @@ export class Edits {
   }
 
   /** Changes the scenario, and shows the given time or else the first interesting event. */
-  change(settings: Settings, atMicros?: Micros): void {
+  change(changed: Settings, atMicros?: Micros): void {
+    const settings =
+      decisiveText(changed) === decisiveText(this.settings.peek()) ? changed : withNewDraws(changed)
     this.earlier.value = [...this.earlier.peek(), this.settings.peek()]
     this.later.value = []
     this.settings.value = settings

@@ -6,11 +6,11 @@ import {
   readHistory,
 } from '@quorate/core/checkers'
 import { guessedFormat, guessedObject, repeatedKey } from '@quorate/core/checkers/linearizability'
-import { decodeTraceFile, Experiment, planOf, scenarioFrom } from '@quorate/core/experiments'
+import { decodeTraceFile, Experiment, planOf } from '@quorate/core/experiments'
 import {
-  scenarioAsRecorded,
-  withNoncesOfFile,
-} from '@quorate/core/experiments/trace-file/earlier-traces'
+  scenarioOfFile,
+  upgradeScenario,
+} from '@quorate/core/experiments/scenario/upgrade-scenario'
 import { looksLikeTrace } from '@quorate/core/experiments/trace-file/trace-file'
 import { decodeCounterexample, replayCounterexample } from '@quorate/core/model-checker'
 import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexample/counterexample'
@@ -40,16 +40,16 @@ async function scenarioInJson(text: string): Promise<Opened> {
   const repeated = repeatedKey(text, data)
   if (repeated !== undefined)
     throw new RangeError(`the scenario has the key ${repeated} twice: give it once`)
-  const scenario = scenarioFrom(data)
-  if (scenario.expect) await loadAnyProtocol(scenario.protocol)
-  return { settings: exactSettings(withNoncesOfFile(scenario)) }
+  const scenario = scenarioOfFile(data)
+  await loadAnyProtocol(scenario.protocol)
+  return { settings: exactSettings(upgradeScenario(scenario)) }
 }
 
 async function trace(bytes: Uint8Array): Promise<Opened> {
   const recorded = decodeTraceFile(bytes)
   const { complete, traceHash } = recorded
   await loadAnyProtocol(recorded.scenario.protocol)
-  const scenario = scenarioAsRecorded(recorded)
+  const { scenario } = recorded
   if (complete && new Experiment(planOf(scenario)).complete().world.trace.hash !== traceHash) {
     throw new RangeError(
       'the replay does not match the trace: another version recorded it, or the file was changed',
@@ -59,9 +59,10 @@ async function trace(bytes: Uint8Array): Promise<Opened> {
 }
 
 async function counterexample(text: string): Promise<Opened> {
+  const { protocol } = decodeCounterexample(text)
+  if (!referenceModels.some(({ name }) => name === protocol)) await loadAnyProtocol(protocol)
+  // The upgrade of an earlier release's file needs its protocol.
   const found = decodeCounterexample(text)
-  if (!referenceModels.some(({ name }) => name === found.protocol))
-    await loadAnyProtocol(found.protocol)
   return { recording: recordCounterexample(found, replayCounterexample(found)) }
 }
 

@@ -155,7 +155,7 @@ function chainNode(bug: string, mines: boolean) {
     propose(_command: unknown, request: RequestId) {
       if (this.host.self !== 0) return this.host.send(0, { kind: 'forward', request })
       if (bug === 'idle' || (bug === 'progress' && this.height > 0)) return
-      if (bug === 'receipts are true' && this.height > 0)
+      if (bug === 'receipts are valid' && this.height > 0)
         this.host.reply(request, { kind: 'done', result: utf8('b1') })
       else this.waiting.push(request)
     }

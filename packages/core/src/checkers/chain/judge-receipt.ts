@@ -27,7 +27,7 @@ export interface ReceiptEvidence {
 }
 
 /**
- * The definition of `receipts are true`. The named block has the transaction, and is on the node's chain or has been: a
+ * The definition of `receipts are valid`. The named block has the transaction, and is on the node's chain or has been: a
  * reply can wait for the disk, and a reorg can undo its block meanwhile. If the client awaits that, the block is final.
  * @returns whether the receipt names a block, and the rest of a sentence about the node if the receipt is false
  */

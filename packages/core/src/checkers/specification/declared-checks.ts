@@ -2,9 +2,10 @@
 
 import { listText } from '../../captions/caption-text.ts'
 import { extendsBuiltIn } from '../../model/built-in-parts.ts'
-import { displayName, type Protocol } from '../../model/index.ts'
+import { checkedName } from '../../model/checked-name.ts'
+import type { Protocol } from '../../model/index.ts'
 import type { Examined } from '../../model/verdict.ts'
-import { type StandardProperty, standardProperties } from '../standard-properties.ts'
+import { standardProperties } from '../standard-properties.ts'
 import { goalsOf } from './goals.ts'
 import { ownKindsOf } from './own-commands.ts'
 
@@ -45,21 +46,20 @@ export function unexercisedIn(
 
 function declarationOf(protocol: Protocol, name: string): Unexercised | undefined {
   const { node, monitors = [], invariants, model, shape, finality } = protocol
-  const shown = `'${displayName(protocol, name)}'`
   const isNamed = ({ property }: { readonly property: string }) => property === name
   if (monitors.some(isNamed))
     return {
-      what: `the monitor ${shown}`,
+      what: `the monitor '${name}'`,
       advice: 'check that the nodes produce the events that it waits for',
     }
   if (goalsOf(protocol).some(isNamed))
-    return { what: `the goal ${shown}`, advice: "check that its condition 'whenever' can hold" }
+    return { what: `the goal '${name}'`, advice: "check that its condition 'whenever' can hold" }
   if (name === 'linearizability' && model)
     return { what: 'the model', advice: "check that the nodes reply with { kind: 'done' }" }
   // The other members may have been copied from a built-in protocol.
   if (extendsBuiltIn(node)) return undefined
   if (invariants.some(isNamed))
-    return { what: `the invariant ${shown}`, advice: 'check that the nodes do something' }
+    return { what: `the invariant '${name}'`, advice: 'check that the nodes do something' }
   const isFinal = finality === 'delayed' || finality === 'immediate' || 'hasFinalRule' in node
   if (shape === 'chain' && isFinal && name === 'the head extends the finalised block')
     return {
@@ -67,13 +67,11 @@ function declarationOf(protocol: Protocol, name: string): Unexercised | undefine
       advice: "check that it selects a block of a long chain, or declare finality: 'none'",
     }
   if (
-    standardProperties.some(
-      (row: StandardProperty) => (row.checkedAs ?? row.name) === name || row.name === name,
-    )
+    standardProperties.some((row) => row.name === name || checkedName(protocol, row.name) === name)
   )
     return undefined
   return {
-    what: `the checker ${shown}`,
+    what: `the checker '${name}'`,
     advice: 'check that the nodes produce the events that it observes',
   }
 }

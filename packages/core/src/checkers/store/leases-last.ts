@@ -5,8 +5,8 @@ type Promised = Hearing & { readonly untilMicros: Micros }
 type Expiry = Moment & { readonly node: NodeId }
 
 /** A lease does not expire within its TTL after the request that granted or renewed it. */
-export class LeasesLast extends StoreChecker {
-  readonly property = 'leases last their time'
+export class NoEarlyLeaseExpiry extends StoreChecker {
+  readonly property = 'no early lease expiry'
   private readonly promises = new Map<bigint, Promised>()
   private readonly expiries = new Map<bigint, Expiry>()
 

@@ -7,7 +7,7 @@ import {
 } from '../../machines/etcd/messages.ts'
 import type { WatchCursor } from '../../machines/etcd/watch.ts'
 import type { Checker, Micros, Moment, NodeId, Output, RequestId } from '../../model/index.ts'
-import { LeasesLast } from './leases-last.ts'
+import { NoEarlyLeaseExpiry } from './leases-last.ts'
 import { ReplicasMatchLog } from './replicas-match-log.ts'
 import { type Hearing, StoreChecker } from './store-checker.ts'
 import { changeOf, type KeyChange, type PairChange, StoreModel } from './store-model.ts'
@@ -17,17 +17,17 @@ import { pairText, rangeText, refusedText, writeAnswerText } from './store-text.
 export class StoreCheckers {
   readonly reads: ReadsMatchLog
   readonly watches: WatchesComplete
-  readonly revisions = new RevisionsNeverGoBack()
-  readonly lock = new OneLockHolder()
+  readonly revisions = new MonotonicRevisions()
+  readonly lock = new MutualExclusion()
   /** These two are checked only where clients use the whole API. */
   readonly writes: WritesMatchLog | undefined
-  readonly leases: LeasesLast | undefined
+  readonly leases: NoEarlyLeaseExpiry | undefined
   readonly all: readonly Checker[]
 
   constructor(variedRequests = false) {
     const model = new StoreModel()
     this.writes = variedRequests ? new WritesMatchLog() : undefined
-    this.leases = variedRequests ? new LeasesLast() : undefined
+    this.leases = variedRequests ? new NoEarlyLeaseExpiry() : undefined
     this.reads = new ReadsMatchLog(model, this.writes, this.leases)
     this.watches = new WatchesComplete(model)
     const { reads, watches, revisions, lock, writes, leases } = this
@@ -42,10 +42,10 @@ class ReadsMatchLog extends StoreChecker {
   readonly property = 'reads match the log'
   readonly model: StoreModel
   private readonly writes: WritesMatchLog | undefined
-  private readonly leases: LeasesLast | undefined
+  private readonly leases: NoEarlyLeaseExpiry | undefined
   private index = 0
 
-  constructor(model: StoreModel, writes?: WritesMatchLog, leases?: LeasesLast) {
+  constructor(model: StoreModel, writes?: WritesMatchLog, leases?: NoEarlyLeaseExpiry) {
     super()
     this.model = model
     this.writes = writes
@@ -201,8 +201,8 @@ function changeText(change: KeyChange | undefined): string {
 type Seen = Hearing & { readonly revision: number }
 
 /** A response never has a lower revision than one that any client had seen before the request was sent. */
-class RevisionsNeverGoBack extends StoreChecker {
-  readonly property = 'revisions never go back'
+class MonotonicRevisions extends StoreChecker {
+  readonly property = 'monotonic revisions'
   private highest: Seen | undefined
   private readonly floors = new Map<number, Seen | undefined>()
 
@@ -224,8 +224,8 @@ class RevisionsNeverGoBack extends StoreChecker {
 }
 
 /** Mutual exclusion: no two clients hold the lock at once, and fencing tokens increase. */
-class OneLockHolder extends StoreChecker {
-  readonly property = 'a lock has one holder'
+class MutualExclusion extends StoreChecker {
+  readonly property = 'mutual exclusion'
   /** The number of times that the lock was acquired. */
   holders = 0
   private last: (Hearing & { readonly token: number; untilMicros: Micros }) | undefined

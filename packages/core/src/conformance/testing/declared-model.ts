@@ -4,6 +4,7 @@ import { planOf } from '../../experiments/plan/plan-of.ts'
 import type { RunReport } from '../../experiments/report.ts'
 import type { Scenario } from '../../experiments/scenario/scenario.ts'
 import type { BrokenAssumption, DefinedProtocol } from '../../model/index.ts'
+import { scenarioVersion } from '../../settings/settings.ts'
 import type { ProtocolTest } from './protocol-under-test.ts'
 import { mustHold } from './trial.ts'
 
@@ -63,7 +64,7 @@ function breaksBeyond(protocol: DefinedProtocol, beyond: BrokenAssumption): void
   mustHold(settings.expect !== undefined, 'its scenario has no expected verdict')
   const seen = new Set<string>()
   for (let seed = 1; seed <= beyond.seeds; seed++) {
-    const report = runOf({ ...settings, protocol: protocol.name, seed })
+    const report = runOf({ ...settings, version: scenarioVersion, protocol: protocol.name, seed })
     if (report.asExpected) return
     seen.add(`${report.verdict}${report.because === undefined ? '' : `: ${report.because}`}`)
   }

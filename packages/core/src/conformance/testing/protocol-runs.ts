@@ -19,7 +19,7 @@ import { type ProtocolUnderTest, watchRun, withSharedRuns } from './protocol-und
 import { mustEqual, mustHold } from './trial.ts'
 
 /**
- * Also tests that the durable fields equal the fold of the records: the run verifies it at every
+ * Also tests that the durable fields match the records: the run verifies it at every
  * step.
  */
 function sameInEveryPassing(under: SharedRuns, { seeds, encodedSeeds }: Effort): void {

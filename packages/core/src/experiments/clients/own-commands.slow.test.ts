@@ -9,8 +9,8 @@ import {
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { scenarioAsRecorded } from '../trace-file/earlier-traces.ts'
 import { decodeTraceFile, encodeTraceFile } from '../trace-file/trace-file.ts'
+import { upgradeTrace } from '../trace-file/upgrade-trace.ts'
 
 const badNetwork = ['loss:20%@0s+8s', 'duplicate:30%@0s+8s']
 
@@ -91,12 +91,12 @@ describe('a trace of such a protocol', () => {
     const { experiment } = run({}, { for: '1s' })
     const { scenario } = experiment.plan
     const recorded = decodeTraceFile(encodeTraceFile(scenario, experiment.world.trace, true))
-    expect(scenarioAsRecorded(recorded)).toEqual(scenario)
+    expect(recorded.scenario).toEqual(scenario)
   })
 
   test('from version 0.5 replays without clients, and does not wait for a goal', () => {
     const { name } = ticketOffice({ eventually: { property: 'never', reached: () => false } })
-    const plan = planOf(scenarioAsRecorded({ scenario: { protocol: name, for: '1s' } }))
+    const plan = planOf(upgradeTrace({ protocol: name, for: '1s' }, {}))
     const { virtualSeconds, metrics } = new Experiment(plan).complete().report(0)
     // The only events are the starts of the nodes.
     expect([virtualSeconds, metrics.events]).toEqual([1, 3])

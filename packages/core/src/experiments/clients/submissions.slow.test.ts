@@ -3,8 +3,8 @@ import { defineChain } from '../../user-chains/define-chain.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { scenarioOfFile, upgradeScenario } from '../scenario/upgrade-scenario.ts'
 import { Shrinking } from '../shrinking/shrinking.ts'
-import { scenarioAsRecorded, withNoncesOfFile } from '../trace-file/earlier-traces.ts'
 import { decodeTraceFile, encodeTraceFile } from '../trace-file/trace-file.ts'
 
 /** The texts that the rule `apply` has seen. */
@@ -93,7 +93,7 @@ test.for([
   { requests: ['submit seat #5@1s'] },
 ])('a scenario that 0.8 cannot have shrunk keeps its texts whole: %j', (settings) => {
   const scenario = { ...quiet, seed: 1, expect: { verdict: 'violated' }, ...settings } as const
-  expect(withNoncesOfFile(scenario)).toEqual(scenario)
+  expect(upgradeScenario(scenarioOfFile(scenario))).toEqual({ version: 2, ...scenario })
 })
 
 test.each([
@@ -111,7 +111,7 @@ test('a new trace keeps a text that ends like a nonce whole', () => {
   const scenario = { ...quiet, for: '2s', requests: ['submit seat #5@1s'] }
   const { trace } = new Experiment(planOf(scenario), { recordTrace: true }).complete().world
   const recorded = decodeTraceFile(encodeTraceFile(scenario, trace, true))
-  expect(scenarioAsRecorded(recorded)).toEqual(scenario)
+  expect(recorded.scenario).toEqual({ version: 2, ...scenario })
 })
 
 test('a shrunk run lists drawn texts with their nonces, and is not read as one of version 0.8', () => {
@@ -126,7 +126,7 @@ test('a shrunk run lists drawn texts with their nonces, and is not read as one o
   const listed = expect.stringMatching(/^submit#\d+ seat #5 at 0@/)
   expect(shrunk({ protocol }).requests).toEqual([listed, listed])
   const requests = ['submit seat #5@1s', 'submit#2 seat #5@2s']
-  const read = withNoncesOfFile(shrunk({ ...quiet, protocol, requests }))
+  const read = scenarioOfFile(shrunk({ ...quiet, protocol, requests }))
   expect(new Experiment(planOf(read)).complete().report(0).verdict).toBe('violated')
 })
 

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { scenarioAsRecorded } from '../trace-file/earlier-traces.ts'
 import { decodeTraceFile, encodeTraceFile } from '../trace-file/trace-file.ts'
+import { upgradeTrace } from '../trace-file/upgrade-trace.ts'
 
 const wide = { protocol: 'raft', network: 'wan', nodes: 5, rate: 200, for: '10s' }
 
@@ -75,10 +75,10 @@ test('a rate takes at most 5,000 clients, unless the clients are given', () => {
   expect(planOf({ ...wide, rate: 1_000_000 }).clients).toBe(5_000)
 })
 
-test('a trace states the clients of its rate, and one that does not had five', () => {
+test('a trace replays with the clients of its rate, and one of version 0.5 with five', () => {
   const scenario = { ...wide, for: '2s' }
   const { world } = new Experiment(planOf(scenario), { recordTrace: true }).complete()
   const recorded = decodeTraceFile(encodeTraceFile(scenario, world.trace, true))
-  expect(reportOf(scenarioAsRecorded(recorded)).traceHash).toBe(recorded.traceHash)
-  expect(scenarioAsRecorded({ scenario }).clients).toBe(5)
+  expect(reportOf(recorded.scenario).traceHash).toBe(recorded.traceHash)
+  expect(upgradeTrace(scenario, {}).clients).toBe(5)
 })

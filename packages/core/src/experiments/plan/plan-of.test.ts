@@ -40,7 +40,7 @@ describe('data that is not a scenario gets a one-line error', () => {
     [{ protocol: 5 }, 'protocol must be a string, not 5'],
     [
       raft({ seeds: 1 }),
-      "the scenario has the unknown field 'seeds': its fields are protocol, title",
+      "the scenario has the unknown field 'seeds': its fields are version, protocol, title",
     ],
     [
       JSON.parse('{"protocol":"raft","__proto__":1}'),

@@ -1,5 +1,4 @@
 import { didYouMean } from '../../base/nearest-name.ts'
-import { displayName, isNameOf } from '../../model/display-name.ts'
 import type { NodeId, Protocol } from '../../model/index.ts'
 import type { NodeRoles } from '../../model/roles.ts'
 import type { ByzantineStrategy } from '../../simulator/adversary.ts'
@@ -60,7 +59,7 @@ function nodesIn(spec: string, name: string, roles: NodeRoles): readonly NodeId[
 
 function parseStrategy(spec: string, text: string, protocol: Protocol): ByzantineStrategy {
   const [name = '', setting, more] = text.split(':')
-  const attack = protocol.attacks.find((known) => isNameOf(protocol, known.name, name))
+  const attack = protocol.attacks.find((known) => known.name === name)
   if (more === undefined) {
     if (attack && setting === undefined) return { kind: 'attack', name: attack.name }
     switch (name) {
@@ -76,10 +75,7 @@ function parseStrategy(spec: string, text: string, protocol: Protocol): Byzantin
         return { kind: name, probability: shareOf(spec, setting) }
     }
   }
-  const known = [
-    ...generalStrategies,
-    ...protocol.attacks.map((one) => displayName(protocol, one.name)),
-  ]
+  const known = [...generalStrategies, ...protocol.attacks.map((one) => one.name)]
   const names = known.map((strategy) => strategy.split(':')[0] as string)
   throw new RangeError(
     `byzantine '${spec}': ${protocol.title} does not know '${text}': it knows ${known.join(', ')}${didYouMean(name, names)}`,

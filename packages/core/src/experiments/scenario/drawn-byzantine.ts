@@ -5,19 +5,18 @@ import { toleratedAmong } from '../../system-model/node-faults.ts'
 import { clientsTolerateLies } from '../plan/clients-tolerate-lies.ts'
 import { faultyStakeBound } from '../plan/faulty-stake.ts'
 
-/** Lower seeds draw no lying node. People share them in commands and lab addresses, so their runs must stay the same. */
-const firstLyingSeed = 12
-
 /**
  * Draws the Byzantine nodes of a chaos run: any number that the protocol tolerates, with the same or
  * different strategies.
  * @param stakes each node's stake, if the protocol counts stake
+ * @param drawsLies false only to repeat a stored run whose seed drew no lying node
  */
 export function drawByzantine(
   seed: number,
   nodes: number,
   protocol: Protocol,
   stakes?: readonly number[],
+  drawsLies = true,
 ): Map<NodeId, ByzantineStrategy> {
   const strategies = new Map<NodeId, ByzantineStrategy>()
   if (protocol.family !== 'byzantine' && !stakes) return strategies
@@ -27,23 +26,18 @@ export function drawByzantine(
   const count = random.bernoulli(0.7) ? maxFaulty : random.below(maxFaulty + 1)
   const order = Array.from({ length: nodes }, (_, node) => node)
   random.shuffle(order)
-  const attacks = protocol.attacks.filter(
-    ({ inChaos, firstChaosSeed }) => inChaos && seed >= (firstChaosSeed ?? seed),
-  )
+  const attacks = protocol.attacks.filter(({ inChaos }) => inChaos)
   const alike = random.bernoulli(0.5) ? drawStrategy(random, attacks) : undefined
   for (const node of toleratedAmong(protocol, nodes, order).slice(0, count)) {
     if (stakes && stakeShare(stakes, [...strategies.keys(), node]) >= faultyStakeBound(protocol))
       continue
     strategies.set(node, alike ?? drawStrategy(random, attacks))
   }
-  const mayLie = seed >= firstLyingSeed && clientsTolerateLies(protocol, nodes)
+  const mayLie = drawsLies && clientsTolerateLies(protocol, nodes)
   return mayLie ? withLyingNodes(strategies, new Random(seed).split('lying')) : strategies
 }
 
-/**
- * Turns half of the nodes that would delay or corrupt their messages into lying nodes.
- * @param random a stream of its own, so that the other runs stay as they were in earlier releases
- */
+/** Turns half of the nodes that would delay or corrupt their messages into lying nodes. */
 function withLyingNodes(
   strategies: ReadonlyMap<NodeId, ByzantineStrategy>,
   random: Random,

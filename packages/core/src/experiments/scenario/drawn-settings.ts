@@ -23,12 +23,8 @@ import { memberChecksOf } from '../store/emptied-members.mutants.ts'
 import { withExtremes } from './extreme-settings.ts'
 import { type Scenario, ScenarioError } from './scenario.ts'
 import { toleratesTriggeredChaos, withTriggeredChaos } from './triggered-chaos.ts'
+import { asEarlierRun, firstFullSeed } from './upgrade-scenario.ts'
 
-/**
- * Lower seeds draw no triggered faults and no extremes. People try those seeds first and share them in commands and lab
- * addresses, so their runs must stay the same. They are also easier to follow.
- */
-const firstTriggeredSeed = 12
 const triggeredShare = 2 / 3
 /** With these values of `maxSessions`, a run has many bursts that exceed the session table. */
 const smallSessionTables = [4, 8, 32]
@@ -46,15 +42,21 @@ export function campaignScenario(
   seed: number,
   settled?: SettledSettings & Pick<Scenario, 'workload'>,
 ): Scenario {
-  return drawnScenario(variant, seed, settled ?? {}, false)
+  return drawnScenario(variant, seed, settled ?? {}, { isPaced: false, isPlain: false })
 }
 
-/** @param isPaced whether the user has set how fast clients are, or how long the run is */
+interface DrawOptions {
+  /** Whether the user has set how fast clients are, or how long the run is. */
+  readonly isPaced: boolean
+  /** Leaves out the triggered faults and the extremes. */
+  readonly isPlain: boolean
+}
+
 function drawnScenario(
   variant: string,
   seed: number,
   settled: SettledSettings & Pick<Scenario, 'workload'>,
-  isPaced: boolean,
+  { isPaced, isPlain }: DrawOptions,
 ): Scenario {
   const { protocol, mutant } = variantNamed(variant)
   const { workload, ...sizes } = settled
@@ -62,21 +64,18 @@ function drawnScenario(
   const plain: Partial<Scenario> = protocol.swarmSettings(new Random(seed).split('variety'), sizes)
   const draw = new Random(seed).split('triggers')
   const isTriggered =
-    seed >= firstTriggeredSeed &&
-    toleratesTriggeredChaos(protocol) &&
-    draw.bernoulli(triggeredShare)
+    !isPlain && toleratesTriggeredChaos(protocol) && draw.bernoulli(triggeredShare)
   const triggered = isTriggered
     ? withTriggeredChaos(plain, protocol, workload?.split('+')[0], draw)
     : plain
-  const swarmSettings =
-    seed >= firstTriggeredSeed
-      ? withExtremes(
-          triggered,
-          protocol,
-          { nodes: sizes.nodes, isPaced },
-          new Random(seed).split('extremes'),
-        )
-      : triggered
+  const swarmSettings = isPlain
+    ? triggered
+    : withExtremes(
+        triggered,
+        protocol,
+        { nodes: sizes.nodes, isPaced },
+        new Random(seed).split('extremes'),
+      )
   const mayHaveGrown = isBuiltOn(protocol, 'raft') && memberChecksOf(workload) !== undefined
   return {
     ...swarmSettings,
@@ -100,9 +99,18 @@ function drawnScenario(
  * the scenario has no chaos, or if no drawn settings are compatible with the given settings.
  */
 export function withDrawnSettings(given: Scenario): Scenario {
+  return completed(given, false)
+}
+
+/** The scenario that the lab of 0.8 or earlier drew for a link with these settings. */
+export function withEarlierDraws(given: Scenario): Scenario {
+  return asEarlierRun(completed(given, (given.seed ?? 1) < firstFullSeed))
+}
+
+function completed(given: Scenario, isPlain: boolean): Scenario {
   if (!given.chaos) return given
   try {
-    const drawn = withChosenFaults(drawnFor(given), given)
+    const drawn = withChosenFaults(drawnFor(given, { isPaced: setsPace(given), isPlain }), given)
     const parameters = { ...drawn.parameters, ...given.parameters }
     const scenario = { ...drawn, ...given, parameters }
     const plan = planOf(scenario)
@@ -138,10 +146,10 @@ function withoutLastingFaults({ scenario, faults, synchrony, endMicros }: Plan):
 /** The settings that depend on the speed of the network. */
 const timedSettings = ['synchrony', 'for', 'thinkTime', 'parameters'] as const
 
-function drawnFor(given: Scenario) {
+function drawnFor(given: Scenario, options: DrawOptions) {
   const { protocol, seed = 1, nodes, network, until, rate, workload, membershipChanges } = given
   const ofWorkload = workload === undefined ? {} : { workload }
-  const drawn = drawnScenario(protocol, seed, ofWorkload, setsPace(given))
+  const drawn = drawnScenario(protocol, seed, ofWorkload, options)
   const left: (keyof Scenario)[] = ['seed']
   // A run has either `until` or `for`, and either `rate` or `thinkTime`.
   if (until !== undefined) left.push('for')
@@ -151,7 +159,7 @@ function drawnFor(given: Scenario) {
   if (workload !== undefined && workload !== 'transactions') left.push('awaits')
   // The requests that chaos draws are membership changes.
   if (membershipChanges === false) left.push('requests')
-  if (given.regions !== undefined) return drawnForRegions(given, left)
+  if (given.regions !== undefined) return drawnForRegions(given, left, options)
   const asDrawn =
     (nodes ?? drawn.nodes) === drawn.nodes && (network ?? drawn.network) === drawn.network
   if (asDrawn) return without(drawn, left)
@@ -162,11 +170,15 @@ function drawnFor(given: Scenario) {
     ...(similar ? { network: similar.name } : {}),
   }
   const untimed = similar?.slower ? timedSettings : []
-  return without(drawnScenario(protocol, seed, settled, setsPace(given)), [...left, ...untimed])
+  return without(drawnScenario(protocol, seed, settled, options), [...left, ...untimed])
 }
 
 /** Regions settle both the number of nodes and the network, so neither is drawn. */
-function drawnForRegions(given: Scenario, left: readonly (keyof Scenario)[]): Partial<Scenario> {
+function drawnForRegions(
+  given: Scenario,
+  left: readonly (keyof Scenario)[],
+  options: DrawOptions,
+): Partial<Scenario> {
   const { protocol: variant, seed = 1, workload } = given
   const { protocol, mutant } = variantNamed(variant)
   const { nodes: nodesOfBug, ...ofBug } = (mutant?.scenario ?? {}) as Partial<Scenario>
@@ -174,7 +186,7 @@ function drawnForRegions(given: Scenario, left: readonly (keyof Scenario)[]): Pa
   const similar = similarNetwork(network, variant)
   const settled = { ...(workload !== undefined && { workload }), nodes, network: similar.name }
   const untimed = similar.slower ? timedSettings : []
-  const drawn = drawnScenario(variant, seed, settled, setsPace(given))
+  const drawn = drawnScenario(variant, seed, settled, options)
   return {
     ...without(drawn, [...left, ...untimed, 'nodes', 'network']),
     // The planted bug's own number of nodes would apply otherwise.

@@ -51,7 +51,7 @@ describe('the replay command', () => {
       'quorate run ben-or --seed 4 --chaos --param commonCoin=1',
     )
     // A scenario without drawn settings must be passed as data, because flags would draw them.
-    const base = { protocol: 'raft', chaos: true, seed: 7 }
+    const base = { version: 2, protocol: 'raft', chaos: true, seed: 7 }
     expect(replayCommand(base)).toBe(`quorate run '${JSON.stringify(base)}'`)
   })
 
@@ -64,7 +64,7 @@ describe('the replay command', () => {
   test('includes the whole scenario if flags cannot express it', () => {
     const interventions = [{ event: 5, fault: 'crash:0@0s' }]
     expect(replayCommand({ protocol: 'raft', title: "it's", interventions })).toBe(
-      `quorate run '{"protocol":"raft","title":"it'\\''s","interventions":[{"event":5,"fault":"crash:0@0s"}]}'`,
+      `quorate run '{"version":2,"protocol":"raft","title":"it'\\''s","interventions":[{"event":5,"fault":"crash:0@0s"}]}'`,
     )
     // The planted bug would bring membership changes otherwise.
     const planted = { protocol: 'raft+joint-consensus-skipped', membershipChanges: false }

@@ -1,22 +1,26 @@
 import { visibleText } from '../../base/visible-text.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { settingFields } from '../../settings/settings.ts'
+import { byzantineOf } from '../plan/derived-settings.ts'
+import { planOf } from '../plan/plan-of.ts'
 import { withDrawnSettings } from './drawn-settings.ts'
 import { fewestSettings } from './fewest-settings.ts'
 import { flagWords, isGiven, shellWord } from './flag-words.ts'
 import { sourceOf } from './network-source.ts'
-import { withStatedNodeStart } from './node-start.ts'
 import type { Scenario } from './scenario.ts'
+import { withoutDefaultStart } from './stated-scenario.ts'
+import { upgradeScenario } from './upgrade-scenario.ts'
 
 /**
  * The shell command that reproduces a run. It uses flags if they can express the scenario, and JSON
  * otherwise.
  */
-export function replayCommand(scenario: Scenario): string {
+export function replayCommand(given: Scenario): string {
+  const scenario = withoutDefaultStart(upgradeScenario(given))
   const { network, ...others } = scenario
   const path = sourceOf(network)
   const rest = path === undefined ? scenario : others
-  const said = fitsFlags(rest) ? settingsToGive(scenario) : undefined
+  const said = settingsToGive(withoutDrawnByzantine(scenario)) ?? settingsToGive(scenario)
   if (said) {
     const command = ['quorate run', shellWord(said.protocol), ...flagWords(said)].join(' ')
     if (visibleText(command) === command) return command
@@ -26,14 +30,23 @@ export function replayCommand(scenario: Scenario): string {
   return ['quorate run', data, ...flagWords(path === undefined ? {} : { network: path })].join(' ')
 }
 
+/** A trace states its Byzantine nodes even if the seed draws the same. */
+function withoutDrawnByzantine(scenario: Scenario): Scenario {
+  const { byzantine, ...others } = scenario
+  const isDrawn =
+    scenario.chaos && byzantine && byzantine.join() === byzantineOf(planOf(others)).join()
+  return isDrawn ? others : scenario
+}
+
 function settingsToGive(scenario: Scenario): Scenario | undefined {
-  const said = scenario.chaos ? fewestSettings(scenario) : scenario
-  return said && withStatedNodeStart(said)
+  if (!fitsFlags(scenario)) return undefined
+  return scenario.chaos ? fewestSettings(scenario) : scenario
 }
 
 function fitsFlags(scenario: Scenario): boolean {
   const { protocol, network, regions, byzantine, interventions, steps } = scenario
-  if (typeof network === 'object' || steps || scenario.inexactClocks) return false
+  const isData = typeof network === 'object' && sourceOf(network) === undefined
+  if (isData || steps || scenario.inexactClocks) return false
   if (typeof regions === 'object' && Object.keys(regions).join().includes('=')) return false
   // A flag gives the time of an intervention, and no number of events.
   if (interventions?.some((one) => typeof one !== 'string')) return false

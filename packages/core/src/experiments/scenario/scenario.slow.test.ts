@@ -17,6 +17,7 @@ const anything = fc.oneof(
 
 /** A valid value for each setting. */
 const right: { readonly [name in keyof Scenario]-?: fc.Arbitrary<unknown> } = {
+  version: fc.constantFrom(1, 2),
   protocol: fc.constantFrom('raft', 'nakamoto'),
   title: fc.string(),
   seed: fc.maxSafeNat(),

@@ -2,13 +2,18 @@ import type { JsonShape } from '../../base/json-shape.ts'
 import { checkShape } from '../../base/json-shape.ts'
 import { visibleText } from '../../base/visible-text.ts'
 import { comparisonOnlyField } from '../../settings/comparison-only.ts'
-import { type Setting, settings, shapeOf } from '../../settings/settings.ts'
+import { type Setting, scenarioVersion, settings, shapeOf } from '../../settings/settings.ts'
 
 /**
  * Everything that determines a run, as plain data. The same scenario gives the same run, event for event, on
  * every machine. Only `protocol` is required.
  */
 export interface Scenario {
+  /**
+   * The version of the format, which is 2. If a scenario expects a violation and has an earlier version or none, it keeps
+   * the meaning that it had in Quorate 0.8. Give 1 for the content of a file that has no version.
+   */
+  readonly version?: number
   /** The protocol's name, such as `raft`. It may include a planted bug: `raft+vote-not-persisted`. */
   readonly protocol: string
   /** A one-line description. */
@@ -37,8 +42,8 @@ export interface Scenario {
    */
   readonly faults?: readonly string[]
   /**
-   * With `after-faults`, the nodes start after the faults from time 0, which then apply to what they do in `start()`.
-   * The default is `before-faults`. The command chooses `after-faults` if it is given a protocol instead of a scenario.
+   * With `after-faults` (the default), the nodes start after the faults from time 0, which then apply to what they do in
+   * `start()`. With `before-faults`, the nodes start first.
    */
   readonly nodeStart?: string
   /**
@@ -196,6 +201,11 @@ export function scenarioFrom(data: unknown): Scenario {
   if (forCompare.length > 0)
     throw new ScenarioError(
       `only quorate compare uses ${forCompare.map((key) => `'${key}'`).join(', ')}: give the scenario to compare, or remove ${forCompare.length === 1 ? 'this setting' : 'these settings'} for a run`,
+    )
+  const { version } = Object(data)
+  if (typeof version === 'number' && version > scenarioVersion)
+    throw new ScenarioError(
+      `the scenario has version ${version}, and this release of Quorate reads 1 to ${scenarioVersion}: open it with the release that wrote it`,
     )
   checkData(data, scenarioSchema, 'the scenario')
   return data as Scenario

@@ -14,13 +14,3 @@ export function submitCommandParts(
 export function submitCommand({ text, nonce }: TextWithNonce): string {
   return `submit${nonce === undefined ? '' : `#${nonce}`} ${text}`
 }
-
-/** Whether a request gives its nonce separately, which version 0.8 could not. */
-export function hasSeparateNonce(request: string): boolean {
-  return submitCommandParts(request.trimStart())?.nonce !== undefined
-}
-
-/** Whether a request submits a text that ends like a nonce. Up to version 0.8, that ending was the nonce. */
-export function mayHaveNonceInText(request: string): boolean {
-  return /^\s*submit .* #\d+(?: at \S+ *)?@[^@]+$/s.test(request)
-}

@@ -9,10 +9,9 @@ import { delayPatternOf } from '../../simulator/network/synchrony.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
+import { whyNotToWithhold } from '../plan/complete-plan.ts'
 import { byzantineOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
-import { whyNotToWithhold } from '../plan/plan-of.ts'
-import { startMeetsFaults } from '../scenario/node-start.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { failsLate } from './condensed-runs.ts'
 import { explicitScenario } from './explicit-scenario.ts'
@@ -328,13 +327,9 @@ function* simplerWorld(search: Search): Reductions {
   if (plan.protocol.shape !== 'chain') yield* simplerNetwork(search)
   const { thinkTime, rate, reads, ...withoutPacing } = scenario
   if (plan.steps && (thinkTime ?? rate ?? reads) !== undefined) yield { scenario: withoutPacing }
-  for (const setting of ['bandwidth', 'requestSize'] as const) {
+  for (const setting of ['bandwidth', 'requestSize', 'nodeStart'] as const) {
     const { [setting]: value, ...rest } = search.best().scenario
     if (value !== undefined) yield { scenario: rest }
-  }
-  if (scenario.nodeStart && !startMeetsFaults(search.best().plan)) {
-    const { nodeStart: _, ...rest } = search.best().scenario
-    yield { scenario: rest }
   }
   if (scenario.variedRequests) yield edited(search.best(), { variedRequests: false })
   if (scenario.membershipChanges) yield edited(search.best(), { membershipChanges: false })

@@ -18,7 +18,7 @@ const bugs = [
   ['paxos+promise-not-persisted', 20],
   ['paxos+ballots-shared', 20],
   ['multi-paxos+gaps-skipped', 60],
-  ['ben-or+majority-of-those-heard', 20],
+  ['ben-or+majority-of-received', 20],
   ['dls+lock-not-persisted', 20],
   ['pbft+prepare-skipped', 20],
   ['tendermint+vote-not-persisted', 40],
@@ -134,7 +134,10 @@ test('a liveness violation is not reduced by withholding steps', () => {
   expect(shrunk.to.events).toBeLessThan(shrunk.from.events)
 })
 
-test.each(['failure-detector+never-trusts-again', 'perfect-failure-detector+one-heard-for-all'])(
+test.each([
+  'failure-detector+never-trusts-again',
+  'perfect-failure-detector+heartbeat-resets-all-timeouts',
+])(
   'the shrunk run of %s waits no longer than the deadline, and has no removable fault',
   (variant) => {
     const { given, shrunk } = shrunkRunOf(variant)
@@ -167,7 +170,7 @@ test.each(['ben-or+stops-at-once', 'paxos+ballots-shared'])(
 )
 
 test('under synchrony, shrinking withholds no message and stays within the Byzantine bound', () => {
-  const { given, shrunk } = shrunkRunOf('byzantine-generals+commander-believed')
+  const { given, shrunk } = shrunkRunOf('byzantine-generals+relayed-orders-ignored')
   const { from, to, scenario } = shrunk
   expect(scenario.steps).toBeUndefined()
   expect(to.events).toBeLessThan(from.events)

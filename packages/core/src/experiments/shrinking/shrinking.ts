@@ -1,5 +1,4 @@
 import { refuseRemovedMembers } from '../../base/removed-members.ts'
-import { displayName } from '../../model/display-name.ts'
 import { ProtocolError, protocolErrorText, thrownLocationOf } from '../../model/protocol-error.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { Experiment } from '../experiment.ts'
@@ -7,7 +6,8 @@ import type { Plan } from '../plan/plan.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { PropertyReport } from '../report.ts'
 import { type Scenario, ScenarioError, scenarioSchema } from '../scenario/scenario.ts'
-import { withNonceInText } from '../trace-file/earlier-traces.ts'
+import { statedScenario } from '../scenario/stated-scenario.ts'
+import { upgradeScenario } from '../scenario/upgrade-scenario.ts'
 import { mainViolation } from '../verdict/verdict.ts'
 import { AllowedRuns, type KeptSettings } from './allowed-runs.ts'
 import {
@@ -171,11 +171,11 @@ export class Shrinking {
     const { name, witness } = best.property
     return {
       scenario: inReadingOrder({
-        ...withNonceInText(best.scenario, false),
+        ...statedScenario({ ...best.plan, scenario: upgradeScenario(best.scenario) }),
         expect: { verdict: 'violated', property: name },
       }),
       property: name,
-      because: `${displayName(best.plan.protocol, name)}: ${witness?.message}`,
+      because: `${name}: ${witness?.message}`,
       from,
       to: sizeOf(best.experiment),
       complete: settled !== undefined,

@@ -56,7 +56,7 @@ test('without directory ids, clients lose acknowledged writes', () => {
   const settled = { workload: 'store+directory-ids-ignored' }
   const seeds = Array.from({ length: 300 }, (_, index) => 25 + index)
   const losesWrites = (seed: number) =>
-    run({ ...campaignScenario('raft', seed, settled), properties: ['revisions never go back'] })
+    run({ ...campaignScenario('raft', seed, settled), properties: ['monotonic revisions'] })
       .verdict === 'violated'
   expect(seeds.some(losesWrites)).toBe(true)
 })
@@ -87,7 +87,7 @@ test.each(['by-majority', 'unconfirmed'])(
   (bug) => {
     const scenario = { ...staggered, workload: `store+first-election-${bug}` }
     const losesWrites = (seed: number) => {
-      const { verdict, count } = run({ ...scenario, seed, properties: ['revisions never go back'] })
+      const { verdict, count } = run({ ...scenario, seed, properties: ['monotonic revisions'] })
       // Later, the directory that was given back could be the cause.
       return verdict === 'violated' && count('gets its data directory back') === 0
     }

@@ -12,14 +12,14 @@ const knownSeeds: { readonly [variant: string]: number } = {
   'nakamoto+retarget-off-by-one': 3,
   'paxos+lowest-ballot': 226,
   'pbft+acceptance-not-persisted': 15,
-  'pbft+any-request-awaited': 16,
-  'pbft+retry-run-again': 10,
+  'pbft+any-request-resets-timer': 16,
+  'pbft+retry-applied-twice': 10,
   'pbft+state-parts-unverified': 9,
   'pbft+timeouts-do-not-grow': 27,
   'pbft+timeouts-too-long': 20,
   'pbft+view-change-of-another-view': 5,
-  'simplex+skipped-views-on-trust': 8,
-  'tendermint+polka-on-trust': 38,
+  'simplex+skipped-views-unchecked': 8,
+  'tendermint+polka-unchecked': 38,
 }
 
 /** The seeds from 1 to `count`, with `known` first. The others are needed only if a code change has moved the bug. */

@@ -39,7 +39,7 @@ function errorOf(bytes: Uint8Array): string | undefined {
 describe('a trace file', () => {
   test('preserves the scenario and every event', () => {
     const run = decodeTraceFile(file)
-    expect(run.scenario).toEqual(scenario)
+    expect(run.scenario).toEqual({ version: 2, ...scenario })
     expect([run.events, run.complete]).toEqual([recorded.length, true])
     expect(run.traceHash).toBe(recorded.hash)
     expect(run.events).toBeGreaterThan(20)
@@ -89,7 +89,7 @@ describe('a trace file', () => {
     const later = file.slice()
     later[14] = '9'.charCodeAt(0)
     expect(errorOf(later)).toMatch(
-      /^the trace has format 9, and this version of Quorate reads 1 to 2/,
+      /^the trace has format 9, and this version of Quorate reads 1 to 3/,
     )
   })
 

@@ -5,21 +5,17 @@ import {
   type TraceEvent,
   traceEventBytes,
 } from '../../simulator/trace.ts'
+import { planOf } from '../plan/plan-of.ts'
 import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario.ts'
+import { statedScenario } from '../scenario/stated-scenario.ts'
 import { Checksum } from './checksum.ts'
-import {
-  dependsOnNonceInText,
-  hasDefaultExactClocks,
-  hasReliableChaos,
-  hasSpecification,
-  scenarioToRecord,
-} from './earlier-traces.ts'
 import { currentNames, type EventNames, firstFormatNames, namesFrom } from './event-names.ts'
 import { Fields, sourceOf, type TraceSource, TruncatedError } from './trace-source.ts'
+import { type TraceMarkers, upgradeTrace } from './upgrade-trace.ts'
 
 /** The start of a trace file's first line. The version follows. */
 const magic = 'quorate trace '
-const latestVersion = 2
+const latestVersion = 3
 /** The maximum length of the version, including the newline. */
 const maxVersionBytes = 8
 const checksumBytes = 4
@@ -31,17 +27,10 @@ const bytesPerCheck = 1 << 20
  * The contents of a trace file: the scenario, the events, and the trace hash. Each event takes 24 bytes in the file.
  */
 export interface RecordedRun {
+  /** The scenario that repeats the run. If the protocol is your own, define it before you read this. */
   readonly scenario: Scenario
   /** The names of the protocol's messages, commands and timers at the time of recording. */
   readonly names: EventNames
-  /** @internal Set if the protocol has commands or goals of its own, and the run has followed them. */
-  readonly followsSpecification?: boolean
-  /** @internal Set if the protocol's channels are `reliable`, and chaos has duplicated messages only on request. */
-  readonly followsChannels?: boolean
-  /** @internal Set if the protocol is synchronous and declares no clocks, and the clocks were inexact only on request. */
-  readonly followsClocks?: boolean
-  /** @internal Set if a transaction's text may end like a nonce, and that ending was a nonce only on request. */
-  readonly separatesNonces?: boolean
   /** False for a run that was interrupted. */
   readonly complete: boolean
   readonly events: number
@@ -61,14 +50,8 @@ export function* traceFilePieces(
 ): Iterable<Uint8Array> {
   const head = new Writer()
   head.raw(encode(text, `${magic}${latestVersion}\n`).subarray(1))
-  head.text(JSON.stringify(scenarioToRecord(scenario)))
-  const markers = {
-    ...(hasSpecification(scenario.protocol) && { followsSpecification: true }),
-    ...(hasReliableChaos(scenario) && { followsChannels: true }),
-    ...(hasDefaultExactClocks(scenario) && { followsClocks: true }),
-    ...(dependsOnNonceInText(scenario) && { separatesNonces: true }),
-  }
-  head.text(JSON.stringify({ ...currentNames(scenario), ...markers }))
+  head.text(JSON.stringify(statedScenario(planOf(scenario))))
+  head.text(JSON.stringify(currentNames(scenario)))
   head.natural(complete ? 1 : 0)
   head.natural(trace.length)
   const checksum = new Checksum(head.length + trace.length * traceEventBytes + hashBytes)
@@ -149,7 +132,7 @@ function readRun(source: TraceSource, version: number): RecordedRun {
   const scenario = scenarioFrom(JSON.parse(fields.text()))
   const namesJson = version === 1 ? undefined : fields.text()
   const names = namesJson === undefined ? firstFormatNames(scenario.protocol) : namesFrom(namesJson)
-  const markers = JSON.parse(namesJson ?? '{}')
+  const markers: TraceMarkers = JSON.parse(namesJson ?? '{}')
   const complete = fields.natural() === 1
   const events = fields.natural()
   const { at: start } = fields
@@ -159,12 +142,10 @@ function readRun(source: TraceSource, version: number): RecordedRun {
   const left = source.length - fields.at
   if (left > 0) throw new RangeError(`${left} bytes after its end`)
   return {
-    scenario,
+    get scenario() {
+      return version === latestVersion ? scenario : upgradedIfPossible(scenario, markers)
+    },
     names,
-    ...(markers.followsSpecification === true && { followsSpecification: true }),
-    ...(markers.followsChannels === true && { followsChannels: true }),
-    ...(markers.followsClocks === true && { followsClocks: true }),
-    ...(markers.separatesNonces === true && { separatesNonces: true }),
     complete,
     events,
     traceHash,
@@ -174,6 +155,16 @@ function readRun(source: TraceSource, version: number): RecordedRun {
       const record = source.read(start + event * traceEventBytes, traceEventBytes)
       return readTraceEvent(new DataView(record.buffer, record.byteOffset), 0, event)
     },
+  }
+}
+
+/** A caller needs the name of the protocol to load it, and can list the events even if the scenario is no longer valid. */
+function upgradedIfPossible(stored: Scenario, markers: TraceMarkers): Scenario {
+  try {
+    return upgradeTrace(stored, markers)
+  } catch (error) {
+    if (error instanceof RangeError || error instanceof ScenarioError) return stored
+    throw error
   }
 }
 

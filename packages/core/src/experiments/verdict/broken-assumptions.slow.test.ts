@@ -114,7 +114,7 @@ describe('a broken assumption', () => {
       'clock condition',
       'total order',
       'strong clock condition',
-      'order told from stamps',
+      'timestamps characterise causality',
       'strong accuracy',
       'most work',
       'common prefix',
@@ -126,9 +126,9 @@ describe('a broken assumption', () => {
       'blocks are valid',
       'no correct validator is slashable',
       'finalised checkpoints agree',
-      'receipts are true',
+      'receipts are valid',
       'longest chain',
-      'polls are fair',
+      'polls are valid',
       'decisions follow the polls',
     ]
     for (const { lemmas = [], checkers, name, defaultNodes } of catalogue) {

@@ -2,9 +2,7 @@ import type { FaultDriver, InjectedFault } from '../../simulator/faults/fault-dr
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import { formatMessageName } from '../../simulator/in-flight/message-name.ts'
-import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import type { Plan } from '../plan/plan.ts'
-import { startMeetsFaults } from '../scenario/node-start.ts'
 import { dropsNothing } from './lost-with-sender.ts'
 
 /** A repeating fault may miss many times, for the same reason. */
@@ -18,7 +16,6 @@ export function missedFaults(plan: Plan, faults: FaultDriver): string[] {
   const { injected, untriggered, oneSided } = faults
   if (plan.chaos) return missedMessages(injected)
   return [
-    ...missedStart(plan),
     ...missedMessages(injected),
     ...injected
       .filter(dropsNothing)
@@ -34,15 +31,6 @@ export function missedFaults(plan: Plan, faults: FaultDriver): string[] {
       (fault) => `${formatFault(fault)}: the run ended while it waited for its trigger`,
     ),
   ]
-}
-
-/** The built-in protocols and shrunk runs are left alone, since their scenarios were made for the default order. */
-function missedStart(plan: Plan): string[] {
-  const { scenario, protocol } = plan
-  const isOpen = !scenario.nodeStart && !scenario.expect && userProtocolNamed(protocol.name)
-  return isOpen && startMeetsFaults(plan)
-    ? ['the faults from 0s did not apply to start(): to include it, set nodeStart to after-faults']
-    : []
 }
 
 /** One sentence for each fault whose target message was not in flight. */

@@ -4,7 +4,7 @@ import {
   FinalisedBlocksAgree,
   HeadExtendsFinalised,
 } from '../../checkers/chain/finalised-blocks.ts'
-import { TrueReceipts } from '../../checkers/chain/true-receipts.ts'
+import { ValidReceipts } from '../../checkers/chain/valid-receipts.ts'
 import { ExactlyOnce } from '../../checkers/exactly-once.ts'
 import { PrefixOrder } from '../../checkers/prefix-order.ts'
 import { SentRequests } from '../../checkers/sent-requests.ts'
@@ -20,7 +20,6 @@ import {
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
 import { StoreCheckers } from '../../checkers/store/store-checkers.ts'
 import type { CheckerContext } from '../../model/checker.ts'
-import { isNameOf } from '../../model/display-name.ts'
 import type { Checker, Protocol } from '../../model/index.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import { hostProperties } from '../../simulator/observers.ts'
@@ -111,8 +110,8 @@ function checkerOf(
       return new FinalisedBlocksAgree(chains)
     case 'the head extends the finalised block':
       return new HeadExtendsFinalised(chains)
-    case 'receipts are true':
-      return new TrueReceipts(protocol, chains)
+    case 'receipts are valid':
+      return new ValidReceipts(protocol, chains)
   }
 }
 
@@ -165,8 +164,8 @@ export function propertiesKnown(plan: Plan): string[] {
 
 /** Whether a scenario checks this property. One that names no properties checks all. */
 export function isSelected(
-  { scenario: { properties = [] }, protocol }: Pick<Plan, 'scenario' | 'protocol'>,
+  { scenario: { properties = [] } }: Pick<Plan, 'scenario'>,
   property: string,
 ): boolean {
-  return properties.length === 0 || properties.some((name) => isNameOf(protocol, property, name))
+  return properties.length === 0 || properties.includes(property)
 }

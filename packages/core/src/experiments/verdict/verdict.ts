@@ -1,6 +1,5 @@
 import { formatInteger } from '../../base/quantity.ts'
 import { ifUnexercised, standardPropertiesOf } from '../../checkers/standard-properties.ts'
-import { displayName, isNameOf } from '../../model/display-name.ts'
 import type { Checker, Micros, Protocol, Violation } from '../../model/index.ts'
 import { doubt, type Finding, type Judgement, judge, statusOf } from '../../model/verdict.ts'
 import { formatDuration, formatShare } from '../../simulator/faults/units.ts'
@@ -78,13 +77,12 @@ export function verdictOf(
     isSelection || standard.length === 0 || standard.includes(name)
   const findings = properties.map((property): Finding => {
     const { name, witness, undecided, examined } = property
-    const shown = displayName(protocol, name)
     return {
       violation:
         property === violated
-          ? `${shown}: ${witness?.message}${excuseOf(name, outside, protocol)}`
+          ? `${name}: ${witness?.message}${excuseOf(name, outside, protocol)}`
           : undefined,
-      undecided: undecided && `${shown}: ${undecided}`,
+      undecided: undecided && `${name}: ${undecided}`,
       examined: (isEvidence(name) && examined) || { count: 0 },
     }
   })
@@ -116,7 +114,7 @@ function excuseOf(
 
 /** How a property of a run is shown, and the words that go with that. */
 export function outcomeOf({ witness, undecided, examined }: PropertyReport) {
-  // The reports that earlier releases stored do not say what was examined.
+  // Some reports, such as that of an assertion, do not count what was examined.
   const status = statusOf({
     violation: witness?.message,
     undecided,
@@ -174,12 +172,11 @@ export function assertionReportOf(
 
 /** Whether a run has the verdict that its scenario expects, overall and for the named property. */
 export function isAsExpected(
-  { protocol }: Plan,
   expect: NonNullable<Scenario['expect']>,
   verdict: Verdict,
   properties: readonly PropertyReport[],
 ): boolean {
-  const named = properties.filter(({ name }) => isNameOf(protocol, name, expect.property ?? name))
+  const named = properties.filter(({ name }) => name === (expect.property ?? name))
   if (expect.verdict === 'violated') return named.some(({ witness }) => witness)
   if (verdict !== expect.verdict) return false
   if (expect.property === undefined) return true

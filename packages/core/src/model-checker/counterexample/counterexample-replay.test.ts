@@ -6,7 +6,7 @@ import { referenceModels } from '../models/reference-models.ts'
 import type { Counterexample } from './counterexample.ts'
 import { replayCounterexample } from './counterexample-replay.ts'
 
-const schema = 'quorate.counterexample/1' as const
+const schema = 'quorate.counterexample/2' as const
 const quorate = '0.1.0'
 
 /** Model-checks a protocol, and returns the counterexample as it would be stored in a file. */

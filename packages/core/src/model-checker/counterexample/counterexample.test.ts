@@ -34,7 +34,7 @@ function changed(fields: { readonly [name: string]: unknown }): string {
 describe('a counterexample file', () => {
   test('survives a round trip, with one line per step', () => {
     expect(found.steps).toHaveLength(6)
-    expect(decodeCounterexample(file)).toEqual({ schema: 'quorate.counterexample/1', ...found })
+    expect(decodeCounterexample(file)).toEqual({ schema: 'quorate.counterexample/2', ...found })
     expect(file.split('\n').filter((line) => line.startsWith('    {"kind":'))).toHaveLength(6)
     const lasso = { ...found, lasso: 2 }
     expect(decodeCounterexample(encodeCounterexample(lasso)).lasso).toBe(2)
@@ -43,12 +43,12 @@ describe('a counterexample file', () => {
   test('is recognized by its schema, even if damaged', () => {
     expect(looksLikeCounterexample(file)).toBe(true)
     expect(looksLikeCounterexample(file.slice(0, 60))).toBe(true)
-    expect(looksLikeCounterexample('{"schema": "quorate.run/1"}')).toBe(false)
+    expect(looksLikeCounterexample('{"schema": "quorate.run/2"}')).toBe(false)
     expect(looksLikeCounterexample('quorate trace 1\n')).toBe(false)
   })
 
   test.for([
-    [{ schema: 'quorate.counterexample/2' }, 'unsupported counterexample format'],
+    [{ schema: 'quorate.counterexample/3' }, 'unsupported counterexample format'],
     [{ colour: 'red' }, "the counterexample has the unknown field 'colour'"],
     [{ protocol: 7 }, 'protocol must be a text'],
     [{ world: undefined }, 'world must be an object'],

@@ -1,10 +1,11 @@
 import type { NodeId } from '../../model/identity.ts'
 import type { View } from '../../model/schema/type.ts'
-import { endsLikeNonce } from '../../model/transaction-nonce.ts'
 import type { Step } from '../world/step.ts'
 import { stepFrom } from './step-shape.ts'
+import { upgradeCounterexample } from './upgrade-counterexample.ts'
 
-const schema = 'quorate.counterexample/1'
+const schema = 'quorate.counterexample/2'
+const firstSchema = 'quorate.counterexample/1'
 /** A sanity limit: no search finds a path this long. */
 const maxCharacters = 1 << 26
 const maxSteps = 1_000_000
@@ -39,8 +40,7 @@ export interface Counterexample {
 
 /** Serializes a counterexample as JSON, with one line per step. */
 export function encodeCounterexample(found: Omit<Counterexample, 'schema'>): string {
-  const { quorate, protocol, property, message, nodes, steps, lasso } = found
-  const world = worldWithNonceInText(found.world, false)
+  const { quorate, protocol, world, property, message, nodes, steps, lasso } = found
   const head = { schema, quorate, protocol, world, property, message, nodes }
   const fields = Object.entries(head).map(
     ([name, value]) => `  ${JSON.stringify(name)}: ${JSON.stringify(value)}`,
@@ -57,7 +57,8 @@ export function looksLikeCounterexample(text: string): boolean {
 }
 
 /**
- * Parses a counterexample file. Does not check that its `world` fits the protocol.
+ * Parses a counterexample file. Does not check that its `world` fits the protocol. If the protocol is your own, define it
+ * first, so that a file of an earlier release gets today's names.
  * @throws RangeError if the text is not a complete counterexample file
  */
 export function decodeCounterexample(text: string): Counterexample {
@@ -78,8 +79,10 @@ export function decodeCounterexample(text: string): Counterexample {
     'steps',
     'lasso',
   ]
-  if (data.schema !== schema) {
-    throw new RangeError(`unsupported counterexample format: its schema must be ${schema}`)
+  if (data.schema !== schema && data.schema !== firstSchema) {
+    throw new RangeError(
+      `unsupported counterexample format: its schema must be ${schema} or ${firstSchema}`,
+    )
   }
   for (const name of Object.keys(data)) {
     if (!known.includes(name)) {
@@ -95,30 +98,18 @@ export function decodeCounterexample(text: string): Counterexample {
   if (lasso !== undefined && !isNatural(lasso, steps.length - 1)) {
     throw new RangeError(`lasso must be the number of a step, 0 to ${steps.length - 1}`)
   }
-  return {
+  const found: Counterexample = {
     schema,
     quorate: textIn(data, 'quorate'),
     protocol: textIn(data, 'protocol'),
-    world: worldWithNonceInText(world as Counterexample['world'], true),
+    world: world as Counterexample['world'],
     property: textIn(data, 'property'),
     message: textIn(data, 'message'),
     nodes: nodesIn(data.nodes),
     steps,
     ...(lasso === undefined ? {} : { lasso }),
   }
-}
-
-/**
- * States `nonceInText` if the world needs it and lacks it. Up to version 0.8, a final ` #N` of a command's `submit` was
- * its nonce. Later versions write `false`, so a file without the setting is an earlier one.
- */
-function worldWithNonceInText(world: Counterexample['world'], nonceInText: boolean) {
-  const commands: unknown[] = Array.isArray(world.commands) ? world.commands : []
-  const isNeeded = commands.some((command) => {
-    const { submit, nonce } = Object(command)
-    return typeof submit === 'string' && nonce === undefined && endsLikeNonce(submit)
-  })
-  return isNeeded ? { ...world, nonceInText: world.nonceInText ?? nonceInText } : world
+  return data.schema === schema ? found : upgradeCounterexample(found)
 }
 
 function parsed(text: string): unknown {

@@ -49,7 +49,7 @@ describe('the small worlds', () => {
     expect([result.complete, result.violation]).toEqual([true, undefined])
     expect(result.examined).toMatchObject({
       'the head extends the finalised block': { count: 11 },
-      'receipts are true': { count: 1 },
+      'receipts are valid': { count: 1 },
     })
   })
 

@@ -137,7 +137,7 @@ describe('a Byzantine node', () => {
       ).verdict,
     ).toBe('held')
     const { violation } = searched(broadcast({ countsRepeats: 1 }, lying))
-    expect(violation?.property).toBe('decisions last')
+    expect(violation?.property).toBe('agreement')
     expect(violation?.path).toContainEqual(
       expect.objectContaining({ kind: 'lie', change: expect.stringContaining('votes') }),
     )

@@ -6,7 +6,7 @@ import type { Renaming } from '../../model/schema/rename.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
 import { DeterminismCheck } from './determinism-check.ts'
 import { DrawSearch } from './draw-search.ts'
-import { bothEnds, Draws, maxSampledDraws, startChoiceLimit } from './draws.ts'
+import { Draws, maxSampledDraws } from './draws.ts'
 import { ExploredApplication } from './explored-application.ts'
 import { argumentOf, kindOf, type LocalEvent, localEvent, restart } from './local-event.ts'
 import {
@@ -107,11 +107,12 @@ export class ExploredNode<N extends AnyNode> {
   /** Starts the node for the first time. Any natural number chooses among the outcomes of its random draws. */
   start(choice = 0): StepOutcome {
     const outcomes = this.starts()
-    // Earlier releases stored any 32-bit number, and had only the outcomes of the two ends of the range.
-    const isEarlier = this.#draws.isDefault && choice >= startChoiceLimit
-    const isAtEnds = ({ drawn }: StepOutcome) => drawn.every((value) => bothEnds.includes(value))
-    const { length } = isEarlier ? outcomes.filter(isAtEnds) : outcomes
-    return outcomes[choice % length] as StepOutcome
+    return outcomes[choice % outcomes.length] as StepOutcome
+  }
+
+  /** @internal Whether the world leaves the results of random draws to the search. */
+  get hasDefaultDraws(): boolean {
+    return this.#draws.isDefault
   }
 
   /** @internal The first step of the node, with each outcome of its random draws. */

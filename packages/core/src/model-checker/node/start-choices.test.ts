@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { machine, natural, union } from '../../model/index.ts'
 import { defineProtocol } from '../../user-protocols/define-protocol.ts'
+import { upgradeCounterexample } from '../counterexample/upgrade-counterexample.ts'
 import { settingOf } from '../setup/setting.ts'
 import { worldOptions } from '../setup/world-options.ts'
 
@@ -30,5 +31,11 @@ test('a start can choose every item of a list', () => {
 })
 
 test('the 32-bit choices in earlier counterexamples still select the first or the last item', () => {
-  expect([3_000_000_000, 3_000_000_001, 3_000_000_002].map(itemAfter)).toEqual([0, 2, 0])
+  const world = {
+    name: 'any',
+    nodes: 3,
+    startChoices: [3_000_000_000, 3_000_000_001, 3_000_000_002],
+  }
+  const upgraded = upgradeCounterexample({ protocol: 'picker', world, property: 'assertion' })
+  expect(upgraded.world.startChoices.map(itemAfter)).toEqual([0, 2, 0])
 })

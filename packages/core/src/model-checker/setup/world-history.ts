@@ -2,6 +2,7 @@ import { decisionMonitors, proposalsBy } from '../../checkers/specification/deci
 import { hasOwnCommands } from '../../checkers/specification/own-commands.ts'
 import { RunningMonitor } from '../../checkers/specification/running-monitor.ts'
 import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
+import { checkedName } from '../../model/checked-name.ts'
 import type { CheckWorld, NodeId, Protocol } from '../../model/index.ts'
 import { chainOutputsHistory } from '../world/chain-outputs.ts'
 import { CommandList } from '../world/command-list.ts'
@@ -27,8 +28,8 @@ export function worldHistory(
 ): Pick<ExploreOptions, 'history' | 'application' | 'specification'> {
   const { twins = [], attackers = [], answered, properties } = world
   const byzantine = new Set([...twins, ...attackers].map(({ node }) => node))
-  const standard: string[] = standardPropertiesOf(protocol).map(
-    ({ name, checkedAs }) => checkedAs ?? name,
+  const standard: string[] = standardPropertiesOf(protocol).map(({ name }) =>
+    checkedName(protocol, name),
   )
   const readBodies = requests.filter(({ kind }) => kind === 'read').map(({ body }) => body)
   const hasReads = readBodies.length > 0 && standard.includes('linearizability')
@@ -105,6 +106,7 @@ function outputsHistory(
       return chainOutputsHistory(protocol, requests, byzantine, finality === 'assumed') as History
     case 'log':
       return finalOutputsHistory({
+        safetyName: checkedName(protocol, 'state-machine safety'),
         byzantine,
         asked: hasValidity && clients.length === 0 ? validRequests(requests) : undefined,
         replyFlaw: (reply) => wrongWriteResult(requests, reply),
@@ -115,7 +117,7 @@ function outputsHistory(
       const names: string[] = standardPropertiesOf(protocol).map(({ name }) => name)
       const monitors = [agreement, ...(hasValidity ? [validity] : []), ...Object.values(others)]
         .filter(({ property }) => names.includes(property))
-        .map((one) => (one === agreement ? { ...one, property: 'decisions last' } : one))
+        .map((one) => ({ ...one, property: checkedName(protocol, one.property) }))
       return standardMonitorHistory(
         monitors.map((one) => new RunningMonitor(one, protocol)),
         monitoredWorld(world, byzantine),

@@ -2,8 +2,9 @@ import { didYouMean } from '../../base/nearest-name.ts'
 import { goalsOf } from '../../checkers/specification/goals.ts'
 import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
 import type { CheckWorld, WorldBound, WorldBounds } from '../../model/check-world.ts'
+import { checkedName } from '../../model/checked-name.ts'
 import type { Invariant } from '../../model/checker.ts'
-import { displayName, isNameOf } from '../../model/display-name.ts'
+import { worldWithCurrentNames } from '../../model/display-name.ts'
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
 import { parameterValues } from '../../model/parameters.ts'
@@ -25,9 +26,10 @@ import { requestsOf } from './world-requests.ts'
  */
 export function worldOptions<N extends AnyNode>(
   protocol: Protocol<N>,
-  world: CheckWorld,
+  given: CheckWorld,
   nodeClass: AnyNodeClass<N> = protocol.node,
 ): ExploreOptions<N> {
+  const world = worldWithCurrentNames(protocol as never, given)
   const {
     commands: _commands,
     bounds,
@@ -84,16 +86,13 @@ function propertiesOf<N extends AnyNode>(
     ),
     ...propertyNamesOf(protocol, nodes),
   ]
-  const known = [...new Set(all.map((property) => displayName(protocol, property)))]
-  const unknownName = names.find(
-    (name) => !all.some((property) => isNameOf(protocol, property, name)),
-  )
+  const known = [...new Set(all)]
+  const unknownName = names.find((name) => !known.includes(name))
   if (unknownName !== undefined)
     throw new RangeError(
       `properties: ${protocol.title} has no property '${unknownName}': it has ${known.join(', ')}${didYouMean(unknownName, known)}`,
     )
-  const isWanted = ({ property }: { readonly property: string }) =>
-    names.some((name) => isNameOf(protocol, property, name))
+  const isWanted = ({ property }: { readonly property: string }) => names.includes(property)
   return {
     properties: all.filter((property) => isWanted({ property })),
     invariants: invariants.filter(isWanted),
@@ -116,7 +115,9 @@ function propertyNamesOf<N extends AnyNode>(protocol: Protocol<N>, count: number
   const parameters = parameterValues(node.schema.parameters)
   const checkers = protocol.checkers({ nodes, parameters, byzantine: new Set() })
   return [
-    ...standardPropertiesOf(protocol as never).map(({ name, checkedAs }) => checkedAs ?? name),
+    ...standardPropertiesOf(protocol as never).map(({ name }) =>
+      checkedName(protocol as never, name),
+    ),
     ...[...monitors, ...goalsOf(protocol), ...(eventually ? [eventually] : []), ...checkers].map(
       ({ property }) => property,
     ),
@@ -146,10 +147,10 @@ function attackerOf<N extends AnyNode>(
   { node, attack: wanted, hears = 'in time' }: NonNullable<CheckWorld['attackers']>[number],
 ): Attacker<N> {
   const { attacks, title } = protocol
-  const found = attacks.find(({ name }) => isNameOf(protocol, name, wanted))
+  const found = attacks.find(({ name }) => name === wanted)
   if (found) return { node, nodeClass: found.node, hears }
   if (wanted === 'silent') return { node, nodeClass: silent(protocol.node), hears }
-  const known = [...attacks.map(({ name }) => displayName(protocol, name)), 'silent'].join(', ')
+  const known = [...attacks.map(({ name }) => name), 'silent'].join(', ')
   throw new RangeError(`${title} has no attack '${wanted}': its attacks are ${known}`)
 }
 

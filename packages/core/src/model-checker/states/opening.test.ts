@@ -90,11 +90,11 @@ describe('attackers', () => {
   })
 
   test.for([
-    [[{ node: 4, attack: 'two-orders' }], /an attacker 4: must be 0 to 3/],
+    [[{ node: 4, attack: 'equivocates' }], /an attacker 4: must be 0 to 3/],
     [
       [
-        { node: 0, attack: 'two-orders' },
-        { node: 0, attack: 'says-anything' },
+        { node: 0, attack: 'equivocates' },
+        { node: 0, attack: 'arbitrary-orders' },
       ],
       /a node is listed more than once as a twin or an attacker/,
     ],
@@ -107,7 +107,7 @@ describe('attackers', () => {
     const options = worldOptions(byzantineGenerals, {
       ...attacked,
       commands: [{ propose: 'attack', node: 0 }],
-      attackers: [{ node: 3, attack: 'says-anything', hears: 'at once' }],
+      attackers: [{ node: 3, attack: 'arbitrary-orders', hears: 'at once' }],
       opening: [{ put: 0 }, { crash: 3 }],
       bounds: { timeouts: 'any' },
     })
@@ -128,7 +128,7 @@ describe('attackers', () => {
   })
 
   test('are ignored by properties', () => {
-    const attackers = [{ node: 0, attack: 'two-orders' }]
+    const attackers = [{ node: 0, attack: 'equivocates' }]
     const world = { ...attacked, attackers, bounds: { timeouts: 'any' } } as const
     const seen = new Set<number>()
     const options = worldOptions(byzantineGenerals, world)

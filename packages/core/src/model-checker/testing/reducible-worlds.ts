@@ -16,9 +16,7 @@ const anyTime = Number.POSITIVE_INFINITY
 export const vote = { nodeClass: Vote, invariants: [] }
 const { agreement, integrity } = decisionMonitors(() => undefined, [])
 export const decisions = standardMonitorHistory(
-  [{ ...agreement, property: 'decisions last' }, integrity].map(
-    (one) => new RunningMonitor(one, {}),
-  ),
+  [{ ...agreement, property: 'agreement' }, integrity].map((one) => new RunningMonitor(one, {})),
   { nodes: [], byzantine: [], trueMicros: undefined },
 ) as HistoryVariable<unknown>
 const commits = finalOutputsHistory({ byzantine: new Set(), asked: undefined })

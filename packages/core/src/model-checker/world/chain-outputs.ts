@@ -73,7 +73,7 @@ function checkedOutputs(
         ),
       'the head extends the finalised block': ({ first }) =>
         examined(first.filter(Boolean).length, 'finalised block'),
-      'receipts are true': ({ byNode }) => {
+      'receipts are valid': ({ byNode }) => {
         const answered = requests.filter((_, i) =>
           byNode.some((chain) => chain && chain.receipts & (1 << i)),
         )
@@ -156,7 +156,7 @@ function checkReceipts(
       },
     )
     if (namesBlock) chain.receipts |= 1 << index
-    if (flaw !== undefined) fail('receipts are true', flaw)
+    if (flaw !== undefined) fail('receipts are valid', flaw)
   }
 }
 

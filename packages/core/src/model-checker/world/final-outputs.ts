@@ -24,6 +24,8 @@ interface FinalOutput {
 
 /** Which outputs to check, and what they may contain. */
 export interface FinalOutputOptions {
+  /** The name under which state-machine safety is reported, if it is another. */
+  readonly safetyName?: string
   /** Byzantine nodes, whose outputs are ignored. */
   readonly byzantine: ReadonlySet<NodeId>
   /** The keys of what clients submitted (see `requestKey`). Undefined if other values may become final too. */
@@ -43,12 +45,13 @@ const isFinal = (output: Output): output is Extract<Output, { readonly index: nu
   output.kind === 'committed' || output.kind === 'restored'
 
 /** The safety properties of logs. Linearizability of reads has a history of its own. */
-export function finalOutputsHistory({ byzantine, asked, replyFlaw }: FinalOutputOptions) {
+export function finalOutputsHistory(options: FinalOutputOptions) {
+  const { byzantine, asked, replyFlaw, safetyName = 'state-machine safety' } = options
   const requests = ({ first }: FinalOutputs) =>
     examined(first.filter((one) => one?.value !== undefined).length, 'request')
   return outputHistory<FinalOutput, number>(byzantine, {
     properties: {
-      'committed entries last': ({ byNode }) =>
+      [safetyName]: ({ byNode }) =>
         compared(
           byNode.flatMap((index) => index ?? []),
           'entry',
@@ -67,7 +70,7 @@ export function finalOutputsHistory({ byzantine, asked, replyFlaw }: FinalOutput
       for (const output of outputs.filter(isFinal)) {
         const flaw = orderFlaw(byNode[node], output)
         byNode[node] = output.index
-        if (output.kind === 'committed') addOutput(first, output, asked, fail)
+        if (output.kind === 'committed') addOutput(first, output, { asked, safetyName }, fail)
         if (flaw) fail('prefix order', flaw)
       }
       if (hasOwnApplication) return
@@ -82,7 +85,7 @@ type Committed = Extract<Output, { readonly kind: 'committed' }>
 function addOutput(
   first: FinalOutputs['first'],
   output: Committed,
-  asked: FinalOutputOptions['asked'],
+  { asked, safetyName }: Pick<FinalOutputOptions, 'asked'> & { readonly safetyName: string },
   fail: Fail,
 ): void {
   const { index, entry } = finalOutputOf(output)
@@ -92,7 +95,7 @@ function addOutput(
   const earlier = first.find((other) => other !== known && ran !== undefined && other?.ran === ran)
   if (asked && value !== undefined && !asked.has(value))
     fail('validity', `has ${text}, which no client submitted`)
-  if (known) fail('committed entries last', `has ${text}, but an earlier output was: ${known.text}`)
+  if (known) fail(safetyName, `has ${text}, but an earlier output was: ${known.text}`)
   if (earlier) fail('exactly once', `has ${text}, but an earlier output was: ${earlier.text}`)
   first[index] ??= entry
 }

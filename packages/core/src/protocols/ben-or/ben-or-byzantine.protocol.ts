@@ -29,11 +29,6 @@ export const byzantineBenOr = completeProtocol<ByzantineBenOr>({
   worlds: byzantineBenOrWorlds,
   mutants: byzantineBenOrMutants,
   attacks: byzantineBenOrAttacks,
-  displayNames: {
-    'decision binds': 'decided value is locked',
-    'one value a round': 'one value per round',
-    'of different minds': 'with different inputs',
-  },
   brokenAssumptions: [
     {
       name: 'n = 5f',

@@ -41,21 +41,12 @@ export const benOr = completeProtocol<BenOr>({
   roleOf,
   leader: undefined,
   checkers: benOrCheckers,
-  lemmas: ['one value a round', 'decision binds'],
+  lemmas: ['one value per round', 'decided value is locked'],
   invariants: benOrInvariants,
   eventually: benOrTermination,
   worlds: benOrWorlds,
   mutants: benOrMutants,
   attacks: [],
-  displayNames: {
-    'decision binds': 'decided value is locked',
-    'one value a round': 'one value per round',
-    'of different minds': 'with different inputs',
-    'of one mind': 'with the same input',
-    'one node the first alone': 'one node in the first round only',
-    'a node lies': 'a Byzantine node',
-    'majority-of-those-heard': 'majority-of-received',
-  },
   brokenAssumptions: [
     {
       name: 'n = 2f',
@@ -80,7 +71,7 @@ export const benOr = completeProtocol<BenOr>({
       seeds: 3,
     },
     {
-      name: 'a node lies',
+      name: 'a Byzantine node',
       what: 'the others accept a Byzantine node’s proposal, and decide a value that none of them proposed',
       scenario: {
         nodes: 4,

@@ -75,14 +75,6 @@ export const byzantineGenerals = completeProtocol<OralGenerals>({
   worlds: oralWorlds,
   mutants: oralMutants,
   attacks: oralAttacks,
-  displayNames: {
-    'timeouts in time': 'bounded timeouts',
-    'who says anything': 'who sends arbitrary orders',
-    'commander-believed': 'relayed-orders-ignored',
-    'two-orders': 'equivocates',
-    'speaks-for-others': 'impersonates',
-    'says-anything': 'arbitrary-orders',
-  },
   brokenAssumptions: [
     {
       name: 'three generals, one traitor',

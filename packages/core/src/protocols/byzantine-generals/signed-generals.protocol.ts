@@ -67,16 +67,6 @@ export const signedGenerals = completeProtocol<SignedGenerals>({
   worlds: signedWorlds,
   mutants: signedMutants,
   attacks: signedAttacks,
-  displayNames: {
-    'timeouts in time': 'bounded timeouts',
-    'who signs anything': 'who signs arbitrary orders',
-    'who shows anything': 'who sends arbitrary orders',
-    'who show anything': 'who send arbitrary orders',
-    'names-counted-twice': 'signer-counted-twice',
-    'nothing-passed-on': 'orders-not-relayed',
-    'two-orders': 'equivocates',
-    'shows-anything': 'arbitrary-orders',
-  },
   brokenAssumptions: [
     {
       name: 'more traitors than m',

@@ -47,23 +47,12 @@ export const dls = completeProtocol<Dls>({
   roleOf: (node) => (node.isCoordinator ? 'coordinator' : 'processor'),
   leader: 'coordinator',
   checkers: dlsCheckers,
-  lemmas: ['locked decision', 'locks are proven'],
+  lemmas: ['decided value is locked', 'locks are proven'],
   invariants: dlsInvariants,
   eventually: dlsTermination,
   worlds: dlsWorlds,
   mutants: dlsMutants,
   attacks: dlsAttacks,
-  displayNames: {
-    consistency: 'agreement',
-    'locked decision': 'decided value is locked',
-    'timeouts in time': 'bounded timeouts',
-    'of different minds': 'with different inputs',
-    'decisions that nobody took': 'false decisions',
-    'before GST for ever': 'no GST',
-    'proper-by-hearsay': 'proper-on-one-claim',
-    'one-announcement-believed': 'one-announcement-decides',
-    'two-values': 'equivocates',
-  },
   brokenAssumptions: [
     {
       name: 'n = 3f',
@@ -77,7 +66,7 @@ export const dls = completeProtocol<Dls>({
       seeds: 10,
     },
     {
-      name: 'before GST for ever',
+      name: 'no GST',
       what: 'an adversary delays messages for the whole run: safety holds, but there may be no decision',
       scenario: {
         synchrony: 'partial:1h',

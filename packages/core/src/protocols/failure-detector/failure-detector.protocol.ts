@@ -41,13 +41,6 @@ export const failureDetector = completeProtocol<FailureDetector>({
   worlds: detectorWorlds,
   mutants: detectorMutants,
   attacks: [],
-  displayNames: {
-    'nobody suspects itself': 'no self-suspicion',
-    'completeness and accuracy in the end': 'eventual completeness and accuracy',
-    'a link that is never whole again': 'a link that never recovers',
-    'one-heard-for-all': 'heartbeat-resets-all-timeouts',
-    'suspects-shunned': 'no-heartbeats-to-suspects',
-  },
   brokenAssumptions: [
     {
       name: 'no bound on delays',
@@ -61,7 +54,7 @@ export const failureDetector = completeProtocol<FailureDetector>({
       seeds: 3,
     },
     {
-      name: 'a link that is never whole again',
+      name: 'a link that never recovers',
       what: 'A process that stays unreachable stays suspected, though it has not crashed.',
       scenario: {
         faults: ['cut:0>1@5s'],

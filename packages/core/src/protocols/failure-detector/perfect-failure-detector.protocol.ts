@@ -55,12 +55,6 @@ export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
   worlds: perfectDetectorWorlds,
   mutants: perfectDetectorMutants,
   attacks: [],
-  displayNames: {
-    'nobody suspects itself': 'no self-suspicion',
-    'completeness and accuracy in the end': 'eventual completeness and accuracy',
-    'one-heard-for-all': 'heartbeat-resets-all-timeouts',
-    'one-always-forgiven': 'single-silence-ignored',
-  },
   brokenAssumptions: [
     {
       name: 'messages later than Δ',

@@ -37,13 +37,6 @@ export const lamportClocks = completeProtocol<LamportClocks>({
   worlds: clockWorlds,
   mutants: lamportMutants,
   attacks: [],
-  displayNames: {
-    'no stamp from the future': 'no timestamp from the future',
-    'ticks between events': 'clocks increase between events',
-    'disks that take their time': 'asynchronous disks',
-    'a disk that is lost': 'a lost disk',
-    'a disk that lies': 'a disk that ignores fsync',
-  },
   brokenAssumptions: logicalClocksBrokenAssumptions,
   swarmSettings: logicalClocksSwarmSettings,
   presentation: lamportPresentation,

@@ -38,11 +38,6 @@ export const minimmit = completeProtocol<Replica>({
   worlds: minimmitWorlds,
   mutants: minimmitMutants,
   attacks: minimmitAttacks,
-  displayNames: {
-    'timeouts in time': 'bounded timeouts',
-    'leaders take turns': 'leader rotation',
-    'checkpoints keep up': 'checkpoints become stable',
-  },
   brokenAssumptions: minimmitBrokenAssumptions,
   swarmSettings: replicaSwarmSettings([6, 6, 6, 7]),
   presentation: replicaPresentation(

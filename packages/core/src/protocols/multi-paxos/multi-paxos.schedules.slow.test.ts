@@ -150,13 +150,13 @@ test('messages lost, duplicated and reordered, nodes crashed: safety holds, and 
 })
 
 test.for([
-  ['promise-not-persisted', /promises kept|chosen values stay|one value a ballot/],
-  ['accept-below-promise', /promises kept|chosen values stay/],
-  ['promises-ignored', /chosen values stay/],
-  ['lowest-ballot', /chosen values stay/],
-  ['ballots-shared', /one value a ballot|has two leaders/],
-  ['acceptances-across-ballots', /executed prefixes agree|chosen values stay/],
-  ['gaps-skipped', /executed prefixes agree|chosen values stay/],
+  ['promise-not-persisted', /promises kept|chosen values are stable|one value per ballot/],
+  ['accept-below-promise', /promises kept|chosen values are stable/],
+  ['promises-ignored', /chosen values are stable/],
+  ['lowest-ballot', /chosen values are stable/],
+  ['ballots-shared', /one value per ballot|has two leaders/],
+  ['acceptances-across-ballots', /executed prefixes agree|chosen values are stable/],
+  ['gaps-skipped', /executed prefixes agree|chosen values are stable/],
 ] as const)('such a schedule finds the planted bug %s', ([name, expected]) => {
   const mutant = multiPaxosMutants.find((known) => known.name === name)
   const broken = (seed: number): string => {

@@ -69,13 +69,6 @@ export const mysticeti = completeProtocol<Mysticeti>({
   worlds: mysticetiWorlds,
   mutants: mysticetiMutants,
   attacks: mysticetiAttacks,
-  displayNames: {
-    'timeouts in time': 'bounded timeouts',
-    'leaders take turns': 'leader rotation',
-    'asynchrony for ever': 'no GST',
-    'parents-on-trust': 'parents-unchecked',
-    'requests-on-trust': 'client-signature-unchecked',
-  },
   brokenAssumptions: mysticetiBrokenAssumptions,
   swarmSettings: mysticetiSwarmSettings,
   presentation: mysticetiPresentation,

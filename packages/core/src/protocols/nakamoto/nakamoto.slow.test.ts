@@ -29,7 +29,7 @@ describe('under any schedule', () => {
   )
 
   test.for(everySetting)(
-    'durable fields equal the fold of the records, invariants hold, and all nodes converge: %j',
+    'durable fields match the records, invariants hold, and all nodes converge: %j',
     (settings) => {
       // Without an offset, every setting would get the same seeds.
       const offset = everySetting.indexOf(settings)

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import { encodeTransaction, type Transaction } from '../../bitcoin-rules/transaction.ts'
-import { withWitness } from './checks/attacks/malleated-payments.ts'
+import { withWitness } from './checks/attacks/malleated-transactions.ts'
 import { forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 

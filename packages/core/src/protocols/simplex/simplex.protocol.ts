@@ -39,16 +39,6 @@ export const simplex = completeProtocol<Replica>({
   worlds: simplexWorlds,
   mutants: simplexMutants,
   attacks: replicaAttacks(Simplex),
-  displayNames: {
-    'timeouts in time': 'bounded timeouts',
-    'leaders take turns': 'leader rotation',
-    'checkpoints keep up': 'checkpoints become stable',
-    'asynchrony for ever': 'no GST',
-    'skipped-views-on-trust': 'skipped-views-unchecked',
-    'certificates-on-trust': 'certificates-unchecked',
-    'checkpoints-on-trust': 'checkpoints-unchecked',
-    'requests-on-trust': 'client-signature-unchecked',
-  },
   brokenAssumptions: simplexBrokenAssumptions,
   swarmSettings: replicaSwarmSettings([4, 4, 4, 4, 5, 7]),
   presentation: replicaPresentation(

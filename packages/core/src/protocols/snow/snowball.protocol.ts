@@ -45,10 +45,6 @@ export const snowball = completeProtocol<Snowball>({
   worlds: snowballWorlds,
   mutants: snowballMutants,
   attacks: snowballAttacks,
-  displayNames: {
-    'polls are fair': 'polls are valid',
-    'disks that take their time': 'asynchronous disks',
-  },
   brokenAssumptions: snowballBrokenAssumptions,
   swarmSettings: snowballSwarmSettings,
   presentation: snowballPresentation,

@@ -46,7 +46,6 @@ export const snowman = completeProtocol<Snowman>({
   worlds: snowmanWorlds,
   mutants: snowmanMutants,
   attacks: snowmanAttacks,
-  displayNames: { 'polls are fair': 'polls are valid' },
   brokenAssumptions: snowmanBrokenAssumptions,
   realChain: {
     how: 'the capacity of Avalanche’s C-Chain in 2025: a target of 2.1 million gas per second, in transfers of 21,000 gas',

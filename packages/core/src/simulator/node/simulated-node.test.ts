@@ -382,7 +382,7 @@ describe('a protocol that breaks the rules', () => {
       return world.world.violation
     }
     expect(scribbled(true)).toMatchObject({
-      property: 'durable fields equal the fold of the records',
+      property: 'durable fields match the records',
       message: 'node 1 changed notes without a record',
       nodes: [1],
     })

@@ -10,6 +10,7 @@ import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experime
 import type { Protocol } from '@quorate/core/model'
 import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
 import { channelFaultsOf } from '@quorate/core/model/channels'
+import { checkedName } from '@quorate/core/model/checked-name'
 import { variantNamed } from '@quorate/core/protocols'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
@@ -78,7 +79,7 @@ export function givenSettings(
   const { parameters, nodes } = subject
   const standard = standardPropertiesOf(protocol)
   const properties = subject.properties?.map(
-    (name) => standard.find(({ checkedAs }) => checkedAs === name)?.name ?? name,
+    (name) => standard.find((row) => checkedName(protocol, row.name) === name)?.name ?? name,
   )
   return {
     protocol: subject.protocol,

@@ -1,4 +1,3 @@
-import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
 import {
   formatInteger,
   replayCommand,
@@ -6,15 +5,15 @@ import {
   type ShrinkOptions,
   type Shrunk,
 } from '@quorate/core/experiments'
-import { displayName, type Protocol } from '@quorate/core/model'
+import type { Protocol } from '@quorate/core/model'
 import { chainStateOf } from '@quorate/core/model/chain-state'
+import { checkedName } from '@quorate/core/model/checked-name'
 import { stormDescription } from '@quorate/core/simulator/network/backlog'
 import {
   DrawnTransactions,
   type DrawnTransactionsReport,
 } from '@quorate/core/simulator/workload/drawn-transactions'
 import type { Job } from '../../job.ts'
-import { displayedCommand } from '../../output/display-names.ts'
 import { shrinkToEnd } from '../../run/shrink-to-end.ts'
 import type { ShorterRun } from '../shorter-run.ts'
 import type { CheckedProperty } from '../world-report.ts'
@@ -100,8 +99,7 @@ export function simulationsReport(
   }
   if (!failure) return totals
   const { scenario, shrunk, shorter, property } = failure
-  const because =
-    shrunk?.because ?? `${displayName(protocol, property.name)}: ${property.witness?.message}`
+  const because = shrunk?.because ?? `${property.name}: ${property.witness?.message}`
   const replay = replayCommand(scenario)
   return {
     ...totals,
@@ -132,23 +130,20 @@ export function stormText({ batches }: SimulationsOutcome): string | undefined {
   const cause = backlog
     ? stormDescription(backlog)
     : `it decided nothing in ${formatInteger(events)} events: look for messages that cause each other without end, or for a timer that is far too short`
-  return `a simulation was given up, since ${cause}. See it with ${displayedCommand(replayCommand(scenario))} --open`
+  return `a simulation was given up, since ${cause}. See it with ${replayCommand(scenario)} --open`
 }
 
-/** The properties that the simulations have exercised, under the model checker's identifiers. */
+/** The properties that the simulations have exercised, under the model checker's names. */
 export function simulatedProperties(
   protocol: Protocol,
   { batches, failure }: SimulationsOutcome,
 ): CheckedProperty[] {
-  const standard = standardPropertiesOf(protocol)
-  const identifierOf = (name: string) =>
-    standard.find((row) => row.name === name)?.checkedAs ?? name
   const common = { searched: true, simulated: true } as const
   const held = batches
     .flatMap(({ examined }) => examined)
     .filter(({ count }) => count > 0)
     .map(({ name, kind, ...examined }) => ({
-      name: identifierOf(name),
+      name: checkedName(protocol, name),
       kind,
       held: true,
       examined,
@@ -156,9 +151,6 @@ export function simulatedProperties(
     }))
   if (!failure) return held
   const { name, kind, witness } = failure.property
-  const message =
-    failure.shrunk?.because.replace(`${displayName(protocol, name)}: `, '') ??
-    witness?.message ??
-    ''
-  return [...held, { name: identifierOf(name), kind, held: false, message, ...common }]
+  const message = failure.shrunk?.because.replace(`${name}: `, '') ?? witness?.message ?? ''
+  return [...held, { name: checkedName(protocol, name), kind, held: false, message, ...common }]
 }

@@ -33,7 +33,7 @@ test('the shares of the rewards approach the shares of the hash power', () => {
 })
 
 test('a miner of invalid blocks earns less than its share, and harms nobody', () => {
-  const { verdict, chain } = reportOf(`${honestRun(200)}&byzantine=0=unlawful-blocks`)
+  const { verdict, chain } = reportOf(`${honestRun(200)}&byzantine=0=invalid-blocks`)
   expect(verdict).toBe('held')
   expect(chain?.minerShares[0]).toBeLessThan(0.3)
 })

@@ -6,7 +6,7 @@ import {
   timeSpan,
 } from '@quorate/core/experiments'
 import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
-import { displayName, maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/core/model'
 import type { LatencyRange } from '@quorate/core/simulator'
 import { exampleCoin, withCoinFile } from '../../example-coin.ts'
 import { listedProtocol } from '../../state/catalogue.ts'
@@ -21,9 +21,7 @@ export default function Report({ run }: { readonly run: Run }) {
   const ended = run.outcome.value
   if (!ended) return <p role="status">Finishing the run: {percentText(run.share.value)}.</p>
   const { report, latency, stoppedMicros } = ended
-  const shown = (text: string) => displayName(listedProtocol(report.protocol), text)
-  const replay =
-    report.protocol === exampleCoin.name ? withCoinFile(report.replay) : shown(report.replay)
+  const replay = report.protocol === exampleCoin.name ? withCoinFile(report.replay) : report.replay
   return (
     <>
       <section aria-labelledby="properties-title">
@@ -36,10 +34,14 @@ export default function Report({ run }: { readonly run: Run }) {
         )}
         <ul>
           {report.properties.map((property) => (
-            <Property key={property.name} property={{ ...property, name: shown(property.name) }} />
+            <Property key={property.name} property={property} />
           ))}
         </ul>
-        {[...(report.outside ?? []), ...(report.missed ?? [])].map((text) => (
+        {[
+          ...(report.outside ?? []),
+          ...(report.missed ?? []),
+          ...(report.note ? [report.note] : []),
+        ].map((text) => (
           <p key={text} class="fault">
             {text}
           </p>

@@ -21,14 +21,14 @@ export default function AllSettings({
   const dialog = useRef<HTMLDialogElement>(null)
   useLayoutEffect(() => dialog.current?.showModal(), [])
   const given = edits.settings.value
-  const exact = given.filter(([name]) => name === 'exact')
+  const unlisted = given.filter(([name]) => name === 'exact' || name === 'drawn')
   return (
     <dialog ref={dialog} class="all-settings" aria-labelledby="settings-title" onClose={onClose}>
       <form
         method="dialog"
         onSubmit={(event) => {
           if (event.submitter?.getAttribute('value') === 'run')
-            edits.change([...settingsIn(new FormData(event.currentTarget)), ...exact])
+            edits.change([...settingsIn(new FormData(event.currentTarget)), ...unlisted])
         }}
       >
         <h2 id="settings-title">All settings</h2>

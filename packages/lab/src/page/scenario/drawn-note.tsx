@@ -2,7 +2,7 @@ import { settingsIn } from '../../scenario-settings.ts'
 import type { Edits } from '../../state/edits.ts'
 import { isNarrow } from '../../ui/viewport.ts'
 
-/** Lists the settings that chaos drew. In the first release chaos drew only faults, so an old link may expect that. */
+/** Lists the settings that chaos drew. */
 export default function DrawnNote({ edits }: { readonly edits: Edits }) {
   const { scenario } = edits.player.recording.value
   const given = edits.settings.value
@@ -22,7 +22,7 @@ export default function DrawnNote({ edits }: { readonly edits: Edits }) {
         {isNarrow.value ? 'settings too' : `more than faults from the seed: ${texts.join(', ')}`}.
       </p>
       <button type="button" class="link" onClick={() => edits.change([...given, ['exact', '']])}>
-        Draw only faults{!isNarrow.value && ', as older links did'}
+        Draw only faults
       </button>
     </section>
   )

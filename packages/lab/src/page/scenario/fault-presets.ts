@@ -40,13 +40,9 @@ export function faultPresetsFor(
 }
 
 /** Node 0 is the Byzantine one, because it is the first leader in most protocols. */
-export function byzantinePresetsFor({
-  name,
-  attacks,
-  roles,
-}: RecordedProtocol): readonly FaultPreset[] {
+export function byzantinePresetsFor({ attacks, roles }: RecordedProtocol): readonly FaultPreset[] {
   return [...attacks, 'twins', 'silent'].map((strategy) => ({
-    text: `${nodeName(roles, 0)} is Byzantine (${inWords(name, strategy)})`,
+    text: `${nodeName(roles, 0)} is Byzantine (${inWords(strategy)})`,
     settings: [
       ['byzantine', `0=${strategy}`],
       ['allow-excess-faults', ''],

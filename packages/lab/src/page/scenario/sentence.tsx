@@ -168,7 +168,7 @@ export function titleOf(variant: string): string {
   const [, bug] = variant.split('+')
   const title = listedProtocol(variant)?.title
   if (!title) return variant
-  return bug ? `${title} (${inWords(variant, bug)})` : title
+  return bug ? `${title} (${inWords(bug)})` : title
 }
 
 const networkWords = new Map([

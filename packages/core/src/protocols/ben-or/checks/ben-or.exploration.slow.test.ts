@@ -13,16 +13,19 @@ import { byzantineBenOr } from '../ben-or-byzantine.protocol.ts'
 
 const counts = [
   [
-    'two nodes of different minds, four rounds',
+    'two nodes with different inputs, four rounds',
     { uniqueStates: 187, generatedStates: 339, depth: 18 },
   ],
-  ['three of one mind, the first round', { uniqueStates: 872, generatedStates: 1822, depth: 10 }],
+  [
+    'three with the same input, the first round',
+    { uniqueStates: 872, generatedStates: 1822, depth: 10 },
+  ],
   [
     'two against one, the first round, a crash',
     { uniqueStates: 5805, generatedStates: 10744, depth: 11 },
   ],
   [
-    'two against one, two rounds, one node the first alone',
+    'two against one, two rounds, one node in the first round only',
     { uniqueStates: 222519, generatedStates: 377924, depth: 20 },
   ],
 ] satisfies [string, WorldCounts][]
@@ -33,13 +36,13 @@ describe('Ben-Or, every interleaving', () => {
 
 describe('a planted bug of Ben-Or is found by a shortest counterexample', () => {
   testShortestCounterexamples(benOr, [
-    ['reports-decide', 'decision binds', 7],
-    ['majority-of-those-heard', 'one value a round', 8],
-    ['coin-despite-proposal', 'decision binds', 8],
-    ['one-proposal-decides', 'decision binds', 8],
-    ['too-few-awaited', 'decision binds', 7],
-    ['repetitions-counted', 'one value a round', 7],
-    ['rounds-confused', 'one value a round', 11],
+    ['reports-decide', 'decided value is locked', 7],
+    ['majority-of-received', 'one value per round', 8],
+    ['coin-despite-proposal', 'decided value is locked', 8],
+    ['one-proposal-decides', 'decided value is locked', 8],
+    ['too-few-awaited', 'decided value is locked', 7],
+    ['repetitions-counted', 'one value per round', 7],
+    ['rounds-confused', 'one value per round', 11],
   ])
 })
 
@@ -53,7 +56,7 @@ test.for([
 describe('the Byzantine protocol', () => {
   testWorlds(byzantineBenOr, [
     [
-      'two nodes of different minds, four rounds',
+      'two nodes with different inputs, four rounds',
       { uniqueStates: 187, generatedStates: 339, depth: 18 },
     ],
     [
@@ -64,7 +67,7 @@ describe('the Byzantine protocol', () => {
 
   test('a repeated message counts twice', () => {
     expect(shortestCounterexample(byzantineBenOr, 'repetitions-counted')).toEqual({
-      property: 'one value a round',
+      property: 'one value per round',
       steps: 9,
     })
   })

@@ -1,17 +1,17 @@
 import { Unanimity } from '../../../checkers/unanimity.ts'
 import type { Checker, CheckerContext, Goal, Invariant, NodeId } from '../../../model/index.ts'
 import type { BenOr, BenOrCommand } from '../ben-or.ts'
-import { DecisionBinds } from './decision-binds.ts'
+import { DecidedValueIsLocked } from './decided-value-is-locked.ts'
 import { OneValuePerRound } from './one-value-per-round.ts'
 
 const proposalOf = (command: unknown): Uint8Array => (command as BenOrCommand).value
 
 export function benOrCheckers(_context: CheckerContext): Checker<BenOr>[] {
-  return [new OneValuePerRound(), new DecisionBinds()]
+  return [new OneValuePerRound(), new DecidedValueIsLocked()]
 }
 
 export function byzantineBenOrCheckers(_context: CheckerContext): Checker<BenOr>[] {
-  return [new Unanimity(proposalOf), new OneValuePerRound(), new DecisionBinds()]
+  return [new Unanimity(proposalOf), new OneValuePerRound(), new DecidedValueIsLocked()]
 }
 
 /** An invariant over every pair of nodes. `wrong` describes the violation, if any. */
@@ -40,7 +40,7 @@ const agreement = forEveryPair('agreement', ({ decided: left }, { decided: right
     : undefined,
 )
 
-const oneValuePerRound = forEveryPair('one value a round', (left, right) =>
+const oneValuePerRound = forEveryPair('one value per round', (left, right) =>
   left.round === right.round &&
   left.proposed !== undefined &&
   right.proposed !== undefined &&
@@ -49,7 +49,7 @@ const oneValuePerRound = forEveryPair('one value a round', (left, right) =>
     : undefined,
 )
 
-const decisionBinds = forEveryPair('decision binds', (decider, other) =>
+const decidedValueIsLocked = forEveryPair('decided value is locked', (decider, other) =>
   decider.decided !== undefined &&
   other.round > decider.decidedRound &&
   other.value !== decider.decided
@@ -61,7 +61,7 @@ const decisionBinds = forEveryPair('decision binds', (decider, other) =>
 export const benOrInvariants: readonly Invariant<BenOr>[] = [
   agreement,
   oneValuePerRound,
-  decisionBinds,
+  decidedValueIsLocked,
 ]
 
 /** Every node decides, with probability 1, because the coins can always fall the right way. */

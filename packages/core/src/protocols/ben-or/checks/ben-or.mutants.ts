@@ -14,7 +14,7 @@ class DecidesOnReports extends BenOr {
   }
 }
 
-class MajorityOfThoseHeard extends BenOr {
+class MajorityOfReceived extends BenOr {
   override mayPropose(reports: number): boolean {
     return 2 * reports > this.host.nodes.length - this.faulty
   }
@@ -86,16 +86,16 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   {
     name: 'reports-decide',
     bug: 'a node decides what a majority reports, which others may not see (in step 2 instead of step 3)',
-    breaks: ['agreement', 'decision binds'],
+    breaks: ['agreement', 'decided value is locked'],
     node: DecidesOnReports,
     ...asynchronous,
     world: twoAgainstOne,
   },
   {
-    name: 'majority-of-those-heard',
+    name: 'majority-of-received',
     bug: 'a node proposes on a majority of the reports received, instead of a majority of all nodes (step 2)',
-    breaks: ['one value a round', 'agreement', 'decision binds'],
-    node: MajorityOfThoseHeard,
+    breaks: ['one value per round', 'agreement', 'decided value is locked'],
+    node: MajorityOfReceived,
     ...asynchronous,
     world: {
       name: 'two against two, the first round',
@@ -108,7 +108,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   {
     name: 'coin-despite-proposal',
     bug: 'a node that saw a proposal, but too few to decide, tosses a coin (step 3a)',
-    breaks: ['decision binds', 'agreement'],
+    breaks: ['decided value is locked', 'agreement'],
     node: TossesDespiteProposal,
     ...asynchronous,
     world: twoAgainstOne,
@@ -116,7 +116,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   {
     name: 'one-proposal-decides',
     bug: 'a node decides on a single proposal, which others may not see (step 3b)',
-    breaks: ['decision binds', 'agreement'],
+    breaks: ['decided value is locked', 'agreement'],
     node: DecidesOnOneProposal,
     ...asynchronous,
     world: twoAgainstOne,
@@ -124,7 +124,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   {
     name: 'too-few-awaited',
     bug: 'a node continues after n − t − 1 proposals, and may miss all those on which another decided (step 3)',
-    breaks: ['decision binds', 'agreement'],
+    breaks: ['decided value is locked', 'agreement'],
     node: WaitsForTooFew,
     // With an odd n, so few proposals are also too few to decide.
     scenario: { network: 'zones', synchrony: 'async', nodes: 4 },
@@ -133,7 +133,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   {
     name: 'repetitions-counted',
     bug: 'a duplicated message counts twice',
-    breaks: ['one value a round', 'decision binds', 'agreement'],
+    breaks: ['one value per round', 'decided value is locked', 'agreement'],
     node: CountsRepetitions,
     scenario: { network: 'zones', synchrony: 'async', faults: ['duplicate:50%@0s'] },
     world: {
@@ -145,7 +145,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   {
     name: 'rounds-confused',
     bug: 'messages of earlier rounds count in the current one',
-    breaks: ['one value a round', 'decision binds', 'agreement', 'termination'],
+    breaks: ['one value per round', 'decided value is locked', 'agreement', 'termination'],
     node: ConfusesRounds,
     ...asynchronous,
     world: twoAgainstOne,

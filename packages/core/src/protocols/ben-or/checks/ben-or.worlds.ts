@@ -11,14 +11,14 @@ export const coin = [0, 0.75] as const
 /** Worlds for the model checker: every coin toss and every message order. */
 export const benOrWorlds: readonly CheckWorld[] = [
   {
-    name: 'two nodes of different minds, four rounds',
+    name: 'two nodes with different inputs, four rounds',
     nodes: 2,
     commands: bits('01'),
     draws: coin,
     atMost: { round: 4 },
   },
   {
-    name: 'three of one mind, the first round',
+    name: 'three with the same input, the first round',
     nodes: 3,
     commands: bits('111'),
     draws: coin,
@@ -33,7 +33,7 @@ export const benOrWorlds: readonly CheckWorld[] = [
     atMost: { round: 1 },
   },
   {
-    name: 'two against one, two rounds, one node the first alone',
+    name: 'two against one, two rounds, one node in the first round only',
     nodes: 3,
     commands: bits('011'),
     draws: coin,
@@ -45,7 +45,7 @@ export const benOrWorlds: readonly CheckWorld[] = [
 /** The same for the Byzantine protocol. With so few nodes t is 0, so each node waits for all. */
 export const byzantineBenOrWorlds: readonly CheckWorld[] = [
   {
-    name: 'two nodes of different minds, four rounds',
+    name: 'two nodes with different inputs, four rounds',
     nodes: 2,
     commands: bits('01'),
     draws: coin,

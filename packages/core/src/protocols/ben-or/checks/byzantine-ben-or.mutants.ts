@@ -42,7 +42,7 @@ export const byzantineBenOrMutants: readonly Mutant<ByzantineBenOr>[] = [
   {
     name: 'majority-proposes',
     bug: 'a node proposes on more than n/2 reports, as with crash faults, instead of more than (n + t)/2 (step 2)',
-    breaks: ['one value a round', 'decision binds', 'agreement'],
+    breaks: ['one value per round', 'decided value is locked', 'agreement'],
     node: ProposesOnMajority,
     // If n is even and t is 1, both thresholds are the same.
     scenario: { network: 'zones', synchrony: 'async', nodes: 7 },
@@ -50,21 +50,21 @@ export const byzantineBenOrMutants: readonly Mutant<ByzantineBenOr>[] = [
   {
     name: 'one-proposal-adopted',
     bug: 'a node adopts a value on a single proposal, which may be Byzantine (step 3a)',
-    breaks: ['decision binds', 'agreement', 'validity'],
+    breaks: ['decided value is locked', 'agreement', 'validity'],
     node: BelievesOneProposal,
     ...asynchronous,
   },
   {
     name: 'few-proposals-decide',
     bug: 'a node decides on t + 1 proposals, as with crash faults, instead of more than (n + t)/2 (step 3b)',
-    breaks: ['decision binds', 'agreement', 'validity'],
+    breaks: ['decided value is locked', 'agreement', 'validity'],
     node: DecidesOnFewProposals,
     ...asynchronous,
   },
   {
     name: 'repetitions-counted',
     bug: 'a repeated message counts twice',
-    breaks: ['one value a round', 'decision binds', 'agreement', 'validity'],
+    breaks: ['one value per round', 'decided value is locked', 'agreement', 'validity'],
     node: CountsRepetitions,
     scenario: { network: 'zones', synchrony: 'async', faults: ['duplicate:50%@0s'] },
     world: {
@@ -79,7 +79,7 @@ export const byzantineBenOrMutants: readonly Mutant<ByzantineBenOr>[] = [
   {
     name: 'too-few-awaited',
     bug: 'a node continues after n − 2t messages, and may miss those on which others decided (step 3)',
-    breaks: ['decision binds', 'agreement', 'termination'],
+    breaks: ['decided value is locked', 'agreement', 'termination'],
     node: WaitsForTooFew,
     ...asynchronous,
   },

@@ -3,7 +3,7 @@ import type { BenOr, Bit } from '../ben-or.ts'
 
 /** In each round at most one value is proposed, since no two values are both reported by more than half. */
 export class OneValuePerRound implements Checker<BenOr> {
-  readonly property = 'one value a round'
+  readonly property = 'one value per round'
   readonly kind = 'safety'
   violation: Violation | undefined
   /** By round: who proposed a value first. */

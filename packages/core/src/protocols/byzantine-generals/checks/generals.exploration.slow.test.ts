@@ -12,30 +12,30 @@ import { oralWorlds } from './generals.worlds.ts'
 const oralCounts = [
   ['four generals, all loyal', { uniqueStates: 888, generatedStates: 3_258, depth: 22 }],
   [
-    'four generals, the commander a traitor who says anything',
+    'four generals, the commander a traitor who sends arbitrary orders',
     { uniqueStates: 2_632, generatedStates: 8_869, depth: 21 },
   ],
   [
-    'four generals, a lieutenant a traitor who says anything',
+    'four generals, a lieutenant a traitor who sends arbitrary orders',
     { uniqueStates: 22_023, generatedStates: 115_141, depth: 24 },
   ],
 ] satisfies [string, WorldCounts][]
 
 const signedCounts = [
   [
-    'three generals, the commander a traitor who signs anything',
+    'three generals, the commander a traitor who signs arbitrary orders',
     { uniqueStates: 1_728, generatedStates: 6_025, depth: 13 },
   ],
   [
-    'three generals, a lieutenant a traitor who shows anything',
+    'three generals, a lieutenant a traitor who sends arbitrary orders',
     { uniqueStates: 116, generatedStates: 245, depth: 13 },
   ],
   [
-    'four generals, the commander a traitor who signs anything',
+    'four generals, the commander a traitor who signs arbitrary orders',
     { uniqueStates: 470_696, generatedStates: 3_318_217, depth: 22 },
   ],
   [
-    'four generals, the commander and a lieutenant traitors who show anything',
+    'four generals, the commander and a lieutenant traitors who send arbitrary orders',
     { uniqueStates: 501_881, generatedStates: 1_735_409, depth: 24 },
   ],
 ] satisfies [string, WorldCounts][]
@@ -46,7 +46,7 @@ describe('oral messages, for every traitor behaviour and interleaving', () => {
   test('three generals cannot tolerate one traitor', () => {
     const [, , world] = oralWorlds
     if (!world) throw new Error('no such world')
-    const three = { ...world, nodes: 3, attackers: [{ node: 2, attack: 'says-anything' }] }
+    const three = { ...world, nodes: 3, attackers: [{ node: 2, attack: 'arbitrary-orders' }] }
     const { violation } = explore(worldOptions(byzantineGenerals, three))
     expect(violation).toMatchObject({
       property: 'IC2',
@@ -70,7 +70,7 @@ describe('signed messages, for every traitor behaviour and interleaving', () => 
 describe('a planted bug of oral messages is found by a shortest counterexample', () => {
   testShortestCounterexamples(byzantineGenerals, [
     ['one-round-fewer', 'IC1', 9],
-    ['commander-believed', 'IC1', 19],
+    ['relayed-orders-ignored', 'IC1', 19],
     ['own-value-left-out', 'IC1', 19],
     ['sender-unchecked', 'IC2', 18],
     ['one-attack-suffices', 'IC2', 18],
@@ -87,7 +87,7 @@ describe('a planted bug of signed messages is found by a shortest counterexample
     ['signatures-unchecked', 'IC2', 13],
     ['deadline-forgotten', 'IC1', 24],
     ['first-order-obeyed', 'IC1', 12],
-    ['names-counted-twice', 'IC1', 23],
-    ['nothing-passed-on', 'IC1', 9],
+    ['signer-counted-twice', 'IC1', 23],
+    ['orders-not-relayed', 'IC1', 9],
   ])
 })

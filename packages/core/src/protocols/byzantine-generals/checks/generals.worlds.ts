@@ -12,17 +12,17 @@ const ordered = [{ propose: 'attack', node: 0 }] as const
 export const oralWorlds: readonly CheckWorld[] = [
   { name: 'four generals, all loyal', nodes: 4, commands: ordered, ...rounds },
   {
-    name: 'four generals, the commander a traitor who says anything',
+    name: 'four generals, the commander a traitor who sends arbitrary orders',
     nodes: 4,
-    attackers: [{ node: 0, attack: 'says-anything' }],
+    attackers: [{ node: 0, attack: 'arbitrary-orders' }],
     draws: anything,
     ...rounds,
   },
   {
-    name: 'four generals, a lieutenant a traitor who says anything',
+    name: 'four generals, a lieutenant a traitor who sends arbitrary orders',
     nodes: 4,
     commands: ordered,
-    attackers: [{ node: 3, attack: 'says-anything' }],
+    attackers: [{ node: 3, attack: 'arbitrary-orders' }],
     draws: anything,
     ...rounds,
   },
@@ -31,34 +31,34 @@ export const oralWorlds: readonly CheckWorld[] = [
 /** One traitor among three generals, or two among four, who sign any order and send it to anyone. */
 export const signedWorlds: readonly CheckWorld[] = [
   {
-    name: 'three generals, the commander a traitor who signs anything',
+    name: 'three generals, the commander a traitor who signs arbitrary orders',
     nodes: 3,
-    attackers: [{ node: 0, attack: 'shows-anything' }],
+    attackers: [{ node: 0, attack: 'arbitrary-orders' }],
     draws: anything,
     ...rounds,
   },
   {
-    name: 'three generals, a lieutenant a traitor who shows anything',
+    name: 'three generals, a lieutenant a traitor who sends arbitrary orders',
     nodes: 3,
     commands: ordered,
-    attackers: [{ node: 2, attack: 'shows-anything' }],
+    attackers: [{ node: 2, attack: 'arbitrary-orders' }],
     draws: anything,
     ...rounds,
   },
   {
-    name: 'four generals, the commander a traitor who signs anything',
+    name: 'four generals, the commander a traitor who signs arbitrary orders',
     nodes: 4,
-    attackers: [{ node: 0, attack: 'shows-anything' }],
+    attackers: [{ node: 0, attack: 'arbitrary-orders' }],
     draws: anything,
     ...rounds,
   },
   {
-    name: 'four generals, the commander and a lieutenant traitors who show anything',
+    name: 'four generals, the commander and a lieutenant traitors who send arbitrary orders',
     nodes: 4,
     parameters: { traitors: 2 },
     attackers: [
-      { node: 0, attack: 'shows-anything' },
-      { node: 3, attack: 'shows-anything', hears: 'at once' },
+      { node: 0, attack: 'arbitrary-orders' },
+      { node: 3, attack: 'arbitrary-orders', hears: 'at once' },
     ],
     draws: anything,
     ...rounds,
@@ -67,9 +67,9 @@ export const signedWorlds: readonly CheckWorld[] = [
 
 /** Five generals, so that a lieutenant's values can be tied. */
 export const fiveGenerals: CheckWorld = {
-  name: 'five generals, the commander a traitor who says anything',
+  name: 'five generals, the commander a traitor who sends arbitrary orders',
   nodes: 5,
-  attackers: [{ node: 0, attack: 'says-anything' }],
+  attackers: [{ node: 0, attack: 'arbitrary-orders' }],
   draws: anything,
   ...rounds,
 }

@@ -1,5 +1,5 @@
 import { readUtf8 } from '../../../base/utf8.ts'
-import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
+import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -80,7 +80,7 @@ export function generalsCheckers(context: CheckerContext): Checker<Generals>[] {
   return [
     new SameOrder(),
     new CommanderObeyed(),
-    new TimeoutsInTime<Generals>(context, {
+    new BoundedTimeouts<Generals>(context, {
       waitingFor: ({ decision, round }) => (decision === undefined ? round : undefined),
       timeoutMs: () => roundMs,
     }),

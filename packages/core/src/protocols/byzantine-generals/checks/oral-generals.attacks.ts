@@ -28,7 +28,7 @@ class RelaysOpposite extends OralGenerals {
 }
 
 /** A traitor that impersonates others, and sends the opposite of what they will send. */
-class SpeaksForOthers extends OralGenerals {
+class Impersonates extends OralGenerals {
   override receive(from: NodeId, message: GeneralsMessage): void {
     super.receive(from, message)
     if (message.kind !== 'oral' || message.path.length >= this.lastRound) return
@@ -43,7 +43,7 @@ class SpeaksForOthers extends OralGenerals {
  * Draws a new order for each message that it may send, in its own name and in others'. It never stays silent,
  * since silence counts as 'retreat'.
  */
-class SaysAnything extends OralGenerals {
+class SendsArbitraryOrders extends OralGenerals {
   override endRound(round: number): void {
     if (this.isCommander && round === 0) this.command('retreat')
     else super.endRound(round)
@@ -69,7 +69,7 @@ class SaysAnything extends OralGenerals {
 
 export const oralAttacks: readonly Attack<OralGenerals>[] = [
   {
-    name: 'two-orders',
+    name: 'equivocates',
     what: 'sends the order to the first half of the generals, and the opposite to the others (figure 2)',
     node: TellsTwoOrders,
     inChaos: true,
@@ -81,15 +81,15 @@ export const oralAttacks: readonly Attack<OralGenerals>[] = [
     inChaos: true,
   },
   {
-    name: 'speaks-for-others',
+    name: 'impersonates',
     what: 'impersonates other generals, which violates A2',
-    node: SpeaksForOthers,
+    node: Impersonates,
     inChaos: true,
   },
   {
-    name: 'says-anything',
+    name: 'arbitrary-orders',
     what: 'sends random orders; under the model checker this covers every behaviour of a traitor',
-    node: SaysAnything,
+    node: SendsArbitraryOrders,
     inChaos: false,
   },
 ]

@@ -49,7 +49,7 @@ export const oralMutants: readonly Mutant<OralGenerals>[] = [
   {
     name: 'rounds-too-long',
     bug: 'rounds last sixty times too long',
-    breaks: ['timeouts in time'],
+    breaks: ['bounded timeouts'],
     node: WaitsTooLong,
   },
   {
@@ -59,7 +59,7 @@ export const oralMutants: readonly Mutant<OralGenerals>[] = [
     node: StopsOneRoundEarly,
   },
   {
-    name: 'commander-believed',
+    name: 'relayed-orders-ignored',
     bug: 'a lieutenant obeys the commander’s direct order, ignoring what the others relay (figure 2)',
     breaks: ['IC1', 'agreement'],
     node: BelievesCommander,

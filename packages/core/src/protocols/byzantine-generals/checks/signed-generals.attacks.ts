@@ -139,7 +139,7 @@ class SignsManyTimes extends Conspires {
 const Kept = struct({ order: Order, chain: list(Link) })
 
 /** Signs every order that it gets, and at the end of each round sends a random selection to random generals. */
-class ShowsAnything extends withFields(SignedGenerals, { kept: list(Kept) }) {
+class SignsArbitraryOrders extends withFields(SignedGenerals, { kept: list(Kept) }) {
   override start(): void {
     if (this.isCommander) for (const order of orders) this.note(order, [])
     super.start()
@@ -171,7 +171,7 @@ class ShowsAnything extends withFields(SignedGenerals, { kept: list(Kept) }) {
 
 export const signedAttacks: readonly Attack<SignedGenerals>[] = [
   {
-    name: 'two-orders',
+    name: 'equivocates',
     what: 'as the commander, signs one order for half of the lieutenants and the opposite for the others (figure 5)',
     node: SignsTwoOrders,
     inChaos: true,
@@ -201,9 +201,9 @@ export const signedAttacks: readonly Attack<SignedGenerals>[] = [
     inChaos: true,
   },
   {
-    name: 'shows-anything',
+    name: 'arbitrary-orders',
     what: 'chooses at random which orders to sign, and when and to whom to send them; under the model checker this covers everything but forgery',
-    node: ShowsAnything,
+    node: SignsArbitraryOrders,
     inChaos: false,
   },
 ]

@@ -48,7 +48,7 @@ export const signedMutants: readonly Mutant<SignedGenerals>[] = [
   {
     name: 'rounds-too-long',
     bug: 'rounds last sixty times too long',
-    breaks: ['timeouts in time'],
+    breaks: ['bounded timeouts'],
     node: WaitsTooLong,
   },
   {
@@ -85,14 +85,14 @@ export const signedMutants: readonly Mutant<SignedGenerals>[] = [
     node: ObeysFirstOrder,
   },
   {
-    name: 'names-counted-twice',
+    name: 'signer-counted-twice',
     bug: 'two signatures by the same general count as two signers (§4)',
     breaks: ['IC1', 'agreement'],
     node: CountsNamesTwice,
     world: conspiracy('signs-many-times'),
   },
   {
-    name: 'nothing-passed-on',
+    name: 'orders-not-relayed',
     bug: 'a lieutenant does not relay orders (§4, step 2)',
     breaks: ['IC1', 'agreement'],
     node: KeepsOrdersToItself,

@@ -7,7 +7,7 @@ const captionsOf = (run: CaptionedRun) =>
   run.until().captions.map((caption) => `${caption.title} ${caption.reason}`)
 
 test('the captions name the traitors', () => {
-  const byzantine = ['0=two-orders', '3=relays-opposite']
+  const byzantine = ['0=equivocates', '3=relays-opposite']
   expect(
     captionsOf(new CaptionedRun({ protocol: 'byzantine-generals', seed: 1, byzantine })),
   ).toMatchInlineSnapshot(`
@@ -77,7 +77,7 @@ test('signed orders have the same captions', () => {
   const run = new CaptionedRun({
     protocol: 'signed-generals',
     seed: 1,
-    byzantine: ['0=two-orders'],
+    byzantine: ['0=equivocates'],
   })
   expect(captionsOf(run).at(-1)).toMatchInlineSnapshot(
     `"All loyal lieutenants retreat. The commander was a traitor, so either order is correct as long as they all obey the same one."`,

@@ -145,7 +145,7 @@ class RushesClock extends Dls {
 
 export const dlsAttacks: readonly Attack<Dls>[] = [
   {
-    name: 'two-values',
+    name: 'equivocates',
     what: 'as the coordinator, asks one half to lock one value and the other half another',
     node: ProposesTwoValues,
     inChaos: true,

@@ -8,7 +8,7 @@ import { dls } from '../dls.protocol.ts'
 
 const counts = [
   [
-    'two processors of different minds, four rounds',
+    'two processors with different inputs, four rounds',
     { uniqueStates: 24503, generatedStates: 30693, depth: 14 },
   ],
 ] satisfies [string, WorldCounts][]
@@ -22,6 +22,6 @@ describe('DLS, every interleaving', () => {
 describe('a planted bug of DLS is found by a shortest counterexample', () => {
   testShortestCounterexamples(dls, [
     ['too-few-lists', 'locks are proven', 2],
-    ['one-announcement-believed', 'consistency', 4],
+    ['one-announcement-decides', 'agreement', 4],
   ])
 })

@@ -1,4 +1,4 @@
-import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
+import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
 import { Unanimity } from '../../../checkers/unanimity.ts'
 import {
   type Checker,
@@ -9,7 +9,7 @@ import {
   type NodeId,
 } from '../../../model/index.ts'
 import type { Dls, DlsCommand } from '../dls.ts'
-import { LockedDecision } from './locked-decision.ts'
+import { DecidedValueIsLocked } from './decided-value-is-locked.ts'
 import { LocksAreProven, locksAreProven } from './locks-are-proven.ts'
 
 /** Strong unanimity (§2.4), and what consistency rests on (lemma 3.5). */
@@ -18,8 +18,8 @@ export function dlsCheckers(context: CheckerContext): Checker<Dls>[] {
   return [
     new Unanimity((command) => (command as DlsCommand).value),
     new LocksAreProven(context.nodes.length),
-    new LockedDecision(context),
-    new TimeoutsInTime<Dls>(context, {
+    new DecidedValueIsLocked(context),
+    new BoundedTimeouts<Dls>(context, {
       waitingFor: roundSpent,
       timeoutMs: ({ round }) => roundMs + Math.floor(Math.max(0, round - 1) / 4) * roundGrowthMs,
     }),
@@ -34,7 +34,7 @@ function roundSpent({ round, halted, claims, host }: Dls): number | undefined {
 
 /** Consistency as a predicate over one state, for the model checker. */
 const consistency: Invariant<Dls> = {
-  property: 'consistency',
+  property: 'agreement',
   broken(nodes) {
     let first: { readonly id: NodeId; readonly value: Uint8Array } | undefined
     for (const [id, { decision }] of nodes) {

@@ -3,7 +3,7 @@ import type { CheckWorld } from '../../../model/index.ts'
 /** Worlds for the model checker. Rounds may end at any time, so any message may be too late. */
 export const dlsWorlds: readonly CheckWorld[] = [
   {
-    name: 'two processors of different minds, four rounds',
+    name: 'two processors with different inputs, four rounds',
     nodes: 2,
     commands: [
       { propose: 'a', node: 0 },
@@ -16,7 +16,7 @@ export const dlsWorlds: readonly CheckWorld[] = [
 
 /** A Byzantine processor announces a false decision. */
 export const falseDecisions: CheckWorld = {
-  name: 'four processors, one of which announces decisions that nobody took, two rounds',
+  name: 'four processors, one of which announces false decisions, two rounds',
   nodes: 4,
   commands: [...'abba'].map((propose, node) => ({ propose, node })),
   attackers: [{ node: 0, attack: 'false-decision', hears: 'at once' }],
@@ -27,6 +27,6 @@ export const falseDecisions: CheckWorld = {
 /** The same for two phases. */
 export const twoPhases: CheckWorld = {
   ...(dlsWorlds[0] as CheckWorld),
-  name: 'two processors of different minds, eight rounds',
+  name: 'two processors with different inputs, eight rounds',
   atMost: { round: 8 },
 }

@@ -65,14 +65,14 @@ describe('a planted bug keeps the detector from becoming accurate', () => {
   test.for([
     ['never-trusts-again', 10],
     ['never-suspects', 7],
-    ['one-heard-for-all', 6],
+    ['heartbeat-resets-all-timeouts', 6],
   ] as const)('◊P: %s', ([name, steps]) => {
     expect(stepsToHopeless(failureDetector, name)).toBe(steps)
   })
 
   test.for([
     ['never-suspects', 5],
-    ['one-heard-for-all', 3],
+    ['heartbeat-resets-all-timeouts', 3],
   ] as const)('P: %s', ([name, steps]) => {
     expect(stepsToHopeless(perfectFailureDetector, name)).toBe(steps)
   })
@@ -80,8 +80,8 @@ describe('a planted bug keeps the detector from becoming accurate', () => {
   // The count of silent ticks grows for ever, so no state repeats. The simulator finds both bugs.
   test('without a loop, the verdict is inconclusive', () => {
     const verdicts = [
-      ...livenessWith(failureDetector, 'suspects-shunned'),
-      ...livenessWith(perfectFailureDetector, 'one-always-forgiven'),
+      ...livenessWith(failureDetector, 'no-heartbeats-to-suspects'),
+      ...livenessWith(perfectFailureDetector, 'single-silence-ignored'),
     ].map(({ verdict, stepLimit }) => stepLimit ?? verdict)
     expect(verdicts).toEqual(['held', 'held', 10_000, 'held', 10_000, 10_000, 'held'])
   })

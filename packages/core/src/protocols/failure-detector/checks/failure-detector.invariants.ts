@@ -3,7 +3,7 @@ import type { FailureDetector } from '../failure-detector.ts'
 
 export const detectorInvariants: readonly Invariant<FailureDetector>[] = [
   {
-    property: 'nobody suspects itself',
+    property: 'no self-suspicion',
     broken(nodes) {
       for (const [id, { suspects }] of nodes) {
         if (suspects.has(id)) return { nodes: [id], message: `node ${id} suspects itself` }
@@ -32,7 +32,7 @@ export const perfectDetectorInvariants: readonly Invariant<FailureDetector>[] = 
 
 /** Eventual strong completeness and accuracy: exactly the crashed processes are suspected. */
 export const suspectsTheCrashed: Goal<FailureDetector> = {
-  property: 'completeness and accuracy in the end',
+  property: 'eventual completeness and accuracy',
   reached(nodes) {
     for (const [p, { suspects, host }] of nodes) {
       for (const q of host.nodes) {

@@ -52,13 +52,13 @@ export const detectorMutants: readonly Mutant<FailureDetector>[] = [
     node: NeverSuspects,
   },
   {
-    name: 'one-heard-for-all',
+    name: 'heartbeat-resets-all-timeouts',
     bug: 'a heartbeat resets the timeout of every process, not only its sender’s',
     breaks: ['strong completeness'],
     node: HearsOneForAll,
   },
   {
-    name: 'suspects-shunned',
+    name: 'no-heartbeats-to-suspects',
     bug: 'no heartbeats are sent to suspects, so two processes that suspect each other never recover',
     breaks: ['eventual strong accuracy'],
     node: ShunsSuspects,

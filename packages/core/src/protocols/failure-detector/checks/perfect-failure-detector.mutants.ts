@@ -58,13 +58,13 @@ export const perfectDetectorMutants: readonly Mutant<PerfectFailureDetector>[] =
     node: NeverSuspects,
   },
   {
-    name: 'one-heard-for-all',
+    name: 'heartbeat-resets-all-timeouts',
     bug: 'a heartbeat resets the timeout of every process, not only its sender’s',
     breaks: ['strong completeness'],
     node: HearsOneForAll,
   },
   {
-    name: 'one-always-forgiven',
+    name: 'single-silence-ignored',
     bug: 'a single silent process is assumed to be slow as long as no other is suspected',
     breaks: ['strong completeness'],
     node: MissesFirstCrash,

@@ -69,7 +69,7 @@ class Equivocates extends HotStuff {
 }
 
 /** Shows a certificate, and the block that carries it, to one other node only, which may be the only one to lock on it. */
-class ShowsToOne extends HotStuff {
+class SendsToOne extends HotStuff {
   override broadcast(message: HotStuffMessage): void {
     if (message.kind !== 'generic') return super.broadcast(message)
     const { peers } = this.host
@@ -107,7 +107,7 @@ class Forks extends HotStuff {
  * new-view messages; with the attackers' own votes they are enough. The next time that it leads it extends
  * the hidden block, long after others were certified on another branch.
  */
-class RevivesHidden extends withFields(HotStuff, { hidden: option(Certificate) }) {
+class ExtendsHiddenBlock extends withFields(HotStuff, { hidden: option(Certificate) }) {
   override proposeBlock(): void {
     const { hidden, genericQC } = this
     if (hidden !== undefined && hidden.view > this.lockedQC.view && this.holds(hidden)) {
@@ -159,7 +159,7 @@ class RevivesHidden extends withFields(HotStuff, { hidden: option(Certificate) }
  * Shows the certificate of its view to one node, which locks on it. Then it has all others extend an older
  * block, and falls silent as soon as that is certified. Progress now requires the locked node's vote.
  */
-class Strands extends withFields(HotStuff, { silent: bool }) {
+class LocksOneNode extends withFields(HotStuff, { silent: bool }) {
   override sendBlock(block: Block): void {
     if (this.viewProof !== undefined) return super.sendBlock(block)
     const accomplices = accomplicesOf(this)
@@ -194,7 +194,7 @@ class Strands extends withFields(HotStuff, { silent: bool }) {
 }
 
 /** Extends a block that never existed, with a certificate that it made up. */
-class InventsParents extends HotStuff {
+class UnavailableParents extends HotStuff {
   override genericQCToExtend(): Certificate {
     const view = this.curView - 1
     const block = this.host.hash(this.genericQC.block)
@@ -237,7 +237,7 @@ class ForgesCheckpoints extends HotStuff {
 }
 
 /** Claims that views far ahead have timed out, with its own signature as the only proof. */
-class InventsTimeouts extends HotStuff {
+class ForgesTimeouts extends HotStuff {
   override onNewView(from: NodeId, message: Message<'newView'>): void {
     super.onNewView(from, message)
     const view = this.curView + 100
@@ -275,9 +275,9 @@ export const hotStuffAttacks: readonly Attack<HotStuff>[] = [
     inChaos: true,
   },
   {
-    name: 'shows-to-one',
+    name: 'sends-to-one',
     what: 'a leader sends its block and its quorum certificate to only one node (the lock of section 4.4, for which two phases are too few)',
-    node: ShowsToOne,
+    node: SendsToOne,
     inChaos: true,
   },
   {
@@ -299,21 +299,21 @@ export const hotStuffAttacks: readonly Attack<HotStuff>[] = [
     inChaos: true,
   },
   {
-    name: 'revives-hidden',
+    name: 'extends-hidden-block',
     what: 'certifies a block in secret, and extends it when others have long been certified on another branch',
-    node: RevivesHidden,
+    node: ExtendsHiddenBlock,
     inChaos: true,
   },
   {
-    name: 'strands',
+    name: 'locks-one-node',
     what: 'makes only one node lock and the others extend an older block, then falls silent so that they need the locked node',
-    node: Strands,
+    node: LocksOneNode,
     inChaos: true,
   },
   {
-    name: 'invents-parents',
+    name: 'unavailable-parents',
     what: 'proposes blocks that extend one that nobody can fetch',
-    node: InventsParents,
+    node: UnavailableParents,
     inChaos: true,
   },
   {
@@ -329,9 +329,9 @@ export const hotStuffAttacks: readonly Attack<HotStuff>[] = [
     inChaos: true,
   },
   {
-    name: 'invents-timeouts',
+    name: 'forges-timeouts',
     what: 'claims that views far ahead have timed out, with only its own signature',
-    node: InventsTimeouts,
+    node: ForgesTimeouts,
     inChaos: true,
   },
   {

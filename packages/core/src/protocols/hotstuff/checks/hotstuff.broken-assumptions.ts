@@ -27,7 +27,7 @@ export const hotStuffBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 20,
   },
   {
-    name: 'asynchrony for ever',
+    name: 'no GST',
     what: 'an adversary delays messages at will: view after view times out, but safety holds',
     scenario: {
       nodes: 4,

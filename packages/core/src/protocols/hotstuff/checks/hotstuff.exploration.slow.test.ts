@@ -8,16 +8,16 @@ import { hotstuff } from '../hotstuff.protocol.ts'
 
 const counts = [
   [
-    'two nodes, a request, a crash, a timeout, disks that take their time',
+    'two nodes, a request, a crash, a timeout, asynchronous disks',
     { uniqueStates: 588, generatedStates: 1_113, depth: 21 },
   ],
   [
     // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
-    'four nodes, the first leader with two faces, two requests',
+    'four nodes, the first leader as twins, two requests',
     { uniqueStates: 268, generatedStates: 634, depth: 18 },
   ],
   [
-    'four nodes, a request, no view given up',
+    'four nodes, a request, no timeout',
     { uniqueStates: 69_738, generatedStates: 210_401, depth: 29 },
   ],
   [
@@ -34,7 +34,7 @@ describe('HotStuff, every interleaving', () => {
 // nodes; and bugs that only prevent progress.
 describe('a planted bug of HotStuff is found by a shortest counterexample', () => {
   testShortestCounterexamples(hotstuff, [
-    ['requests-on-trust', 'validity', 15],
+    ['client-signature-unchecked', 'validity', 15],
     ['votes-counted-twice', 'certificates have a quorum', 7],
     ['quorum-of-2f', 'certificates have a quorum', 2],
   ])

@@ -50,7 +50,7 @@ describe('a violation is detected', () => {
     const node = living.get(2) as HotStuff
     const { view, votes } = node.genericQC
     node.genericQC = Certificate({ view, block: other, votes })
-    expect(invariant('certificates of one view are for one block').broken(living)?.message).toBe(
+    expect(invariant('certificate uniqueness').broken(living)?.message).toBe(
       `two blocks of view ${view} are certified`,
     )
     const checkers = freshCheckers()
@@ -62,11 +62,11 @@ describe('a violation is detected', () => {
     const { living } = busyCluster()
     const node = living.get(1) as HotStuff
     node.executed = { ...node.executed, block: other }
-    const broken = invariant('committed branches do not conflict').broken(living)
+    const broken = invariant('no conflicting commits').broken(living)
     expect(broken?.nodes).toContain(1)
     const checkers = freshCheckers()
     look(checkers, living)
-    expect(violationOf(checkers, 'committed branch')?.nodes).toContain(1)
+    expect(violationOf(checkers, 'no conflicting commits')?.nodes).toContain(1)
   })
 
   test('when a lock is above the highest certificate', () => {

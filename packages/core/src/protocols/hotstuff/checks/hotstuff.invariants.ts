@@ -1,10 +1,6 @@
-import {
-  LeadersTakeTurns,
-  leadersTakeTurns,
-  type Turns,
-} from '../../../checkers/leaders-take-turns.ts'
+import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
+import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
 import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
-import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -17,7 +13,7 @@ import type { Block, Certificate, HotStuffRecord } from '../hotstuff.messages.ts
 import type { HotStuff } from '../hotstuff.ts'
 import { CertificateUniqueness } from './certificate-uniqueness.ts'
 import { CertificatesHaveQuorum, certificatesHaveQuorum } from './certificates-have-quorum.ts'
-import { CommittedBranch } from './committed-branch.ts'
+import { NoConflictingCommits } from './no-conflicting-commits.ts'
 import { VoteDurability } from './vote-durability.ts'
 
 /** HotStuff's own safety properties. The checkers common to all log protocols are added later. */
@@ -27,14 +23,14 @@ export function hotStuffCheckers(context: CheckerContext): Checker<HotStuff>[] {
   return [
     new CertificatesHaveQuorum(context.nodes.length),
     new CertificateUniqueness(),
-    new CommittedBranch(),
+    new NoConflictingCommits(),
     new VoteDurability(),
-    new LeadersTakeTurns(turnsOf),
+    new LeaderRotation(turnsOf),
     new SnapshotsAgree((record: HotStuffRecord) => {
       if (record.kind !== 'checkpoint') return undefined
       return { after: record.checkpoint.height, content: record.checkpoint.content }
     }),
-    new TimeoutsInTime<HotStuff>(context, {
+    new BoundedTimeouts<HotStuff>(context, {
       waitingFor: ({ timerIsSet, interrupted, curView }) =>
         timerIsSet && !interrupted ? curView : undefined,
       // The timeout grows with every f + 1 failed views since the last commit.
@@ -52,7 +48,7 @@ function turnsOf(node: HotStuff): Turns {
 }
 
 const oneCertificatePerView: Invariant<HotStuff> = {
-  property: 'certificates of one view are for one block',
+  property: 'certificate uniqueness',
   broken(nodes) {
     const first = new Map<number, { readonly node: NodeId; readonly block: Uint8Array }>()
     for (const [id, node] of nodes) {
@@ -73,8 +69,8 @@ function certificatesKnownTo(node: HotStuff): Certificate[] {
   return [node.genericQC, node.lockedQC, ...carried]
 }
 
-const committedBranchesAgree: Invariant<HotStuff> = {
-  property: 'committed branches do not conflict',
+const noConflictingCommits: Invariant<HotStuff> = {
+  property: 'no conflicting commits',
   broken(nodes) {
     const living = [...nodes]
     for (const [shorterId, shorter] of living) {
@@ -119,9 +115,9 @@ const locksAreCarriedOn: Invariant<HotStuff> = {
 export const hotStuffInvariants: readonly Invariant<HotStuff>[] = [
   certificatesHaveQuorum,
   oneCertificatePerView,
-  committedBranchesAgree,
+  noConflictingCommits,
   locksAreCarriedOn,
-  leadersTakeTurns(turnsOf),
+  leaderRotation(turnsOf),
 ]
 
 /** Every correct node executes a request. */

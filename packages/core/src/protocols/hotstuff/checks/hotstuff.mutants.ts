@@ -86,7 +86,7 @@ class WaitsTooLong extends HotStuff {
   }
 }
 
-const forks = ['committed branch', 'state-machine safety', 'linearizability', 'assertion']
+const forks = ['no conflicting commits', 'state-machine safety', 'linearizability', 'assertion']
 
 /** Planted bugs: the classic mistakes in locking, counting, durability and verification. */
 export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
@@ -101,7 +101,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
     bug: 'a locked node never votes for another branch, even with a higher certificate (algorithm 1, line 27)',
     breaks: ['progress'],
     node: NeverUnlocks,
-    scenario: { nodes: 7, byzantine: ['0=strands', '1=strands'] },
+    scenario: { nodes: 7, byzantine: ['0=locks-one-node', '1=locks-one-node'] },
   },
   {
     name: 'two-chain-commit',
@@ -116,7 +116,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
     node: SkipsDummyNodes,
     scenario: {
       nodes: 4,
-      byzantine: ['0=revives-hidden'],
+      byzantine: ['0=extends-hidden-block'],
       faults: ['crash:3@1s+1s', 'crash:3@3s+1s'],
     },
   },
@@ -149,7 +149,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
     scenario: { byzantine: ['0=pads-certificates'] },
   },
   {
-    name: 'checkpoints-on-trust',
+    name: 'checkpoints-unchecked',
     bug: 'state transfer accepts a state without checking its signatures',
     breaks: ['snapshots agree'],
     node: TrustsCheckpoints,
@@ -157,14 +157,14 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
     scenario: { nodes: 4, byzantine: ['0=forges-checkpoints'] },
   },
   {
-    name: 'timeouts-on-trust',
+    name: 'timeout-certificate-unchecked',
     bug: 'a node changes views without checking the timeout certificate (DiemBFT v4)',
     breaks: ['certificates have a quorum'],
     node: TrustsTimeouts,
-    scenario: { nodes: 4, byzantine: ['0=invents-timeouts'] },
+    scenario: { nodes: 4, byzantine: ['0=forges-timeouts'] },
   },
   {
-    name: 'requests-on-trust',
+    name: 'client-signature-unchecked',
     bug: 'a node votes for requests that their clients did not sign',
     breaks: ['linearizability', 'exactly once'],
     node: TrustsLeaders,
@@ -174,7 +174,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
   {
     name: 'timeouts-too-long',
     bug: 'the view timeout is sixty times too long',
-    breaks: ['timeouts in time', 'progress'],
+    breaks: ['bounded timeouts', 'progress'],
     node: WaitsTooLong,
   },
   {

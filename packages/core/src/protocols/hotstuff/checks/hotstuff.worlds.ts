@@ -6,7 +6,7 @@ const started = { opening: 'settled', positions: 'counted' } as const
 /** Worlds for the model checker: one request's blocks, votes and certificates, timeouts, and equivocation. */
 export const hotStuffWorlds: readonly CheckWorld[] = [
   {
-    name: 'two nodes, a request, a crash, a timeout, disks that take their time',
+    name: 'two nodes, a request, a crash, a timeout, asynchronous disks',
     nodes: 2,
     commands: [{ write: 'a', node: 0 }],
     ...started,
@@ -16,7 +16,7 @@ export const hotStuffWorlds: readonly CheckWorld[] = [
   },
   {
     // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
-    name: 'four nodes, the first leader with two faces, two requests',
+    name: 'four nodes, the first leader as twins, two requests',
     nodes: 4,
     commands: [
       { write: 'a', node: 1, copy: 'first' },
@@ -26,7 +26,7 @@ export const hotStuffWorlds: readonly CheckWorld[] = [
     ...started,
   },
   {
-    name: 'four nodes, a request, no view given up',
+    name: 'four nodes, a request, no timeout',
     nodes: 4,
     commands: [{ write: 'a', node: 1 }],
     ...started,

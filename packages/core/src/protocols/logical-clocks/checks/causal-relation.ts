@@ -7,7 +7,7 @@ import { happenedBefore, type ObservedEvent, type ObservedHistory } from './obse
  * send happened before its own latest event, after it, or concurrently.
  */
 export class CausalRelation implements Checker<VectorClocks> {
-  readonly property = 'order told from stamps'
+  readonly property = 'timestamps characterise causality'
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly history: ObservedHistory<readonly number[]>

@@ -12,7 +12,7 @@ const counts = [
     { uniqueStates: 1883, generatedStates: 4085, depth: 8 },
   ],
   [
-    'two processes, three steps, a crash, a message lost and one repeated, disks that take their time',
+    'two processes, three steps, a crash, a message lost and one repeated, asynchronous disks',
     { uniqueStates: 100679, generatedStates: 287239, depth: 17 },
   ],
 ] satisfies [string, WorldCounts][]
@@ -23,12 +23,12 @@ describe('Lamport clocks, every interleaving', () => {
 
 describe('a planted bug of Lamport clocks is found by a shortest counterexample', () => {
   testShortestCounterexamples(lamportClocks, [
-    ['copied-on-receipt', 'no stamp from the future', 4],
+    ['copied-on-receipt', 'no timestamp from the future', 4],
     ['no-maximum-on-receipt', 'clock condition', 2],
     ['no-tick-on-receipt', 'clock condition', 2],
-    ['no-tick-on-sending', 'ticks between events', 1],
-    ['clock-in-memory', 'ticks between events', 3],
-    ['sent-before-written', 'no stamp from the future', 4],
+    ['no-tick-on-sending', 'clocks increase between events', 1],
+    ['clock-in-memory', 'clocks increase between events', 3],
+    ['sent-before-written', 'no timestamp from the future', 4],
     ['ties-unbroken', 'total order', 3],
   ])
 })

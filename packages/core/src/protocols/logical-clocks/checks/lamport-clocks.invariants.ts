@@ -16,7 +16,7 @@ export function lamportCheckers({ nodes }: CheckerContext): Checker<LamportClock
 
 export const lamportInvariants: readonly Invariant<LamportClocks>[] = [
   {
-    property: 'no stamp from the future',
+    property: 'no timestamp from the future',
     broken(nodes) {
       for (const [id, { order }] of nodes) {
         for (const { stamp, node: other } of order) {
@@ -45,7 +45,7 @@ export const lamportInvariants: readonly Invariant<LamportClocks>[] = [
   },
   {
     // C1: a clock ticks between any two events of its process.
-    property: 'ticks between events',
+    property: 'clocks increase between events',
     broken(nodes) {
       for (const [id, { events, clock }] of nodes) {
         if (events <= clock) continue

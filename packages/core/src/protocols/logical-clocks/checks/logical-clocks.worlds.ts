@@ -12,7 +12,7 @@ export const clockWorlds: readonly CheckWorld[] = [
     bounds: { timeouts: 3, losses: 1, duplications: 1 },
   },
   {
-    name: 'two processes, three steps, a crash, a message lost and one repeated, disks that take their time',
+    name: 'two processes, three steps, a crash, a message lost and one repeated, asynchronous disks',
     nodes: 2,
     draws: [0, 0.9],
     bounds: { timeouts: 3, crashes: 1, losses: 1, duplications: 1 },

@@ -12,7 +12,7 @@ const counts = [
     { uniqueStates: 1751, generatedStates: 3903, depth: 8 },
   ],
   [
-    'two processes, three steps, a crash, a message lost and one repeated, disks that take their time',
+    'two processes, three steps, a crash, a message lost and one repeated, asynchronous disks',
     { uniqueStates: 51207, generatedStates: 184527, depth: 16 },
   ],
 ] satisfies [string, WorldCounts][]
@@ -26,9 +26,9 @@ describe('Vector clocks, every interleaving', () => {
 describe('a planted bug of Vector clocks is found by a shortest counterexample', () => {
   testShortestCounterexamples(vectorClocks, [
     ['no-maximum-on-receipt', 'clock condition', 2],
-    ['no-tick-on-receipt', 'ticks between events', 2],
-    ['clock-in-memory', 'ticks between events', 3],
-    ['ticks-for-sender', 'nobody counts more events of a process than itself', 2],
-    ['sent-before-written', 'nobody counts more events of a process than itself', 4],
+    ['no-tick-on-receipt', 'clocks increase between events', 2],
+    ['clock-in-memory', 'clocks increase between events', 3],
+    ['ticks-for-sender', 'own entry is the maximum', 2],
+    ['sent-before-written', 'own entry is the maximum', 4],
   ])
 })

@@ -18,7 +18,7 @@ export function vectorCheckers({ nodes }: CheckerContext): Checker<VectorClocks>
 
 export const vectorInvariants: readonly Invariant<VectorClocks>[] = [
   {
-    property: 'nobody counts more events of a process than itself',
+    property: 'own entry is the maximum',
     broken(nodes) {
       for (const [id, node] of nodes) {
         for (const [other, { events }] of nodes) {
@@ -47,7 +47,7 @@ export const vectorInvariants: readonly Invariant<VectorClocks>[] = [
     },
   },
   {
-    property: 'ticks between events',
+    property: 'clocks increase between events',
     broken(nodes) {
       for (const [id, { now, events }] of nodes) {
         if (now[id] === events) continue

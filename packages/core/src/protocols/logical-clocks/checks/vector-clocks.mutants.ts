@@ -102,13 +102,13 @@ export const vectorMutants: readonly Mutant<VectorClocks>[] = [
   {
     name: 'compares-sums',
     bug: 'timestamps are compared by their sums, like Lamport clocks, so concurrent events seem ordered',
-    breaks: ['order told from stamps'],
+    breaks: ['timestamps characterise causality'],
     node: ComparesSums,
   },
   {
     name: 'compares-first-difference',
     bug: 'timestamps are compared lexicographically',
-    breaks: ['order told from stamps'],
+    breaks: ['timestamps characterise causality'],
     node: ComparesFirstDifference,
   },
 ]

@@ -27,7 +27,7 @@ export const multiPaxosBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 5,
   },
   {
-    name: 'an acceptor that lies',
+    name: 'a Byzantine acceptor',
     what: 'One node of three is Byzantine and runs as twins, each seen by different peers: two leaders each find a majority, and choose different values.',
     scenario: {
       nodes: 3,
@@ -39,7 +39,7 @@ export const multiPaxosBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 10,
   },
   {
-    name: 'a disk that lies',
+    name: 'a disk that ignores fsync',
     what: 'Disks acknowledge writes before they are durable, so a power cut loses promises and acceptances.',
     scenario: {
       nodes: 3,

@@ -3,5 +3,5 @@ import { testShortestCounterexamples } from '../../../model-checker/testing/worl
 import { multiPaxos } from '../multi-paxos.protocol.ts'
 
 describe('a planted bug of Multi-Paxos is found by a shortest counterexample, in a large search', () => {
-  testShortestCounterexamples(multiPaxos, [['lowest-ballot', 'chosen values stay', 14]])
+  testShortestCounterexamples(multiPaxos, [['lowest-ballot', 'chosen values are stable', 14]])
 })

@@ -21,7 +21,7 @@ const counts = [
     { uniqueStates: 25_062, generatedStates: 70_141, depth: 20 },
   ],
   [
-    'a leader, a write, a crash, disks that take their time',
+    'a leader, a write, a crash, asynchronous disks',
     { uniqueStates: 108_954, generatedStates: 375_457, depth: 21 },
   ],
   [
@@ -58,11 +58,11 @@ const counts = [
     { uniqueStates: 223_813, generatedStates: 929_948, depth: 24 },
   ],
   [
-    'two leaders before, with different values for one slot, and a third',
+    'two earlier leaders, with different values for one slot, and a third',
     { uniqueStates: 724, generatedStates: 2_244, depth: 15 },
   ],
   [
-    'a snapshot is fetched in pieces while the leader takes another',
+    'a snapshot is fetched in chunks while the leader takes another',
     { uniqueStates: 10_950, generatedStates: 31_440, depth: 22 },
   ],
 ] satisfies [string, WorldCounts][]
@@ -79,15 +79,15 @@ describe('a planted bug of Multi-Paxos is found by a shortest counterexample', (
     ['accept-below-promise', 'promises kept', 7],
     ['half-is-enough', 'promises kept', 1],
     ['ballots-shared', 'assertion', 5],
-    ['accepted-before-written', 'what is counted is written', 10],
-    ['earlier-ballots-counted', 'what is counted is written', 1],
-    ['unwritten-slots-counted', 'what is counted is written', 6],
+    ['accepted-before-written', 'acknowledgements are durable', 10],
+    ['earlier-ballots-counted', 'acknowledgements are durable', 1],
+    ['unwritten-slots-counted', 'acknowledgements are durable', 6],
     ['snapshot-loses-sessions', 'replicated state agrees', 10],
-    ['retry-run-again', 'exactly once', 8],
+    ['retry-applied-twice', 'exactly once', 8],
   ])
 
   describe('in a large search', { tags: 'long' }, () => {
-    testShortestCounterexamples(multiPaxos, [['promises-ignored', 'chosen values stay', 10]])
+    testShortestCounterexamples(multiPaxos, [['promises-ignored', 'chosen values are stable', 10]])
   })
 
   const deposed = 'a write at a new leader that the old one does not hear, and a read at any node'
@@ -95,12 +95,12 @@ describe('a planted bug of Multi-Paxos is found by a shortest counterexample', (
     ['read-without-round', deposed, 'linearizability'],
     ['read-before-recovery', deposed, 'linearizability'],
     [
-      'promised-without-the-past',
+      'promise-omits-compacted-slots',
       'a candidate lacks slots that are only in a snapshot',
       'replicated state agrees',
     ],
     [
-      'accepted-taken-for-chosen',
+      'accepted-treated-as-chosen',
       'writes and reads, several leaders, snapshots and crashes',
       'quorum on disk',
     ],

@@ -1,6 +1,6 @@
 import { type Acceptances, ChosenOnDisk } from '../../../checkers/chosen-on-disk.ts'
-import { LeaderInTime } from '../../../checkers/leader-in-time.ts'
 import { logsAreCompacted, replicatedStateAgrees } from '../../../checkers/replicated-state.ts'
+import { TimelyElection } from '../../../checkers/timely-election.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -24,7 +24,7 @@ export function multiPaxosCheckers(context: CheckerContext): Checker<MultiPaxos>
     new PromiseKept(),
     new OneValuePerBallot(),
     new ChosenOnDisk(context, acceptancesIn),
-    new LeaderInTime<MultiPaxos>(context, leaderTimeoutMs, leaderSpreadMs, ({ role }) => {
+    new TimelyElection<MultiPaxos>(context, leaderTimeoutMs, leaderSpreadMs, ({ role }) => {
       if (role === 'leader') return 'leads'
       return role === 'candidate' ? 'stands' : 'follows'
     }),
@@ -85,7 +85,7 @@ const executedPrefixesAgree = forEveryPair(
 )
 
 const oneValuePerBallot = forEveryPair(
-  'one value a ballot',
+  'one value per ballot',
   (left, right) =>
     firstSlot(
       left,
@@ -111,8 +111,8 @@ function chosenAt(nodes: ReadonlyMap<NodeId, MultiPaxos>, slot: number): PValue 
 }
 
 /** P2b, for each slot: once a value is chosen, every higher ballot accepts only that value. */
-const chosenStays: Invariant<MultiPaxos> = {
-  property: 'chosen values stay',
+const chosenValuesAreStable: Invariant<MultiPaxos> = {
+  property: 'chosen values are stable',
   broken(nodes) {
     const last = maxOf(
       [...nodes.values()].map(({ lastSlot }) => lastSlot),
@@ -206,8 +206,8 @@ function hasAccepted(acceptor: MultiPaxos, slot: number, leader: MultiPaxos): bo
 }
 
 /** Every acceptance that a leader counts in its ballot really happened, and its own are on disk. */
-const countedIsWritten: Invariant<MultiPaxos> = {
-  property: 'what is counted is written',
+const acknowledgementsAreDurable: Invariant<MultiPaxos> = {
+  property: 'acknowledgements are durable',
   broken(nodes) {
     for (const [id, leader] of nodes) {
       const { role, accepted, writes, ballot } = leader
@@ -227,8 +227,8 @@ const countedIsWritten: Invariant<MultiPaxos> = {
 /** The safety properties as predicates over one state, for the model checker. */
 export const multiPaxosInvariants: readonly Invariant<MultiPaxos>[] = [
   promisesKept,
-  countedIsWritten,
-  chosenStays,
+  acknowledgementsAreDurable,
+  chosenValuesAreStable,
   oneValuePerBallot,
   quorumOnDisk,
   executedPrefixesAgree,

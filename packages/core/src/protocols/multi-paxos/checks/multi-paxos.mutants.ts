@@ -173,7 +173,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   {
     name: 'promise-not-persisted',
     bug: 'an acceptor forgets its promise when it crashes (Lamport 2001, §2.5)',
-    breaks: ['promises kept', 'one value a ballot', 'state-machine safety', 'assertion'],
+    breaks: ['promises kept', 'one value per ballot', 'state-machine safety', 'assertion'],
     node: ForgetsItsPromise,
     world: twoCandidates,
   },
@@ -235,7 +235,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   {
     name: 'ballots-shared',
     bug: 'nodes can choose the same ballot number (Lamport 2001, §2.5)',
-    breaks: ['one value a ballot', 'state-machine safety', 'assertion'],
+    breaks: ['one value per ballot', 'state-machine safety', 'assertion'],
     node: SharesItsBallots,
     world: twoCandidates,
   },
@@ -278,7 +278,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
     parameters: { leaderTimeoutMs: 150, leaderSpreadMs: 150, heartbeatMs: 30 },
     scenario: { network: 'lan', nodes: 3, for: '16s', disk: '2ms', faults: lostTails },
     world: {
-      name: 'a leader, a write, disks that take their time',
+      name: 'a leader, a write, asynchronous disks',
       nodes: 3,
       commands: [{ write: 'a' }],
       bounds: { timeouts: { leader: 1 } },
@@ -317,7 +317,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
     node: LosesSessions,
     parameters: { snapshotSlots: 10, trailingSlots: 0 },
     world: {
-      name: 'a request asked twice, a crash between',
+      name: 'a retried request, a crash between',
       nodes: 2,
       parameters: { snapshotSlots: 1, trailingSlots: 0 },
       commands: twice,
@@ -326,26 +326,26 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
     },
   },
   {
-    name: 'retry-run-again',
+    name: 'retry-applied-twice',
     bug: 'a retried request is applied twice (van Renesse and Altinbuken 2015, §2.1)',
     breaks: ['exactly once', 'linearizability'],
     node: RunsRetriesAgain,
     world: {
-      name: 'a request asked twice',
+      name: 'a retried request',
       nodes: 2,
       commands: twice,
       bounds: { timeouts: { leader: 1 } },
     },
   },
   {
-    name: 'promised-without-the-past',
+    name: 'promise-omits-compacted-slots',
     bug: 'an acceptor promises though it has compacted slots that it should report (Chandra et al. 2007, §5.5)',
     breaks: ['state-machine safety', 'exactly once', 'assertion', 'linearizability'],
     node: PromisesAfterCompaction,
     parameters: { snapshotSlots: 10, trailingSlots: 0 },
   },
   {
-    name: 'accepted-taken-for-chosen',
+    name: 'accepted-treated-as-chosen',
     bug: 'a restarted acceptor executes what it had accepted, chosen or not (Lamport 2001, §2.3)',
     breaks: ['quorum on disk', 'state-machine safety', 'assertion'],
     node: SettlesWhatItAccepts,
@@ -353,7 +353,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   {
     name: 'earlier-ballots-counted',
     bug: 'a leader counts acceptances from one of its earlier ballots (Lamport 2001, §2.3)',
-    breaks: ['what is counted is written', 'quorum on disk', 'state-machine safety'],
+    breaks: ['acknowledgements are durable', 'quorum on disk', 'state-machine safety'],
     node: CountsEarlierBallots,
     foundBy: 'check',
     world: leaderAgain,

@@ -18,7 +18,7 @@ const passes = (from: number, to: number, times: number): OpeningEvent[] =>
  * exhaustively.
  */
 export const leaderAgain: CheckWorld = {
-  name: 'five nodes, a leader for the second time, and an answer from the first',
+  name: 'five nodes, a re-elected leader, and a stale reply',
   nodes: 5,
   commands: [
     { write: 'a', node: 0 },
@@ -74,7 +74,7 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
     atMost: { promised: 4 },
   },
   {
-    name: 'a leader, a write, a crash, disks that take their time',
+    name: 'a leader, a write, a crash, asynchronous disks',
     ...one,
     bounds: { timeouts: { leader: 1 }, crashes: 1 },
     disk: 'asynchronous',
@@ -186,7 +186,7 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
     ],
   },
   {
-    name: 'two leaders before, with different values for one slot, and a third',
+    name: 'two earlier leaders, with different values for one slot, and a third',
     nodes: 3,
     commands: [
       { write: 'a', node: 0 },
@@ -206,7 +206,7 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
     bounds: { timeouts: { leader: 2 } },
   },
   {
-    name: 'a snapshot is fetched in pieces while the leader takes another',
+    name: 'a snapshot is fetched in chunks while the leader takes another',
     liveness: true,
     nodes: 3,
     parameters: {

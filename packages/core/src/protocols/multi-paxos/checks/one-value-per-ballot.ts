@@ -7,7 +7,7 @@ import { type MultiPaxos, type MultiPaxosRecord, PValue } from '../multi-paxos.t
  * long run has many slots.
  */
 export class OneValuePerBallot implements Checker<MultiPaxos> {
-  readonly property = 'one value a ballot'
+  readonly property = 'one value per ballot'
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly pvalues: PValue[] = []

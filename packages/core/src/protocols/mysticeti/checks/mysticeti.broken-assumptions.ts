@@ -28,7 +28,7 @@ export const mysticetiBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 20,
   },
   {
-    name: 'asynchrony for ever',
+    name: 'no GST',
     what: 'an adversary delays messages at will: requests wait without bound, but safety holds',
     scenario: {
       nodes: 4,

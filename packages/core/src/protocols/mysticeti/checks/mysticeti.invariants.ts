@@ -1,13 +1,9 @@
 import { hashName } from '../../../captions/caption-text.ts'
+import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
 import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
-import {
-  LeadersTakeTurns,
-  leadersTakeTurns,
-  type Turns,
-} from '../../../checkers/leaders-take-turns.ts'
+import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
 import { ReplicasCatchUp } from '../../../checkers/replicas-catch-up.ts'
 import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
-import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -31,7 +27,7 @@ export const mysticetiLemmas = [
   certifiedCommits,
   oneBlockPerRound,
   quorumOfParents,
-  'leaders take turns',
+  'leader rotation',
   'snapshots agree',
 ]
 
@@ -185,12 +181,12 @@ export function mysticetiCheckers(context: CheckerContext): Checker<Mysticeti>[]
     new CertifiedCommits(),
     new OneBlockPerRound(context),
     new QuorumOfParents(nodes),
-    new LeadersTakeTurns(turnsOf),
+    new LeaderRotation(turnsOf),
     new SnapshotsAgree((record: MysticetiRecord) => {
       if (record.kind !== 'checkpoint') return undefined
       return { after: record.checkpoint.position, content: record.checkpoint.content }
     }),
-    new TimeoutsInTime<Mysticeti>(context, {
+    new BoundedTimeouts<Mysticeti>(context, {
       waitingFor: ({ timedRound, timedOutRound }) =>
         timedRound > timedOutRound ? timedRound : undefined,
       timeoutMs: ({ timedRound, outputRounds }) =>
@@ -237,7 +233,7 @@ export const mysticetiInvariants: readonly Invariant<Mysticeti>[] = [
     return new OneBlockPerRound({ nodes, byzantine })
   }),
   invariantOf(quorumOfParents, (nodes) => new QuorumOfParents(nodes.length)),
-  leadersTakeTurns(turnsOf),
+  leaderRotation(turnsOf),
 ]
 
 /** Every correct node executes a request. */

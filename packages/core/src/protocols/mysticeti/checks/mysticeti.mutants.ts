@@ -137,14 +137,14 @@ export const mysticetiMutants: readonly Mutant<Mysticeti>[] = [
     ...impatient,
   },
   {
-    name: 'parents-on-trust',
+    name: 'parents-unchecked',
     bug: 'a node accepts a block without counting its references to the round before',
     breaks: ['blocks have a quorum of parents'],
     node: TrustsParents,
     scenario: { byzantine: ['0=omits-parents'] },
   },
   {
-    name: 'requests-on-trust',
+    name: 'client-signature-unchecked',
     bug: 'a node accepts requests that their clients did not sign',
     breaks: ['linearizability', 'exactly once'],
     node: TrustsRequests,

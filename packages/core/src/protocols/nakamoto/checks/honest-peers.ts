@@ -5,8 +5,8 @@ import type { Nakamoto } from '../nakamoto.ts'
  * A node ignores only peers that sent something that no correct node would send. An attacker that could
  * make one correct node ignore another would partition them permanently.
  */
-export class HonestPeers implements Checker<Nakamoto> {
-  readonly property = 'honest peers are heard'
+export class NoHonestPeerIsBanned implements Checker<Nakamoto> {
+  readonly property = 'no honest peer is banned'
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly byzantine: ReadonlySet<NodeId>

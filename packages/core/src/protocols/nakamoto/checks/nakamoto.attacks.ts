@@ -4,8 +4,8 @@ import { BlockWithholding } from './attacks/block-withholding.ts'
 import { DoubleSpend } from './attacks/double-spend.ts'
 import { Eclipse } from './attacks/eclipse.ts'
 import { InvalidBlocks } from './attacks/invalid-blocks.ts'
-import { MalleatedPayments } from './attacks/malleated-payments.ts'
-import { MutatedCopies } from './attacks/mutated-copies.ts'
+import { MalleatedTransactions } from './attacks/malleated-transactions.ts'
+import { MutatedBlocks } from './attacks/mutated-blocks.ts'
 import { OptimalSelfishMining } from './attacks/optimal-selfish-mining.ts'
 import { SelfishMining } from './attacks/selfish-mining.ts'
 import { TimeWarp } from './attacks/time-warp.ts'
@@ -53,19 +53,19 @@ export const nakamotoAttacks: readonly Attack<Nakamoto>[] = [
     inChaos: false,
   },
   {
-    name: 'mutated-copies',
+    name: 'mutated-blocks',
     what: 'relays mutated blocks that have the same hash (CVE-2012-2459)',
-    node: MutatedCopies,
+    node: MutatedBlocks,
     inChaos: false,
   },
   {
-    name: 'malleated-payments',
+    name: 'malleated-transactions',
     what: 'relays transactions with an added witness (BIP141)',
-    node: MalleatedPayments,
+    node: MalleatedTransactions,
     inChaos: false,
   },
   {
-    name: 'unlawful-blocks',
+    name: 'invalid-blocks',
     what: 'mines blocks that violate one rule by the smallest margin',
     node: InvalidBlocks,
     inChaos: false,

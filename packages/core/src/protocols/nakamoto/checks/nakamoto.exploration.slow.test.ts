@@ -25,6 +25,6 @@ describe('Nakamoto, every interleaving', () => {
 describe('a planted bug of Nakamoto is found by a shortest counterexample', () => {
   testShortestCounterexamples(nakamoto, [
     ['median-time-ignored', 'conservation of money', 1],
-    ['lost-reward-kept', 'conservation of money', 9],
+    ['stale-coinbase-kept', 'conservation of money', 9],
   ])
 })

@@ -192,7 +192,7 @@ test('ignoring a correct peer is reported, and ignoring an attacker is not', () 
   network.node(0).shun(2)
   watch.finished()
   expect(watch.broken()).toEqual([
-    ['honest peers are heard', 'node 0 ignores node 2, which is a correct node'],
+    ['no honest peer is banned', 'node 0 ignores node 2, which is a correct node'],
   ])
 })
 
@@ -450,7 +450,7 @@ describe('the state invariants', () => {
     const { network } = withChain(2, 3)
     const node = network.node(0)
     node.disconnect(node.tip)
-    expect(broken(network)).toContain('chains are unbroken')
+    expect(broken(network)).toContain('blocks link to their parents')
     node.apply({ kind: 'tip', block: node.activeChain.at(-1) as Identifier })
     expect(broken(network)).toEqual(['most work'])
   })

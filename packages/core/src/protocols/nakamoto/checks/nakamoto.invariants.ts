@@ -7,7 +7,7 @@ import { BlockValidity } from './block-validity.ts'
 import { ChainAuditor } from './chain-auditor.ts'
 import { ChainQuality } from './chain-quality.ts'
 import { FinalPayments } from './final-payments.ts'
-import { HonestPeers } from './honest-peers.ts'
+import { NoHonestPeerIsBanned } from './honest-peers.ts'
 import { faultOfWallet, MoneyConservation } from './money-conservation.ts'
 import { MostWork } from './most-work.ts'
 
@@ -35,7 +35,7 @@ export function nakamotoCheckers({
     new CommonPrefix(count, confirmations, auditor.genesis.id),
     new FinalPayments(count, confirmations, auditor),
     new MoneyConservation(auditor),
-    new HonestPeers(byzantine),
+    new NoHonestPeerIsBanned(byzantine),
     new ChainQuality(byzantine),
   ]
 }
@@ -75,7 +75,7 @@ const mostWork = ofEachNode('most work', (node) => {
   return undefined
 })
 
-const unbrokenChain = ofEachNode('chains are unbroken', (node) => {
+const unbrokenChain = ofEachNode('blocks link to their parents', (node) => {
   const { activeChain, activeTip, index } = node
   for (const [height, id] of activeChain.entries()) {
     const parent = height === 0 ? undefined : activeChain[height - 1]

@@ -4,7 +4,7 @@ import { scaled } from '../../../testing/scaled.ts'
 import { Nakamoto } from '../nakamoto.ts'
 import { forgeBranch, forgePayment } from '../testing/forged-blocks.ts'
 import { ScriptedNetwork } from '../testing/scripted-network.ts'
-import { MutatedCopies, mutatedCopy } from './attacks/mutated-copies.ts'
+import { MutatedBlocks, mutatedCopy } from './attacks/mutated-blocks.ts'
 import { nakamotoMutants } from './nakamoto.mutants.ts'
 
 function verdictOf(scenario: Scenario) {
@@ -37,7 +37,7 @@ describe('mutated copies', () => {
   test('harm only their sender, which all nodes then ignore', () => {
     const network = new ScriptedNetwork({
       nodes: 5,
-      classOf: (node) => (node === 0 ? MutatedCopies : Nakamoto),
+      classOf: (node) => (node === 0 ? MutatedBlocks : Nakamoto),
     })
     network.mineChain(1, 10)
     for (const fee of [1, 2]) network.ask(1, { kind: 'pay', to: 2, amount: 1_000, fee })

@@ -8,9 +8,9 @@ const attacks = [
   'eclipse',
   'block-withholding',
   'time-warp',
-  'mutated-copies',
-  'malleated-payments',
-  'unlawful-blocks',
+  'mutated-blocks',
+  'malleated-transactions',
+  'invalid-blocks',
 ] as const
 
 /**

@@ -5,8 +5,8 @@ import type { Paxos } from '../paxos.ts'
  * Acceptances are kept: once an acceptor has told a learner that it accepted a proposal, it remembers this
  * proposal or a later one, even across crashes (Lamport 2001, §2.5). What is chosen rests on it.
  */
-export class AcceptanceKept implements Checker<Paxos> {
-  readonly property = 'acceptances kept'
+export class AcceptancesAreDurable implements Checker<Paxos> {
+  readonly property = 'acceptances are durable'
   readonly kind = 'safety'
   violation: Violation | undefined
   /** By acceptor: the highest ballot in which a learner has received its acceptance. */

@@ -12,7 +12,7 @@ import type { Paxos, PaxosRecord } from '../paxos.ts'
  * The check observes the acceptors.
  */
 export class OneValuePerBallot implements Checker<Paxos> {
-  readonly property = 'one value a ballot'
+  readonly property = 'one value per ballot'
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly first = new Map<number, { node: NodeId; value: Uint8Array; event: number }>()

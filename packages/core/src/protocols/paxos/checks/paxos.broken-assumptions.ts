@@ -40,7 +40,7 @@ export const paxosBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 1,
   },
   {
-    name: 'an acceptor that lies',
+    name: 'a Byzantine acceptor',
     what: 'One node of three is Byzantine and runs as twins, one for each of the others: both find a majority, and decide their own values.',
     scenario: {
       nodes: 3,

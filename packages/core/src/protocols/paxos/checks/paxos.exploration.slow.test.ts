@@ -22,7 +22,7 @@ const counts = [
     { uniqueStates: 82_715, generatedStates: 183_589, depth: 20 },
   ],
   [
-    'one proposer, a crash, disks that take their time',
+    'one proposer, a crash, asynchronous disks',
     { uniqueStates: 93_960, generatedStates: 299_975, depth: 22 },
   ],
   [
@@ -42,15 +42,15 @@ describe('a planted bug of Paxos is found by a shortest counterexample', () => {
   testShortestCounterexamples(paxos, [
     ['promise-not-persisted', 'promises kept', 5],
     ['accept-below-promise', 'promises kept', 5],
-    ['own-value', 'chosen values stay', 7],
+    ['own-value', 'chosen values are stable', 7],
     ['half-is-enough', 'quorum on disk', 1],
     ['one-is-enough', 'quorum on disk', 1],
-    ['ballots-shared', 'one value a ballot', 6],
+    ['ballots-shared', 'one value per ballot', 6],
     ['acceptances-across-ballots', 'quorum on disk', 7],
-    ['told-before-written', 'acceptances kept', 6],
+    ['accepted-before-written', 'acceptances are durable', 6],
   ])
 
   describe('in a large search', { tags: 'long' }, () => {
-    testShortestCounterexamples(paxos, [['lowest-ballot', 'chosen values stay', 10]])
+    testShortestCounterexamples(paxos, [['lowest-ballot', 'chosen values are stable', 10]])
   })
 })

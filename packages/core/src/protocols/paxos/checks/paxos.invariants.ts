@@ -8,7 +8,7 @@ import {
   type NodeId,
 } from '../../../model/index.ts'
 import type { Paxos, PaxosRecord, Proposal } from '../paxos.ts'
-import { AcceptanceKept } from './acceptance-kept.ts'
+import { AcceptancesAreDurable } from './acceptance-kept.ts'
 import { OneValuePerBallot } from './one-value-per-ballot.ts'
 import { PromiseKept } from './promise-kept.ts'
 
@@ -16,7 +16,7 @@ import { PromiseKept } from './promise-kept.ts'
 export function paxosCheckers(context: CheckerContext): Checker<Paxos>[] {
   return [
     new PromiseKept(),
-    new AcceptanceKept(),
+    new AcceptancesAreDurable(),
     // A lone node accepts in the step that begins its ballot. A crash may lose both, and then nobody has seen either.
     ...(context.nodes.length > 1 ? [new OneValuePerBallot()] : []),
     new ChosenOnDisk(context, acceptancesIn),
@@ -61,8 +61,8 @@ const agreement: Invariant<Paxos> = {
  * P2b: if a proposal is chosen, every higher-numbered proposal that is accepted has its value. No learner has
  * learned another value either. So two values are never chosen, even unnoticed.
  */
-const chosenStays: Invariant<Paxos> = {
-  property: 'chosen values stay',
+const chosenValuesAreStable: Invariant<Paxos> = {
+  property: 'chosen values are stable',
   broken(nodes) {
     const chosen = chosenAmong(nodes)
     if (chosen === undefined) return undefined
@@ -82,7 +82,7 @@ const chosenStays: Invariant<Paxos> = {
 }
 
 const oneValuePerBallot: Invariant<Paxos> = {
-  property: 'one value a ballot',
+  property: 'one value per ballot',
   broken(nodes) {
     const first = new Map<number, { id: NodeId; value: Uint8Array }>()
     for (const [id, { accepted }] of nodes) {
@@ -162,8 +162,8 @@ const promisesKept: Invariant<Paxos> = {
 }
 
 /** An acceptance that a learner has received is on the acceptor's disk (§2.5). */
-const acceptancesKept: Invariant<Paxos> = {
-  property: 'acceptances kept',
+const acceptancesAreDurable: Invariant<Paxos> = {
+  property: 'acceptances are durable',
   broken(nodes) {
     for (const [learner, { acceptances }] of nodes) {
       for (const [acceptor, { ballot }] of acceptances) {
@@ -187,8 +187,8 @@ const acceptancesKept: Invariant<Paxos> = {
 export const paxosInvariants: readonly Invariant<Paxos>[] = [
   agreement,
   promisesKept,
-  acceptancesKept,
-  chosenStays,
+  acceptancesAreDurable,
+  chosenValuesAreStable,
   oneValuePerBallot,
   quorumOnDisk,
 ]

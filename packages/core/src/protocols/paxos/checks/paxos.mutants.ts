@@ -86,7 +86,7 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
   {
     name: 'promise-not-persisted',
     bug: 'an acceptor forgets its promise when it crashes (§2.5)',
-    breaks: ['promises kept', 'one value a ballot', 'agreement', 'assertion'],
+    breaks: ['promises kept', 'one value per ballot', 'agreement', 'assertion'],
     node: ForgetsItsPromise,
     world: duel,
   },
@@ -128,7 +128,7 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
   {
     name: 'ballots-shared',
     bug: 'proposers can choose the same ballot number (§2.2, §2.5)',
-    breaks: ['one value a ballot', 'agreement', 'assertion'],
+    breaks: ['one value per ballot', 'agreement', 'assertion'],
     node: SharesItsBallots,
     world: duel,
   },
@@ -140,13 +140,13 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
     world: duel,
   },
   {
-    name: 'told-before-written',
+    name: 'accepted-before-written',
     bug: 'an acceptor notifies learners before its acceptance is on disk (§2.5)',
-    breaks: ['quorum on disk', 'acceptances kept', 'agreement', 'assertion'],
+    breaks: ['quorum on disk', 'acceptances are durable', 'agreement', 'assertion'],
     node: NotifiesBeforeWriting,
     scenario: { disk: '20ms', faults: outages },
     world: {
-      name: 'one proposer, disks that take their time',
+      name: 'one proposer, asynchronous disks',
       nodes: 3,
       commands: [{ propose: 'a', node: 0 }],
       disk: 'asynchronous',

@@ -28,7 +28,7 @@ export const paxosWorlds: readonly CheckWorld[] = [
     bounds: { timeouts: { ballot: 1 }, crashes: 1 },
   },
   {
-    name: 'one proposer, a crash, disks that take their time',
+    name: 'one proposer, a crash, asynchronous disks',
     ...one,
     bounds: { crashes: 1 },
     disk: 'asynchronous',

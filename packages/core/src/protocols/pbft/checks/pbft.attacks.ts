@@ -13,11 +13,11 @@ import { Pbft } from '../pbft.ts'
 import { ForgesCheckpoints, SendsWrongState } from './checkpoints.attacks.ts'
 import { SendsMalformedNewViews, SendsMalformedProofs } from './malformed.attacks.ts'
 import {
-  DeniesItsPast,
   ForgesNewView,
+  ForgesPrepared,
+  ForgesViewChangeCheckpoint,
   ForgesViewChanges,
-  InventsCheckpoints,
-  InventsPrepared,
+  OmitsPrepared,
   ReusesViewChanges,
 } from './view-change.attacks.ts'
 
@@ -162,9 +162,9 @@ export const pbftAttacks: readonly Attack<Pbft>[] = [
     inChaos: true,
   },
   {
-    name: 'denies-its-past',
+    name: 'omits-prepared',
     what: 'a replica changes views as if it had no checkpoint and had prepared nothing (§4.4)',
-    node: DeniesItsPast,
+    node: OmitsPrepared,
     inChaos: true,
   },
   {
@@ -174,15 +174,15 @@ export const pbftAttacks: readonly Attack<Pbft>[] = [
     inChaos: true,
   },
   {
-    name: 'invents-checkpoints',
+    name: 'forges-view-change-checkpoint',
     what: 'a replica sends a view change with a forged checkpoint, and serves its state (§4.4)',
-    node: InventsCheckpoints,
+    node: ForgesViewChangeCheckpoint,
     inChaos: true,
   },
   {
-    name: 'invents-prepared',
+    name: 'forges-prepared',
     what: 'a replica’s view change claims that null requests were prepared instead of the real batches (§4.4)',
-    node: InventsPrepared,
+    node: ForgesPrepared,
     inChaos: true,
   },
   {
@@ -238,13 +238,11 @@ export const pbftAttacks: readonly Attack<Pbft>[] = [
     what: 'a replica sends certificates with too few, repeated or forged signers, and batches with the wrong digest (§4.3; thesis, §5.2)',
     node: SendsMalformedProofs,
     inChaos: true,
-    firstChaosSeed: 12,
   },
   {
     name: 'sends-malformed-new-views',
     what: 'a new primary sends new views with too few view changes, or with missing or misnumbered pre-prepares (§4.4)',
     node: SendsMalformedNewViews,
     inChaos: true,
-    firstChaosSeed: 12,
   },
 ]

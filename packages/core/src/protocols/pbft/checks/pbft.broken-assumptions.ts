@@ -16,7 +16,7 @@ export const pbftBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
-    name: 'f + 1 liars of 3f + 1',
+    name: 'f + 1 Byzantine of 3f + 1',
     what: 'Two of four replicas collude and equivocate: the other two commit different batches.',
     scenario: {
       nodes: 4,
@@ -40,7 +40,7 @@ export const pbftBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 1,
   },
   {
-    name: 'asynchrony for ever',
+    name: 'no GST',
     what: 'An adversary delays messages at will: views keep changing and little is executed, but safety holds.',
     scenario: {
       nodes: 4,

@@ -14,6 +14,6 @@ test.for([
 describe('a planted bug of PBFT is found by a shortest counterexample, in a large search', () => {
   testShortestCounterexamples(pbft, [
     ['watermarks-ignored', 'prepared certificates agree', 5],
-    ['prepared-not-persisted', 'committed entries last', 16],
+    ['prepared-not-persisted', 'state-machine safety', 16],
   ])
 })

@@ -15,7 +15,7 @@ const counts = [
     { uniqueStates: 7_478, generatedStates: 16_751, depth: 18 },
   ],
   [
-    'one replica, two requests, a crash, disks that take their time',
+    'one replica, two requests, a crash, asynchronous disks',
     { uniqueStates: 858, generatedStates: 1_470, depth: 11 },
   ],
   ['three replicas and one request', { uniqueStates: 92_761, generatedStates: 271_118, depth: 16 }],
@@ -28,7 +28,7 @@ const counts = [
     { uniqueStates: 3_190, generatedStates: 9_808, depth: 22 },
   ],
   [
-    'four replicas, a view change: one of two that have executed denies its past',
+    'four replicas, a view change: one of two that have executed omits its prepared certificates',
     { uniqueStates: 9_787, generatedStates: 33_318, depth: 28 },
   ],
   [
@@ -40,11 +40,11 @@ const counts = [
     { uniqueStates: 89_046, generatedStates: 466_800, depth: 28 },
   ],
   [
-    'four replicas, one of them slow, and replica 0 forges-requests',
+    'four replicas, one of them slow, and replica 0 forges requests',
     { uniqueStates: 5, generatedStates: 5, depth: 4 },
   ],
   [
-    'four replicas, one of them slow, and replica 0 swaps-batches',
+    'four replicas, one of them slow, and replica 0 swaps batches',
     { uniqueStates: 26, generatedStates: 42, depth: 8 },
   ],
   [
@@ -52,15 +52,15 @@ const counts = [
     { uniqueStates: 55, generatedStates: 98, depth: 8 },
   ],
   [
-    'four replicas, a view change whose primary makes up what others show',
+    'four replicas, a view change whose primary forges view changes',
     { uniqueStates: 55, generatedStates: 98, depth: 8 },
   ],
   [
-    'four replicas, a view change: one of three shows a checkpoint that never was',
+    'four replicas, a view change: one of three forges a checkpoint',
     { uniqueStates: 22, generatedStates: 30, depth: 6 },
   ],
   [
-    'four replicas, a view change: one of three shows what was never prepared',
+    'four replicas, a view change: one of three forges prepared certificates',
     { uniqueStates: 22, generatedStates: 30, depth: 6 },
   ],
   [
@@ -100,15 +100,15 @@ describe('a planted bug of PBFT is found by a shortest counterexample', () => {
     ['quorum-of-2f', 'certificates have a quorum', 3],
     ['prepare-skipped', 'certificates have a quorum', 3],
     ['commit-skipped', 'certificates have a quorum', 7],
-    ['prepared-forgotten', 'later views keep what is committed', 10],
+    ['prepared-forgotten', 'commits survive view changes', 10],
     ['acceptance-not-persisted', 'prepared certificates agree', 6],
-    ['retry-run-again', 'exactly once', 12],
+    ['retry-applied-twice', 'exactly once', 12],
     ['new-view-unverified', 'new views are valid', 5],
     ['view-change-checkpoint-unproved', 'certificates have a quorum', 5],
-    ['view-change-prepared-unproved', 'later views keep what is committed', 10],
+    ['view-change-prepared-unproved', 'commits survive view changes', 10],
     ['view-change-of-another-view', 'certificates have a quorum', 5],
-    ['view-change-unsigned', 'later views keep what is committed', 10],
-    ['one-checkpoint-believed', 'certificates have a quorum', 8],
+    ['view-change-unsigned', 'commits survive view changes', 10],
+    ['checkpoint-stable-on-one-vote', 'certificates have a quorum', 8],
     ['digest-unchecked', 'replicated state agrees', 3],
     ['client-signature-unchecked', 'validity', 13],
   ])
@@ -127,7 +127,7 @@ describe('a planted bug of PBFT is found by a shortest counterexample', () => {
   ])('prepared-forgotten, also among four replicas: $name', ({ steps, ...world }) => {
     const mutant = pbft.mutants.find(({ name }) => name === 'prepared-forgotten')
     const { violation } = explore(worldOptions(pbft, world, mutant?.node))
-    expect(violation?.property).toBe('later views keep what is committed')
+    expect(violation?.property).toBe('commits survive view changes')
     expect(violation?.path).toHaveLength(steps)
   })
 })

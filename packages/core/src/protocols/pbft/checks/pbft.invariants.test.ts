@@ -60,7 +60,7 @@ describe('certificates', () => {
   })
 
   test('of a later view must be for the committed batch, whichever was observed first', () => {
-    const names = ['later views keep what is committed']
+    const names = ['commits survive view changes']
     expect(broken(committed(1, 1, a), prepared(2, 1, b))).toEqual([names, names])
     expect(broken(prepared(2, 1, b), committed(1, 1, a))).toEqual([names, names])
     expect(broken(committed(1, 1, a), prepared(2, 1, a))).toEqual([[], []])

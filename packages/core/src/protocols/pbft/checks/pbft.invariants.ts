@@ -1,12 +1,8 @@
-import {
-  LeadersTakeTurns,
-  leadersTakeTurns,
-  type Turns,
-} from '../../../checkers/leaders-take-turns.ts'
+import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
+import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
 import { ReplicasCatchUp } from '../../../checkers/replicas-catch-up.ts'
 import { replicatedStateAgrees } from '../../../checkers/replicated-state.ts'
 import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
-import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
 import { micros } from '../../../model/identity.ts'
 import {
   type Checker,
@@ -20,7 +16,10 @@ import type { Pbft } from '../pbft.ts'
 import { quietTicks } from '../status.ts'
 import { CommittedCertificatesAgree, PreparedCertificatesAgree } from './certificates-agree.ts'
 import { CertificatesHaveQuorum, certificatesHaveQuorum } from './certificates-have-quorum.ts'
-import { LaterViewsKeepCommitted, laterViewsKeepCommitted } from './later-views-keep-committed.ts'
+import {
+  CommitsSurviveViewChanges,
+  commitsSurviveViewChanges,
+} from './commits-survive-view-changes.ts'
 import { NewViewsValid, newViewsValid } from './new-views-valid.ts'
 import { OnePrePrepare } from './one-pre-prepare.ts'
 import { PhasesInOrder, phasesInOrder } from './phases-in-order.ts'
@@ -32,14 +31,14 @@ export function pbftCheckers(context: CheckerContext): Checker<Pbft>[] {
   return [
     new CertificatesHaveQuorum(context.nodes.length),
     new PreparedCertificatesAgree(),
-    new LaterViewsKeepCommitted(),
+    new CommitsSurviveViewChanges(),
     new CommittedCertificatesAgree(),
-    new LeadersTakeTurns(turnsOf),
+    new LeaderRotation(turnsOf),
     new SnapshotsAgree((record: PbftRecord) => {
       if (record.kind !== 'stable') return undefined
       return { after: record.certificate.sequence, content: record.content }
     }),
-    new TimeoutsInTime<Pbft>(context, {
+    new BoundedTimeouts<Pbft>(context, {
       // A replica waits for a request to execute, or for a new view.
       waitingFor: ({ awaited, newViewAwaited, view }) => (newViewAwaited ? view : awaited),
       // The timeout doubles with every failed view after the first (§4.5.2).
@@ -150,9 +149,9 @@ const votesAreCounted: Invariant<Pbft> = {
 export const pbftInvariants: readonly Invariant<Pbft>[] = [
   certificatesHaveQuorum,
   preparedCertificatesAgree,
-  laterViewsKeepCommitted,
+  commitsSurviveViewChanges,
   committedCertificatesAgree,
-  leadersTakeTurns(turnsOf),
+  leaderRotation(turnsOf),
   replicatedStateAgrees<Pbft>(
     ({ executed }) => executed,
     (left, right) =>

@@ -4,12 +4,12 @@ import type { PbftRecord, PrePrepare, PreparedCertificate } from '../pbft.messag
 import { Pbft } from '../pbft.ts'
 import {
   equivocatingPrimary,
+  forgedCheckpoint,
   forgedCheckpoints,
   forgedNewView,
+  forgedPrepared,
   forgedRequests,
   forgedViewChanges,
-  inventedCheckpoint,
-  inventedPrepared,
   powerCut,
   reusedNumbers,
   reusedViewChanges,
@@ -193,13 +193,13 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   {
     name: 'prepared-forgotten',
     bug: 'a view change omits the batches prepared in earlier views (§4.4)',
-    breaks: ['later views keep what is committed'],
+    breaks: ['commits survive view changes'],
     node: ForgetsPrepared,
   },
   {
     name: 'new-view-unverified',
     bug: 'backups accept the new primary’s pre-prepares without recomputing them from the view changes (§4.4)',
-    breaks: ['later views keep what is committed', 'new views are valid'],
+    breaks: ['commits survive view changes', 'new views are valid'],
     node: TrustsNewView,
     world: forgedNewView,
     scenario: { nodes: 4, byzantine: ['1=forges-new-view'] },
@@ -209,20 +209,20 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     bug: 'a view change is valid without a proof of the checkpoint it begins with (§4.4)',
     breaks: ['certificates have a quorum'],
     node: TrustsUnprovedCheckpoints,
-    world: inventedCheckpoint,
-    scenario: { nodes: 4, byzantine: ['3=invents-checkpoints'] },
+    world: forgedCheckpoint,
+    scenario: { nodes: 4, byzantine: ['3=forges-view-change-checkpoint'] },
   },
   {
     name: 'view-change-prepared-unproved',
     bug: 'a view change is valid without prepared certificates (§4.4)',
     breaks: [
-      'later views keep what is committed',
+      'commits survive view changes',
       'view changes are complete',
       'certificates have a quorum',
     ],
     node: TrustsUnprovedPrepared,
-    world: inventedPrepared,
-    scenario: { nodes: 4, byzantine: ['3=invents-prepared'] },
+    world: forgedPrepared,
+    scenario: { nodes: 4, byzantine: ['3=forges-prepared'] },
   },
   {
     name: 'view-change-of-another-view',
@@ -235,13 +235,13 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   {
     name: 'view-change-unsigned',
     bug: 'a new view may begin with view changes that their replicas have not signed (§4.4)',
-    breaks: ['later views keep what is committed'],
+    breaks: ['commits survive view changes'],
     node: TakesUnsignedViewChanges,
     world: forgedViewChanges,
     scenario: { nodes: 4, byzantine: ['1=forges-view-changes'] },
   },
   {
-    name: 'one-checkpoint-believed',
+    name: 'checkpoint-stable-on-one-vote',
     bug: 'one replica’s vote makes a checkpoint stable (§4.3)',
     breaks: ['certificates have a quorum'],
     node: TrustsOneCheckpoint,
@@ -292,7 +292,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     ],
     node: AcceptsFromMemory,
     world: {
-      name: 'a primary that crashes, disks that take their time',
+      name: 'a primary that crashes, asynchronous disks',
       nodes: 3,
       commands: [
         { write: 'a', node: 0 },
@@ -319,7 +319,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   {
     name: 'timeouts-too-long',
     bug: 'the view-change timeout is sixty times too long (§4.5.2)',
-    breaks: ['timeouts in time', 'progress'],
+    breaks: ['bounded timeouts', 'progress'],
     node: WaitsTooLong,
   },
   {
@@ -331,7 +331,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     scenario: { nodes: 4, network: 'wan', for: '5s' },
   },
   {
-    name: 'any-request-awaited',
+    name: 'any-request-resets-timer',
     bug: 'any executed request resets the view-change timer, so a primary can starve a client (§4.5.2)',
     breaks: ['progress'],
     node: AwaitsAnyRequest,

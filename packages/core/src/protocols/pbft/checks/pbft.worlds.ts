@@ -14,7 +14,7 @@ const two = {
  */
 export const equivocatingPrimary: CheckWorld = {
   // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
-  name: 'four replicas, a primary with two faces: one for two of them, one for the third',
+  name: 'four replicas, a primary as twins: one for two of them, one for the third',
   large: true,
   nodes: 4,
   commands: [
@@ -30,7 +30,7 @@ export const equivocatingPrimary: CheckWorld = {
  */
 export const equivocatingBackup: CheckWorld = {
   // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
-  name: 'four replicas, a backup with two faces: one for the primary, one for the others',
+  name: 'four replicas, a backup as twins: one for the primary, one for the others',
   large: true,
   nodes: 4,
   commands: [{ write: 'a', node: 0 }],
@@ -68,11 +68,11 @@ export const twoHaveExecuted = viewChange('a primary that falls silent once two 
 
 /** A view change in which a replica that has executed denies it. It is the faulty one: the primary is slow. */
 export const pastDenied: CheckWorld = {
-  ...viewChange('one of two that have executed denies its past', [
+  ...viewChange('one of two that have executed omits its prepared certificates', [
     { put: 0 },
     { settle: [0, 2, 3] },
   ]),
-  attackers: [{ node: 3, attack: 'denies-its-past', hears: 'at once' }],
+  attackers: [{ node: 3, attack: 'omits-prepared', hears: 'at once' }],
 }
 
 /** Pre-prepares have reached two backups; their prepares have reached each other; nobody has committed. */
@@ -91,7 +91,7 @@ const twoHavePrepared = viewChange('a primary that falls silent once two have pr
  */
 function threeOfFour(node: NodeId, attack: string, world: Partial<CheckWorld>): CheckWorld {
   return {
-    name: `four replicas, one of them slow, and replica ${node} ${attack}`,
+    name: `four replicas, one of them slow, and replica ${node} ${attack.replace('-', ' ')}`,
     nodes: 4,
     commands: [{ write: 'a', node: 0 }],
     attackers: [{ node, attack, hears: 'at once' }],
@@ -146,25 +146,22 @@ function byzantineSuccessor(attack: string, what: string): CheckWorld {
 }
 
 export const forgedNewView = byzantineSuccessor('forges-new-view', 'forges the new view')
-export const forgedViewChanges = byzantineSuccessor(
-  'forges-view-changes',
-  'makes up what others show',
-)
+export const forgedViewChanges = byzantineSuccessor('forges-view-changes', 'forges view changes')
 
 /**
  * A view change after replicas 2 and 3 have executed and the primary has become slow. Replica 2 forges its
  * past.
  */
-function inventedPast(attack: string, what: string): CheckWorld {
+function forgedPast(attack: string, what: string): CheckWorld {
   return {
-    ...viewChange(`one of three shows ${what}`, [{ put: 0 }, { settle: [0, 2, 3] }]),
+    ...viewChange(`one of three forges ${what}`, [{ put: 0 }, { settle: [0, 2, 3] }]),
     parameters: { checkpointInterval: 2, logWindow: 4 },
     attackers: [{ node: 2, attack, hears: 'at once' }],
   }
 }
 
-export const inventedCheckpoint = inventedPast('invents-checkpoints', 'a checkpoint that never was')
-export const inventedPrepared = inventedPast('invents-prepared', 'what was never prepared')
+export const forgedCheckpoint = forgedPast('forges-view-change-checkpoint', 'a checkpoint')
+export const forgedPrepared = forgedPast('forges-prepared', 'prepared certificates')
 
 /**
  * View 1 has begun and executed a request; two replicas are about to leave it for view 2, whose primary is
@@ -360,7 +357,7 @@ export const pbftWorlds: readonly CheckWorld[] = [
     bounds: { timeouts: { viewChange: 1 } },
   },
   {
-    name: 'one replica, two requests, a crash, disks that take their time',
+    name: 'one replica, two requests, a crash, asynchronous disks',
     nodes: 1,
     commands: [
       { write: 'a', node: 0 },
@@ -385,8 +382,8 @@ export const pbftWorlds: readonly CheckWorld[] = [
   swappedBatches,
   forgedNewView,
   forgedViewChanges,
-  inventedCheckpoint,
-  inventedPrepared,
+  forgedCheckpoint,
+  forgedPrepared,
   reusedViewChanges,
   forgedCheckpoints,
   reusedNumbers,

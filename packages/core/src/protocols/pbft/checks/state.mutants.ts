@@ -44,12 +44,12 @@ export const pbftStateMutants: readonly Mutant<Pbft>[] = [
     parameters: { checkpointInterval: 2, logWindow: 4 },
   },
   {
-    name: 'retry-run-again',
+    name: 'retry-applied-twice',
     bug: 'a request that was ordered twice is run twice (§4.2)',
     breaks: ['exactly once', 'linearizability'],
     node: RunsRetriesAgain,
     world: {
-      name: 'a request asked twice, two view changes',
+      name: 'a retried request, two view changes',
       nodes: 2,
       commands: [
         { write: 'a', node: 0, client: 1 },

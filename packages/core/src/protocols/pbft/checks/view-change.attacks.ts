@@ -11,7 +11,7 @@ import { Pbft } from '../pbft.ts'
 import { ForgesCheckpoints } from './checkpoints.attacks.ts'
 
 /** Leaves a view as if it had only just started: without a checkpoint, and with nothing prepared. */
-export class DeniesItsPast extends Pbft {
+export class OmitsPrepared extends Pbft {
   override makeViewChange(): ViewChange {
     const { view } = this
     const stable = undefined
@@ -29,7 +29,7 @@ export class ForgesNewView extends Pbft {
 }
 
 /** Sends a view change with a forged checkpoint, and serves its state on request. */
-export class InventsCheckpoints extends ForgesCheckpoints {
+export class ForgesViewChangeCheckpoint extends ForgesCheckpoints {
   override makeViewChange(): ViewChange {
     const { view } = this
     const stable = this.forgedCertificate()
@@ -40,7 +40,7 @@ export class InventsCheckpoints extends ForgesCheckpoints {
 }
 
 /** Sends a view change that claims null requests were prepared instead of the real batches. */
-export class InventsPrepared extends Pbft {
+export class ForgesPrepared extends Pbft {
   override preparedCertificates(): PreparedCertificate[] {
     const backups = this.host.nodes.filter((node) => node !== this.primaryOf(this.view - 1))
     const count = Math.max(0, this.highest - this.lowWatermark)

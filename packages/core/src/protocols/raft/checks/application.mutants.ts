@@ -58,7 +58,7 @@ export const raftApplicationMutants: readonly Mutant<Raft>[] = [
     node: LosesSessions,
     parameters: { snapshotEntries: 10, trailingEntries: 0 },
     world: {
-      name: 'one server, a request asked twice, a crash between',
+      name: 'one server, a retried request, a crash between',
       nodes: 1,
       parameters: { snapshotEntries: 1, trailingEntries: 0 },
       commands: [
@@ -69,12 +69,12 @@ export const raftApplicationMutants: readonly Mutant<Raft>[] = [
     },
   },
   {
-    name: 'retry-run-again',
+    name: 'retry-applied-twice',
     bug: 'a retried request is applied twice (§6.3)',
     breaks: ['exactly once', 'linearizability'],
     node: RunsRetriesAgain,
     world: {
-      name: 'a request asked twice',
+      name: 'a retried request',
       nodes: 2,
       commands: [
         { write: 'a', client: 1 },
@@ -120,7 +120,7 @@ export const raftApplicationMutants: readonly Mutant<Raft>[] = [
     node: NumbersSnapshotLate,
     parameters: { snapshotEntries: 10, trailingEntries: 0, snapshotMs: 200 },
     world: {
-      name: 'one server, a request asked twice, a slow snapshot and a crash between',
+      name: 'one server, a retried request, a slow snapshot and a crash between',
       nodes: 1,
       parameters: { snapshotEntries: 1, trailingEntries: 0, snapshotMs: 1 },
       commands: [

@@ -70,7 +70,7 @@ export const raftElectionMutants: readonly Mutant<Raft>[] = [
   {
     name: 'late-elections',
     bug: 'the election timeout is sixty times too long (§3.4)',
-    breaks: ['a leader in time'],
+    breaks: ['timely election'],
     node: CampaignsLate,
   },
 ]

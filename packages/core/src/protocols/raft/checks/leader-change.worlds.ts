@@ -17,7 +17,7 @@ const twoLeaders: readonly OpeningEvent[] = [
 
 /** Figure 3.7 with three servers: the leader of term 1 leads again, in term 3, and its first entry is in flight. */
 export const figure37: CheckWorld = {
-  name: 'figure 3.7: three leaders before, and three timeouts more',
+  name: 'figure 3.7: three earlier leaders, and three timeouts more',
   ...three,
   parameters: { maxEntriesPerAppend: 1, maxAppendsInFlight: 1 },
   opening: [
@@ -35,7 +35,7 @@ export const figure37: CheckWorld = {
 
 /** The leader of term 2 sends heartbeats to a server with an entry of term 1 at the same index. */
 export const conflictingLogs: CheckWorld = {
-  name: 'two leaders before, whose logs conflict, and two heartbeats',
+  name: 'two earlier leaders, whose logs conflict, and two heartbeats',
   liveness: true,
   ...three,
   opening: [...twoLeaders, { restart: 0 }],
@@ -49,7 +49,7 @@ export const conflictingLogs: CheckWorld = {
  * disk.
  */
 export const longerLog: CheckWorld = {
-  name: 'two leaders before, the first with a longer log, and two election timeouts',
+  name: 'two earlier leaders, the first with a longer log, and two election timeouts',
   ...three,
   commands: [
     { write: 'a', node: 0 },
@@ -79,7 +79,7 @@ export const longerLog: CheckWorld = {
  * the leader of term 2 has replaced.
  */
 export const leaderAgain: CheckWorld = {
-  name: 'five servers, a leader for the second time, and an answer from the first',
+  name: 'five servers, a re-elected leader, and a stale reply',
   nodes: 5,
   opening: [
     { timeout: 'election', node: 0 },

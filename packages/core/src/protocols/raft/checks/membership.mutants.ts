@@ -79,7 +79,7 @@ export const raftMembershipMutants: readonly Mutant<Raft>[] = [
     scenario: { membershipChanges: true },
   },
   {
-    name: 'transfer-without-end',
+    name: 'transfer-never-times-out',
     bug: 'a leadership transfer never times out (§3.10)',
     breaks: ['progress'],
     node: NeverAbortsTransfers,

@@ -27,7 +27,7 @@ export const raftBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 5,
   },
   {
-    name: 'a server that lies',
+    name: 'a Byzantine server',
     what: 'One server of three is Byzantine and runs as twins, each seen by different peers: one term gets two leaders, and the logs diverge.',
     scenario: {
       nodes: 3,

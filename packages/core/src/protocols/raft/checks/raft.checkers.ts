@@ -1,14 +1,14 @@
 import { Holders } from '../../../checkers/holders.ts'
-import { LeaderInTime } from '../../../checkers/leader-in-time.ts'
+import { TimelyElection } from '../../../checkers/timely-election.ts'
 import type { Checker, CheckerContext, ParameterValues } from '../../../model/index.ts'
 import type { raftParameters } from '../raft.parameters.ts'
 import type { Raft } from '../raft.ts'
-import { CountedIsWritten } from './counted-is-written.ts'
+import { AcknowledgementsAreDurable } from './acknowledgements-are-durable.ts'
 import { ElectableLogs } from './electable-logs.ts'
 import { ElectionSafety } from './election-safety.ts'
+import { ExclusiveLease } from './exclusive-lease.ts'
 import { LeaderCompleteness } from './leader-completeness.ts'
 import { LogMatching } from './log-matching.ts'
-import { OneLease } from './one-lease.ts'
 import { QuorumOnDisk } from './quorum-on-disk.ts'
 import { SnapshotsMatchLog } from './snapshots-match-log.ts'
 import { VoteDurability } from './vote-durability.ts'
@@ -23,13 +23,13 @@ export function raftCheckers(context: CheckerContext): Checker<Raft>[] {
     new ElectionSafety(),
     new VoteDurability(),
     new LogMatching(),
-    new CountedIsWritten(holders, context),
+    new AcknowledgementsAreDurable(holders, context),
     new QuorumOnDisk(holders, context),
     new LeaderCompleteness(),
-    new OneLease(),
+    new ExclusiveLease(),
     new SnapshotsMatchLog(context),
     new ElectableLogs(),
-    new LeaderInTime<Raft>(context, electionTimeoutMs, electionSpreadMs, ({ role }) => {
+    new TimelyElection<Raft>(context, electionTimeoutMs, electionSpreadMs, ({ role }) => {
       if (role === 'leader') return 'leads'
       return role === 'follower' ? 'follows' : 'stands'
     }),

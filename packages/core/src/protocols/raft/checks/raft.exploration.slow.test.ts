@@ -28,7 +28,7 @@ const counts = [
   ],
   ['two election timeouts', { uniqueStates: 287_995, generatedStates: 667_804, depth: 21 }],
   [
-    'an election, a write, a crash, disks that take their time',
+    'an election, a write, a crash, asynchronous disks',
     { uniqueStates: 332_195, generatedStates: 959_623, depth: 29 },
   ],
   [
@@ -36,19 +36,19 @@ const counts = [
     { uniqueStates: 368_573, generatedStates: 831_715, depth: 19 },
   ],
   [
-    'the first server stands, a write, a heartbeat',
+    'the first server campaigns, a write, a heartbeat',
     { uniqueStates: 537_267, generatedStates: 1_737_052, depth: 29 },
   ],
   [
-    'two leaders before, whose logs conflict, and two heartbeats',
+    'two earlier leaders, whose logs conflict, and two heartbeats',
     { uniqueStates: 2_078, generatedStates: 5_077, depth: 16 },
   ],
   [
-    'two leaders before, the first with a longer log, and two election timeouts',
+    'two earlier leaders, the first with a longer log, and two election timeouts',
     { uniqueStates: 338_686, generatedStates: 842_312, depth: 27 },
   ],
   [
-    'five servers, a leader for the second time, and an answer from the first',
+    'five servers, a re-elected leader, and a stale reply',
     { uniqueStates: 684, generatedStates: 1_511, depth: 13 },
   ],
   [
@@ -60,7 +60,7 @@ const counts = [
     { uniqueStates: 61, generatedStates: 95, depth: 12 },
   ],
   [
-    'a snapshot is sent in pieces while the leader takes another',
+    'a snapshot is sent in chunks while the leader takes another',
     { uniqueStates: 146_293, generatedStates: 474_944, depth: 28 },
   ],
   [
@@ -185,19 +185,19 @@ describe('a planted bug of Raft is found by a shortest counterexample', () => {
   testShortestCounterexamples(raft, [
     // Each candidate needs a timeout, a pre-vote request and reply, and a vote request and reply.
     ['two-votes-in-a-term', 'election safety', 2 * 5],
-    ['accepted-before-written', 'what is counted is written', 10],
-    ['unwritten-entries-counted', 'what is counted is written', 8],
+    ['accepted-before-written', 'acknowledgements are durable', 10],
+    ['unwritten-entries-counted', 'acknowledgements are durable', 8],
     ['recovered-log-committed', 'quorum on disk', 7],
-    ['retry-run-again', 'exactly once', 11],
+    ['retry-applied-twice', 'exactly once', 11],
     ['snapshot-loses-sessions', 'exactly once', 7],
     ['snapshot-numbered-late', 'exactly once', 8],
     // After an opening: the leaders of earlier terms have been elected.
     ['commit-earlier-term', 'electable logs are complete', 4],
-    ['consistency-check-skipped', 'what is counted is written', 6],
+    ['consistency-check-skipped', 'acknowledgements are durable', 6],
     ['longer-log-elected', 'leader completeness', 9],
-    ['truncated-entries-counted', 'what is counted is written', 7],
+    ['truncated-entries-counted', 'acknowledgements are durable', 7],
     // The leader is elected again, and the old reply arrives.
-    ['earlier-terms-counted', 'what is counted is written', 1],
+    ['earlier-terms-counted', 'acknowledgements are durable', 1],
   ])
 
   describe('in a large search', { tags: 'long' }, () => {
@@ -218,7 +218,7 @@ describe('a planted bug of Raft is found by a shortest counterexample', () => {
     ['lease-too-long', 'a lease read during an election', 'linearizability'],
     ['lease-kept-in-transfer', 'a lease read during a leadership transfer', 'linearizability'],
     [
-      'loyalty-forgotten',
+      'vote-after-restart',
       'a lease read while a candidate asks a voter that may restart',
       'linearizability',
     ],
@@ -287,7 +287,7 @@ describe('a planted bug of Raft is found by a shortest counterexample', () => {
   })
 
   test('a leader that never lowers nextIndex resends the same entries forever', () => {
-    const mutant = raft.mutants.find(({ name }) => name === 'never-steps-back')
+    const mutant = raft.mutants.find(({ name }) => name === 'next-index-not-lowered')
     if (!mutant?.world) throw new Error('no such planted bug')
     const livenessOf = (node: typeof mutant.node) => {
       const exploration = new Exploration(worldOptions(raft, mutant.world as CheckWorld, node))

@@ -4,11 +4,11 @@ import type { Checker } from '../../../model/index.ts'
 import { Configuration, Entry, type RaftRecord } from '../raft.messages.ts'
 import type { Raft } from '../raft.ts'
 import { among, ScriptedCluster } from '../testing/scripted-cluster.ts'
-import { CountedIsWritten } from './counted-is-written.ts'
+import { AcknowledgementsAreDurable } from './acknowledgements-are-durable.ts'
 import { ElectionSafety } from './election-safety.ts'
+import { ExclusiveLease } from './exclusive-lease.ts'
 import { LeaderCompleteness } from './leader-completeness.ts'
 import { LogMatching } from './log-matching.ts'
-import { OneLease } from './one-lease.ts'
 import { QuorumOnDisk } from './quorum-on-disk.ts'
 import { raftInvariants } from './raft.invariants.ts'
 import { VoteDurability } from './vote-durability.ts'
@@ -79,9 +79,9 @@ describe('the state invariants', () => {
     leader.matchIndex = [2, 1]
     expect(broken(nodes)).toEqual([])
     leader.matchIndex = [2, 2]
-    expect(broken(nodes)).toEqual(['what is counted is written'])
+    expect(broken(nodes)).toEqual(['acknowledgements are durable'])
     leader.matchIndex = [3, 1]
-    expect(broken(nodes)).toEqual(['what is counted is written'])
+    expect(broken(nodes)).toEqual(['acknowledgements are durable'])
   })
 
   test('a leader that lacks a committed entry violates leader completeness', () => {
@@ -211,9 +211,9 @@ describe('the checkers of a run', () => {
     ])
   })
 
-  test('one lease: no server is elected while another holds a valid lease', () => {
+  test('exclusive lease: no server is elected while another holds a valid lease', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
-    const checker = new OneLease()
+    const checker = new ExclusiveLease()
     const look = () => {
       for (const [id, node] of cluster.living) checker.stepped(id, node, moment)
     }
@@ -245,7 +245,7 @@ describe('the checkers of a run', () => {
     ] as const) {
       const holders = new Holders()
       const quorumOnDisk = new QuorumOnDisk(holders, { byzantine: new Set() })
-      const checker = new CountedIsWritten(holders, { byzantine: new Set() })
+      const checker = new AcknowledgementsAreDurable(holders, { byzantine: new Set() })
       quorumOnDisk.written(0, log(1, 2))
       quorumOnDisk.written(1, written)
       leader.matchIndex = [2, 0]

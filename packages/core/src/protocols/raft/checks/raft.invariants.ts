@@ -108,8 +108,8 @@ function holds(server: Raft, leader: Raft, index: number): boolean {
  * must have been notified that its own entries of this term are durable. Another server's log is inspected
  * unless it is in a later term, because a later leader may have truncated it.
  */
-const countedIsWritten: Invariant<Raft> = {
-  property: 'what is counted is written',
+const acknowledgementsAreDurable: Invariant<Raft> = {
+  property: 'acknowledgements are durable',
   broken(nodes) {
     for (const [id, leader] of nodes) {
       if (leader.role !== 'leader') continue
@@ -218,7 +218,7 @@ export const raftInvariants: readonly Invariant<Raft>[] = [
   electionSafety,
   logMatching,
   committedPrefixesAgree,
-  countedIsWritten,
+  acknowledgementsAreDurable,
   quorumOnDisk,
   leaderCompleteness,
   countedVotes,

@@ -106,7 +106,7 @@ describe('the checkers catch each planted bug, and Raft itself passes', () => {
         expect(cluster.node(2).role).toBe('leader')
       },
     )
-    expect(bug?.property).toBe('what is counted is written')
+    expect(bug?.property).toBe('acknowledgements are durable')
     expect(raft).toBeUndefined()
   })
 
@@ -131,12 +131,12 @@ describe('the checkers catch each planted bug, and Raft itself passes', () => {
 describe('random schedules find', () => {
   const scripted = ['commit-earlier-term', 'commit-beyond-append', 'lease-too-long']
   // This bug only blocks progress, which violates no safety property. The model checker finds it.
-  const harmless = ['never-steps-back']
+  const harmless = ['next-index-not-lowered']
   // In these schedules no clock runs, so nothing is late, and no lease ends.
   const timed = [
     'late-elections',
-    'transfer-without-end',
-    'loyalty-forgotten',
+    'transfer-never-times-out',
+    'vote-after-restart',
     'lease-kept-in-transfer',
     'late-transfer-vote',
   ]

@@ -22,7 +22,7 @@ const slowSnapshot: CheckWorld = {
 
 /** Server 2 lacks a write, and the leader may take a second snapshot while it sends the first. */
 const snapshotInChunks: CheckWorld = {
-  name: 'a snapshot is sent in pieces while the leader takes another',
+  name: 'a snapshot is sent in chunks while the leader takes another',
   ...three,
   parameters: {
     snapshotEntries: 1,
@@ -103,7 +103,7 @@ export const raftWorlds: readonly CheckWorld[] = [
   },
   { name: 'two election timeouts', ...three, bounds: { timeouts: { election: 2 } } },
   {
-    name: 'an election, a write, a crash, disks that take their time',
+    name: 'an election, a write, a crash, asynchronous disks',
     ...three,
     commands: write,
     bounds: { timeouts: { election: 1 }, crashes: 1 },
@@ -116,7 +116,7 @@ export const raftWorlds: readonly CheckWorld[] = [
     atMost: { currentTerm: 1 },
   },
   {
-    name: 'the first server stands, a write, a heartbeat',
+    name: 'the first server campaigns, a write, a heartbeat',
     ...three,
     commands: write,
     bounds: { timeouts: { election: 1, heartbeat: 1 } },

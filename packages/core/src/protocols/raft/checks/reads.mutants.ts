@@ -96,7 +96,7 @@ export const raftReadMutants: readonly Mutant<Raft>[] = [
   {
     name: 'lease-too-long',
     bug: 'a lease outlasts the time for which voters ignore other candidates (§6.4.1)',
-    breaks: ['one lease', 'linearizability'],
+    breaks: ['exclusive lease', 'linearizability'],
     node: LeaseOutlivesStickiness,
     ...patientClients,
   },
@@ -109,14 +109,14 @@ export const raftReadMutants: readonly Mutant<Raft>[] = [
   {
     name: 'lease-kept-in-transfer',
     bug: 'a leader keeps its lease during a leadership transfer (§6.4.1)',
-    breaks: ['one lease', 'linearizability'],
+    breaks: ['exclusive lease', 'linearizability'],
     node: TrustsItsLeaseInTransfers,
     scenario: { membershipChanges: true },
   },
   {
-    name: 'loyalty-forgotten',
+    name: 'vote-after-restart',
     bug: 'a restarted server votes at once, though it may have just heard from a leader (§4.2.3, §6.4.1)',
-    breaks: ['one lease', 'linearizability'],
+    breaks: ['exclusive lease', 'linearizability'],
     node: RestartsWithoutStickiness,
     parameters: { electionTimeoutMs: 150, electionSpreadMs: 150, heartbeatMs: 30 },
     scenario: { network: 'lan', nodes: 3, for: '6s', faults: forgetfulVoter },
@@ -124,7 +124,7 @@ export const raftReadMutants: readonly Mutant<Raft>[] = [
   {
     name: 'late-transfer-vote',
     bug: 'a delayed RequestVote of a leadership transfer ends the stickiness that the new leader’s lease relies on (§4.2.3, §6.4.1)',
-    breaks: ['one lease', 'linearizability'],
+    breaks: ['exclusive lease', 'linearizability'],
     node: EveryVoteEndsStickiness,
     foundBy: 'check',
   },

@@ -74,7 +74,7 @@ const crashingLeaders: readonly string[] = Array.from(
 )
 
 const slowDisks: CheckWorld = {
-  name: 'an election, a write, disks that take their time',
+  name: 'an election, a write, asynchronous disks',
   nodes: 3,
   commands: [{ write: 'a' }],
   bounds: { timeouts: { election: 1 } },
@@ -117,7 +117,7 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
     name: 'consistency-check-skipped',
     bug: 'a follower skips the consistency check on the previous entry (§3.5)',
     breaks: [
-      'what is counted is written',
+      'acknowledgements are durable',
       'quorum on disk',
       'log matching',
       'state-machine safety',
@@ -128,7 +128,7 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
     world: conflictingLogs,
   },
   {
-    name: 'never-steps-back',
+    name: 'next-index-not-lowered',
     bug: 'a leader does not lower nextIndex when a follower rejects its entries (§3.5)',
     breaks: ['progress'],
     node: NeverLowersNextIndex,
@@ -145,7 +145,7 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
     name: 'accepted-before-written',
     bug: 'a follower acknowledges entries that its disk does not hold yet (§3.8)',
     breaks: [
-      'what is counted is written',
+      'acknowledgements are durable',
       'quorum on disk',
       'leader completeness',
       'state-machine safety',
@@ -190,7 +190,7 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
     name: 'unwritten-entries-counted',
     bug: 'a leader counts its own copy of entries that are not on its disk yet (§10.2.1)',
     breaks: [
-      'what is counted is written',
+      'acknowledgements are durable',
       'quorum on disk',
       'leader completeness',
       'state-machine safety',
@@ -204,14 +204,14 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
   {
     name: 'truncated-entries-counted',
     bug: 'a server counts truncated entries as still being on its disk (§3.5, §10.2.1)',
-    breaks: ['what is counted is written', 'quorum on disk', 'leader completeness'],
+    breaks: ['acknowledgements are durable', 'quorum on disk', 'leader completeness'],
     node: TrustsWhatWasWritten,
     world: longerLog,
   },
   {
     name: 'earlier-terms-counted',
     bug: 'a leader counts acknowledgements from an earlier term (§3.5)',
-    breaks: ['what is counted is written', 'quorum on disk', 'leader completeness'],
+    breaks: ['acknowledgements are durable', 'quorum on disk', 'leader completeness'],
     node: CountsEarlierTerms,
     foundBy: 'check',
     world: leaderAgain,

@@ -44,7 +44,7 @@ export interface ClusterOptions {
 
 /** All of Raft's checkers except the lease checker, because clocks stand still here while timers fire. */
 export function checkersWithoutClocks(context: CheckerContext): Checker<Raft>[] {
-  return raftCheckers(context).filter(({ property }) => property !== 'one lease')
+  return raftCheckers(context).filter(({ property }) => property !== 'exclusive lease')
 }
 
 /** Scripted servers: after every step the durable fields must equal the fold of the records. */

@@ -1,11 +1,7 @@
-import {
-  LeadersTakeTurns,
-  leadersTakeTurns,
-  type Turns,
-} from '../../../checkers/leaders-take-turns.ts'
+import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
+import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
 import { ReplicasCatchUp } from '../../../checkers/replicas-catch-up.ts'
 import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
-import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -16,7 +12,7 @@ import {
 } from '../../../model/index.ts'
 import type { Certificate, ReplicaRecord, Statement } from '../replica/messages.ts'
 import type { Replica } from '../replica/replica.ts'
-import { CheckpointsKeepUp } from './checkpoints-keep-up.ts'
+import { CheckpointsBecomeStable } from './checkpoints-become-stable.ts'
 import { NotarisedBlocksAreSupported, VoteDurability } from './signing-checkers.ts'
 import {
   CertificateChecker,
@@ -111,31 +107,31 @@ export function replicaChecks(
         new StatementChecker(consistency),
         new VoteDurability(context, finalisedBy),
         new NotarisedBlocksAreSupported(finalisedBy),
-        new LeadersTakeTurns(turnsOf),
+        new LeaderRotation(turnsOf),
         new SnapshotsAgree((record: ReplicaRecord) => {
           if (record.kind !== 'checkpoint') return undefined
           return { after: record.checkpoint.position, content: record.checkpoint.content }
         }),
-        new TimeoutsInTime<Replica>(context, {
+        new BoundedTimeouts<Replica>(context, {
           waitingFor: ({ timerIsSet, timedOut, view }) =>
             timerIsSet && !timedOut ? view : undefined,
           timeoutMs: ({ timeouts }) =>
             timeoutDeltas * deltaMs * (1 + Math.floor(timeouts / (maximumFaulty(length) + 1))),
         }),
         replicasCatchUp(context),
-        new CheckpointsKeepUp(context),
+        new CheckpointsBecomeStable(context),
       ]
     },
     invariants: [
       ...rules.map(certificateInvariant),
       statementInvariant(consistency),
-      leadersTakeTurns(turnsOf),
+      leaderRotation(turnsOf),
     ],
     lemmas: [
       ...[...rules, consistency].map(({ property }) => property),
       'vote durability',
       'notarised blocks are supported',
-      'leaders take turns',
+      'leader rotation',
       'snapshots agree',
     ],
     eventually: {

@@ -28,7 +28,7 @@ export const simplexBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 20,
   },
   {
-    name: 'asynchrony for ever',
+    name: 'no GST',
     what: 'an adversary delays messages at will: views time out before they are finalised, but safety holds',
     scenario: {
       nodes: 4,

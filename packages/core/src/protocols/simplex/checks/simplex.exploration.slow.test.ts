@@ -38,6 +38,6 @@ describe('a planted bug of Simplex is found by a shortest counterexample', () =>
   testShortestCounterexamples(simplex, [
     ['finalize-on-resend', 'votes are consistent', 5],
     ['quorum-of-2f-plus-1', 'certificates have a quorum', 5],
-    ['certificates-on-trust', 'certificates have a quorum', 4],
+    ['certificates-unchecked', 'certificates have a quorum', 4],
   ])
 })

@@ -81,7 +81,7 @@ export const simplexMutants: readonly Mutant<Replica>[] = [
     world: lateNotarisation,
   },
   {
-    name: 'skipped-views-on-trust',
+    name: 'skipped-views-unchecked',
     bug: 'a node votes for a block without checking that the views that it skips are nullified (ava-labs/Simplex, issue 281)',
     breaks: ['state-machine safety', 'linearizability', 'assertion'],
     node: TrustsSkippedViews,
@@ -109,7 +109,7 @@ export const simplexMutants: readonly Mutant<Replica>[] = [
     node: SignsFromMemory,
   },
   {
-    name: 'certificates-on-trust',
+    name: 'certificates-unchecked',
     bug: 'a node accepts a certificate without checking its signatures',
     breaks: ['certificates have a quorum'],
     node: TrustsCertificates,
@@ -117,7 +117,7 @@ export const simplexMutants: readonly Mutant<Replica>[] = [
     scenario: { nodes: 4, byzantine: ['0=forges-certificates'] },
   },
   {
-    name: 'checkpoints-on-trust',
+    name: 'checkpoints-unchecked',
     bug: 'state transfer accepts a state without checking its signatures',
     breaks: ['snapshots agree'],
     node: TrustsCheckpoints,
@@ -125,7 +125,7 @@ export const simplexMutants: readonly Mutant<Replica>[] = [
     scenario: { nodes: 4, byzantine: ['0=forges-history'] },
   },
   {
-    name: 'requests-on-trust',
+    name: 'client-signature-unchecked',
     bug: 'a node votes for requests that their clients did not sign',
     breaks: ['linearizability', 'exactly once'],
     node: TrustsLeaders,

@@ -11,8 +11,8 @@ import type { Poll, PollingNode } from '../polls.ts'
 type Polling = AnyNode & PollingNode
 
 /** A poll has k votes, each from an answer to that poll. */
-export const pollsAreFair: Invariant<Polling> = {
-  property: 'polls are fair',
+export const pollsAreValid: Invariant<Polling> = {
+  property: 'polls are valid',
   broken(nodes) {
     for (const [id, node] of nodes) {
       const message = node.lastPoll && flawOfPoll(id, node.lastPoll, node.parameters.k)
@@ -66,9 +66,9 @@ export class PollChecker<N extends Polling, Memory> implements Checker<N> {
   }
 }
 
-export function fairPollsChecker<N extends Polling>(): Checker<N> {
+export function validPollsChecker<N extends Polling>(): Checker<N> {
   return new PollChecker<N, undefined>(
-    pollsAreFair.property,
+    pollsAreValid.property,
     () => undefined,
     (poll, { host, parameters }) => flawOfPoll(host.self, poll, parameters.k),
   )

@@ -19,7 +19,7 @@ describe('Snowball, every interleaving', () => {
         { uniqueStates: 1_285, generatedStates: 2_933, depth: 9 },
       ],
       [
-        'two nodes that agree, a crash, disks that take their time',
+        'two nodes that agree, a crash, asynchronous disks',
         { uniqueStates: 7_573, generatedStates: 17_619, depth: 15 },
       ],
       [
@@ -29,11 +29,11 @@ describe('Snowball, every interleaving', () => {
     ],
     { tags: 'long' },
   )
-  testInsertionOrder(snowball, 'two nodes that agree, a crash, disks that take their time')
+  testInsertionOrder(snowball, 'two nodes that agree, a crash, asynchronous disks')
 
   test('some samples make correct nodes disagree, so agreement can only be likely', () => {
     const { properties: _, ...world } = snowballWorlds.at(-1) as CheckWorld
-    expect(explore(worldOptions(snowball, world)).violation?.property).toBe('decisions last')
+    expect(explore(worldOptions(snowball, world)).violation?.property).toBe('agreement')
   })
 
   testShortestCounterexamples(snowball, [['decides-preference', 'decisions follow the polls', 10]])

@@ -80,7 +80,7 @@ export const snowballMutants: readonly Mutant<Snowball>[] = [
   {
     name: 'late-answers-count',
     bug: 'an answer to an earlier poll counts for the current one, so the samples are not independent',
-    breaks: ['polls are fair'],
+    breaks: ['polls are valid'],
     node: LateAnswersCount,
   },
   {
@@ -128,7 +128,7 @@ export const snowmanMutants: readonly Mutant<Snowman>[] = [
   {
     name: 'late-answers-count',
     bug: 'an answer to an earlier poll counts for the current one, so the samples are not independent',
-    breaks: ['polls are fair'],
+    breaks: ['polls are valid'],
     node: LateChitsCount,
   },
   {

@@ -14,7 +14,7 @@ export const snowballWorlds: readonly CheckWorld[] = [
     bounds: { timeouts: 1 },
   },
   {
-    name: 'two nodes that agree, a crash, disks that take their time',
+    name: 'two nodes that agree, a crash, asynchronous disks',
     nodes: 2,
     parameters: { k: 2, alphaPreference: 2, alphaConfidence: 2, beta: 1 },
     commands: proposals('red'),
@@ -31,7 +31,7 @@ export const snowballWorlds: readonly CheckWorld[] = [
     bounds: { timeouts: 2 },
     atMost: { poll: 3 },
     // Unlucky samples make even correct nodes disagree.
-    properties: ['polls are fair', 'decisions follow the polls'],
+    properties: ['polls are valid', 'decisions follow the polls'],
   },
 ]
 

@@ -3,10 +3,10 @@ import type { Checker, CheckerContext, Invariant } from '../../../model/index.ts
 import type { Poll } from '../polls.ts'
 import { rules } from '../snow.parameters.ts'
 import type { Snowball } from '../snowball.ts'
-import { fairPollsChecker, followsPolls, PollChecker, pollsAreFair } from './poll-checker.ts'
+import { followsPolls, PollChecker, pollsAreValid, validPollsChecker } from './poll-checker.ts'
 
 export const snowballInvariants: readonly Invariant<Snowball>[] = [
-  pollsAreFair,
+  pollsAreValid,
   {
     property: followsPolls,
     broken(nodes) {
@@ -34,7 +34,7 @@ export function snowballCheckers({ byzantine }: CheckerContext): Checker<Snowbal
     (command) => (command as { value: Uint8Array }).value,
   )
   return [
-    fairPollsChecker(),
+    validPollsChecker(),
     new PollChecker<Snowball, Outcomes>(
       followsPolls,
       () => ({ preferred: [], confident: [] }),

@@ -5,13 +5,17 @@ import { maxClockOffsetMicros } from '../snow.parameters.ts'
 import { confidenceOf } from '../snowflake-tree.ts'
 import { type Block, idOf } from '../snowman.messages.ts'
 import { Snowman } from '../snowman.ts'
-import { fairPollsChecker, followsPolls, PollChecker, pollsAreFair } from './poll-checker.ts'
+import { followsPolls, PollChecker, pollsAreValid, validPollsChecker } from './poll-checker.ts'
 
-export const snowmanInvariants: readonly Invariant<Snowman>[] = [pollsAreFair]
+export const snowmanInvariants: readonly Invariant<Snowman>[] = [pollsAreValid]
 
 export function snowmanCheckers(): Checker<Snowman>[] {
   const begin = ({ accepted }: Snowman): Runs => ({ accepted, polls: new Map() })
-  return [fairPollsChecker(), new PollChecker(followsPolls, begin, flawAfter), new BlocksAreValid()]
+  return [
+    validPollsChecker(),
+    new PollChecker(followsPolls, begin, flawAfter),
+    new BlocksAreValid(),
+  ]
 }
 
 /** What the checker remembers about a node: its accepted block, and how many polls in a row each block has won. */

@@ -30,7 +30,7 @@ export const tendermintBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 3,
   },
   {
-    name: 'a third of the voting power in one hand',
+    name: 'a third of the voting power at one validator',
     what: 'one Byzantine validator of four has three votes of six: the bound is on voting power, not on nodes',
     scenario: {
       nodes: 4,
@@ -67,7 +67,7 @@ export const tendermintBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 1,
   },
   {
-    name: 'a disk that lies',
+    name: 'a disk that ignores fsync',
     what: 'disks lose acknowledged writes in a power cut, so a validator forgets votes that others have counted',
     scenario: {
       network: 'zones',

@@ -3,5 +3,7 @@ import { testShortestCounterexamples } from '../../../model-checker/testing/worl
 import { tendermint } from '../tendermint.protocol.ts'
 
 describe('a planted bug of Tendermint is found by a shortest counterexample, in a large search', () => {
-  testShortestCounterexamples(tendermint, [['lock-ignored', 'one precommitted value a height', 11]])
+  testShortestCounterexamples(tendermint, [
+    ['lock-ignored', 'one precommitted value per height', 11],
+  ])
 })

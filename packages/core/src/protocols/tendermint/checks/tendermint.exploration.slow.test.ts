@@ -27,9 +27,9 @@ describe('a planted bug of Tendermint is found by a shortest counterexample', ()
   testShortestCounterexamples(tendermint, [
     ['quorum-of-2f', 'certificates have a quorum', 1],
     ['precommit-without-polka', 'certificates have a quorum', 1],
-    ['own-vote-counted-early', 'committed entries last', 4],
-    ['lock-not-persisted', 'one precommitted value a height', 7],
-    ['requests-on-trust', 'validity', 12],
-    ['decisions-on-trust', 'certificates have a quorum', 4],
+    ['own-vote-counted-early', 'state-machine safety', 4],
+    ['lock-not-persisted', 'one precommitted value per height', 7],
+    ['client-signature-unchecked', 'validity', 12],
+    ['decisions-unchecked', 'certificates have a quorum', 4],
   ])
 })

@@ -34,8 +34,8 @@ describe('two decisions at one height', () => {
     expect(broken(world)).toEqual([])
     forked(world)
     expect(broken(world)).toEqual([
-      ['decisions agree', [2, 3]],
-      ['one precommitted value a height', [2, 3]],
+      ['agreement', [2, 3]],
+      ['one precommitted value per height', [2, 3]],
     ])
   })
 
@@ -56,7 +56,7 @@ describe('two decisions at one height', () => {
     world.votes(3, 'precommit', [0, 1, 2], 0, v)
     expect(broken(world)).toEqual([])
     world.votes(3, 'precommit', [0, 1, 2], 1, w)
-    expect(broken(world)).toEqual([['one precommitted value a height', [3]]])
+    expect(broken(world)).toEqual([['one precommitted value per height', [3]]])
   })
 })
 

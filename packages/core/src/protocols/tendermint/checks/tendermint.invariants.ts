@@ -1,11 +1,7 @@
+import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
 import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
-import {
-  LeadersTakeTurns,
-  leadersTakeTurns,
-  type Turns,
-} from '../../../checkers/leaders-take-turns.ts'
+import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
 import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
-import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
 import type { Checker, CheckerContext, Goal, Invariant, NodeId } from '../../../model/index.ts'
 import type { TendermintRecord } from '../tendermint.messages.ts'
 import type { Tendermint } from '../tendermint.ts'
@@ -27,12 +23,12 @@ export function tendermintCheckers(context: CheckerContext): Checker<Tendermint>
     new Validity(),
     new Accountability(byzantine),
     new VoteDurability(),
-    new LeadersTakeTurns(turnsOf),
+    new LeaderRotation(turnsOf),
     new SnapshotsAgree((record: TendermintRecord) => {
       if (record.kind !== 'snapshot' && record.kind !== 'install') return undefined
       return { after: record.snapshot.height, content: record.snapshot.content }
     }),
-    new TimeoutsInTime<Tendermint>(context, {
+    new BoundedTimeouts<Tendermint>(context, {
       waitingFor: proposalAwaited,
       timeoutMs: ({ round }) =>
         (parameters.timeoutProposeMs ?? 0) + round * (parameters.timeoutDeltaMs ?? 0),
@@ -102,13 +98,13 @@ function precommittedIds(validator: Tendermint): IdAt[] {
 /** The safety properties as predicates over one state, for the model checker. */
 export const tendermintInvariants: readonly Invariant<Tendermint>[] = [
   certificatesHaveQuorum,
-  oneIdPerHeight('decisions agree', 'they have decided different blocks', decidedIds),
+  oneIdPerHeight('agreement', 'they have decided different blocks', decidedIds),
   oneIdPerHeight(
-    'one precommitted value a height',
+    'one precommitted value per height',
     'they see 2f+1 precommits for different blocks',
     precommittedIds,
   ),
-  leadersTakeTurns(turnsOf),
+  leaderRotation(turnsOf),
 ]
 
 /** Every correct validator decides the first height. */

@@ -171,7 +171,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     world: rounds(3, 2),
   },
   {
-    name: 'polka-on-trust',
+    name: 'polka-unchecked',
     bug: 'a proposal that claims a polka in an earlier round is accepted without its prevotes (line 28)',
     breaks: disagreement,
     node: TakesPolkaOnTrust,
@@ -206,7 +206,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     node: CountsOwnVoteEarly,
     ...powerCuts,
     world: {
-      name: 'one validator, a crash, disks that take their time',
+      name: 'one validator, a crash, asynchronous disks',
       nodes: 1,
       commands: [
         { write: 'a', node: 0 },
@@ -244,11 +244,11 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
   {
     name: 'timeouts-too-long',
     bug: 'timeouts are sixty times too long',
-    breaks: ['timeouts in time', 'progress'],
+    breaks: ['bounded timeouts', 'progress'],
     node: WaitsTooLong,
   },
   {
-    name: 'snapshots-on-trust',
+    name: 'snapshots-unchecked',
     bug: 'a validator that is far behind installs a snapshot that does not match its proof',
     breaks: ['snapshots agree'],
     node: TrustsSnapshots,
@@ -256,7 +256,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     scenario: { nodes: 4, byzantine: ['3=forges-snapshots'] },
   },
   {
-    name: 'height-begun-again',
+    name: 'restarts-at-round-0',
     bug: 'a restarted validator begins its height at round 0, ignoring what it has already signed',
     breaks: ['assertion', 'accountability'],
     node: BeginsHeightAgain,
@@ -275,7 +275,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     ...against('leaves-some-locked'),
   },
   {
-    name: 'decisions-on-trust',
+    name: 'decisions-unchecked',
     bug: 'a validator that is behind accepts blocks without checking their certificates',
     breaks: ['certificates have a quorum'],
     node: TrustsDecisions,
@@ -283,7 +283,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     ...against('forges-decisions'),
   },
   {
-    name: 'requests-on-trust',
+    name: 'client-signature-unchecked',
     bug: 'a block is valid though its requests are not signed by their clients',
     breaks: [...disagreement, 'validity'],
     node: TrustsRequests,

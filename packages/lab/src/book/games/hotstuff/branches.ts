@@ -1,6 +1,6 @@
 import { encode, equalBytes, type NodeId } from '@quorate/core/model'
-import { CommittedBranch } from '@quorate/core/protocols/hotstuff/checks/committed-branch'
 import { hotStuffMutants } from '@quorate/core/protocols/hotstuff/checks/hotstuff.mutants'
+import { NoConflictingCommits } from '@quorate/core/protocols/hotstuff/checks/no-conflicting-commits'
 import { HotStuff } from '@quorate/core/protocols/hotstuff/hotstuff'
 import {
   Block,
@@ -54,7 +54,7 @@ export class Branches {
       nodeClass: withPlantedBugs<HotStuff>(LedByReader, hotStuffMutants, rulesOff),
       nodes: 4,
       byzantine: [reader],
-      checkers: [new CommittedBranch()],
+      checkers: [new NoConflictingCommits()],
     })
   }
 
@@ -69,7 +69,9 @@ export class Branches {
   }
 
   get isForked(): boolean {
-    return this.cluster.violation('committed branch') !== undefined || this.witness !== undefined
+    return (
+      this.cluster.violation('no conflicting commits') !== undefined || this.witness !== undefined
+    )
   }
 
   lockOf(id: NodeId): Proposed | undefined {

@@ -17,8 +17,8 @@ export interface SafeValueState {
   readonly hidesVotes: boolean
 }
 
-const chosenStays = paxosInvariants.find(
-  ({ property }) => property === 'chosen values stay',
+const chosenValuesAreStable = paxosInvariants.find(
+  ({ property }) => property === 'chosen values are stable',
 ) as Invariant<Paxos>
 
 /** The reader is the proposer, so the game sends the requests. No learner hears of the votes. */
@@ -90,7 +90,7 @@ export const safeValue: Game<SafeValueState> = {
     const votes = cluster.nodes.map((id) => ({ ...cluster.node(id) }) as Paxos)
     ask(cluster, asked, accept(ownBallot, move))
     votes.push(cluster.node(asked[0] as NodeId))
-    state.isViolated = chosenStays.broken(new Map(votes.entries())) !== undefined
+    state.isViolated = chosenValuesAreStable.broken(new Map(votes.entries())) !== undefined
   },
   narration,
   verdicts: ({ isViolated }) => [

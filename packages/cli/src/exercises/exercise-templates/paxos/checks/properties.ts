@@ -21,7 +21,6 @@ export const explanations = {
     'All votes in a ballot are for the same value. So a leader chooses its value once, and ignores promises that arrive later.',
   'a proposer remembers its ballot':
     'A proposer that forgets its ballot in a crash may use it again with another value, and count old promises for it.',
-  'decisions last': agreement,
   agreement,
   validity: 'The decided value must be one that a client proposed.',
   integrity: 'A node never changes its decision.',

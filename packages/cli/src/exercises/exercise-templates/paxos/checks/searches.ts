@@ -29,7 +29,7 @@ const chosenAndPromised: OpeningEvent[] = [
 ]
 
 // Where it can, a stage shows two different decisions, rather than the invariant that breaks first.
-const agreement = ['decisions last', 'validity']
+const agreement = ['agreement', 'validity']
 
 const electLeader = [3, 4].map((nodes) => ({
   situation: `There are ${nodes} nodes, and a client proposes a value to node 0.`,

@@ -30,9 +30,8 @@ export const explanations = {
     'An entry is committed only when a majority has it, and none of them may lose or replace it afterwards (not even in a crash just after its reply). Otherwise the next leader might not have it.',
   'leader completeness':
     'A leader has every entry that was committed in an earlier term. Otherwise it would overwrite a command that a client believes to be done. Two rules ensure this: nodes vote only for candidates whose logs are up to date (stage 5), and a leader counts copies only for entries of its own term (stage 6).',
-  'committed entries last':
+  'state-machine safety':
     'Once a node has executed an entry, no node may ever execute a different entry at that index.',
-  'state-machine safety': 'No two nodes may execute different entries at the same index.',
   'every node executes the log':
     'Commands must get committed, and within a second every node must receive them, learn that they are committed, and call applyCommitted.',
   linearizability:

@@ -157,7 +157,7 @@ const replicate = [
 // Without leader completeness, which would blame the leader for what a follower has wrongly committed.
 const logsAgree = {
   nodes: 3,
-  properties: ['log matching', 'committed entries are on a majority', 'committed entries last'],
+  properties: ['log matching', 'committed entries are on a majority', 'state-machine safety'],
 }
 
 const repair = [

@@ -5,7 +5,7 @@ import { BlockWithholding } from './block-withholding.ts'
 import { DoubleSpend } from './double-spend.ts'
 import { Eclipse } from './eclipse.ts'
 import { InvalidBlocks } from './invalid-blocks.ts'
-import { MalleatedPayments } from './malleated-payments.ts'
+import { MalleatedTransactions } from './malleated-transactions.ts'
 import { OptimalSelfishMining } from './optimal-selfish-mining.ts'
 import { SelfishMining } from './selfish-mining.ts'
 import { TimeWarp } from './time-warp.ts'
@@ -297,7 +297,7 @@ test('invalid blocks are rejected, whichever rule they violate, and their miner 
 })
 
 test('a payment that is relayed with an added witness is accepted in its original form', () => {
-  const network = attackedBy(MalleatedPayments, { nodes: 4 })
+  const network = attackedBy(MalleatedTransactions, { nodes: 4 })
   mine(network, 1, 8)
   network.ask(1, { kind: 'pay', to: 2, amount: 1_000, fee: 10 })
   network.deliverAll()

@@ -19,8 +19,8 @@ import { judgeReceipt } from './judge-receipt.ts'
 type Submitted = Meaning & { readonly sinceMicros: Micros }
 
 /** Checks each reply of a simulation with `judgeReceipt`. */
-export class TrueReceipts implements Checker {
-  readonly property = 'receipts are true'
+export class ValidReceipts implements Checker {
+  readonly property = 'receipts are valid'
   readonly kind = 'safety'
   violation: Violation | undefined
   readonly #protocol: Protocol

@@ -36,8 +36,8 @@ interface Waiting {
  * A node that waits for others gives up when its timeout expires. Clients hardly notice if that happens much
  * too late, so this checker measures the waits themselves, once the faults are over.
  */
-export class TimeoutsInTime<N extends AnyNode> implements Checker<N> {
-  readonly property = 'timeouts in time'
+export class BoundedTimeouts<N extends AnyNode> implements Checker<N> {
+  readonly property = 'bounded timeouts'
   readonly kind = 'liveness'
   violation: Violation | undefined
   private readonly context: Pick<CheckerContext, 'settledMicros'>

@@ -11,8 +11,8 @@ import type { HotStuff } from '../hotstuff.ts'
  * All committed blocks are on one branch (paper, theorems 2 and 5): at every height, one block. Unlike
  * state-machine safety, it also covers blocks without requests.
  */
-export class CommittedBranch implements Checker<HotStuff> {
-  readonly property = 'committed branch'
+export class NoConflictingCommits implements Checker<HotStuff> {
+  readonly property = 'no conflicting commits'
   readonly kind = 'safety'
   violation: Violation | undefined
   /** By height, the block committed first, and who did it. */

@@ -1,6 +1,6 @@
 import type { AnyNode, Checker, Invariant, Moment, NodeId, Violation } from '../model/index.ts'
 
-const property = 'leaders take turns'
+const property = 'leader rotation'
 
 /** The leader schedule, as one node sees it. */
 export interface Turns {
@@ -24,7 +24,7 @@ function lackIn({ leaderAt, shares }: Turns): string | undefined {
 }
 
 /** Leader rotation is fair, so a Byzantine leader is soon replaced, and no correct node is left out. */
-export class LeadersTakeTurns<N extends AnyNode> implements Checker<N> {
+export class LeaderRotation<N extends AnyNode> implements Checker<N> {
   readonly property = property
   readonly kind = 'safety'
   violation: Violation | undefined
@@ -35,13 +35,13 @@ export class LeadersTakeTurns<N extends AnyNode> implements Checker<N> {
   }
 
   finished(nodes: ReadonlyMap<NodeId, N>, { event }: Moment): void {
-    const found = leadersTakeTurns(this.turnsOf).broken(nodes)
+    const found = leaderRotation(this.turnsOf).broken(nodes)
     if (found) this.violation ??= { property, ...found, events: [event] }
   }
 }
 
 /** The same property as an invariant. */
-export function leadersTakeTurns<N extends AnyNode>(turnsOf: (node: N) => Turns): Invariant<N> {
+export function leaderRotation<N extends AnyNode>(turnsOf: (node: N) => Turns): Invariant<N> {
   return {
     property,
     broken(nodes) {

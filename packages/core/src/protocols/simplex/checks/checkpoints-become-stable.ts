@@ -13,8 +13,8 @@ import type { Replica } from '../replica/replica.ts'
 const maxFailedCheckpoints = 4
 
 /** Once the faults are over, checkpoints become stable. Otherwise memory and disk use grow, and no client notices. */
-export class CheckpointsKeepUp implements Checker<Replica> {
-  readonly property = 'checkpoints keep up'
+export class CheckpointsBecomeStable implements Checker<Replica> {
+  readonly property = 'checkpoints become stable'
   readonly kind = 'liveness'
   violation: Violation | undefined
   private readonly context: CheckerContext

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { AnyNode } from '../model/index.ts'
-import { LeaderInTime } from './leader-in-time.ts'
+import { TimelyElection } from './timely-election.ts'
 
 type Role = 'leads' | 'stands' | 'follows'
 
@@ -10,7 +10,7 @@ function verdict(
   { settled = 0, end = 100, boundMicros = 0 } = {},
 ): string | undefined {
   const context = { settledMicros: settled * 1e6, boundMicros }
-  const checker = new LeaderInTime<AnyNode>(context, 500, 500, (node) => node as unknown as Role)
+  const checker = new TimelyElection<AnyNode>(context, 500, 500, (node) => node as unknown as Role)
   const moment = (at: number) => ({ event: at, timeMicros: at * 1e6 })
   for (const [at, node, role] of roles) {
     if (role === 'crashed') checker.crashed(node, moment(at))

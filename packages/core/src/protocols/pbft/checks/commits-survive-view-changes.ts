@@ -10,7 +10,7 @@ import {
 import type { PbftRecord } from '../pbft.messages.ts'
 import type { Pbft } from '../pbft.ts'
 
-const property = 'later views keep what is committed'
+const property = 'commits survive view changes'
 
 /** A certificate of one sequence number, and where it was seen. */
 interface Seen {
@@ -32,7 +32,7 @@ function conflict(
  * Once a batch is committed in one view, no later view prepares another one for its sequence number (§4.5.1).
  * The view change exists to ensure this. A violation shows before any replica executes a wrong batch.
  */
-export class LaterViewsKeepCommitted implements Checker<Pbft> {
+export class CommitsSurviveViewChanges implements Checker<Pbft> {
   readonly property = property
   readonly kind = 'safety'
   violation: Violation | undefined
@@ -77,7 +77,7 @@ export class LaterViewsKeepCommitted implements Checker<Pbft> {
 }
 
 /** The same property as an invariant, for the model checker. */
-export const laterViewsKeepCommitted: Invariant<Pbft> = {
+export const commitsSurviveViewChanges: Invariant<Pbft> = {
   property,
   broken(nodes) {
     for (const [committer, { log }] of nodes) {

@@ -8,7 +8,7 @@ import { Nakamoto } from '../../nakamoto.ts'
  * them unsolicited, so that peers see the malleated copy before the original. A miner that accepts one
  * mines blocks that no other node accepts.
  */
-export class MalleatedPayments extends Nakamoto {
+export class MalleatedTransactions extends Nakamoto {
   override receiveTransaction(from: NodeId, message: Message<'transaction'>): void {
     const transaction = withWitness(message.transaction)
     for (const to of this.host.peers)

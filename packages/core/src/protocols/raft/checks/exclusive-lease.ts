@@ -9,8 +9,8 @@ const noTerm = -1
  * causes a stale read only if a client reads from the old leader at that moment, so this is checked at every
  * election, whether or not anyone reads.
  */
-export class OneLease implements Checker<Raft> {
-  readonly property = 'one lease'
+export class ExclusiveLease implements Checker<Raft> {
+  readonly property = 'exclusive lease'
   readonly kind = 'safety'
   violation: Violation | undefined
   examined = examined(0, 'election')

@@ -23,8 +23,8 @@ interface Decided {
  *
  * A processor that is down counts with the locks that it last had, since they are durable.
  */
-export class LockedDecision implements Checker<Dls> {
-  readonly property = 'locked decision'
+export class DecidedValueIsLocked implements Checker<Dls> {
+  readonly property = 'decided value is locked'
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly needed: number

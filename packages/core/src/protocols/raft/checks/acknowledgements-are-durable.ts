@@ -7,8 +7,8 @@ import type { Raft } from '../raft.ts'
  * §3.5, §3.8, §10.2.1). This includes the leader's own disk. A wrong count seldom leads to a wrong commit, so
  * the count itself is checked.
  */
-export class CountedIsWritten implements Checker<Raft> {
-  readonly property = 'what is counted is written'
+export class AcknowledgementsAreDurable implements Checker<Raft> {
+  readonly property = 'acknowledgements are durable'
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly holders: Holders

@@ -2,8 +2,8 @@ import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts
 import type { BenOr, Bit } from '../ben-or.ts'
 
 /** Once a node has decided at the end of a round, every node goes into the next rounds with that value. */
-export class DecisionBinds implements Checker<BenOr> {
-  readonly property = 'decision binds'
+export class DecidedValueIsLocked implements Checker<BenOr> {
+  readonly property = 'decided value is locked'
   readonly kind = 'safety'
   violation: Violation | undefined
   private decision:

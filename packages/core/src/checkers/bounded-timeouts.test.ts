@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
 import type { AnyNode } from '../model/index.ts'
-import { TimeoutsInTime } from './timeouts-in-time.ts'
+import { BoundedTimeouts } from './bounded-timeouts.ts'
 
 /** Reports to a checker what node 0 waits for at the given times, in seconds. Its timeout is one second. */
 function verdict(
   waits: readonly (readonly [at: number, what: string | undefined])[],
   { settled = 0, end = 100 } = {},
 ): string | undefined {
-  const checker = new TimeoutsInTime<AnyNode>(
+  const checker = new BoundedTimeouts<AnyNode>(
     { settledMicros: settled * 1e6 },
     { waitingFor: (node) => (node as unknown as { what: unknown }).what, timeoutMs: () => 1_000 },
   )

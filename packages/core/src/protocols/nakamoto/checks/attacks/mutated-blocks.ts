@@ -6,7 +6,7 @@ import { Nakamoto } from '../../nakamoto.ts'
  * Relays blocks with their last transactions repeated, where that leaves the merkle root unchanged
  * (CVE-2012-2459). It sends them unsolicited, so that peers see the mutated copy before the original.
  */
-export class MutatedCopies extends Nakamoto {
+export class MutatedBlocks extends Nakamoto {
   override announce(tip: BlockEntry, fork: BlockEntry): void {
     const copy = mutatedCopy(this.blockOf(tip.id) as Block)
     if (copy === undefined) return super.announce(tip, fork)

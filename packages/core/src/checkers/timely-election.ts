@@ -51,8 +51,8 @@ class Absence {
  * election within its timeout, and a leader emerges after a few attempts. The timeouts determine how soon: an
  * election that comes much later is a bug, even if it does come.
  */
-export class LeaderInTime<N extends AnyNode> implements Checker<N> {
-  readonly property = 'a leader in time'
+export class TimelyElection<N extends AnyNode> implements Checker<N> {
+  readonly property = 'timely election'
   readonly kind = 'liveness'
   violation: Violation | undefined
   private readonly context: Pick<CheckerContext, 'settledMicros'>

@@ -5,8 +5,8 @@ import { floodSet } from '../../user-protocols/testing/flood-set.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { scenarioAsRecorded } from './earlier-traces.ts'
 import { decodeTraceFile, encodeTraceFile } from './trace-file.ts'
+import { upgradeTrace } from './upgrade-trace.ts'
 
 const { name: protocol } = defineProtocol({
   name: 'reliable',
@@ -22,14 +22,14 @@ const traceOf = (one: Scenario) =>
 const earlierHash = '3b71fe990031225d'
 
 test('an earlier trace of chaos on reliable channels replays', () => {
-  expect(traceOf(scenarioAsRecorded({ scenario })).hash).toBe(earlierHash)
+  expect(traceOf(upgradeTrace(scenario, {})).hash).toBe(earlierHash)
 })
 
 test('a new trace replays without duplicates', () => {
   const trace = traceOf(scenario)
   const recorded = decodeTraceFile(encodeTraceFile(scenario, trace, true))
   expect(trace.hash).not.toBe(earlierHash)
-  expect(traceOf(scenarioAsRecorded(recorded)).hash).toBe(trace.hash)
+  expect(traceOf(recorded.scenario).hash).toBe(trace.hash)
 })
 
 test('a synchronous protocol without clocks has exact ones, except in an earlier trace', () => {
@@ -37,6 +37,6 @@ test('a synchronous protocol without clocks has exact ones, except in an earlier
   const recorded = decodeTraceFile(encodeTraceFile(synchronous, traceOf(synchronous), true))
   const readings = (one: Scenario) =>
     new Experiment(planOf(one)).world.hosts.map(({ clock }) => clock.localNow(1_000_000))
-  expect(new Set(readings(scenarioAsRecorded(recorded)))).toEqual(new Set([1_000_000]))
-  expect(new Set(readings(scenarioAsRecorded({ scenario: synchronous }))).size).toBe(3)
+  expect(new Set(readings(recorded.scenario))).toEqual(new Set([1_000_000]))
+  expect(new Set(readings(upgradeTrace(synchronous, {}))).size).toBe(3)
 })

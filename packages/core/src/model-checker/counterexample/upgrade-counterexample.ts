@@ -1,0 +1,61 @@
+import type { CheckWorld } from '../../model/check-world.ts'
+import { displayName, worldWithCurrentNames } from '../../model/display-name.ts'
+import { endsLikeNonce } from '../../model/transaction-nonce.ts'
+import { variantNamed } from '../../protocols/catalogue.ts'
+import { worldFrom } from '../../worlds/world-shape.ts'
+import { bothEnds, startChoiceLimit } from '../node/draws.ts'
+import type { ExploreOptions } from '../setup/options.ts'
+import { settingOf } from '../setup/setting.ts'
+import { worldOptions } from '../setup/world-options.ts'
+
+interface Stored {
+  readonly protocol: string
+  readonly world: object
+  readonly property: string
+}
+
+/** Turns a counterexample of version 1 into one of version 2. It stays as it is until its protocol is loaded. */
+export function upgradeCounterexample<T extends Stored>(stored: T): T {
+  // Only a protocol's world has a name. The names of the reference models have not changed.
+  if (!('name' in stored.world)) return stored
+  try {
+    const { name, protocol, node } = variantNamed(stored.protocol)
+    const named = worldWithCurrentNames(protocol, withNonceInText(worldFrom(stored.world)))
+    const startChoices =
+      named.startChoices && currentChoices(named, worldOptions(protocol, named, node))
+    const world = {
+      ...named,
+      name: displayName(protocol, named.name),
+      ...(startChoices && { startChoices }),
+    }
+    return { ...stored, protocol: name, world, property: displayName(protocol, stored.property) }
+  } catch (error) {
+    // The replay reports an unknown protocol, or a world that does not fit it.
+    if (error instanceof RangeError) return stored
+    throw error
+  }
+}
+
+/** Up to 0.8, a final ` #N` of a command's `submit` was its nonce. */
+function withNonceInText(world: CheckWorld): CheckWorld {
+  const isNeeded = world.commands?.some(
+    ({ submit, nonce }) => submit !== undefined && nonce === undefined && endsLikeNonce(submit),
+  )
+  return isNeeded ? { nonceInText: true, ...world } : world
+}
+
+/**
+ * The first releases stored any 32-bit number as the choice of a start. Unless the world gave its draws, they had only
+ * the outcomes of the two ends of the range, which still come first.
+ */
+function currentChoices({ startChoices = [] }: CheckWorld, options: ExploreOptions): number[] {
+  const { nodes } = settingOf(options, true)
+  return startChoices.map((choice, slot) => {
+    const node = nodes[slot]
+    if (!node?.hasDefaultDraws || choice < startChoiceLimit) return choice
+    const atEnds = node
+      .starts()
+      .filter(({ drawn }) => drawn.every((value) => bothEnds.includes(value)))
+    return choice % atEnds.length
+  })
+}
