@@ -31,7 +31,7 @@ function failureLines(result: Parameters<typeof assertHeld>[0]): string[] {
       return runLines(result)
     case 'quorate.sweep/2':
       return sweepLines(result)
-    case 'quorate.test/1':
+    case 'quorate.test/2':
       return testLines(result)
     case 'quorate.compare/1':
       return result.protocols
@@ -81,8 +81,7 @@ function testLines(result: TestResult): string[] {
   if (verdict === 'held') return []
   const property =
     firstViolation(result) ?? properties.find((one) => one.verdict !== 'held' && one.detail)
-  const name = property && property.name
-  const why = [name, property?.detail].filter(Boolean).join(': ')
+  const why = [property?.name, property?.detail].filter(Boolean).join(': ')
   return [
     ...(explained(explanation) ?? [
       `${workload}, seed ${seed}: ${verdict}: ${why}`,

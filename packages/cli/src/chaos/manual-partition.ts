@@ -5,7 +5,7 @@ import {
   existingClusterSettings,
 } from '@quorate/engines/service/cluster-folder'
 import { findNetwork } from '../bitcoin/local-network.ts'
-import { asTyped } from '../run/run-text.ts'
+import { withNpx } from '../output/with-npx.ts'
 import { print } from '../service/connection.ts'
 import { requestPartition } from '../service/partition-requests.ts'
 import { sidesIn } from '../service/partition-sides.ts'
@@ -42,7 +42,7 @@ export async function partitionByHand(flags: PartitionFlags): Promise<void> {
     ),
     '',
     'To reach one side, give submit or get one of its nodes with --node.',
-    `Heal the partition: ${asTyped(`quorate chaos --heal${where}`)}`,
+    `Heal the partition: ${withNpx(`quorate chaos --heal${where}`)}`,
   ]
   const text = sides.length > 0 ? lines.join('\n') : 'All nodes can reach each other.'
   print(flags, { sides: described }, text)

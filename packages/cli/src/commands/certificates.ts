@@ -5,8 +5,8 @@ import { shellWord } from '@quorate/core/experiments'
 import { fillEmptyFolder } from '@quorate/engines/service/empty-folder'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
+import { withNpx } from '../output/with-npx.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
-import { asTyped } from '../run/run-text.ts'
 import { type CertificateFile, certificateFiles } from '../service/certificate-files.ts'
 
 interface CertificatesFlags {
@@ -53,7 +53,7 @@ async function certificates(folder: string, flags: CertificatesFlags): Promise<v
 nodes      ${files.node}, ${files.nodeKey}: for ${hosts.join(', ')}
 clients    ${files.client}, ${files.clientKey}
 
-They are valid for ${flags.days} days. Use them: ${asTyped(`quorate up --certificates ${shellWord(folder)}`)}
+They are valid for ${flags.days} days. Use them: ${withNpx(`quorate up --certificates ${shellWord(folder)}`)}
 `,
   )
 }

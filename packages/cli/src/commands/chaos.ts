@@ -32,9 +32,9 @@ import { chaosText } from '../chaos/chaos-text.ts'
 import { partitionByHand } from '../chaos/manual-partition.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { givenFlags } from '../input/given-flags.ts'
+import { withNpx } from '../output/with-npx.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { collect, integerFlag, joinLists } from '../run/run-flags.ts'
-import { asTyped } from '../run/run-text.ts'
 import { hashRateFlags } from '../service/chain-pace.ts'
 import {
   checkNeeds,
@@ -243,7 +243,7 @@ async function testStore(options: ChaosOptions, flags: ChaosFlags): Promise<numb
   )
   if (!isKept) rmSync(directory, { recursive: true })
   else if (!flags.json) {
-    const command = asTyped(`quorate lab ${shellWord(historyPath)}`)
+    const command = withNpx(`quorate lab ${shellWord(historyPath)}`)
     process.stderr.write(`Data and logs are in ${directory}. See the history: ${command}\n`)
   }
   return exitCodes[report.verdict]

@@ -22,9 +22,9 @@ import { exitCodes } from '../exit-codes.ts'
 import { layOutHelp } from '../input/help-layout.ts'
 import { addFlags, givenOptions } from '../input/table-flags.ts'
 import { csvOption } from '../output/csv-flag.ts'
+import { withNpx } from '../output/with-npx.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, withProgress } from '../process/terminal-job.ts'
-import { asTyped } from '../run/run-text.ts'
 import { warnOfImpureCalls } from '../user-files/named-protocols.ts'
 
 /** How the command shows its result. */
@@ -135,7 +135,7 @@ async function compare(
     } else if (!output.json) {
       if (file) process.stderr.write(`The page is in ${output.html}\n`)
       process.stderr.write(
-        `\nWatch such runs in the browser, and break them: ${asTyped('quorate lab')}\n`,
+        `\nWatch such runs in the browser, and break them: ${withNpx('quorate lab')}\n`,
       )
     }
     return exitCodeOf(comparison)

@@ -24,9 +24,9 @@ import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { findNetwork } from '../bitcoin/local-network.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { withNpx } from '../output/with-npx.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
-import { asTyped } from '../run/run-text.ts'
 import { certificateFiles } from '../service/certificate-files.ts'
 import { hashRateFlags, paceOf } from '../service/chain-pace.ts'
 import {
@@ -321,12 +321,12 @@ function announcement(
     ),
     ...(isChain ? paceOf(options) : []),
     ...(protocol === 'nakamoto'
-      ? [`For a network that anybody can join and pay on, use ${asTyped('quorate up bitcoin')}.`]
+      ? [`For a network that anybody can join and pay on, use ${withNpx('quorate up bitcoin')}.`]
       : []),
     '',
     'Try it:',
     ...[...(isChain ? ofChain : ['put greeting hello', 'get greeting']), 'status'].map(
-      (words) => `  ${asTyped(`quorate ${words}${where}`)}`,
+      (words) => `  ${withNpx(`quorate ${words}${where}`)}`,
     ),
     ...(isOpen
       ? [
@@ -335,7 +335,7 @@ function announcement(
         ]
       : []),
     '',
-    `Stop it${process.stdout.isTTY ? ' with Ctrl-C, or' : ''}: ${asTyped(`quorate down${where}`)}`,
+    `Stop it${process.stdout.isTTY ? ' with Ctrl-C, or' : ''}: ${withNpx(`quorate down${where}`)}`,
     '',
   ].join('\n')
 }

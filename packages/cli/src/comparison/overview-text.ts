@@ -4,7 +4,7 @@ import { type Compared, type Comparison, pluralize } from '@quorate/core/experim
 import { placedNodesOf } from '@quorate/engines/comparison/placed-nodes'
 import { inColumns, labelled, shortened, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
-import { asTyped } from '../run/run-text.ts'
+import { withNpx } from '../output/with-npx.ts'
 import { overviewSentences } from './overview-sentences.ts'
 import { overviewTable } from './overview-table.ts'
 
@@ -44,8 +44,8 @@ function failureLine({ title, verdict, because }: Compared, width: number): stri
 
 function nextSteps(): string {
   return inColumns([
-    ['Learn how they work, in 15 minutes:', asTyped('quorate lab')],
-    ['Then start a currency of your own:', asTyped('quorate up bitcoin')],
-    ['See all figures and assumptions:', asTyped('quorate compare --details')],
+    ['Learn how they work, in 15 minutes:', withNpx('quorate lab')],
+    ['Then start a currency of your own:', withNpx('quorate up bitcoin')],
+    ['See all figures and assumptions:', withNpx('quorate compare --details')],
   ])
 }

@@ -1,5 +1,5 @@
 import type { Replay } from '@quorate/engines/check/check-counterexample'
-import { asTyped } from '../run/run-text.ts'
+import { withNpx } from '../output/with-npx.ts'
 import { maxCommandLength } from '../run/shrunk-text.ts'
 import type { ServedFiles } from './lab-server.ts'
 
@@ -46,7 +46,7 @@ export async function showFound(found: Found | undefined, flags: FoundFlags): Pr
   const command =
     found.command.length > maxCommandLength
       ? 'the same command, with --open'
-      : asTyped(found.command)
+      : withNpx(found.command)
   process.stderr.write(`See it in the lab: ${command}\n`)
 }
 

@@ -1,13 +1,13 @@
 import type { Explanation } from '@quorate/core/explanation/explanation'
 import { explanationReport } from '@quorate/engines/output/explanation-report'
 import { columnsOf } from '@quorate/engines/output/text-layout'
-import { asTyped } from './run-text.ts'
+import { withNpx } from '../output/with-npx.ts'
 
 /** The explanation of a violation, with which its report begins. */
 export function explanationText(
   explanation: Explanation,
   { columns = columnsOf(process.stdout), ascii = false } = {},
 ): string {
-  const lines = explanationReport(explanation, { columns, ascii, isStyled: true, typed: asTyped })
+  const lines = explanationReport(explanation, { columns, ascii, isStyled: true, typed: withNpx })
   return `${lines.join('\n')}\n`
 }

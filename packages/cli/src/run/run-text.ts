@@ -183,7 +183,7 @@ function figures(
     ...(chain ? [...attackerRows(chain, experiment, row), ...chainLines(chain, row)] : []),
     row('events', `${formatInteger(metrics.events)} in ${wallTime(metrics.wallSeconds)}${speed}`),
     row('trace hash', report.traceHash),
-    labelledCommand('  replay', labelWidth, asTyped(report.replay), columns),
+    labelledCommand('  replay', labelWidth, withNpx(report.replay), columns),
   ]
 }
 
@@ -344,11 +344,6 @@ function forkLines(chain: ChainReport): string[] {
     for (const block of rest) lines.push(`${margin}  │${''.padEnd(18)}└─□ ${name(block)}`)
   }
   return lines
-}
-
-/** A command as the user can type it. */
-export function asTyped(command: string): string {
-  return withNpx(command)
 }
 
 const maxRequestRows = 10

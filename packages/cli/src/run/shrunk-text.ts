@@ -1,6 +1,6 @@
 import { formatInteger, replayCommand, type Shrunk, sizeText } from '@quorate/core/experiments'
 import { columnsOf, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
-import { asTyped } from './run-text.ts'
+import { withNpx } from '../output/with-npx.ts'
 
 const labelWidth = 15
 /** A longer command is not shown: the text then advises to keep the scenario in a file. */
@@ -28,7 +28,7 @@ export function shrunkText(
   if (command !== explained)
     lines.push(
       command.length <= maxCommandLength
-        ? labelledCommand('', labelWidth, asTyped(command), columns)
+        ? labelledCommand('', labelWidth, withNpx(command), columns)
         : row('', 'its scenario is long: save it to a file with --shrunk smallest.yaml'),
     )
   return `${lines.join('\n')}\n`

@@ -1,6 +1,6 @@
 import { shellWord } from '@quorate/core/experiments'
 import type { NewCluster } from '@quorate/engines/service/new-cluster'
-import { asTyped } from '../run/run-text.ts'
+import { withNpx } from '../output/with-npx.ts'
 
 /** What to do after a restore or a recovery, as lines of text. */
 export function nextSteps(cluster: NewCluster): string[] {
@@ -23,11 +23,11 @@ function growthAdvice({ protocol, nodes, id, etcd, bumpRevision }: NewCluster): 
 
 /** The command that starts the new cluster, or its one node. */
 function startCommand({ data, protocol, file, id, nodes, etcd }: NewCluster): string {
-  if (etcd) return asTyped(`quorate etcd --data-dir ${shellWord(data)} FLAGS-OF-ETCD`)
+  if (etcd) return withNpx(`quorate etcd --data-dir ${shellWord(data)} FLAGS-OF-ETCD`)
   const addresses = nodes === 1 ? 'HOST:PORT' : 'ADDRESSES'
   const start =
     id === undefined
       ? 'up'
       : `node --protocol ${shellWord(file ?? protocol.name)} --id ${id} --nodes ${addresses}`
-  return asTyped(`quorate ${start} --data ${shellWord(data)}`)
+  return withNpx(`quorate ${start} --data ${shellWord(data)}`)
 }

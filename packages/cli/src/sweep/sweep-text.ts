@@ -30,10 +30,10 @@ import {
 import { placementRows } from '@quorate/engines/sweep/sweep-placements'
 import { outOfMemory } from '@quorate/engines/sweep/task'
 import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
+import { withNpx } from '../output/with-npx.ts'
 import { drawnRanges } from '../run/drawn-text.ts'
 import { explanationText } from '../run/explanation-text.ts'
 import { libraryCall } from '../run/library-call.ts'
-import { asTyped } from '../run/run-text.ts'
 import { maxCommandLength } from '../run/shrunk-text.ts'
 
 const widest = 120
@@ -144,7 +144,7 @@ function pointLines(report: SweepReport, width: number): string[] {
 function missedRateBlocks(report: SweepReport, width: number): string[] {
   const lines = missedRateRows(report).flatMap(({ text, replay }) => [
     labelled('  ', 2, text, width),
-    labelledCommand('    replay', labelWidth + 4, asTyped(replay), width),
+    labelledCommand('    replay', labelWidth + 4, withNpx(replay), width),
   ])
   if (lines.length === 0) return []
   return [
@@ -189,7 +189,7 @@ function failureLines(plan: SweepPlan, failure: FailureReport, width: number): s
   const call = libraryCall(plan.givenOf(run), plan.sweep.drawSettings === true)
   const lines = [
     labelled(`  × seed ${seed}${at ? `, ${at}` : ''}: `, 4, because, width),
-    labelledCommand('    replay', labelWidth + 4, asTyped(replay), width),
+    labelledCommand('    replay', labelWidth + 4, withNpx(replay), width),
     ...(call.length <= maxCommandLength ? ['    library'.padEnd(labelWidth + 4) + call] : []),
   ]
   if (!shrunk) return lines
@@ -203,7 +203,7 @@ function failureLines(plan: SweepPlan, failure: FailureReport, width: number): s
       width,
     ),
     shrunk.replay.length <= maxCommandLength
-      ? labelledCommand('    replay', labelWidth + 4, asTyped(shrunk.replay), width)
+      ? labelledCommand('    replay', labelWidth + 4, withNpx(shrunk.replay), width)
       : labelled(
           '',
           labelWidth + 4,
@@ -222,7 +222,7 @@ function crashBlocks({ crashed }: SweepReport, width: number): string[] {
     .map((crash) =>
       [
         crashText(crash),
-        labelledCommand('    replay', labelWidth + 4, asTyped(crash.replay), width),
+        labelledCommand('    replay', labelWidth + 4, withNpx(crash.replay), width),
       ].join('\n'),
     )
   if (crashed.length <= crashesTold) return told

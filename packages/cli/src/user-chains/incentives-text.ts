@@ -22,7 +22,7 @@ import {
   paymentsRows,
   paymentsTable,
 } from '@quorate/engines/user-chains/payments-report'
-import { asTyped } from '../run/run-text.ts'
+import { withNpx } from '../output/with-npx.ts'
 
 const questionWidth = 26
 const labelWidth = 24
@@ -62,7 +62,7 @@ function findingLines({ title, sentences, commands }: Finding, columns: number):
   return [
     heading(labelled('', 0, title, columns)),
     ...sentences.map((sentence) => indented(sentence, columns)),
-    ...commands.map((command) => labelledCommand('', 2, asTyped(command), columns)),
+    ...commands.map((command) => labelledCommand('', 2, withNpx(command), columns)),
   ]
 }
 
@@ -83,7 +83,7 @@ function cheatingLines(report: IncentivesReport, columns: number, hasTable: bool
         `To see it with ${percentText(attack.hashShare, { maxDecimals: 2 })} (--open shows it in the lab):`,
         columns,
       ),
-      labelledCommand('', labelWidth, asTyped(attack.command), columns),
+      labelledCommand('', labelWidth, withNpx(attack.command), columns),
     ]
   })
   const harmless = harmlessText(report)
@@ -114,7 +114,7 @@ function paymentLines(
             `To see it undo a final block with ${percentText(doubleSpend.hashShare)}:`,
             columns,
           ),
-          labelledCommand('', labelWidth, asTyped(doubleSpend.command), columns),
+          labelledCommand('', labelWidth, withNpx(doubleSpend.command), columns),
         ]
       : []),
     '',

@@ -19,8 +19,8 @@ import {
   sizeText,
   warnings,
 } from '@quorate/engines/user-systems/test-summary'
+import { withNpx } from '../output/with-npx.ts'
 import { explanationText } from '../run/explanation-text.ts'
-import { asTyped } from '../run/run-text.ts'
 
 const labelWidth = 18
 
@@ -84,7 +84,7 @@ function violationLines(finding: Finding, explanation: Explanation, columns: num
       ? [row('replay', notReplayable(finding), columns)]
       : []),
     ...(isReplayable && explanation.command !== finding.replay
-      ? [labelledCommand('  whole run', labelWidth, asTyped(finding.replay), columns)]
+      ? [labelledCommand('  whole run', labelWidth, withNpx(finding.replay), columns)]
       : []),
   ]
 }

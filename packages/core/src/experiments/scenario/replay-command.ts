@@ -15,8 +15,11 @@ import { upgradeScenario } from './upgrade-scenario.ts'
  * The shell command that reproduces a run. It uses flags if they can express the scenario, and JSON
  * otherwise.
  */
-export function replayCommand(given: Scenario): string {
-  const scenario = withoutDefaultStart(upgradeScenario(given))
+export function replayCommand(scenario: Scenario): string {
+  return commandOf(withoutDefaultStart(upgradeScenario(scenario)))
+}
+
+function commandOf(scenario: Scenario): string {
   const { network, ...others } = scenario
   const path = sourceOf(network)
   const rest = path === undefined ? scenario : others
