@@ -50,7 +50,6 @@ export const rows: readonly Row[] = [
     what: '10 M states, 2 threads, wall time',
     ...twoThreads(
       'pbft',
-      // oxlint-disable-next-line vocabulary/no-retired-words -- the name of a world
       'four replicas, a backup as twins: one for the primary, one for the others',
     ),
   },

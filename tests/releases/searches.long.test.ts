@@ -1,6 +1,8 @@
 // A stored plan or trace lists its faults, so it cannot show that a search has stopped drawing them. These searches have
 // no such file. Each found its bug with the release that it names, from the same files and flags. Never change a case.
 
+import { globSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { quorateIn, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
 import { projectOf } from './testing/released-files.ts'
@@ -66,8 +68,17 @@ const searches: [release: string, line: string, programs: string | undefined, bu
   ],
 ]
 
+/** The changelog's step for the member `nemeses`, which the systems of 0.6.0 have. */
+function upgradeSystems(folder: string): void {
+  for (const file of globSync(join(folder, '*.system.mjs'))) {
+    const text = readFileSync(file, 'utf8')
+    writeFileSync(file, text.replace("nemeses: ['partition'", "faults: ['partition', 'reset'"))
+  }
+}
+
 test.for(searches)('a search of %s still finds its bug: %s', async ([, line, programs, bug]) => {
   const folder = programs === undefined ? temporaryFolder() : projectOf(programs)
+  upgradeSystems(folder)
   const { exitCode, stdout, stderr } = await quorateIn(folder, ...line.split(' '))
   expect(exitCode, stdout + stderr).toBe(1)
   expect(stdout).toContain(bug)

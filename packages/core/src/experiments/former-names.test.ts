@@ -20,7 +20,8 @@ function namesOf(protocol: Protocol): string[][] {
     const { invariants = [], history } = worldOptions(protocol, world)
     return [...invariants, ...(history?.always ?? []), ...(history?.settled ?? [])]
   })
-  const workloads = protocol.name === 'raft' ? [{}, { workload: 'store' }] : [{}]
+  const workloads =
+    protocol.name === 'raft' ? [{}, { workload: 'store', variedRequests: true }] : [{}]
   return [
     workloads.flatMap((more) => propertiesKnown(planOf({ protocol: protocol.name, ...more }))),
     [...checked, protocol.eventually ?? []].flat().map(({ property }) => property),

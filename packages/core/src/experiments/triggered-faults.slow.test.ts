@@ -193,7 +193,7 @@ test.each([
 })
 
 describe('chaos', () => {
-  const seeds = Array.from({ length: 40 }, (_, i) => 12 + i)
+  const seeds = Array.from({ length: 40 }, (_, i) => 1 + i)
   const isTriggered = ({ faults = [] }: Scenario) =>
     faults.some((fault) => fault.includes('@every:'))
 
@@ -201,6 +201,12 @@ describe('chaos', () => {
     const drawn = seeds.map((seed) => campaignScenario(protocol.name, seed))
     expect(drawn.some(isTriggered)).toBe(toleratesTriggeredChaos(protocol))
     for (const scenario of drawn) planOf(scenario)
+  })
+
+  test('draws triggers for the first seeds too', () => {
+    expect(seeds.slice(0, 11).some((seed) => isTriggered(campaignScenario('raft', seed)))).toBe(
+      true,
+    )
   })
 
   test('draws the same for the command as for a campaign, and the command stays short', () => {

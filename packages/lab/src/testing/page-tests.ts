@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { settingsOf } from '../scenario-address.ts'
+import { textOf } from '../setting-texts.ts'
 import { broken, hashHere, twoLeaders } from './addresses.ts'
 import type { LabInBrowser } from './lab-in-browser.ts'
 
@@ -61,6 +62,20 @@ export function testInteractions({ open }: LabInBrowser, way: 'mouse' | 'keyboar
     await user.press('Open it alone', 'link')
     await user.find('Shrink it').waitFor()
     expect(await user.traceHash()).toBe(hashHere(user.fragment))
+  })
+
+  test('a link with chaos states what was drawn, and keeps it when a fault is injected', async () => {
+    const earlier = '#protocol=pbft&nodes=4&chaos&seed=5&for=2s'
+    const user = await open(earlier, way)
+    const drawn = () => textOf(settingsOf(user.fragment), 'drawn')
+    expect(await user.traceHash()).toBe(hashHere(earlier))
+    expect(hashHere(user.fragment)).toBe(hashHere(earlier))
+    const stated = drawn()
+    expect(JSON.parse(stated ?? '')).toMatchObject({ version: 2, byzantine: expect.any(Array) })
+    await user.press('partition')
+    expect(await user.traceHash()).toBe(hashHere(user.fragment))
+    expect(user.fragment).toContain('intervene=partition')
+    expect(drawn()).toBe(stated)
   })
 
   test('a violation outside of the assumptions is shown as one, with a note', async () => {

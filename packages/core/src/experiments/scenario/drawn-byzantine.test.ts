@@ -32,7 +32,7 @@ test('chaos draws at most as many Byzantine nodes as are tolerated, and every st
   expect(drawByzantine(1, 7, raft as never).size).toBe(0)
 })
 
-test('a lying node replaces only a node that would delay or corrupt, and none in the first seeds', () => {
+test('a lying node replaces only a node that would delay or corrupt', () => {
   const replaced = new Set<string>()
   for (const seed of seeds) {
     const withoutLyingNodes = drawByzantine(seed, 4, pbftWithClients(false, 2))
@@ -42,7 +42,13 @@ test('a lying node replaces only a node that would delay or corrupt, and none in
     }
   }
   expect(replaced).toEqual(new Set(['delayed', 'corrupting']))
-  expect(seedsWithLyingNode(byzantine)[0]).toBe(14)
+})
+
+test('the first seeds draw lying nodes too', () => {
+  const drawn = seeds
+    .slice(0, 11)
+    .flatMap((seed) => [...drawByzantine(seed, 7, byzantine).values()])
+  expect(drawn.map(({ kind }) => kind)).toContain('lying')
 })
 
 test.each([

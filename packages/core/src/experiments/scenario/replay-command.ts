@@ -7,7 +7,7 @@ import { withDrawnSettings } from './drawn-settings.ts'
 import { fewestSettings } from './fewest-settings.ts'
 import { flagWords, isGiven, shellWord } from './flag-words.ts'
 import { sourceOf } from './network-source.ts'
-import type { Scenario } from './scenario.ts'
+import { type Scenario, ScenarioError } from './scenario.ts'
 import { withoutDefaultStart } from './stated-scenario.ts'
 import { upgradeScenario } from './upgrade-scenario.ts'
 
@@ -36,9 +36,14 @@ function commandOf(scenario: Scenario): string {
 /** A trace states its Byzantine nodes even if the seed draws the same. */
 function withoutDrawnByzantine(scenario: Scenario): Scenario {
   const { byzantine, ...others } = scenario
-  const isDrawn =
-    scenario.chaos && byzantine && byzantine.join() === byzantineOf(planOf(others)).join()
-  return isDrawn ? others : scenario
+  if (!scenario.chaos || !byzantine) return scenario
+  try {
+    return byzantine.join() === byzantineOf(planOf(others)).join() ? others : scenario
+  } catch (error) {
+    // The command itself reports what is wrong with the scenario.
+    if (error instanceof ScenarioError) return scenario
+    throw error
+  }
 }
 
 function settingsToGive(scenario: Scenario): Scenario | undefined {

@@ -12,7 +12,6 @@ const counts = [
     { uniqueStates: 588, generatedStates: 1_113, depth: 21 },
   ],
   [
-    // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
     'four nodes, the first leader as twins, two requests',
     { uniqueStates: 268, generatedStates: 634, depth: 18 },
   ],

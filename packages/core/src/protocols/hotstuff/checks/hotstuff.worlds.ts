@@ -15,7 +15,6 @@ export const hotStuffWorlds: readonly CheckWorld[] = [
     atMost: { curView: 3 },
   },
   {
-    // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
     name: 'four nodes, the first leader as twins, two requests',
     nodes: 4,
     commands: [

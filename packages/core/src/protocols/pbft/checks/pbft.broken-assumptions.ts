@@ -15,7 +15,6 @@ export const pbftBrokenAssumptions: readonly BrokenAssumption[] = [
     seeds: 1,
   },
   {
-    // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
     name: 'f + 1 Byzantine of 3f + 1',
     what: 'Two of four replicas collude and equivocate: the other two commit different batches.',
     scenario: {

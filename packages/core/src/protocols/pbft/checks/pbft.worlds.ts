@@ -13,7 +13,6 @@ const two = {
  * is symmetric to this one, or trivial.
  */
 export const equivocatingPrimary: CheckWorld = {
-  // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
   name: 'four replicas, a primary as twins: one for two of them, one for the third',
   large: true,
   nodes: 4,
@@ -29,7 +28,6 @@ export const equivocatingPrimary: CheckWorld = {
  * the pre-prepare, so it sends them no prepare.
  */
 export const equivocatingBackup: CheckWorld = {
-  // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
   name: 'four replicas, a backup as twins: one for the primary, one for the others',
   large: true,
   nodes: 4,

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest'
+import { catalogue } from '../../protocols/index.ts'
+import { scaled } from '../../testing/scaled.ts'
+import { Experiment } from '../experiment.ts'
+import { planOf } from '../plan/plan-of.ts'
+import { decodeTraceFile, encodeTraceFile } from '../trace-file/trace-file.ts'
+import { campaignScenario } from './drawn-settings.ts'
+import { replayCommand } from './replay-command.ts'
+import type { Scenario } from './scenario.ts'
+
+function startOf(scenario: Scenario) {
+  const experiment = new Experiment(planOf(scenario), { recordTrace: true })
+  experiment.advance(1_000)
+  return experiment.world.trace
+}
+
+test.for(catalogue)('a trace of $name states the Byzantine nodes that chaos drew', ({ name }) => {
+  for (let seed = 1; seed <= scaled(4); seed++) {
+    const scenario = campaignScenario(name, seed)
+    const trace = startOf(scenario)
+    const { scenario: stated } = decodeTraceFile(encodeTraceFile(scenario, trace, false))
+    expect(stated.byzantine).toHaveLength(planOf(scenario).byzantine.size)
+    expect(startOf(stated).hash).toBe(trace.hash)
+    expect(replayCommand(stated)).toBe(replayCommand(planOf(scenario).scenario))
+  }
+})
