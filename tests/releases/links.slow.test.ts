@@ -18,7 +18,23 @@ function scenarioOfLink(link: string) {
   return scenarioOf(settingsOf(link))
 }
 
-test.for(recordedIn<LabLink>('0.8.0/links/lab.json').map((one) => [one.what, one] as const))(
+const links = recordedIn<LabLink>('0.8.0/links/lab.json')
+
+/** Such a link cannot be told apart from one that is written today, and must mean what the same flags mean. */
+const isReordered = ({ link }: LabLink) =>
+  /@0u?s/.test(link) && !/chaos|exact|node-start/.test(link)
+
+test.for(links.filter(isReordered))(
+  'the link with $what has a note, whose advice gives its recorded run',
+  (recorded) => {
+    const reportOf = (link: string) =>
+      new Experiment(planOf(scenarioOfLink(link))).complete().report(0)
+    expect(reportOf(recorded.link).note).toContain('set nodeStart to before-faults')
+    expectSameRun(reportOf(`${recorded.link}&node-start=before-faults`), recorded)
+  },
+)
+
+test.for(links.filter((one) => !isReordered(one)).map((one) => [one.what, one] as const))(
   'a link to the lab gives its recorded run: %s',
   ([, recorded]) => {
     const experiment = new Experiment(planOf(scenarioOfLink(recorded.link)))

@@ -54,7 +54,7 @@ describe('a job returns what its command prints with --json', () => {
 
   test('sweep', () =>
     expectSame(
-      sweep({ scenario: { protocol: 'paxos' }, seeds: '1-3' }, { threads: 1 }),
+      sweep({ scenario: { version: 2, protocol: 'paxos' }, seeds: '1-3' }, { threads: 1 }),
       `sweep paxos --runs 3 --threads 1 --results ${join(temporaryFolder(), 'results')}`,
     ))
 

@@ -67,11 +67,11 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     await user.sees('accepted from node 1')
   })
 
-  test('a version 1 address opens, and shows the settings that chaos now chooses', async () => {
+  test('the page lists the settings that chaos drew, and can draw only faults', async () => {
     const given = { protocol: 'paxos', nodes: 5, chaos: true, seed: 7 }
     const user = await open('#protocol=paxos&nodes=5&chaos&seed=7')
     await user.sees(/Chaos drew more than faults from the seed: .*network/)
-    await user.press('Draw only faults, as older links did')
+    await user.press('Draw only faults')
     expect(await user.traceHash()).toBe(traceFile(given).hash)
   })
 

@@ -12,7 +12,7 @@ test('Raft keeps acknowledged writes through each kind of fault', async () => {
   expect(faults.map(({ kind }: { kind: string }) => kind).sort()).toEqual(kinds.toSorted())
   expect(requests.done).toBeGreaterThan(30)
   expect(properties).toMatchObject(
-    ['linearizable', 'nothing lost', 'recovery', 'exactly once', 'equal stores'].map((name) => ({
+    ['linearizability', 'nothing lost', 'recovery', 'exactly once', 'equal stores'].map((name) => ({
       name,
       status: 'held',
     })),

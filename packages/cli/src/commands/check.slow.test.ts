@@ -45,8 +45,8 @@ describe('quorate check', () => {
     expect(evidence).toContainEqual({ name: 'a decision', reached: true })
   })
 
-  test('shows display names, accepts them in flags, and keeps the identifiers in --json', async () => {
-    const released = ['raft+retry-applied-twice', 'a retried request', 'committed entries last']
+  test('accepts former names in flags, and shows only today’s names', async () => {
+    const released = ['raft+retry-run-again', 'a request asked twice', 'committed entries last']
     const displayed = ['raft+retry-applied-twice', 'a retried request', 'state-machine safety']
     const words = ([bug = '', world = '', property = '']: string[]) => [
       'check',
@@ -59,8 +59,8 @@ describe('quorate check', () => {
     const { stdout } = await quorate(...words(released))
     for (const name of displayed) expect(stdout).toContain(name)
     for (const name of released) expect(stdout).not.toContain(name)
-    const { subject, worlds, properties } = await quorateJson(...words(displayed))
-    expect([subject, worlds[0].name, properties[0].name]).toEqual(released)
+    const { subject, worlds, properties } = await quorateJson(...words(released))
+    expect([subject, worlds[0].name, properties[0].name]).toEqual(displayed)
   })
 
   test('explores a custom world defined by flags', async () => {

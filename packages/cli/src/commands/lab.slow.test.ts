@@ -72,7 +72,7 @@ const read = async (path: string, url: URL) => await (await get(path, url)).text
 describe("the lab's URL encodes its input", () => {
   test('a protocol with the flags of a run', async () => {
     await withLab(['raft', '--nodes', '7', '--chaos', '--seed', '4'], async ({ hash }) => {
-      expect(hash).toBe('#protocol=raft&nodes=7&seed=4&chaos')
+      expect(hash).toBe('#protocol=raft&nodes=7&seed=4&chaos&drawn')
     })
   })
 
@@ -101,6 +101,7 @@ describe("the lab's URL encodes its input", () => {
       async (url) => {
         expect(url.hash).toBe('#file=opened/scenario.json')
         expect(JSON.parse(await read('opened/scenario.json', url))).toEqual({
+          version: 2,
           protocol: 'paxos',
           chaos: true,
           seed: 3,

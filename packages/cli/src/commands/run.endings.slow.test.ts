@@ -53,7 +53,7 @@ describe('quorate run --trace', () => {
     symlinkSync(target, link)
     expect(await quorate(...short, '--trace', link)).toMatchObject({ exitCode: 0 })
     expect(readdirSync(folder).sort()).toEqual(['a.trace', 'link.trace'])
-    expect(readFileSync(target).subarray(0, 15).toString()).toBe('quorate trace 2')
+    expect(readFileSync(target).subarray(0, 15).toString()).toBe('quorate trace 3')
   })
 
   test('fails immediately on an unwritable path, and leaves no file', async () => {

@@ -276,7 +276,7 @@ describe('a scenario file', () => {
 test('the campaign’s scenarios are those that the command runs', async () => {
   const scenario = campaignScenario('raft', 3)
   const report = await quorateJson('run', JSON.stringify(scenario))
-  expect(report.scenario).toEqual(scenario)
+  expect(report.scenario).toEqual({ version: 2, ...scenario })
   expect(report.verdict).toBe('held')
 })
 
@@ -312,7 +312,7 @@ describe('a chaos run', () => {
   test('randomizes nothing for a scenario file', async () => {
     const scenario = { protocol: 'paxos', chaos: true, seed: 3 }
     const report = await quorateJson('run', JSON.stringify(scenario))
-    expect(report.scenario).toEqual(scenario)
+    expect(report.scenario).toEqual({ version: 2, ...scenario })
     const again = JSON.parse(await shell(`${report.replay} --json`))
     expect(again.traceHash).toBe(report.traceHash)
   })

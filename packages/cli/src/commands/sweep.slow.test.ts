@@ -42,7 +42,7 @@ describe('quorate sweep', () => {
     expect(stdout).toMatch(/\n {2}nodes 3 +100% \[83\.9, 100\] +[\d,.]+ \[/)
     expect(stdout).toMatch(/\n {2}nodes 5 +100%/)
     const [header, ...lines] = readFileSync(file, 'utf8').trimEnd().split('\n')
-    expect(JSON.parse(header as string).schema).toBe('quorate.sweep-results/1')
+    expect(JSON.parse(header as string).schema).toBe('quorate.sweep-results/2')
     expect(lines).toHaveLength(40)
   })
 

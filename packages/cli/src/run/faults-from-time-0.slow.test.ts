@@ -35,5 +35,9 @@ test('the report on a file without a version says that the faults applied to sta
   const scenario = { protocol: 'failure-detector', faults: ['loss:100%@0s+1s'], for: '2s' }
   const note = /^ {2}note +the faults from 0s also applied to start\(\)/m
   expect((await quorate('run', fileOf(scenario))).stdout).toMatch(note)
+  const sweep = ['--runs', '1', '--threads', '1', '--results', join(temporaryFolder(), 'results')]
+  expect((await quorate('sweep', fileOf(scenario), ...sweep)).stdout).toContain(
+    'also applied to start()',
+  )
   expect((await quorate('run', fileOf({ version: 2, ...scenario }))).stdout).not.toMatch(note)
 })

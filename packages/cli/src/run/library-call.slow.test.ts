@@ -41,7 +41,7 @@ test('run and sweep take the values of their flags', async () => {
   const base = { protocol: 'raft', for: '1s' }
   const texts = { nodes: '3', reads: '90%', faults: 'crash:0@1s', parameters: ['heartbeatMs=20'] }
   const values = { nodes: 3, reads: 0.9, faults: ['crash:0@1s'], parameters: { heartbeatMs: 20 } }
-  expect((await run({ ...base, ...texts })).scenario).toEqual({ ...base, ...values })
+  expect((await run({ ...base, ...texts })).scenario).toEqual({ version: 2, ...base, ...values })
   const given = { scenario: { ...base, ...texts }, vary: { reads: ['10%', 0.5] }, seeds: '1-1' }
   expect((await sweep(given, { threads: 1 })).sweep).toMatchObject({
     scenario: values,

@@ -115,6 +115,7 @@ test("the command in a report also reproduces runs just outside each protocol's 
 
 test('a name is never mistaken for a file in the current folder', async () => {
   expect(await scenarioBy(['packages', '--network', 'docs'])).toEqual({
+    version: 2,
     protocol: 'packages',
     network: 'docs',
   })

@@ -40,7 +40,7 @@ const examples: { readonly [field in SettingField]: Partial<Scenario> } = {
   chaosDuplicates: { chaos: true, chaosDuplicates: true },
   inexactClocks: { inexactClocks: true },
   nonceInText: { nonceInText: true },
-  nodeStart: { nodeStart: 'after-faults' },
+  nodeStart: { nodeStart: 'before-faults' },
   byzantine: { protocol: 'pbft', nodes: 7, byzantine: ['3=silent', '1=corrupting:10%'] },
   allowExcessFaults: { allowExcessFaults: true },
   for: { for: '1.5min' },
@@ -67,8 +67,9 @@ const examples: { readonly [field in SettingField]: Partial<Scenario> } = {
 const asides: readonly SettingField[] = ['title', 'expect', '$schema']
 
 describe.each(settingFields)('the setting %s', (field) => {
-  const scenario: Scenario = { protocol: 'raft', ...examples[field] }
-  const hasFlags = Object.keys(scenario).every((key) => nameOf(key as SettingField) !== undefined)
+  const given: Scenario = { protocol: 'raft', ...examples[field] }
+  const scenario = { version: 2, ...given }
+  const hasFlags = Object.keys(given).every((key) => nameOf(key as SettingField) !== undefined)
 
   test('round-trips through a file', async () => {
     const path = join(temporaryFolder(), 'scenario.json')
@@ -78,7 +79,7 @@ describe.each(settingFields)('the setting %s', (field) => {
 
   if (hasFlags)
     test('means the same as a flag and in a URL', async () => {
-      const { protocol, ...others } = scenario
+      const { protocol, ...others } = given
       const texts = Object.entries(others).flatMap(([key, value]) =>
         settingTexts(key as SettingField, value).map(
           (text): Setting => [nameOf(key as SettingField) as string, text],
@@ -90,15 +91,15 @@ describe.each(settingFields)('the setting %s', (field) => {
       // If only a protocol is given, chaos chooses the other settings, identically in both cases.
       const whole = withDrawnSettings(scenario)
       expect(await byFlags([protocol, ...words])).toEqual(whole)
-      const fragment = fragmentOf([['protocol', protocol], ...texts])
-      expect(scenarioAt(settingsOf(`#${fragment}`))).toEqual(whole)
+      const fragment = fragmentOf([['protocol', protocol], ...texts, ['drawn', '']])
+      expect({ version: 2, ...scenarioAt(settingsOf(`#${fragment}`)) }).toEqual(whole)
     })
 
   test('round-trips through the rerun command', async () => {
     const script = `quorate() { printf '%s\\0' "$@"; }; ${replayCommand(scenario)}`
     const output = execFileSync('sh', ['-c', script], { encoding: 'utf8' })
     const again = await byFlags(output.split('\0').slice(1, -1))
-    expect(again).toEqual(asides.includes(field) ? { protocol: 'raft' } : scenario)
+    expect(again).toEqual(asides.includes(field) ? { version: 2, protocol: 'raft' } : scenario)
   })
 })
 

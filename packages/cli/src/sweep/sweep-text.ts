@@ -46,6 +46,7 @@ export function sweepText(report: SweepResult, columns: number): string {
   const blocks = [
     ...(report.explanation ? [explanationText(report.explanation, { columns }).trimEnd()] : []),
     [head(report), ...verdictLines(report), ...doubtLines(report, width)].join('\n'),
+    ...(report.note ? [wrapped(`Note that ${report.note}.`, width).join('\n')] : []),
     ...evidenceBlocks(report),
     ...coverageBlocks(report, width),
     ...(drawn === '' ? [] : [wrapped(`Each seed draws: ${drawn}.`, width).join('\n')]),

@@ -21,7 +21,9 @@ function namesOf(protocol: Protocol): string[][] {
     return [...invariants, ...(history?.always ?? []), ...(history?.settled ?? [])]
   })
   const workloads =
-    protocol.name === 'raft' ? [{}, { workload: 'store', variedRequests: true }] : [{}]
+    protocol.name === 'raft'
+      ? [{}, { workload: 'store' }, { workload: 'store', variedRequests: true }]
+      : [{}]
   return [
     workloads.flatMap((more) => propertiesKnown(planOf({ protocol: protocol.name, ...more }))),
     [...checked, protocol.eventually ?? []].flat().map(({ property }) => property),

@@ -10,7 +10,7 @@ type Replacements = Iterable<readonly [former: string, current: string]>
 export const replacedWords = Symbol.for('quorate.replacedWords')
 
 /** The part of a protocol that has names. */
-export type Naming = Partial<Protocol> & { readonly [replacedWords]?: Replacements }
+export type Naming = Partial<Protocol> & { readonly [replacedWords]?: Replacements | undefined }
 
 /**
  * Returns today's name of a property, world, planted bug or attack. For example, the `decisions last` of version 0.8 is

@@ -28,6 +28,8 @@ export interface RunRow {
   readonly undecided?: readonly string[]
   /** What the protocol declares and the run has not exercised; absent if there is nothing. */
   readonly unexercised?: readonly string[]
+  /** The `note` of the run's report. */
+  readonly note?: string
   /** How many cases each property examined. */
   readonly examined?: { readonly [property: string]: number }
   readonly virtualSeconds: number
@@ -91,6 +93,7 @@ function rowOf(run: number, report: RunReport): RunRow {
     ...(violated.length > 0 ? { violated } : {}),
     ...(undecided.length > 0 ? { undecided } : {}),
     ...(report.unexercised && { unexercised: report.unexercised }),
+    ...(report.note && { note: report.note }),
     examined: Object.fromEntries(
       properties.flatMap(({ name, examined }) => (examined ? [[name, examined.count]] : [])),
     ),
@@ -137,6 +140,7 @@ const rowShape: JsonShape = record(
   },
   {
     because: text,
+    note: text,
     asExpected: { type: 'boolean' },
     violated: names,
     undecided: names,

@@ -97,6 +97,8 @@ export interface SweepReport {
    * were exercised.
    */
   readonly unexercised?: readonly string[]
+  /** The first `note` of a run, which says whether the faults from time 0 applied to `start()`. */
+  readonly note?: string
   readonly verdicts: { readonly [verdict in Verdict]: number }
   /**
    * The number of runs that failed. A run fails if it has a violation, or if its verdict is not the verdict that the
@@ -212,6 +214,7 @@ export function sweepReport(
   const placement = commonPlacement(points.map((point) => point.placement))
   const failed = failuresOf(plan, rows).length
   const evidence = evidenceOf(done, 'evidence')
+  const note = done.find((row) => row.note)?.note
   return {
     schema: 'quorate.sweep/2',
     sweep: plan.sweep,
@@ -224,6 +227,7 @@ export function sweepReport(
     evidence,
     exercised: evidenceOf(done, 'examined'),
     ...unexercisedOf(done),
+    ...(note && { note }),
     verdicts: {
       held: countOf(done, 'held'),
       violated: countOf(done, 'violated'),

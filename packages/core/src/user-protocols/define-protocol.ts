@@ -6,6 +6,7 @@ import { declaresCommands } from '../checkers/specification/own-commands.ts'
 import { finality } from '../checkers/standard-properties.ts'
 import { namedChannels } from '../model/channels.ts'
 import { withDerivedMembers } from '../model/complete-protocol.ts'
+import { type Naming, replacedWords } from '../model/display-name.ts'
 import { witnesses } from '../model/evidence.ts'
 import {
   type AnyNode,
@@ -117,7 +118,10 @@ export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelStat
     if (members[member] === undefined || isDerived(declared, member))
       Object.assign(derived, { [member]: defined[member] })
   Object.assign(defined, guardedSpecification(defined as never))
-  const named = withDisplayNames(defined)
+  const named = withDisplayNames({
+    ...defined,
+    [replacedWords]: (declared as Naming)[replacedWords],
+  })
   const worlds = named.worlds ?? defaultWorlds(named)
   if (!members.worlds) Object.assign(derived, { worlds })
   return registerProtocol(

@@ -46,12 +46,12 @@ test.for([
 
 test.for(['lock', 'lock-holder'])('a scenario may call it %s', (word) => {
   const { scenario } = planOf({
-    protocol: `reworded+${word}-lost`,
+    protocol: `reworded-copy+${word}-lost`,
     byzantine: [`0=steals-${word}`],
     properties: [`${word} checker`],
   })
   expect(scenario).toMatchObject({
-    protocol: 'reworded+lock-holder-lost',
+    protocol: 'reworded-copy+lock-holder-lost',
     byzantine: ['0=steals-lock-holder'],
     properties: ['lock-holder checker'],
   })

@@ -7,7 +7,7 @@ import {
 } from '../../machines/etcd/messages.ts'
 import type { WatchCursor } from '../../machines/etcd/watch.ts'
 import type { Checker, Micros, Moment, NodeId, Output, RequestId } from '../../model/index.ts'
-import { NoEarlyLeaseExpiry } from './leases-last.ts'
+import { NoEarlyLeaseExpiry } from './no-early-lease-expiry.ts'
 import { ReplicasMatchLog } from './replicas-match-log.ts'
 import { type Hearing, StoreChecker } from './store-checker.ts'
 import { changeOf, type KeyChange, type PairChange, StoreModel } from './store-model.ts'

@@ -67,7 +67,11 @@ describe('the replay command', () => {
       `quorate run '{"version":2,"protocol":"raft","title":"it'\\''s","interventions":[{"event":5,"fault":"crash:0@0s"}]}'`,
     )
     // The planted bug would bring membership changes otherwise.
-    const planted = { protocol: 'raft+joint-consensus-skipped', membershipChanges: false }
+    const planted = {
+      version: 2,
+      protocol: 'raft+joint-consensus-skipped',
+      membershipChanges: false,
+    }
     expect(replayCommand(planted)).toBe(`quorate run '${JSON.stringify(planted)}'`)
     const network = { regions: ['a'], roundTripMs: [[1]] }
     expect(replayCommand({ protocol: 'raft', network })).toContain('"roundTripMs":[[1]]')

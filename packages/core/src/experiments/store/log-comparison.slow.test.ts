@@ -94,10 +94,10 @@ function run(protocol: string, seed: number) {
   return { alarms, replies, violation: world.violation }
 }
 
-for (const count of [10, scaled(60)])
+for (const count of [12, scaled(60)])
   test.each(['raft', 'multi-paxos'])(
     `on %s, crashes and delays are never mistaken for lost entries, in the rare runs and ${count} others`,
-    longUnless(count === 10),
+    longUnless(count === 12),
     (protocol) => {
       const seeds = [...rareSeeds, ...Array.from({ length: count }, (_, index) => index + 1)]
       const runs = seeds.map((seed) => run(protocol, seed))

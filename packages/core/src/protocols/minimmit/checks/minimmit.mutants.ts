@@ -48,7 +48,7 @@ export const minimmitMutants: readonly Mutant<Replica>[] = [
   {
     name: 'vote-after-nullify',
     bug: 'a node that has sent nullify still votes for the proposal, as in Simplex',
-    breaks: ['votes are consistent'],
+    breaks: ['votes are consistent', 'finalised views are exclusive'],
     node: VotesAfterNullify,
     world: earlyTimeout,
   },

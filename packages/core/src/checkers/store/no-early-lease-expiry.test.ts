@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { NoEarlyLeaseExpiry } from './leases-last.ts'
+import { NoEarlyLeaseExpiry } from './no-early-lease-expiry.ts'
 
 const hearing = { client: 0, node: 1, event: 10, timeMicros: 0 }
 
