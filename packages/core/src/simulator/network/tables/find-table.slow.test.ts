@@ -125,6 +125,7 @@ test.each([
   [`from,to,one_way_ms\n${pairs}`, /^line 1 says 'one_way_ms', but a table holds round trips/],
   [`${markdown}\nAll in seconds.`, /^line 7 says 'All in seconds.', but a number without a unit/],
   [`# RTT in us\n${pairs}`, /^line 1 says '# RTT in us', but a number without a unit/],
+  ['RTT in us,,\n,a,b\na,0,1\nb,1,0', /^line 1 says 'RTT in us,,', but a number without a unit/],
   [`${pairs}\nRome,Bern,timeout`, /^line 5: 'timeout' is not a latency/],
   [`# One-way\n${pairs}`, /^line 1 says '# One-way', but a table holds round trips/],
   ['| rtt_s | a | b |\n| a | 0 | 1 |', /^line 1 says 'rtt_s'/],

@@ -5,7 +5,7 @@ import { isBare } from './latency-cell.ts'
 import { latencyMatrix } from './latency-matrix.ts'
 import type { MeasuredNetwork } from './measured-network.ts'
 import { pairRows } from './pair-rows.ts'
-import { checkColumnName, checkProse } from './stated-units.ts'
+import { checkColumnName, checkNotes } from './stated-units.ts'
 import type { Row, Table } from './table.ts'
 
 /** Enough for a row for each pair of 1,000 regions. Each line takes memory, however short it is. */
@@ -49,7 +49,7 @@ function headedMatrix(table: Table): MeasuredNetwork {
   const { line, cells } = table.header as Row
   const [corner = ''] = cells
   const needsUnit = table.rows.some((row) => row.cells.slice(1).some(isBare))
-  checkProse(table.notes, needsUnit)
+  checkNotes(table.notes, needsUnit)
   if (namesLatency(corner)) checkColumnName({ line, text: corner }, needsUnit)
   return latencyMatrix({ ...table, header: { line, cells: cells.map(regionOfColumn) } })
 }

@@ -2,7 +2,7 @@ import { formatInteger, formatNumber } from '../../../base/quantity.ts'
 import { decimalSign, isBare, msIn } from './latency-cell.ts'
 import { completed, isMeasured, type MeasuredNetwork } from './measured-network.ts'
 import { type PairColumns, pairColumns } from './pair-columns.ts'
-import { checkColumnName, checkNotes, checkProse, saysMilliseconds } from './stated-units.ts'
+import { checkColumnName, checkNotes, saysMilliseconds } from './stated-units.ts'
 import { plainName, type Row, type Table } from './table.ts'
 
 interface Pair {
@@ -26,7 +26,7 @@ export function pairRows(table: Table, notify?: (sentence: string) => void): Mea
   const needsUnit = pairs.some(({ latency }) => isBare(latency))
   const name = header?.cells[columns.latency] ?? ''
   if (header) checkColumnName({ line: header.line, text: name }, needsUnit)
-  checkProse(notes, needsUnit && !saysMilliseconds(name))
+  checkNotes(notes, needsUnit && !saysMilliseconds(name))
   // Another column may say what kind of latency a row has.
   for (const { line, cells } of rows) checkNotes([{ line, text: cells.join(' ') }], false)
   return networkOf(pairs, notify)

@@ -1,7 +1,7 @@
 import { wordsOf } from './column-names.ts'
 import type { Note } from './table.ts'
 
-const oneWay = /(?<!\bnot )\bone[ -]?way\b/i
+const oneWay = /(?<!\bnot )\bone[ -]?way\b|one_way/i
 /** A unit other than milliseconds. "Every 10 seconds" and "region(s)" name none. */
 const otherUnit =
   /(?<!(?:\d|\bevery|\bper|\bfew)[ -]?)(?:\b(?:(?:micro|nano)(?:second|sec)s?|seconds|secs?)\b|[µμ]s\b)|(?:(?<![a-z])|(?<=rtt|latency|time|ping|delay))[([] ?[uµμn]?s ?[)\]]/i
@@ -16,19 +16,9 @@ export function checkNotes(notes: readonly Note[], needsUnit: boolean): void {
   for (const note of notes) {
     if (oneWay.test(note.text)) throw oneWayError(note)
     // In a title, (US) is a country.
-    if (needsUnit && otherUnit.test(note.text.replaceAll('US', ''))) throw unitError(note)
-  }
-}
-
-/**
- * Like `checkNotes`, but also rejects `in us`, `unit: s` and `rtt_us`. Earlier releases accept those in the
- * title of a spreadsheet's matrix, so `checkNotes` must too.
- */
-export function checkProse(notes: readonly Note[], needsUnit: boolean): void {
-  checkNotes(notes, needsUnit)
-  for (const note of notes) {
-    if (/one_way/i.test(note.text)) throw oneWayError(note)
-    if (needsUnit && abbreviatedUnit.test(note.text)) throw unitError(note)
+    const hasOtherUnit =
+      otherUnit.test(note.text.replaceAll('US', '')) || abbreviatedUnit.test(note.text)
+    if (needsUnit && hasOtherUnit) throw unitError(note)
   }
 }
 
