@@ -12,11 +12,11 @@ export class UsageError extends Error {
 export const oneLine = visibleText
 
 /** Turns a RangeError into a UsageError: the core throws it for values that the user has to correct. */
-export function withUsageErrors<T>(act: () => T): T {
+export function withUsageErrors<T>(act: () => T, prefix = ''): T {
   try {
     return act()
   } catch (error) {
-    if (error instanceof RangeError) throw new UsageError(error.message, { cause: error })
+    if (error instanceof RangeError) throw new UsageError(prefix + error.message, { cause: error })
     throw error
   }
 }

@@ -3,19 +3,10 @@ import { parseDuration } from '@quorate/core/simulator'
 import { recordingSetting } from './served-files.ts'
 import { type Setting, textOf } from './setting-texts.ts'
 
-/** The page reads these settings itself. All others belong to the scenario, and are validated with it. */
-const pageSettings = [
-  'at',
-  'compare',
-  'map',
-  'challenge',
-  'file',
-  recordingSetting,
-  'exact',
-  'drawn',
-]
 /** Each of these determines the whole screen, so it allows no other setting. */
 const completeSettings = ['map', 'file', recordingSetting]
+/** The page reads these settings itself. All others belong to the scenario, and are validated with it. */
+const pageSettings = [...completeSettings, 'at', 'compare', 'challenge', 'exact', 'drawn']
 
 /** @throws RangeError for a setting that would have no effect */
 export function checkPageSettings(settings: readonly Setting[]): void {

@@ -67,14 +67,6 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     await user.sees('accepted from node 1')
   })
 
-  test('the page lists the settings that chaos drew, and can draw only faults', async () => {
-    const given = { protocol: 'paxos', nodes: 5, chaos: true, seed: 7 }
-    const user = await open('#protocol=paxos&nodes=5&chaos&seed=7')
-    await user.sees(/Chaos drew more than faults from the seed: .*network/)
-    await user.press('Draw only faults')
-    expect(await user.traceHash()).toBe(traceFile(given).hash)
-  })
-
   test('the form places the nodes in regions, and another network drops them', {
     tags: 'long',
   }, async () => {

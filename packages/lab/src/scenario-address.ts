@@ -12,7 +12,6 @@ import {
   fieldNamed,
   isRepeatable,
   nameOf,
-  type SettingField,
   settingFields,
   settingFrom,
 } from '@quorate/core/settings'
@@ -37,7 +36,7 @@ export function scenarioOf(settings: readonly Setting[]): Scenario {
     }
     if (scenario[field] !== undefined && !isRepeatable(field))
       throw new ScenarioError(`${name} is given twice: give it once`)
-    scenario[field] = read(field, text, name, scenario[field])
+    scenario[field] = within('', () => settingFrom(field, text, name, scenario[field]))
   }
   const exact = textOf(settings, 'exact')
   for (const [field, value] of Object.entries(fieldsIn('exact', exact))) {
@@ -72,12 +71,4 @@ function fieldsIn(name: string, text: string | undefined): object {
     // Refused below, like JSON that is not an object.
   }
   throw new ScenarioError(`${name}: write it alone, or with a part of a scenario in JSON`)
-}
-
-function read(field: SettingField, text: string, name: string, earlier: unknown): unknown {
-  try {
-    return settingFrom(field, text, name, earlier)
-  } catch (error) {
-    throw error instanceof RangeError ? new ScenarioError(error.message) : error
-  }
 }

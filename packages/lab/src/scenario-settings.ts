@@ -1,15 +1,20 @@
 import type { Scenario } from '@quorate/core/experiments'
 import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/core/settings'
-import { type Setting, textOf, withSetting } from './setting-texts.ts'
+import { fragmentOf, type Setting, textOf, withNewDraws, withSetting } from './setting-texts.ts'
 
 /** The settings of a scenario that have a flag on the command line. */
-export function settingsIn(scenario: Partial<Scenario>): Setting[] {
+function settingsIn(scenario: Partial<Scenario>): Setting[] {
   return settingFields.flatMap((field) => {
     const name = nameOf(field)
     const value = scenario[field]
     if (name === undefined || value === undefined || value === false) return []
     return settingTexts(field, value).map((text): Setting => [name, text])
   })
+}
+
+/** The fragment of a link that means what the flags of this scenario mean. */
+export function linkOf(scenario: Scenario): string {
+  return `#${fragmentOf(withNewDraws(settingsIn(scenario)))}`
 }
 
 /**

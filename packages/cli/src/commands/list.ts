@@ -231,10 +231,7 @@ function parameters(protocol: DefinedProtocol, columns: number): string[] {
 }
 
 function plantedBugs(protocol: DefinedProtocol, columns: number): string[] {
-  const all = protocol.mutants.map(({ name, bug }) => ({
-    name,
-    what: bug,
-  }))
+  const all = protocol.mutants.map(({ name, bug }) => ({ name, what: bug }))
   if (all.length === 0) return []
   return ['', `  planted bugs, run as ${protocol.name}+NAME`, ...describedRows(all, columns)]
 }
@@ -256,11 +253,7 @@ function triggers(protocol: DefinedProtocol, columns: number): string[] {
 
 function attacks(protocol: DefinedProtocol, columns: number): string[] {
   if (protocol.attacks.length === 0) return []
-  const all = protocol.attacks.map(({ name, what }) => ({
-    name,
-    what,
-  }))
-  const rows = describedRows(all, columns)
+  const rows = describedRows(protocol.attacks, columns)
   const heading =
     '  attacks, run as --byzantine NODE=NAME; every protocol also has silent, delayed, twins, corrupting and lying'
   return ['', ...wrapped(heading, columns), ...rows]

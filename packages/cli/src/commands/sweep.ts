@@ -157,7 +157,7 @@ function defaultPath({ sweep, hash }: SweepPlan): string {
   return `quorate-sweep-${protocol}-${hash.slice(0, 8)}.jsonl`
 }
 
-function exitCodeOf({ crashed, failures, verdict = 'inconclusive' }: SweepReport): number {
+function exitCodeOf({ crashed, failures, verdict }: SweepReport): number {
   if (crashed.some(({ inProtocol }) => !inProtocol)) return exitCodes.internalError
   if (crashed.length === 0) return exitCodes[verdict]
   const keepsViolation = failures.length > 0 && crashed.every(({ isStopped }) => isStopped)

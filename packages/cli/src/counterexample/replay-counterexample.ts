@@ -13,7 +13,7 @@ import {
 } from '@quorate/core/model-checker/counterexample/replay'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import { writeDiagram } from '@quorate/engines/pictures/diagram-files'
-import { UsageError } from '@quorate/engines/usage-error'
+import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
 import { exitCodes } from '../exit-codes.ts'
 import { explanationText } from '../run/explanation-text.ts'
 import { loadNamedProtocols } from '../user-files/named-protocols.ts'
@@ -39,12 +39,12 @@ export async function showCounterexample(
   text: string,
   flags: CounterexampleFlags,
 ): Promise<number> {
-  const decode = () => within(path, () => decodeCounterexample(text))
+  const decode = () => withUsageErrors(() => decodeCounterexample(text), `${path}: `)
   // The upgrade of an earlier release's file needs its protocol.
   await loadNamedProtocols([decode().protocol])
   const found = decode()
   const to = flags.to === undefined ? undefined : stepCount(flags.to, found)
-  const replayed = within(path, () => replaySteps(found))
+  const replayed = withUsageErrors(() => replaySteps(found), `${path}: `)
   if (!replayed.broken) {
     const after = pluralize(found.steps.length, 'step')
     throw new UsageError(`${path}: ${found.property} holds after its ${after}: ${otherwise(found)}`)
@@ -126,15 +126,6 @@ function stepCount(text: string, { steps }: Counterexample): number {
       `--to '${text}': the counterexample has the steps 1 to ${steps.length}, and 0 is the start`,
     )
   return step
-}
-
-function within<T>(path: string, read: () => T): T {
-  try {
-    return read()
-  } catch (error) {
-    if (error instanceof RangeError) throw new UsageError(`${path}: ${error.message}`)
-    throw error
-  }
 }
 
 function json(document: unknown): string {

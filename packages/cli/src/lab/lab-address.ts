@@ -9,14 +9,7 @@ import { protocolFile } from '@quorate/core/user-protocols'
 import { checkHistoryFile, defaultCheck } from '@quorate/engines/linearizable/check-history'
 import type { HistoryReport } from '@quorate/engines/linearizable/history-report'
 import { UsageError } from '@quorate/engines/usage-error'
-import {
-  firstSettings,
-  fragmentOf,
-  openedPath,
-  recordingSetting,
-  settingsIn,
-  withNewDraws,
-} from '@quorate/lab'
+import { firstSettings, fragmentOf, linkOf, openedPath, recordingSetting } from '@quorate/lab'
 import { Interrupted } from '../process/interrupted.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import {
@@ -72,7 +65,7 @@ export function scenarioAddress(files: ServedFiles, given: Scenario, isDrawn: bo
     return fileAddress(files, 'scenario.json', () => content, [scenario.protocol])
   }
   serveUserProtocols(files, [scenario.protocol])
-  return `#${fragmentOf(withNewDraws(settingsIn(scenario)))}`
+  return linkOf(scenario)
 }
 
 /** @param protocols the protocols that the file refers to */

@@ -1,18 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { planOf, replayCommand, type Scenario, ScenarioError } from '@quorate/core/experiments'
 import { catalogue } from '@quorate/core/protocols'
-import { Command } from 'commander'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { addScenarioFlags, type RunFlags, scenarioOf } from './run-flags.ts'
-
-/** The scenario that `quorate run` builds from these arguments. */
-function scenarioBy(words: readonly string[]): Promise<Scenario> {
-  const command = addScenarioFlags(new Command('run').argument('<subject>'))
-    .exitOverride()
-    .parse([...words], { from: 'user' })
-  return scenarioOf(command.args[0] as string, command.opts<RunFlags>())
-}
+import { scenarioBy } from '../testing/scenario-by.ts'
 
 /** Splits each command line into arguments with a shell. */
 function shellWords(lines: readonly string[]): string[][] {

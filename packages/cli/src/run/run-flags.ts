@@ -93,11 +93,6 @@ function checkedTime(field: SettingField, text: string, name: string): string {
   return text
 }
 
-/** The scenario to run: the given settings, and those that the seed draws. */
-export async function scenarioOf(subject: string, flags: RunFlags): Promise<Scenario> {
-  return drawnAround(await givenScenario(subject, flags), subject)
-}
-
 /**
  * Draws the missing settings if the subject is the name of a protocol, and chaos is on. A scenario, in a
  * file or in the argument, is already complete.

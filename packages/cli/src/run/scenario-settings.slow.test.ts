@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { replayCommand, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
 import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/core/settings'
 import { ticketOffice } from '@quorate/core/user-protocols/testing/ticket-office'
-import { Command } from 'commander'
 import { describe, expect, test } from 'vitest'
 import {
   fragmentOf,
@@ -13,7 +12,7 @@ import {
   settingsOf,
 } from '../../../lab/src/scenario-address.ts'
 import { temporaryFolder } from '../testing/command.ts'
-import { addScenarioFlags, type RunFlags, scenarioOf } from './run-flags.ts'
+import { scenarioBy } from '../testing/scenario-by.ts'
 
 /** A value of every setting, with the protocol that it needs. */
 const examples: { readonly [field in SettingField]: Partial<Scenario> } = {
@@ -74,7 +73,7 @@ describe.each(settingFields)('the setting %s', (field) => {
   test('round-trips through a file', async () => {
     const path = join(temporaryFolder(), 'scenario.json')
     writeFileSync(path, JSON.stringify(scenario))
-    expect(await scenarioOf(path, {})).toEqual(scenario)
+    expect(await scenarioBy([path])).toEqual(scenario)
   })
 
   if (hasFlags)
@@ -90,7 +89,7 @@ describe.each(settingFields)('the setting %s', (field) => {
       )
       // If only a protocol is given, chaos chooses the other settings, identically in both cases.
       const whole = withDrawnSettings(scenario)
-      expect(await byFlags([protocol, ...words])).toEqual(whole)
+      expect(await scenarioBy([protocol, ...words])).toEqual(whole)
       const fragment = fragmentOf([['protocol', protocol], ...texts, ['drawn', '']])
       expect({ version: 2, ...scenarioAt(settingsOf(`#${fragment}`)) }).toEqual(whole)
     })
@@ -98,14 +97,7 @@ describe.each(settingFields)('the setting %s', (field) => {
   test('round-trips through the rerun command', async () => {
     const script = `quorate() { printf '%s\\0' "$@"; }; ${replayCommand(scenario)}`
     const output = execFileSync('sh', ['-c', script], { encoding: 'utf8' })
-    const again = await byFlags(output.split('\0').slice(1, -1))
+    const again = await scenarioBy(output.split('\0').slice(1, -1))
     expect(again).toEqual(asides.includes(field) ? { version: 2, protocol: 'raft' } : scenario)
   })
 })
-
-function byFlags(words: readonly string[]): Promise<Scenario> {
-  const command = addScenarioFlags(new Command('run').argument('<subject>'))
-    .exitOverride()
-    .parse([...words], { from: 'user' })
-  return scenarioOf(command.args[0] as string, command.opts<RunFlags>())
-}

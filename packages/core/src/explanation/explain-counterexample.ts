@@ -66,7 +66,7 @@ export function explainCounterexample(
   ])
   return explanationOf({
     subject: subjectOf(protocol, found.protocol),
-    property: property,
+    property,
     because:
       history?.because ??
       withBlamed(protocol ? withRoleNames(message, protocol, property, roles) : message, states),

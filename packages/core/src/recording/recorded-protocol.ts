@@ -19,7 +19,7 @@ export function recordedProtocol(
     title,
     family,
     shape,
-    ...(bug && { bug: bug }),
+    ...(bug && { bug }),
     attacks: names,
     ...(shape === 'chain' &&
       protocol.requests.submit && { transactions: drawnTransactions(protocol, nodes) }),

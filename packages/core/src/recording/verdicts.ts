@@ -14,13 +14,7 @@ export function verdictsSoFar(experiment: Experiment): RecordedVerdict[] {
     const report = reports.find((one) => one.name === name && one.kind === 'safety')
     const status = report && outcomeOf(report).status
     const known = status === 'held' ? { status, detail: '' } : pending
-    return {
-      property: name,
-      atMicros: 0,
-      events: [],
-      moments: [],
-      ...known,
-    }
+    return { property: name, atMicros: 0, events: [], moments: [], ...known }
   })
 }
 

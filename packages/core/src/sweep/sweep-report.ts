@@ -85,13 +85,13 @@ export interface SweepReport {
    * The verdict on the whole sweep. Even if every run held, the verdict is inconclusive in two cases: clients made
    * requests and nothing was decided, or a `sometimes` condition was never reached.
    */
-  readonly verdict?: Verdict
+  readonly verdict: Verdict
   /** Why the verdict is inconclusive. */
   readonly because?: string
   /** For each situation that Quorate tracks and each `sometimes` condition, the number of runs that reached it. */
-  readonly evidence?: readonly Evidence[]
+  readonly evidence: readonly Evidence[]
   /** For each property, the number of runs that exercised it. */
-  readonly exercised?: readonly Evidence[]
+  readonly exercised: readonly Evidence[]
   /**
    * The parts of the protocol's declaration that no run exercised, such as `the goal 'totality'`. Absent if all of them
    * were exercised.

@@ -128,16 +128,10 @@ export class SweepPlan {
 
 /** A scenario's fingerprint. It ignores the version, the seed, the title, `$schema` and a default `nodeStart`. */
 export function scenarioName(scenario: Scenario): string {
-  const {
-    version: _,
-    seed: __,
-    title: ___,
-    $schema: ____,
-    ...decides
-  } = withoutDefaultStart(scenario)
   // The order of the regions numbers the nodes, and a fingerprint ignores the order of a map.
-  const { regions } = decides
-  return fingerprint({ ...decides, regions: regions && settingTexts('regions', regions) })
+  const regions = scenario.regions && settingTexts('regions', scenario.regions)
+  const ignored = { version: undefined, seed: undefined, title: undefined, $schema: undefined }
+  return fingerprint({ ...withoutDefaultStart(scenario), ...ignored, regions })
 }
 
 /**

@@ -6,7 +6,7 @@ import {
   withWordsReplaced,
 } from '../model/display-name.ts'
 import { honestClasses } from '../model/honest-classes.ts'
-import type { Protocol } from '../model/index.ts'
+import type { Mutant, Protocol } from '../model/index.ts'
 
 type Named = Naming & Pick<Protocol, 'checkers' | 'invariants' | 'mutants' | 'attacks'>
 
@@ -29,42 +29,39 @@ export function withDisplayNames<T extends object>(protocol: T): T {
   } as T
 }
 
+/** The members that list parts with a name, by the field that has the name. */
+const namedParts = {
+  property: ['invariants', 'sometimes', 'monitors', 'goals'],
+  name: ['worlds', 'brokenAssumptions', 'attacks', 'mutants'],
+} as const
+
 function withRenamedParts(protocol: Named, words: readonly [string, string][]): Named {
-  const { checkers, sometimes, monitors, goals, eventually, worlds, brokenAssumptions } = protocol
-  const ofProperty = <T extends { readonly property: string }>(part: T) =>
-    changed(part, { property: withWordsReplaced(part.property, words) })
-  const ofName = <T extends { readonly name: string }>(part: T) =>
-    changed(part, { name: withWordsReplaced(part.name, words) })
+  const rename = (name: string) => withWordsReplaced(name, words)
+  const renamed = <T extends object>(part: T, field: string): T => {
+    const { breaks, world } = part as Partial<Mutant>
+    const copy = {
+      ...part,
+      [field]: rename(Reflect.get(part, field) as string),
+      // A JavaScript program may give one name instead of a list.
+      ...(breaks && { breaks: [breaks].flat().map(rename) }),
+      ...(world && { world: renamed(world, 'name') }),
+    }
+    // A copy of an attack or a planted bug still belongs to the class for which it was written.
+    const honestClass = honestClasses.get(part)
+    if (honestClass) honestClasses.set(copy, honestClass)
+    return copy
+  }
+  const lists = Object.entries(namedParts).flatMap(([field, members]) =>
+    members.map((member) => [member, protocol[member]?.map((part) => renamed(part, field))]),
+  )
+  const { checkers, eventually } = protocol
   return {
     ...protocol,
+    ...Object.fromEntries(lists.filter(([, parts]) => parts)),
+    ...(eventually && !isBuiltIn(eventually) && { eventually: renamed(eventually, 'property') }),
     // A checker has private fields, so it cannot be copied. Each run makes its own.
     checkers: (context) =>
-      checkers(context).map((one) =>
-        Object.assign(one, { property: withWordsReplaced(one.property, words) }),
-      ),
-    invariants: protocol.invariants.map(ofProperty),
-    ...(sometimes && { sometimes: sometimes.map(ofProperty) }),
-    ...(monitors && { monitors: monitors.map(ofProperty) }),
-    ...(goals && { goals: goals.map(ofProperty) }),
-    ...(eventually && !isBuiltIn(eventually) && { eventually: ofProperty(eventually) }),
-    ...(worlds && { worlds: worlds.map(ofName) }),
-    ...(brokenAssumptions && { brokenAssumptions: brokenAssumptions.map(ofName) }),
-    attacks: protocol.attacks.map(ofName),
-    mutants: protocol.mutants.map((one) =>
-      changed(ofName(one), {
-        // A JavaScript program may give one name instead of a list, or none.
-        breaks: [one.breaks ?? []].flat().map((name) => withWordsReplaced(name, words)),
-        ...(one.world && { world: ofName(one.world) }),
-      }),
-    ),
+      checkers(context).map((one) => Object.assign(one, { property: rename(one.property) })),
     [replacedWords]: [...(protocol[replacedWords] ?? []), ...words],
   }
-}
-
-/** A copy of an attack or a planted bug still belongs to the class for which it was written. */
-function changed<T extends object>(part: T, changes: object): T {
-  const copy = { ...part, ...changes }
-  const honestClass = honestClasses.get(part)
-  if (honestClass) honestClasses.set(copy, honestClass)
-  return copy
 }

@@ -77,7 +77,7 @@ export function missedRateRows({ points }: SweepReport): { text: string; replay:
 
 /** How often each witness and `sometimes` condition was reached, and each property was exercised. */
 export function evidenceRows(report: SweepReport): [string, string][] {
-  const { evidence = [], exercised = [], doneRuns } = report
+  const { evidence, exercised, doneRuns } = report
   const rows = (all: typeof evidence, some: string, none: string) =>
     all.map(({ name, runs = 0 }): [string, string] => [
       name,

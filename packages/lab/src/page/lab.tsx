@@ -14,7 +14,6 @@ import { OpenButton, Top } from './top.tsx'
 import { tourStartMicros } from './tour/stops.ts'
 import { Tour } from './tour/tour.tsx'
 
-const DrawnNote = lazy(() => import('./scenario/drawn-note.tsx'))
 const ShortRunNote = lazy(() => import('./scenario/short-run-note.tsx'))
 
 /** The main screen. A first visit without an address begins with the tour, whose run the full lab then takes over. */
@@ -55,7 +54,6 @@ function FullLab({ session: { run, edits, injector } }: { readonly session: Sess
           </>
         }
       >
-        {run.player.recording.value.scenario?.chaos && <DrawnNote edits={edits} />}
         {edits.settings.value.length === 1 && <ShortRunNote edits={edits} />}
       </RunViews>
     </>

@@ -16,14 +16,11 @@ import { upgradeScenario } from './upgrade-scenario.ts'
  * otherwise.
  */
 export function replayCommand(scenario: Scenario): string {
-  return commandOf(withoutDefaultStart(upgradeScenario(scenario)))
-}
-
-function commandOf(scenario: Scenario): string {
-  const { network, ...others } = scenario
+  const current = withoutDefaultStart(upgradeScenario(scenario))
+  const { network, ...others } = current
   const path = sourceOf(network)
-  const rest = path === undefined ? scenario : others
-  const said = settingsToGive(withoutDrawnByzantine(scenario)) ?? settingsToGive(scenario)
+  const rest = path === undefined ? current : others
+  const said = settingsToGive(withoutDrawnByzantine(current)) ?? settingsToGive(current)
   if (said) {
     const command = ['quorate run', shellWord(said.protocol), ...flagWords(said)].join(' ')
     if (visibleText(command) === command) return command

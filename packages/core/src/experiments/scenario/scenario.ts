@@ -217,10 +217,5 @@ export function scenarioFrom(data: unknown): Scenario {
  * @throws ScenarioError that names the field and says how to fix it
  */
 export function checkData(data: unknown, shape: JsonShape, root: string): void {
-  try {
-    checkShape(data, shape, root)
-  } catch (error) {
-    if (error instanceof RangeError) throw new ScenarioError(error.message)
-    throw error
-  }
+  within('', () => checkShape(data, shape, root))
 }

@@ -50,26 +50,23 @@ describe('a counterexample file', () => {
   test.for([
     [{ schema: 'quorate.counterexample/3' }, 'unsupported counterexample format'],
     [{ colour: 'red' }, "the counterexample has the unknown field 'colour'"],
-    [{ protocol: 7 }, 'protocol must be a text'],
-    [{ world: undefined }, 'world must be an object'],
-    [{ nodes: [1, -1] }, 'nodes must be a list of node ids'],
-    [{ steps: {} }, 'steps must be a list of at most'],
+    [{ protocol: 7 }, 'protocol must be a string, not 7'],
+    [{ world: undefined }, "the counterexample has no 'world'"],
+    [{ nodes: [1, -1] }, 'nodes[1] must be at least 0'],
+    [{ steps: {} }, 'steps must be an array'],
     [{ steps: [7] }, 'steps[0] must be an object'],
     [{ steps: [{ kind: 'sleep' }] }, 'steps[0].kind must be one of deliver, lose, '],
-    [{ steps: [{ kind: 'restart' }] }, 'steps[0].node must be a natural number'],
+    [{ steps: [{ kind: 'restart' }] }, "steps[0] has no 'node'"],
     [
       { steps: [{ kind: 'restart', node: 1, copy: 'first' }] },
-      "steps[0].copy must be 'second', or left out",
+      'steps[0].copy must be one of second',
     ],
-    [{ steps: [{ kind: 'restart', node: 1.5 }] }, 'steps[0].node must be a natural number'],
+    [{ steps: [{ kind: 'restart', node: 1.5 }] }, 'steps[0].node must be an integer'],
     [
       { steps: [{ kind: 'restart', node: 1, at: 2 }] },
       "steps[0] has the unknown field 'at': its fields are kind, node, copy, drawn",
     ],
-    [
-      { steps: [{ kind: 'mine', node: 1, drawn: ['x'] }] },
-      'steps[0].drawn must be a list of numbers',
-    ],
+    [{ steps: [{ kind: 'mine', node: 1, drawn: ['x'] }] }, 'steps[0].drawn[0] must be a number'],
     [{ lasso: 6 }, 'lasso must be the number of a step, 0 to 5'],
   ] as const)('with %o gets a one-line error', ([fields, reason]) => {
     const refused = () => decodeCounterexample(changed(fields))

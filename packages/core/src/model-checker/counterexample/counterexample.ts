@@ -1,7 +1,8 @@
+import { checkShape, type JsonShape } from '../../base/json-shape.ts'
 import type { NodeId } from '../../model/identity.ts'
 import type { View } from '../../model/schema/type.ts'
 import type { Step } from '../world/step.ts'
-import { stepFrom } from './step-shape.ts'
+import { checkStep, stepShape } from './step-shape.ts'
 import { upgradeCounterexample } from './upgrade-counterexample.ts'
 
 const schema = 'quorate.counterexample/2'
@@ -38,6 +39,22 @@ export interface Counterexample {
   readonly lasso?: number
 }
 
+const fileShape: JsonShape = {
+  required: ['quorate', 'protocol', 'world', 'property', 'message', 'nodes', 'steps'],
+  additionalProperties: false,
+  properties: {
+    schema: { type: 'string' },
+    quorate: { type: 'string' },
+    protocol: { type: 'string' },
+    world: { type: 'object' },
+    property: { type: 'string' },
+    message: { type: 'string' },
+    nodes: { type: 'array', items: { type: 'integer', minimum: 0, maximum: maxNodes - 1 } },
+    steps: { type: 'array', items: stepShape },
+    lasso: { type: 'integer', minimum: 0 },
+  },
+}
+
 /** Serializes a counterexample as JSON, with one line per step. */
 export function encodeCounterexample(found: Omit<Counterexample, 'schema'>): string {
   const { quorate, protocol, world, property, message, nodes, steps, lasso } = found
@@ -67,49 +84,22 @@ export function decodeCounterexample(text: string): Counterexample {
       `the counterexample has ${text.length} characters: the limit is ${maxCharacters}`,
     )
   }
-  const data = objectIn(parsed(text), 'the file')
-  const known = [
-    'schema',
-    'quorate',
-    'protocol',
-    'world',
-    'property',
-    'message',
-    'nodes',
-    'steps',
-    'lasso',
-  ]
-  if (data.schema !== schema && data.schema !== firstSchema) {
+  const data = parsed(text)
+  const version = Object(data).schema
+  if (version !== schema && version !== firstSchema)
     throw new RangeError(
       `unsupported counterexample format: its schema must be ${schema} or ${firstSchema}`,
     )
-  }
-  for (const name of Object.keys(data)) {
-    if (!known.includes(name)) {
-      throw new RangeError(
-        `the counterexample has the unknown field '${name}': its fields are ${known.join(', ')}`,
-      )
-    }
-  }
-  const world = objectIn(data.world, 'world')
-  checkDepth(world, 'world', 0)
-  const steps = stepsIn(data.steps)
-  const { lasso } = data
-  if (lasso !== undefined && !isNatural(lasso, steps.length - 1)) {
+  const found = { ...(data as Counterexample), schema } as const
+  for (const [name, value] of Object.entries(found)) checkDepth(value, name, 0)
+  checkShape(found, fileShape, 'the counterexample')
+  const { steps, lasso = -1 } = found
+  if (steps.length > maxSteps)
+    throw new RangeError(`steps must be a list of at most ${maxSteps} steps`)
+  for (const [number, step] of steps.entries()) checkStep(step, `steps[${number}]`)
+  if (lasso >= steps.length)
     throw new RangeError(`lasso must be the number of a step, 0 to ${steps.length - 1}`)
-  }
-  const found: Counterexample = {
-    schema,
-    quorate: textIn(data, 'quorate'),
-    protocol: textIn(data, 'protocol'),
-    world: world as Counterexample['world'],
-    property: textIn(data, 'property'),
-    message: textIn(data, 'message'),
-    nodes: nodesIn(data.nodes),
-    steps,
-    ...(lasso === undefined ? {} : { lasso }),
-  }
-  return data.schema === schema ? found : upgradeCounterexample(found)
+  return version === schema ? found : upgradeCounterexample(found)
 }
 
 function parsed(text: string): unknown {
@@ -118,40 +108,6 @@ function parsed(text: string): unknown {
   } catch {
     throw new RangeError('the counterexample is truncated or damaged: it is not valid JSON')
   }
-}
-
-function stepsIn(value: unknown): Step[] {
-  if (!Array.isArray(value) || value.length > maxSteps) {
-    throw new RangeError(`steps must be a list of at most ${maxSteps} steps`)
-  }
-  return value.map((step: unknown, number) => {
-    const location = `steps[${number}]`
-    checkDepth(step, location, 0)
-    return stepFrom(objectIn(step, location), location)
-  })
-}
-
-function nodesIn(value: unknown): NodeId[] {
-  const valid = Array.isArray(value) && value.every((node) => isNatural(node, maxNodes - 1))
-  if (!valid) throw new RangeError('nodes must be a list of node ids')
-  return value
-}
-
-function isNatural(value: unknown, most: number): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= most
-}
-
-function textIn(data: { readonly [name: string]: unknown }, name: string): string {
-  const value = data[name]
-  if (typeof value !== 'string') throw new RangeError(`${name} must be a text`)
-  return value
-}
-
-function objectIn(value: unknown, location: string): { readonly [name: string]: unknown } {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new RangeError(`${location} must be an object`)
-  }
-  return value as { readonly [name: string]: unknown }
 }
 
 function checkDepth(value: unknown, location: string, depth: number): void {

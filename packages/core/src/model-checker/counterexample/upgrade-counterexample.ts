@@ -1,10 +1,9 @@
-import type { CheckWorld } from '../../model/check-world.ts'
 import { displayName, worldWithCurrentNames } from '../../model/display-name.ts'
+import type { AnyNodeClass, CheckWorld, Protocol } from '../../model/index.ts'
 import { endsLikeNonce } from '../../model/transaction-nonce.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { worldFrom } from '../../worlds/world-shape.ts'
 import { bothEnds, startChoiceLimit } from '../node/draws.ts'
-import type { ExploreOptions } from '../setup/options.ts'
 import { settingOf } from '../setup/setting.ts'
 import { worldOptions } from '../setup/world-options.ts'
 
@@ -21,13 +20,8 @@ export function upgradeCounterexample<T extends Stored>(stored: T): T {
   try {
     const { name, protocol, node } = variantNamed(stored.protocol)
     const named = worldWithCurrentNames(protocol, withNonceInText(worldFrom(stored.world)))
-    const startChoices =
-      named.startChoices && currentChoices(named, worldOptions(protocol, named, node))
-    const world = {
-      ...named,
-      name: displayName(protocol, named.name),
-      ...(startChoices && { startChoices }),
-    }
+    const chosen = withCurrentChoices(named, protocol, node)
+    const world = { ...chosen, name: displayName(protocol, named.name) }
     return { ...stored, protocol: name, world, property: displayName(protocol, stored.property) }
   } catch (error) {
     // The replay reports an unknown protocol, or a world that does not fit it.
@@ -48,14 +42,13 @@ function withNonceInText(world: CheckWorld): CheckWorld {
  * The first releases stored any 32-bit number as the choice of a start. Unless the world gave its draws, they had only
  * the outcomes of the two ends of the range, which still come first.
  */
-function currentChoices({ startChoices = [] }: CheckWorld, options: ExploreOptions): number[] {
-  const { nodes } = settingOf(options, true)
-  return startChoices.map((choice, slot) => {
-    const node = nodes[slot]
-    if (!node?.hasDefaultDraws || choice < startChoiceLimit) return choice
-    const atEnds = node
-      .starts()
-      .filter(({ drawn }) => drawn.every((value) => bothEnds.includes(value)))
-    return choice % atEnds.length
+function withCurrentChoices(world: CheckWorld, protocol: Protocol, node: AnyNodeClass): CheckWorld {
+  if (!world.startChoices || world.draws) return world
+  const { nodes } = settingOf(worldOptions(protocol, world, node), true)
+  const startChoices = world.startChoices.map((choice, slot) => {
+    const starts = choice < startChoiceLimit ? [] : (nodes[slot]?.starts() ?? [])
+    const atEnds = starts.filter(({ drawn }) => drawn.every((value) => bothEnds.includes(value)))
+    return atEnds.length === 0 ? choice : choice % atEnds.length
   })
+  return { ...world, startChoices }
 }

@@ -110,11 +110,6 @@ export class ExploredNode<N extends AnyNode> {
     return outcomes[choice % outcomes.length] as StepOutcome
   }
 
-  /** @internal Whether the world leaves the results of random draws to the search. */
-  get hasDefaultDraws(): boolean {
-    return this.#draws.isDefault
-  }
-
   /** @internal The first step of the node, with each outcome of its random draws. */
   starts(): readonly StepOutcome[] {
     return this.step(this.#states.intern(this.#unused), localEvent(restart, 0))
