@@ -27,16 +27,16 @@ describe('a scenario in an address', () => {
   })
 
   test('draws missing settings from the seed in a chaos run, as the command line does', () => {
-    const scenario = scenarioAt('#protocol=raft&nodes=5&chaos&seed=7&drawn')
+    const scenario = scenarioAt('#protocol=raft&nodes=5&chaos&seed=7&version=2')
     expect(scenario).toEqual(
-      withDrawnSettings({ protocol: 'raft', nodes: 5, chaos: true, seed: 7 }),
+      withDrawnSettings({ version: 2, protocol: 'raft', nodes: 5, chaos: true, seed: 7 }),
     )
     expect(Object.keys(scenario)).toContain('clients')
   })
 
   test('may have every setting that the command line has a flag for', () => {
     const fragment =
-      '#protocol=raft+vote-not-persisted&nodes=5&seed=7&network=wan&synchrony=partial:5s&drawn' +
+      '#protocol=raft+vote-not-persisted&nodes=5&seed=7&network=wan&synchrony=partial:5s&version=2' +
       '&fault=crash:leader@5s+3s&fault=partition:0,1%7C2,3,4@10s+5s&chaos&byzantine=3=silent' +
       '&for=60s&until=100&workload=key-value&clients=4&param=heartbeatMs=50&param=maxSessions=9' +
       '&passing=encoded&disk=2ms&hash-power=3,1,1,1,1&membership-changes'
@@ -103,6 +103,8 @@ describe('a scenario in an address', () => {
 test.each(['5', '[1]', 'null', '{'])(
   'exact=%s is refused, because it is not a JSON object',
   (text) => {
-    expect(() => scenarioAt(`#protocol=raft&exact=${text}`)).toThrow('exact: write it alone')
+    expect(() => scenarioAt(`#protocol=raft&exact=${text}`)).toThrow(
+      'cut short in its setting exact',
+    )
   },
 )

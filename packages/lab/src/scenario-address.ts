@@ -28,7 +28,7 @@ export function scenarioOf(settings: readonly Setting[]): Scenario {
   const scenario: { [field: string]: unknown } = {}
   for (const [name, text] of settings) {
     if (name === 'exact' || name === 'drawn') continue
-    const field = fieldNamed(name)
+    const field = name === 'version' ? name : fieldNamed(name)
     if (!field) {
       const known = settingFields.flatMap((one) => nameOf(one) ?? [])
       const near = didYouMean(name, known)
@@ -45,16 +45,15 @@ export function scenarioOf(settings: readonly Setting[]): Scenario {
   }
   const given = scenarioFrom(scenario)
   const drawn = textOf(settings, 'drawn')
-  const stated = drawn ? scenarioFrom(fieldsIn('drawn', drawn)) : undefined
+  const stated = drawn && given.chaos ? scenarioFrom(fieldsIn('drawn', drawn)) : undefined
   // Somebody who edits the protocol or the seed in the address wants new draws.
   if (stated?.protocol === given.protocol && stated.seed === given.seed)
     return { ...stated, ...given, parameters: { ...stated.parameters, ...given.parameters } }
-  if (drawn === undefined && given.version === undefined)
-    return upgradeLink(given, exact !== undefined)
+  if (given.version === undefined) return upgradeLink(given, exact !== undefined)
   return exact === undefined ? withDrawnSettings(given) : given
 }
 
-/** The lab of 0.8 or earlier wrote neither `drawn` nor a version. If its link has `chaos` or `exact`, it keeps its run. */
+/** A link without a version is from 0.8 or earlier. If it has `chaos` or `exact`, it keeps its run. */
 function upgradeLink(given: Scenario, isExact: boolean): Scenario {
   return within('', () => {
     if (isExact) return asEarlierRun(given)
@@ -70,5 +69,5 @@ function fieldsIn(name: string, text: string | undefined): object {
   } catch {
     // Refused below, like JSON that is not an object.
   }
-  throw new ScenarioError(`${name}: write it alone, or with a part of a scenario in JSON`)
+  throw new ScenarioError(`the link is damaged or cut short in its setting ${name}: copy all of it`)
 }

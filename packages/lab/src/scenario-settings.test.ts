@@ -1,5 +1,5 @@
 import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
-import { statedScenario } from '@quorate/core/experiments/scenario/stated-scenario'
+import { statedScenario } from '@quorate/core/experiments/plan/derived-settings'
 import { expect, test } from 'vitest'
 import { fragmentOf, scenarioOf, settingsOf } from './scenario-address.ts'
 import { exactSettings, withStatedDraws } from './scenario-settings.ts'
@@ -32,7 +32,7 @@ const linkOf = (settings: readonly Setting[]) =>
   settingsOf(fragmentOf(withStatedDraws(settings, stated(settings))))
 
 test.for([
-  'protocol=pbft&chaos&seed=5&drawn',
+  'protocol=pbft&chaos&seed=5&version=2',
   'protocol=pbft&chaos&seed=5',
   'protocol=pbft&nodes=7&chaos&exact',
   'protocol=paxos+told-before-written&chaos&seed=2&param=backoffMs=20&intervene=crash:1@1s',
@@ -42,12 +42,19 @@ test.for([
 })
 
 test('a link keeps the settings that it states, even if its seed draws others', () => {
-  const settings = settingsOf('protocol=pbft&chaos&seed=5&drawn')
+  const settings = settingsOf('protocol=pbft&chaos&seed=5&version=2')
   const drawn = { ...stated(settings), nodes: 10, byzantine: ['9=silent'], faults: [] }
   expect(scenarioOf(withStatedDraws(settings, drawn))).toEqual(drawn)
 })
 
 test('a link whose seed was edited draws as the command does', () => {
   const edited = withSetting(linkOf(settingsOf('protocol=raft&chaos&seed=5')), 'seed', '7')
-  expect(scenarioOf(edited)).toEqual(withDrawnSettings({ protocol: 'raft', chaos: true, seed: 7 }))
+  expect(scenarioOf(edited)).toEqual(
+    withDrawnSettings({ version: 2, protocol: 'raft', chaos: true, seed: 7 }),
+  )
+})
+
+test('a link that was cut short says so', () => {
+  const link = fragmentOf(linkOf(settingsOf('protocol=raft&chaos')))
+  expect(() => scenarioOf(settingsOf(link.slice(0, link.lastIndexOf('%'))))).toThrow('cut short')
 })

@@ -1,6 +1,6 @@
 import type { Scenario } from '@quorate/core/experiments'
 import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/core/settings'
-import { fragmentOf, type Setting, textOf, withNewDraws, withSetting } from './setting-texts.ts'
+import { fragmentOf, type Setting, textOf, withSetting, withVersion } from './setting-texts.ts'
 
 /** The settings of a scenario that have a flag on the command line. */
 function settingsIn(scenario: Partial<Scenario>): Setting[] {
@@ -14,16 +14,16 @@ function settingsIn(scenario: Partial<Scenario>): Setting[] {
 
 /** The fragment of a link that means what the flags of this scenario mean. */
 export function linkOf(scenario: Scenario): string {
-  return `#${fragmentOf(withNewDraws(settingsIn(scenario)))}`
+  return `#${fragmentOf(withVersion(settingsIn(scenario)))}`
 }
 
 /**
  * Settings that reproduce this scenario exactly. `exact` stops chaos from drawing more settings, and its
- * value holds, as JSON, the version and the fields that no flag can express.
+ * value holds, as JSON, the fields that no flag can express.
  * @param scenario of the current version
  */
-export function exactSettings(scenario: Scenario): Setting[] {
-  const { version, steps, interventions = [], byzantine, faults, chaos, inexactClocks } = scenario
+export function exactSettings(scenario: Scenario): readonly Setting[] {
+  const { steps, interventions = [], byzantine, faults, chaos, inexactClocks } = scenario
   const unsaid = {
     ...(steps && { steps }),
     ...(inexactClocks && { inexactClocks }),
@@ -34,8 +34,8 @@ export function exactSettings(scenario: Scenario): Setting[] {
     ...Object.fromEntries(Object.entries(scenario).filter(([, value]) => value === false)),
   }
   const said = settingsIn('interventions' in unsaid ? { ...scenario, interventions: [] } : scenario)
-  const isNeeded = chaos || Object.keys(unsaid).length > 0
-  return isNeeded ? [...said, ['exact', JSON.stringify({ version, ...unsaid })]] : said
+  const text = Object.keys(unsaid).length > 0 ? JSON.stringify(unsaid) : ''
+  return withVersion(text || chaos ? [...said, ['exact', text]] : said)
 }
 
 /**
@@ -51,9 +51,9 @@ export function withStatedDraws(
   if (textOf(settings, 'chaos') === undefined || !scenario.chaos) return named
   const isDrawn = (field: SettingField) => {
     const name = nameOf(field)
-    if (['version', 'protocol', 'seed', 'parameters'].includes(field)) return true
+    if (['protocol', 'seed', 'parameters'].includes(field)) return true
     return name !== undefined && field !== 'interventions' && textOf(settings, name) === undefined
   }
   const drawn = settingFields.filter(isDrawn).map((field) => [field, scenario[field]])
-  return withSetting(named, 'drawn', JSON.stringify(Object.fromEntries(drawn)))
+  return withSetting(withVersion(named), 'drawn', JSON.stringify(Object.fromEntries(drawn)))
 }

@@ -20,7 +20,9 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
-    throw new RangeError(`the address has '${text}': write a literal % as %25`)
+    throw new RangeError(
+      `the address has '${text}': copy all of the link, or write a literal % as %25`,
+    )
   }
 }
 
@@ -60,8 +62,9 @@ export function withSetting(
   ]
 }
 
-/** Settings whose chaos draws as the command does. An empty `drawn` tells them apart from a link of version 0.8. */
-export function withNewDraws(settings: readonly Setting[]): readonly Setting[] {
-  const given = withSetting(settings, 'drawn', '')
-  return textOf(given, 'chaos') === undefined ? given : [...given, ['drawn', '']]
+/** Adds the version of the format if a link of 0.8 with the same settings would mean another run. */
+export function withVersion(settings: readonly Setting[]): readonly Setting[] {
+  const isNeeded = ([name, text]: Setting) =>
+    name === 'chaos' || name === 'exact' || (name === 'fault' && /@[0.]+(?![\d.])/.test(text))
+  return settings.some(isNeeded) ? withSetting(settings, 'version', '2') : settings
 }

@@ -72,7 +72,7 @@ const read = async (path: string, url: URL) => await (await get(path, url)).text
 describe("the lab's URL encodes its input", () => {
   test('a protocol with the flags of a run', async () => {
     await withLab(['raft', '--nodes', '7', '--chaos', '--seed', '4'], async ({ hash }) => {
-      expect(hash).toBe('#protocol=raft&nodes=7&seed=4&chaos&drawn')
+      expect(hash).toBe('#protocol=raft&nodes=7&seed=4&chaos&version=2')
     })
   })
 

@@ -249,7 +249,9 @@ describe('a scenario file', () => {
       await quorate('run', violated, '--json'),
     ]
     expect(unmet.exitCode).toBe(1)
-    expect(unmet.stderr).toMatch(/^quorate: this is not what the scenario expects: violated\n/)
+    expect(unmet.stderr).toMatch(
+      /^quorate: the scenario expects the verdict violated, but the run gave another\n/,
+    )
     expect(met.exitCode).toBe(0)
     expect([unmetJson.exitCode, unmetJson.stderr]).toEqual([1, ''])
     expect(JSON.parse(unmetJson.stdout)).toMatchObject({ verdict: 'held', asExpected: false })

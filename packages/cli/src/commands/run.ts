@@ -187,6 +187,6 @@ function wantsShrinking({ shrink, shrunk }: ShrinkFlags): boolean | undefined {
 }
 
 function unexpected({ expect }: Scenario): string {
-  const of = expect?.property === undefined ? '' : ` of ${expect.property}`
-  return `this is not what the scenario expects: ${expect?.verdict}${of}`
+  const of = expect?.property === undefined ? '' : ` for ‘${expect.property}’`
+  return `the scenario expects the verdict ${expect?.verdict}${of}, but the run gave another`
 }

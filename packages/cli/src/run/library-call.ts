@@ -8,9 +8,11 @@ import { visibleText } from '@quorate/core/settings'
  * @param given the scenario without the settings that the seed drew
  */
 export function libraryCall(given: Scenario, drawsSettings: boolean): string {
-  const { version: _, randomFaults, ...others } = withCurrentNames(given)
+  const { version, randomFaults, ...others } = withCurrentNames(given)
   const { network, faults = [] } = given
   const scenario = {
+    // Only a scenario with an expected verdict can depend on its version.
+    version: given.expect && version,
     ...others,
     ...(randomFaults && { faults: [...randomFaults.split(','), ...faults] }),
     network: sourceOf(network) ?? network,

@@ -1,5 +1,5 @@
+import { displayName } from '@quorate/core'
 import type { PropertyReport } from '@quorate/core/experiments'
-import { displayName } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 import { describe, expect, test } from 'vitest'
 import { lightLoadSettings } from '../../../lab/src/page/scenario/light-load.ts'

@@ -90,8 +90,8 @@ describe.each(settingFields)('the setting %s', (field) => {
       // If only a protocol is given, chaos chooses the other settings, identically in both cases.
       const whole = withDrawnSettings(scenario)
       expect(await scenarioBy([protocol, ...words])).toEqual(whole)
-      const fragment = fragmentOf([['protocol', protocol], ...texts, ['drawn', '']])
-      expect({ version: 2, ...scenarioAt(settingsOf(`#${fragment}`)) }).toEqual(whole)
+      const fragment = fragmentOf([['protocol', protocol], ...texts, ['version', '2']])
+      expect(scenarioAt(settingsOf(`#${fragment}`))).toEqual(whole)
     })
 
   test('round-trips through the rerun command', async () => {

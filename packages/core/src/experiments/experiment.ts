@@ -43,12 +43,12 @@ import { type GoalWatcher, goalWatchersOf } from './verdict/goal-watcher.ts'
 import { withLemmas } from './verdict/lemma-checker.ts'
 import { obstacleOf } from './verdict/liveness-premise.ts'
 import { missedFaults } from './verdict/missed-faults.ts'
+import { nodeStartOf } from './verdict/node-start.ts'
 import { type PaceChecker, paceCheckerOf } from './verdict/pace.ts'
 import { Progress } from './verdict/progress.ts'
 import { chainsOf, isSelected, propertiesOf, standardPropertiesIn } from './verdict/properties.ts'
 import { RunEvidence } from './verdict/run-evidence.ts'
 import { StallDetector } from './verdict/stalls.ts'
-import { startNoteOf } from './verdict/start-note.ts'
 import {
   assertionReportOf,
   type Ending,
@@ -170,12 +170,14 @@ export class Experiment {
     this.world.onOutput = this.output.bind(this)
     this.world.transmission.conflicts = this.evidence?.conflicts
     this.world.transmission.seen = this.evidence?.channelFaults
+    const { isAfterFaults, note } = nodeStartOf(plan)
+    this.startNote = note
     this.faults = new FaultDriver(this.world, [...plan.faults, ...chaosOf(plan, this.world)], {
       triggers,
       // Chaos heals triggered faults with all others.
       ...(plan.chaos ? {} : { onTriggered: this.postponeProgress.bind(this) }),
       keepsOldMessages: hasFault(plan, 'redeliver'),
-      precedesStart: plan.scenario.nodeStart !== 'before-faults',
+      precedesStart: isAfterFaults,
     })
     this.requests =
       plan.requests &&
@@ -185,7 +187,6 @@ export class Experiment {
     // Scheduled last, so that other events at the same time run as they would without them.
     for (const fault of plan.timedInterventions) this.interveneAt(fault)
     this.world.start()
-    this.startNote = startNoteOf(plan, this.world)
   }
 
   /** The latencies of all client operations so far, including those that are still waiting. */
@@ -423,6 +424,9 @@ export class Experiment {
     const chain = this.chainReport()
     const { expect } = plan.scenario
     const events = world.trace.length
+    const asExpected = !!expect && isAsExpected(expect, verdict.verdict, properties)
+    // A shrunk run that shows its violation needs no advice.
+    const note = asExpected && verdict.verdict === 'violated' ? undefined : this.startNote
     const report: Omit<RunReport, 'replay'> = {
       schema: 'quorate.run/2',
       protocol: plan.scenario.protocol,
@@ -437,10 +441,10 @@ export class Experiment {
       ...verdict,
       ...(outside.length > 0 ? { outside } : {}),
       ...(missed.length > 0 ? { missed } : {}),
-      ...(this.startNote && { note: this.startNote }),
+      ...(note && { note }),
       ...this.unexercised(properties, chain),
       ...(this.requests ? { requests: this.requests.report() } : {}),
-      ...(expect && { asExpected: isAsExpected(expect, verdict.verdict, properties) }),
+      ...(expect && { asExpected }),
       properties,
       metrics: {
         decisions,

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { formerNames } from '../model/former-names.ts'
-import { displayName, type Protocol } from '../model/index.ts'
+import type { Protocol } from '../model/index.ts'
 import { worldOptions } from '../model-checker/index.ts'
+import { displayName } from '../names/display-name.ts'
+import { formerNames } from '../names/former-names.ts'
 import { catalogue, variantNamed } from '../protocols/index.ts'
 import { Experiment, planOf, type Scenario } from './index.ts'
 import { propertiesKnown } from './verdict/properties.ts'
@@ -85,6 +86,12 @@ test('a former name of a world is translated, but no other text with the same wo
     'one server, a retried request, a crash between',
   )
   expect(displayName(protocol, 'a request asked twice a day')).toBe('a request asked twice a day')
+})
+
+test('the name of a planted bug is translated after that of its protocol', () => {
+  expect(displayName(variantNamed('raft').protocol, 'raft+retry-run-again')).toBe(
+    'raft+retry-applied-twice',
+  )
 })
 
 test('a name that a protocol declares is not translated', () => {

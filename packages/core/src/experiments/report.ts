@@ -123,7 +123,7 @@ export interface RunReport {
   readonly missed?: readonly string[]
   /**
    * Says whether the faults from time 0 applied to the nodes' `start()`. Present only if that matters, and if the
-   * scenario sets `nodeStart` or is not of the current version.
+   * scenario has neither the current `version` nor `nodeStart`.
    */
   readonly note?: string
   /**

@@ -279,7 +279,7 @@ export interface Protocol<N extends AnyNode = AnyNode> extends ClientSpecificati
   readonly attacks: readonly Attack<N>[]
   /**
    * Replacements for words in the names of the protocol's own properties, worlds, planted bugs, attacks and broken
-   * assumptions. `defineProtocol` applies them in order. Flags and stored files may still use the original names.
+   * assumptions. `defineProtocol` applies them in order. Flags and stored files may still use the former names.
    */
   readonly displayNames?: { readonly [words: string]: string }
   /**

@@ -1,8 +1,8 @@
 import { everyProtocol } from '#every-protocol'
 import { didYouMean } from '../base/nearest-name.ts'
-import { displayName } from '../model/display-name.ts'
 import { extendsClass } from '../model/honest-classes.ts'
 import type { AnyNodeClass, DefinedProtocol, Mutant } from '../model/index.ts'
+import { displayName } from '../names/display-name.ts'
 import { userProtocolNamed } from '../user-protocols/registry.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 

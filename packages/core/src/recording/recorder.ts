@@ -1,5 +1,5 @@
 import { Experiment, type Plan } from '../experiments/index.ts'
-import { statedScenario } from '../experiments/scenario/stated-scenario.ts'
+import { statedScenario } from '../experiments/plan/derived-settings.ts'
 import type {
   Caption,
   FaultState,

@@ -113,7 +113,7 @@ export const settings = {
     name: 'node-start',
     value: '<when>',
     choices: ['after-faults', 'before-faults'],
-    what: 'whether the nodes start after the faults from time 0, which then apply to start(): after-faults or before-faults (default: after-faults)',
+    what: 'whether the nodes start after the faults from time 0, which then apply to start(): after-faults or before-faults (default: after-faults, if that changes start())',
   },
   requests: {
     kind: 'texts',

@@ -13,7 +13,6 @@ import {
   scenarioFrom,
   scenarioSchema,
 } from '../experiments/scenario/scenario.ts'
-import { withoutDefaultStart } from '../experiments/scenario/stated-scenario.ts'
 import { upgradeScenario } from '../experiments/scenario/upgrade-scenario.ts'
 import { joinedList } from '../settings/normalize-settings.ts'
 import { seedRangeIn } from '../settings/seed-range.ts'
@@ -80,9 +79,9 @@ export class SweepPlan {
 
   /** @throws ScenarioError with a one-line message that says what is wrong, and names the invalid point, if any */
   constructor(given: Sweep) {
-    const { seed: _, ...scenario } = given.scenario
+    const { seed: _, ...scenario } = withCurrentNames(scenarioFrom(given.scenario))
     const drawSettings = given.drawSettings ? { drawSettings: true } : {}
-    this.sweep = { ...namedSweep(scenario, given.vary), seeds: given.seeds, ...drawSettings }
+    this.sweep = { scenario, vary: given.vary, seeds: given.seeds, ...drawSettings }
     const [first, last] = seedsOf(given.seeds)
     this.firstSeed = first
     this.seedCount = last - first + 1
@@ -126,12 +125,12 @@ export class SweepPlan {
   }
 }
 
-/** A scenario's fingerprint. It ignores the version, the seed, the title, `$schema` and a default `nodeStart`. */
+/** A scenario's fingerprint. It ignores the version, the seed, the title and `$schema`. */
 export function scenarioName(scenario: Scenario): string {
   // The order of the regions numbers the nodes, and a fingerprint ignores the order of a map.
   const regions = scenario.regions && settingTexts('regions', scenario.regions)
   const ignored = { version: undefined, seed: undefined, title: undefined, $schema: undefined }
-  return fingerprint({ ...withoutDefaultStart(scenario), ...ignored, regions })
+  return fingerprint({ ...scenario, ...ignored, regions })
 }
 
 /**
@@ -160,22 +159,6 @@ const sweepShape: JsonShape = {
     seeds: { type: ['string', 'integer'] },
     drawSettings: { type: 'boolean' },
   },
-}
-
-/** A sweep with today's names of its planted bugs, attacks and properties. */
-function namedSweep(scenario: Scenario, vary: Sweep['vary']): Pick<Sweep, 'scenario' | 'vary'> {
-  const named = (changes: object) => {
-    try {
-      return withCurrentNames(scenarioFrom({ ...scenario, ...changes }))
-    } catch {
-      // The plans of the points report the mistake, and say at which point it is.
-      return { ...scenario, ...changes }
-    }
-  }
-  const varied = (['protocol', 'byzantine', 'properties'] as const).flatMap((field) =>
-    vary[field] ? [[field, vary[field].map((value) => named({ [field]: value })[field])]] : [],
-  )
-  return { scenario: named({}), vary: { ...vary, ...Object.fromEntries(varied) } }
 }
 
 function seedsOf(text: string): [number, number] {

@@ -117,7 +117,7 @@ export const declarationTable: Record<Member, Row> = {
   synchronyNote: [text, 'a few words that qualify the timing model. They are shown after the value of `synchrony`'],
   paper: [fields<'paper'>({ authors: text, title: text, year: { type: ['integer', 'string'] } }), 'where the protocol was published'],
   axes: [{ ...object, properties: axes, additionalProperties: false }, "the protocol's place on [the map](map.md), which `compare` and `list` print"],
-  displayNames: [record(text), "words to replace in the names of your properties, worlds, planted bugs and attacks: `{ 'old words': 'new words' }`. All output has the new name. Flags and stored files may still use the old name", 'names are shown as given'],
+  displayNames: [record(text), "texts to replace, in order, wherever they occur in the names of your properties, worlds, planted bugs and attacks: `{ 'old text': 'new text' }`. All output has the new name. Flags and stored files may still use the former name", 'names are shown as given'],
   presentation: [object, 'how [the lab](api.md "api:quorate.presentation#presentation") draws nodes, logs and messages, and which caption it shows. The field `picture` replaces the standard drawing with one of four special drawings: `views`, `dag`, `population` or `slots`', "the lab shows each node's fields, each message in full, the clients and the monitors"],
   narrate: [callback, 'a function that describes the state of the live nodes in one sentence, for diagrams', "the title of the caption from `presentation`, or else the number of nodes that are up"],
 }

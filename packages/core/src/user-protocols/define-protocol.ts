@@ -6,7 +6,6 @@ import { declaresCommands } from '../checkers/specification/own-commands.ts'
 import { finality } from '../checkers/standard-properties.ts'
 import { namedChannels } from '../model/channels.ts'
 import { withDerivedMembers } from '../model/complete-protocol.ts'
-import { type Naming, replacedWords } from '../model/display-name.ts'
 import { witnesses } from '../model/evidence.ts'
 import {
   type AnyNode,
@@ -22,6 +21,7 @@ import {
   type Type,
 } from '../model/index.ts'
 import type { ClientSpecification, Unchecked } from '../model/specification.ts'
+import { type Naming, replacedWords } from '../names/display-name.ts'
 import { blockIntervalOf } from '../system-model/block-interval.ts'
 import { exactClocks, looseClocks } from '../system-model/default-clocks.ts'
 import { hasDelayBound } from '../system-model/delay-bound.ts'

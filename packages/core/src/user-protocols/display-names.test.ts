@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from '../experiments/index.ts'
-import { displayName } from '../model/index.ts'
+import { displayName } from '../names/display-name.ts'
 import { variantNamed } from '../protocols/index.ts'
 import { defineProtocol } from './define-protocol.ts'
 import { FirstCome } from './testing/first-come.ts'
@@ -65,4 +65,37 @@ test('a copy of a built-in protocol may list a lemma by its former name', () => 
     lemmas: ['one lease'],
   })
   expect(copy.lemmas).toEqual(['exclusive lease'])
+})
+
+const plain = { family: 'crash', shape: 'decision', node: FirstCome } as const
+
+test('a standard property keeps its name if an invariant of that name gets another', () => {
+  const { name: protocol } = defineProtocol({
+    ...plain,
+    name: 'renamed-agreement',
+    displayNames: { agreement: 'consensus' },
+    invariants: [{ property: 'agreement', broken: never }],
+  })
+  const properties = ['agreement', 'consensus']
+  expect(planOf({ protocol, properties }).scenario.properties).toEqual(properties)
+})
+
+test('a planted bug keeps its name if a flag could not give the new one', () => {
+  const { mutants } = defineProtocol({
+    ...plain,
+    name: 'spaced',
+    displayNames: { 'wrong-value': 'wrong value' },
+    mutants: [{ name: 'wrong-value', bug: 'None.', breaks: ['decisions last'], node: FirstCome }],
+  })
+  expect(mutants).toMatchObject([{ name: 'wrong-value', breaks: ['agreement'] }])
+  expect(planOf({ protocol: 'spaced+wrong-value' }).mutant).toBe(mutants[0])
+})
+
+test('a scenario can state an attack whose name has a colon', () => {
+  const attacks = [{ name: 'lie:big', what: 'Nothing.', inChaos: true, node: FirstCome }]
+  const { name: protocol } = defineProtocol({ ...plain, name: 'colon', attacks })
+  expect(planOf({ protocol, byzantine: ['0=lie:big'] }).byzantine.get(0)).toEqual({
+    kind: 'attack',
+    name: 'lie:big',
+  })
 })

@@ -1,12 +1,12 @@
 import { isBuiltIn } from '../model/built-in-parts.ts'
+import { honestClasses } from '../model/honest-classes.ts'
+import type { Mutant, Protocol } from '../model/index.ts'
 import {
   displayName,
   type Naming,
   replacedWords,
   withWordsReplaced,
-} from '../model/display-name.ts'
-import { honestClasses } from '../model/honest-classes.ts'
-import type { Mutant, Protocol } from '../model/index.ts'
+} from '../names/display-name.ts'
 
 type Named = Naming & Pick<Protocol, 'checkers' | 'invariants' | 'mutants' | 'attacks'>
 
@@ -16,52 +16,63 @@ type Named = Naming & Pick<Protocol, 'checkers' | 'invariants' | 'mutants' | 'at
  */
 export function withDisplayNames<T extends object>(protocol: T): T {
   const { displayNames, ...others } = protocol as unknown as Named
-  const renamed = displayNames ? withRenamedParts(others, Object.entries(displayNames)) : others
-  // These two lists may name the properties of a built-in protocol as version 0.8 did.
-  const current = (name: string) => displayName(renamed, name)
-  const { lemmas, rateBounds } = renamed
+  const named = displayNames ? withRenamedParts(others, Object.entries(displayNames)) : others
+  // These lists refer to properties, also to those of a built-in protocol.
+  const current = (name: string) => displayName(named, name)
+  const { lemmas, rateBounds, mutants } = named
   return {
-    ...renamed,
-    ...(lemmas && { lemmas: lemmas.map(current) }),
-    ...(rateBounds && {
-      rateBounds: rateBounds.map((one) => ({ ...one, property: current(one.property) })),
+    ...named,
+    lemmas: lemmas?.map(current),
+    rateBounds: rateBounds?.map((one) => ({ ...one, property: current(one.property) })),
+    mutants: mutants.map((one) => {
+      // A JavaScript program may give one name instead of a list.
+      const breaks = [one.breaks ?? []].flat()
+      return breaks.every((name) => current(name) === name)
+        ? one
+        : changed(one, { breaks: breaks.map(current) })
     }),
   } as T
 }
 
-/** The members that list parts with a name, by the field that has the name. */
-const namedParts = {
-  property: ['invariants', 'sometimes', 'monitors', 'goals'],
-  name: ['worlds', 'brokenAssumptions', 'attacks', 'mutants'],
-} as const
-
 function withRenamedParts(protocol: Named, words: readonly [string, string][]): Named {
-  const rename = (name: string) => withWordsReplaced(name, words)
-  const renamed = <T extends object>(part: T, field: string): T => {
-    const { breaks, world } = part as Partial<Mutant>
-    const copy = {
-      ...part,
-      [field]: rename(Reflect.get(part, field) as string),
-      // A JavaScript program may give one name instead of a list.
-      ...(breaks && { breaks: [breaks].flat().map(rename) }),
-      ...(world && { world: renamed(world, 'name') }),
-    }
-    // A copy of an attack or a planted bug still belongs to the class for which it was written.
-    const honestClass = honestClasses.get(part)
-    if (honestClass) honestClasses.set(copy, honestClass)
-    return copy
-  }
-  const lists = Object.entries(namedParts).flatMap(([field, members]) =>
-    members.map((member) => [member, protocol[member]?.map((part) => renamed(part, field))]),
-  )
   const { checkers, eventually } = protocol
+  const ofProperty = ({ property }: { readonly property: string }) => ({
+    property: withWordsReplaced(property, words),
+  })
+  const ofName = ({ name }: { readonly name: string }) => ({ name: withWordsReplaced(name, words) })
+  // A flag could not give a planted bug or an attack whose name has a space.
+  const ofVariant = ({ name, world }: Pick<Mutant, 'name' | 'world'>) => ({
+    ...(/^[\w-]+$/.test(ofName({ name }).name) && ofName({ name })),
+    ...(world && { world: changed(world, ofName(world)) }),
+  })
+  const renamed = <T extends object>(
+    parts: readonly T[] | undefined,
+    changes: (part: T) => object,
+  ) => parts?.map((part) => changed(part, changes(part)))
   return {
     ...protocol,
-    ...Object.fromEntries(lists.filter(([, parts]) => parts)),
-    ...(eventually && !isBuiltIn(eventually) && { eventually: renamed(eventually, 'property') }),
+    invariants: renamed(protocol.invariants, ofProperty),
+    sometimes: renamed(protocol.sometimes, ofProperty),
+    monitors: renamed(protocol.monitors, ofProperty),
+    goals: renamed(protocol.goals, ofProperty),
+    eventually:
+      eventually && !isBuiltIn(eventually)
+        ? changed(eventually, ofProperty(eventually))
+        : eventually,
     // A checker has private fields, so it cannot be copied. Each run makes its own.
-    checkers: (context) =>
-      checkers(context).map((one) => Object.assign(one, { property: rename(one.property) })),
+    checkers: (context) => checkers(context).map((one) => Object.assign(one, ofProperty(one))),
+    worlds: renamed(protocol.worlds, ofName),
+    brokenAssumptions: renamed(protocol.brokenAssumptions, ofName),
+    attacks: renamed(protocol.attacks, ofVariant),
+    mutants: renamed(protocol.mutants, ofVariant),
     [replacedWords]: [...(protocol[replacedWords] ?? []), ...words],
-  }
+  } as Named
+}
+
+/** A copy of an attack or a planted bug still belongs to the class for which it was written. */
+function changed<T extends object>(part: T, changes: object): T {
+  const copy = { ...part, ...changes }
+  const honestClass = honestClasses.get(part)
+  if (honestClass) honestClasses.set(copy, honestClass)
+  return copy
 }

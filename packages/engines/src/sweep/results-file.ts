@@ -159,7 +159,7 @@ function contentOf(path: string, header: string, plan: SweepPlan, program: strin
     const data = dataIn(line)
     // If two commands began the file at once, both have written a header.
     if (number === 1 || data?.schema !== undefined) {
-      checkHeader(path, data && upgradeHeader(data), plan)
+      checkHeader(path, data && upgradeHeader(data, plan), plan)
       first ??= data?.version
     } else if (data && (data.program ?? first) !== program) others++
     else if (data) earlier.push(keptFrom(data, plan, `${path}, line ${number}`))
@@ -197,10 +197,18 @@ type Data = { readonly [name: string]: unknown }
  * The hash of version 1 depends on names and defaults that have changed, so it is computed again. The results need no
  * upgrade, because only those of this program are used.
  */
-function upgradeHeader(header: Data): Data {
+function upgradeHeader(header: Data, plan: SweepPlan): Data {
   if (header.schema !== 'quorate.sweep-results/1') return header
   try {
-    return { ...header, schema, hash: new SweepPlan(sweepFrom(header.sweep)).hash }
+    const stored = sweepFrom(header.sweep)
+    // The command used to add `nodeStart` where it is now the default.
+    const { nodeStart, ...others } = stored.scenario
+    const isAdded = nodeStart === 'after-faults' && plan.sweep.scenario.nodeStart === undefined
+    return {
+      ...header,
+      schema,
+      hash: new SweepPlan(isAdded ? { ...stored, scenario: others } : stored).hash,
+    }
   } catch (error) {
     // It is another sweep, whose protocol is not loaded.
     if (error instanceof ScenarioError) return { ...header, schema }

@@ -55,7 +55,7 @@ export const outOfMemory =
  * @throws ScenarioError that says what is wrong
  */
 export function resultFrom(data: unknown): Exclude<Result, { kind: 'crashed' }> {
-  const { kind, row, linesNeverRun } = fieldsOf(data)
+  const { kind, row, linesNeverRun } = Object(data) as { readonly [field: string]: unknown }
   switch (kind) {
     case 'run':
       if (linesNeverRun === undefined) return { kind, row: rowFrom(row) }
@@ -66,10 +66,6 @@ export function resultFrom(data: unknown): Exclude<Result, { kind: 'crashed' }> 
     default:
       throw new ScenarioError('this is not a result of a sweep')
   }
-}
-
-function fieldsOf(data: unknown): { readonly [field: string]: unknown } {
-  return typeof data === 'object' && data !== null ? (data as { [field: string]: unknown }) : {}
 }
 
 /**

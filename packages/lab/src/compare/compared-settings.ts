@@ -1,7 +1,6 @@
 import type { RecordedProtocol } from '@quorate/core/recording'
-import { scenarioVersion } from '@quorate/core/settings/settings'
 import { lightLoadSettings } from '../page/scenario/light-load.ts'
-import { type Setting, settingsOf, textOf, withSetting } from '../setting-texts.ts'
+import { type Setting, settingsOf, textOf, withSetting, withVersion } from '../setting-texts.ts'
 
 export const minCompared = 2
 export const maxCompared = 4
@@ -35,19 +34,14 @@ export function settingsFor(
   protocol: string,
   shape: RecordedProtocol['shape'],
   common: readonly Setting[],
-): Setting[] {
+): readonly Setting[] {
   const [name = ''] = protocol.split('+')
   const own =
     shape === 'chain' ? settingsOf(quickBlocks.get(name) ?? '') : lightLoadSettings(protocol, shape)
-  return [
-    ['protocol', protocol],
-    ...withDefaults(withSetting(common, 'compare', ''), own),
-    // A link of version 0.8 with chaos keeps its runs.
-    [
-      'exact',
-      textOf(common, 'chaos') === undefined ? JSON.stringify({ version: scenarioVersion }) : '',
-    ],
-  ]
+  const given = withDefaults(withSetting(common, 'compare', ''), own)
+  const settings: Setting[] = [['protocol', protocol], ...given, ['exact', '']]
+  // A link of 0.8 with chaos keeps its runs.
+  return textOf(common, 'chaos') === undefined ? withVersion(settings) : settings
 }
 
 function withDefaults(settings: readonly Setting[], defaults: readonly Setting[]): Setting[] {

@@ -1,6 +1,6 @@
 import { type Signal, signal } from '@preact/signals'
 import type { Micros } from '@quorate/core/model'
-import { fragmentOf, type Setting, withNewDraws } from '../setting-texts.ts'
+import { fragmentOf, type Setting, withSetting, withVersion } from '../setting-texts.ts'
 import type { PageAddress } from './page-address.ts'
 import type { Player } from './player.ts'
 
@@ -37,7 +37,9 @@ export class Edits {
   /** Changes the scenario, and shows the given time or else the first interesting event. */
   change(changed: Settings, atMicros?: Micros): void {
     const settings =
-      decisiveText(changed) === decisiveText(this.settings.peek()) ? changed : withNewDraws(changed)
+      decisiveText(changed) === decisiveText(this.settings.peek())
+        ? changed
+        : withVersion(withSetting(changed, 'drawn', ''))
     this.earlier.value = [...this.earlier.peek(), this.settings.peek()]
     this.later.value = []
     this.settings.value = settings

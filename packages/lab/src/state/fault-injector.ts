@@ -60,16 +60,10 @@ export class FaultInjector {
     const atMicros = this.nextMicros
     const strategySetting: Setting = ['byzantine', `${node}=${strategy}@${exactText(atMicros)}`]
     const given = this.edits.settings.peek()
-    const { nodeStates } = this.edits.player.recording.peek()
-    // Chaos draws Byzantine nodes only if none is specified. Keep those that it drew, or the past would
-    // change.
-    const drawn = given.some(([name]) => name === 'byzantine')
-      ? []
-      : nodeStates.flatMap(([first], byzantineNode): Setting[] =>
-          first?.byzantineStrategy
-            ? [['byzantine', `${byzantineNode}=${first.byzantineStrategy}`]]
-            : [],
-        )
+    const { byzantine = [] } = this.edits.player.recording.peek().scenario ?? {}
+    // Chaos draws Byzantine nodes only if none is specified. Keep those that it drew, or the past would change.
+    const isGiven = textOf(given, 'byzantine') !== undefined
+    const drawn = isGiven ? [] : byzantine.map((spec): Setting => ['byzantine', spec])
     const settings = [...given, ...drawn].filter(
       ([name, text]) => name !== 'byzantine' || !text.startsWith(`${node}=`),
     )

@@ -71,7 +71,7 @@ export function testInteractions({ open }: LabInBrowser, way: 'mouse' | 'keyboar
     expect(await user.traceHash()).toBe(hashHere(earlier))
     expect(hashHere(user.fragment)).toBe(hashHere(earlier))
     const stated = drawn()
-    expect(JSON.parse(stated ?? '')).toMatchObject({ version: 2, byzantine: expect.any(Array) })
+    expect(JSON.parse(stated ?? '')).toMatchObject({ byzantine: expect.any(Array) })
     await user.press('partition')
     expect(await user.traceHash()).toBe(hashHere(user.fragment))
     expect(user.fragment).toContain('intervene=partition')

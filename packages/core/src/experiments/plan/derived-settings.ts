@@ -114,6 +114,12 @@ export function byzantineOf({ byzantine }: Plan): string[] {
     .map(([node, strategy]) => `${node}=${formatStrategy(strategy)}`)
 }
 
+/** The scenario to store for a run. It states the Byzantine nodes that chaos drew, since a release may draw others. */
+export function statedScenario(plan: Plan): Plan['scenario'] {
+  const { scenario, chaos } = plan
+  return chaos ? { ...scenario, byzantine: scenario.byzantine ?? byzantineOf(plan) } : scenario
+}
+
 /** Whether a fault of the run targets single messages, which then need names. */
 export function reachesMessages(plan: Plan): boolean {
   return actionsOf(plan).some((action) => 'message' in action)

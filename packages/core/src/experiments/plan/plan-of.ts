@@ -26,5 +26,8 @@ function named(scenario: Scenario | UserScenario): Scenario {
  * @throws ScenarioError with a one-line message that says what is wrong, where, and how to fix it
  */
 export function planOf(wanted: Scenario | UserScenario): Plan {
-  return completePlan(upgradeScenario(scenarioFrom(within('', () => named(wanted)))))
+  const given = scenarioFrom(within('', () => named(wanted)))
+  const scenario = upgradeScenario(given)
+  const notesStart = scenario.version !== given.version && given.nodeStart === undefined
+  return { ...completePlan(scenario), notesStart }
 }

@@ -41,6 +41,8 @@ export interface Plan {
   readonly requests?: readonly ScriptedRequest[]
   /** @internal Absent if the clients draw their commands. */
   readonly commands?: readonly ListedCommand[]
+  /** @internal Set if the scenario was upgraded, and does not say when the nodes start. */
+  readonly notesStart?: boolean
   readonly chaos: boolean
   /** @internal */
   readonly byzantine: ReadonlyMap<NodeId, ByzantineStrategy>

@@ -58,10 +58,9 @@ function nodesIn(spec: string, name: string, roles: NodeRoles): readonly NodeId[
 }
 
 function parseStrategy(spec: string, text: string, protocol: Protocol): ByzantineStrategy {
+  if (protocol.attacks.some(({ name }) => name === text)) return { kind: 'attack', name: text }
   const [name = '', setting, more] = text.split(':')
-  const attack = protocol.attacks.find((known) => known.name === name)
   if (more === undefined) {
-    if (attack && setting === undefined) return { kind: 'attack', name: attack.name }
     switch (name) {
       case 'silent':
         if (setting === undefined) return { kind: 'silent' }

@@ -1,13 +1,13 @@
-import { displayName } from '../../model/display-name.ts'
+import { displayName } from '../../names/display-name.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
-import type { Scenario } from './scenario.ts'
+import { type Scenario, within } from './scenario.ts'
 
 /**
  * A scenario with today's names of its planted bug, attacks and properties. Its protocol must be loaded.
- * @throws RangeError for an unknown protocol or planted bug
+ * @throws ScenarioError for an unknown protocol or planted bug
  */
 export function withCurrentNames(scenario: Scenario): Scenario {
-  const { name, protocol } = variantNamed(scenario.protocol)
+  const { name, protocol } = within('', () => variantNamed(scenario.protocol))
   const current = (given: string) => displayName(protocol, given)
   const { byzantine, properties, expect } = scenario
   return {

@@ -33,21 +33,14 @@ export function drawByzantine(
       continue
     strategies.set(node, alike ?? drawStrategy(random, attacks))
   }
-  const mayLie = drawsLies && clientsTolerateLies(protocol, nodes)
-  return mayLie ? withLyingNodes(strategies, new Random(seed).split('lying')) : strategies
-}
-
-/** Turns half of the nodes that would delay or corrupt their messages into lying nodes. */
-function withLyingNodes(
-  strategies: ReadonlyMap<NodeId, ByzantineStrategy>,
-  random: Random,
-): Map<NodeId, ByzantineStrategy> {
-  const withSome = new Map(strategies)
+  if (!drawsLies || !clientsTolerateLies(protocol, nodes)) return strategies
+  // Half of the nodes that would delay or corrupt their messages lie instead.
+  const lying = new Random(seed).split('lying')
   for (const [node, { kind }] of strategies) {
-    if ((kind === 'delayed' || kind === 'corrupting') && random.bernoulli(0.5))
-      withSome.set(node, { kind: 'lying', probability: random.pick([0.1, 0.5, 1]) })
+    if ((kind === 'delayed' || kind === 'corrupting') && lying.bernoulli(0.5))
+      strategies.set(node, { kind: 'lying', probability: lying.pick([0.1, 0.5, 1]) })
   }
-  return withSome
+  return strategies
 }
 
 function drawStrategy(random: Random, attacks: readonly Attack[]): ByzantineStrategy {

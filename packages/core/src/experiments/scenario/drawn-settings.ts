@@ -20,7 +20,7 @@ import { planOf } from '../plan/plan-of.ts'
 import { chosenFaultKinds } from '../plan/random-faults.ts'
 import { burstingClientOf } from '../store/bursting-client.mutants.ts'
 import { memberChecksOf } from '../store/emptied-members.mutants.ts'
-import { withExtremes } from './extreme-settings.ts'
+import { withExtremes, withLossAtStart } from './extreme-settings.ts'
 import { type Scenario, ScenarioError } from './scenario.ts'
 import { toleratesTriggeredChaos, withTriggeredChaos } from './triggered-chaos.ts'
 import { asEarlierRun, firstFullSeed } from './upgrade-scenario.ts'
@@ -42,33 +42,34 @@ export function campaignScenario(
   seed: number,
   settled?: SettledSettings & Pick<Scenario, 'workload'>,
 ): Scenario {
-  return drawnScenario(variant, seed, settled ?? {}, { isPaced: false, isPlain: false })
+  return drawnScenario(variant, seed, settled ?? {}, { isPaced: false, isEarlier: false })
 }
 
 interface DrawOptions {
   /** Whether the user has set how fast clients are, or how long the run is. */
   readonly isPaced: boolean
-  /** Leaves out the triggered faults and the extremes. */
-  readonly isPlain: boolean
+  /** Draws as 0.8 did, for a stored link. */
+  readonly isEarlier: boolean
 }
 
 function drawnScenario(
   variant: string,
   seed: number,
   settled: SettledSettings & Pick<Scenario, 'workload'>,
-  { isPaced, isPlain }: DrawOptions,
+  { isPaced, isEarlier }: DrawOptions,
 ): Scenario {
   const { protocol, mutant } = variantNamed(variant)
   const { workload, ...sizes } = settled
   // oxlint-disable-next-line vocabulary/no-retired-words -- a stream's name decides its numbers
   const plain: Partial<Scenario> = protocol.swarmSettings(new Random(seed).split('variety'), sizes)
+  const isPlain = isEarlier && seed < firstFullSeed
   const draw = new Random(seed).split('triggers')
   const isTriggered =
     !isPlain && toleratesTriggeredChaos(protocol) && draw.bernoulli(triggeredShare)
   const triggered = isTriggered
     ? withTriggeredChaos(plain, protocol, workload?.split('+')[0], draw)
     : plain
-  const swarmSettings = isPlain
+  const extreme = isPlain
     ? triggered
     : withExtremes(
         triggered,
@@ -76,6 +77,9 @@ function drawnScenario(
         { nodes: sizes.nodes, isPaced },
         new Random(seed).split('extremes'),
       )
+  const swarmSettings = isEarlier
+    ? extreme
+    : withLossAtStart(extreme, protocol, new Random(seed).split('start'))
   const mayHaveGrown = isBuiltOn(protocol, 'raft') && memberChecksOf(workload) !== undefined
   return {
     ...swarmSettings,
@@ -104,13 +108,13 @@ export function withDrawnSettings(given: Scenario): Scenario {
 
 /** The scenario that the lab of 0.8 or earlier drew for a link with these settings. */
 export function withEarlierDraws(given: Scenario): Scenario {
-  return asEarlierRun(completed(given, (given.seed ?? 1) < firstFullSeed))
+  return asEarlierRun(completed(given, true))
 }
 
-function completed(given: Scenario, isPlain: boolean): Scenario {
+function completed(given: Scenario, isEarlier: boolean): Scenario {
   if (!given.chaos) return given
   try {
-    const drawn = withChosenFaults(drawnFor(given, { isPaced: setsPace(given), isPlain }), given)
+    const drawn = withChosenFaults(drawnFor(given, { isPaced: setsPace(given), isEarlier }), given)
     const parameters = { ...drawn.parameters, ...given.parameters }
     const scenario = { ...drawn, ...given, parameters }
     const plan = planOf(scenario)

@@ -92,3 +92,18 @@ export function driftFaults(drifts: readonly number[]): string[] {
     return `drift:${nodes.length === drifts.length ? 'all' : nodes.join(',')}:${ppm}ppm@0s`
   })
 }
+
+/** Loses some messages of `start()` in one run of five, since the timed faults of chaos come after those have arrived. */
+export function withLossAtStart(
+  settings: Partial<Scenario>,
+  protocol: Protocol,
+  random: Random,
+): Partial<Scenario> {
+  const { shape, synchrony, longestOutageMicros } = protocol
+  const mayLose =
+    channelFaultsOf(protocol).lose && synchrony !== 'synchronous' && !longestOutageMicros
+  // The default settings of a single decision already begin with a fault.
+  const isNeeded = isDerived(protocol, 'swarmSettings') && shape !== 'decision' && shape !== 'chain'
+  if (!mayLose || !isNeeded || !random.bernoulli(0.2)) return settings
+  return { ...settings, faults: [...(settings.faults ?? []), 'loss:50%@0s+1ms'] }
+}

@@ -8,7 +8,6 @@ import { fewestSettings } from './fewest-settings.ts'
 import { flagWords, isGiven, shellWord } from './flag-words.ts'
 import { sourceOf } from './network-source.ts'
 import { type Scenario, ScenarioError } from './scenario.ts'
-import { withoutDefaultStart } from './stated-scenario.ts'
 import { upgradeScenario } from './upgrade-scenario.ts'
 
 /**
@@ -16,7 +15,7 @@ import { upgradeScenario } from './upgrade-scenario.ts'
  * otherwise.
  */
 export function replayCommand(scenario: Scenario): string {
-  const current = withoutDefaultStart(upgradeScenario(scenario))
+  const current = upgradeScenario(scenario)
   const { network, ...others } = current
   const path = sourceOf(network)
   const rest = path === undefined ? current : others

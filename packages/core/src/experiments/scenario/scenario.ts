@@ -10,8 +10,8 @@ import { type Setting, scenarioVersion, settings, shapeOf } from '../../settings
  */
 export interface Scenario {
   /**
-   * The version of the format, which is 2. If a scenario expects a violation and has an earlier version or none, it keeps
-   * the meaning that it had in Quorate 0.8. Give 1 for the content of a file that has no version.
+   * The version of the format, which is 2. A scenario without it that expects a violation keeps the meaning that it had
+   * in Quorate 0.8. The command reads a file without a version as version 1.
    */
   readonly version?: number
   /** The protocol's name, such as `raft`. It may include a planted bug: `raft+vote-not-persisted`. */
@@ -42,8 +42,8 @@ export interface Scenario {
    */
   readonly faults?: readonly string[]
   /**
-   * With `after-faults` (the default), the nodes start after the faults from time 0, which then apply to what they do in
-   * `start()`. With `before-faults`, the nodes start first.
+   * With `after-faults`, the nodes start after the faults from time 0, which then apply to what they do in `start()`. That
+   * is the default wherever it changes `start()`. With `before-faults`, the nodes start first.
    */
   readonly nodeStart?: string
   /**

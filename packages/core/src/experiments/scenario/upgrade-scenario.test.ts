@@ -30,14 +30,16 @@ test.for([lossy, scenarioOfFile(lossy), scenarioOfFile({ ...lossy, chaos: true }
 test('without a version, a scenario that expects a violation keeps its order, and its report and command say so', () => {
   const { verdict, note, replay } = report({ ...lossy, ...violation })
   expect(verdict).toBe('held')
-  expect(note).toContain('did not apply to start()')
+  expect(note).toMatch(/did not apply to start.*has no version.*set version to 2/)
   expect(replay).toContain('--node-start before-faults')
 })
 
 test.for([
+  { ...lossy, nodeStart: 'after-faults' },
+  { ...lossy, nodeStart: 'before-faults' },
   { protocol: 'raft', for: '1s', faults: ['loss:5%@0s'] },
   { protocol, faults: ['crash:0@0s', 'loss:5%@0.5s'] },
-])('a run in which the order does not matter gets no note: %j', (scenario) => {
+])('a run gets no note if it states the order, or if the order does not matter: %j', (scenario) => {
   expect(report(scenario).note).toBeUndefined()
 })
 

@@ -32,13 +32,9 @@ export function scenarioOfFile(data: unknown): Scenario {
 export function upgradeScenario({ version, ...stored }: Scenario): Scenario {
   const scenario: Scenario = { version: scenarioVersion, ...stored }
   if (version === scenarioVersion) return scenario
-  const isFile = version === 1
-  if (scenario.expect?.verdict === 'violated')
-    return within('', () => asEarlierRun(isFile ? withSettingsOfShrunkFile(scenario) : scenario))
-  // The report points out a stated order. A program's chaos run may have drawn its faults, so it needs no such note.
-  const isReordered = hasFaultAtZero(scenario) && (isFile || !scenario.chaos)
-  return withDiskRenamed(
-    isReordered ? { ...scenario, nodeStart: scenario.nodeStart ?? 'after-faults' } : scenario,
+  if (scenario.expect?.verdict !== 'violated') return withDiskRenamed(scenario)
+  return within('', () =>
+    asEarlierRun(version === 1 ? withSettingsOfShrunkFile(scenario) : scenario),
   )
 }
 
@@ -52,8 +48,9 @@ export function asEarlierRun(stored: Scenario): Scenario {
     ...variantNamed(scenario.protocol).mutant?.scenario,
     ...scenario,
   }
+  const hasFaultAtZero = faults?.some((spec) => /@[0.]+(?![\d.])/.test(spec))
   return {
-    ...((chaos || hasFaultAtZero({ ...(faults && { faults }) })) && { nodeStart: 'before-faults' }),
+    ...((chaos || hasFaultAtZero) && { nodeStart: 'before-faults' }),
     ...scenario,
     ...(chaos && !byzantine && { byzantine: earlierByzantine(completePlan(scenario)) }),
   }
@@ -65,18 +62,9 @@ function earlierByzantine(plan: Plan): string[] {
   const firstSeedOf = ({ name, firstChaosSeed = 0 }: Attack & { firstChaosSeed?: number }) =>
     isBuiltOn(protocol, 'pbft') && laterPbftAttacks.includes(name) ? firstFullSeed : firstChaosSeed
   const attacks = protocol.attacks.filter((attack) => seed >= firstSeedOf(attack))
-  const byzantine = drawByzantine(
-    seed,
-    nodes,
-    { ...protocol, attacks },
-    stakes,
-    seed >= firstFullSeed,
-  )
+  const drawsLies = seed >= firstFullSeed
+  const byzantine = drawByzantine(seed, nodes, { ...protocol, attacks }, stakes, drawsLies)
   return byzantineOf({ ...plan, byzantine })
-}
-
-function hasFaultAtZero({ faults = [] }: Pick<Scenario, 'faults'>): boolean {
-  return faults.some((spec) => /@[0.]+(?![\d.])/.test(spec))
 }
 
 function withDiskRenamed(scenario: Scenario): Scenario {
@@ -87,8 +75,9 @@ function withDiskRenamed(scenario: Scenario): Scenario {
 /** The clocks and the nonces of a file that keeps a violation. */
 function withSettingsOfShrunkFile(scenario: Scenario): Scenario {
   const { nodes, seed, network, workload, synchrony, requests = [] } = scenario
+  const { protocol } = variantNamed(scenario.protocol)
   // The run may end at an event that only a drifting clock reaches in time. Patterns of delays came with exact clocks.
-  const drifts = hasDefaultExactClocks(scenario) && !synchrony?.startsWith('sync:')
+  const drifts = hasExactClocksByDefault(protocol) && !synchrony?.startsWith('sync:')
   // The shrinker has always stated these four settings, and 0.8 could not give a nonce separately.
   const isShrunk =
     [nodes, seed, network, workload].every((one) => one !== undefined) &&
@@ -98,11 +87,6 @@ function withSettingsOfShrunkFile(scenario: Scenario): Scenario {
     ...(isShrunk && dependsOnNonceInText(scenario) && { nonceInText: true }),
     ...scenario,
   }
-}
-
-/** Whether the protocol has exact clocks only because it is synchronous. Up to 0.7, it had clock errors. */
-export function hasDefaultExactClocks({ protocol }: Scenario): boolean {
-  return hasExactClocksByDefault(variantNamed(protocol).protocol)
 }
 
 /** Whether the run may have a transaction that ends with ` #N`. Up to 0.8, that ending was its nonce. */

@@ -5,9 +5,9 @@ import {
   type TraceEvent,
   traceEventBytes,
 } from '../../simulator/trace.ts'
+import { statedScenario } from '../plan/derived-settings.ts'
 import { planOf } from '../plan/plan-of.ts'
 import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario.ts'
-import { statedScenario } from '../scenario/stated-scenario.ts'
 import { Checksum } from './checksum.ts'
 import { currentNames, type EventNames, firstFormatNames, namesFrom } from './event-names.ts'
 import { Fields, sourceOf, type TraceSource, TruncatedError } from './trace-source.ts'

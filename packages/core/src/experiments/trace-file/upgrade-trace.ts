@@ -1,14 +1,11 @@
 import { goalsOf } from '../../checkers/specification/goals.ts'
 import { hasOwnCommands } from '../../checkers/specification/own-commands.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
+import { hasExactClocksByDefault } from '../../system-model/default-clocks.ts'
 import { planOf } from '../plan/plan-of.ts'
 import { withCurrentNames } from '../scenario/current-names.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import {
-  asEarlierRun,
-  dependsOnNonceInText,
-  hasDefaultExactClocks,
-} from '../scenario/upgrade-scenario.ts'
+import { asEarlierRun, dependsOnNonceInText } from '../scenario/upgrade-scenario.ts'
 import { propertiesKnown } from '../verdict/properties.ts'
 
 /** Version 2 of the format served several releases. Each of them wrote a marker where its runs differed. */
@@ -38,7 +35,7 @@ export function upgradeTrace(stored: Scenario, markers: TraceMarkers): Scenario 
     ...(chaos &&
       protocol.channels === 'reliable' &&
       !markers.followsChannels && { chaosDuplicates: true }),
-    ...(hasDefaultExactClocks(stored) && !markers.followsClocks && { inexactClocks: true }),
+    ...(hasExactClocksByDefault(protocol) && !markers.followsClocks && { inexactClocks: true }),
   })
   const goals = goalsOf(protocol).map(({ property }) => property)
   const hasSpecification = hasOwnCommands(protocol) || goals.length > 0

@@ -1,6 +1,6 @@
-import { displayName, worldWithCurrentNames } from '../../model/display-name.ts'
 import type { AnyNodeClass, CheckWorld, Protocol } from '../../model/index.ts'
 import { endsLikeNonce } from '../../model/transaction-nonce.ts'
+import { displayName, worldWithCurrentNames } from '../../names/display-name.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { worldFrom } from '../../worlds/world-shape.ts'
 import { bothEnds, startChoiceLimit } from '../node/draws.ts'

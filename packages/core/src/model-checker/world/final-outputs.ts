@@ -24,7 +24,7 @@ interface FinalOutput {
 
 /** Which outputs to check, and what they may contain. */
 export interface FinalOutputOptions {
-  /** The name under which state-machine safety is reported, if it is another. */
+  /** The property's name in reports (default: `state-machine safety`). */
   readonly safetyName?: string
   /** Byzantine nodes, whose outputs are ignored. */
   readonly byzantine: ReadonlySet<NodeId>

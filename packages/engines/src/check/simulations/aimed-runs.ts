@@ -152,6 +152,7 @@ export class AimedRuns {
       ...(hasOnlyOwnCommands(protocol) && mayFail && random.bernoulli(0.5) && { clients: 1 }),
       network: 'zones',
       ...(hasDelayBound(protocol) && extremeTiming(protocol, nodes, index, random)),
+      nodeStart: 'after-faults',
     }
     const scenario = random.bernoulli(0.5) ? withOtherValues(plain, this.#subject, random) : plain
     const pilotEvents =

@@ -21,7 +21,7 @@ export default function AllSettings({
   const dialog = useRef<HTMLDialogElement>(null)
   useLayoutEffect(() => dialog.current?.showModal(), [])
   const given = edits.settings.value
-  const unlisted = given.filter(([name]) => name === 'exact' || name === 'drawn')
+  const unlisted = given.filter(([name]) => ['version', 'exact', 'drawn'].includes(name))
   return (
     <dialog ref={dialog} class="all-settings" aria-labelledby="settings-title" onClose={onClose}>
       <form

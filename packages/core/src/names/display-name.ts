@@ -1,8 +1,9 @@
-import type { CheckWorld } from './check-world.ts'
-import { checkedName } from './checked-name.ts'
+import { standardProperties } from '../checkers/standard-properties.ts'
+import type { CheckWorld } from '../model/check-world.ts'
+import { checkedName } from '../model/checked-name.ts'
+import { parameterValues } from '../model/parameters.ts'
+import type { Protocol } from '../model/protocol.ts'
 import { formerNames } from './former-names.ts'
-import { parameterValues } from './parameters.ts'
-import type { Protocol } from './protocol.ts'
 
 type Replacements = Iterable<readonly [former: string, current: string]>
 
@@ -14,10 +15,13 @@ export type Naming = Partial<Protocol> & { readonly [replacedWords]?: Replacemen
 
 /**
  * Returns today's name of a property, world, planted bug or attack. For example, the `decisions last` of version 0.8 is
- * now `agreement`. A name that the protocol declares stays as it is.
+ * now `agreement`. A standard property, and a name that the protocol declares, stay as they are.
+ * @param name it may follow a protocol or a node, as in `raft+retry-run-again` or `0=two-orders`
  */
 export function displayName(protocol: Naming | undefined, name: string): string {
   const naming = protocol ?? {}
+  const [, prefix, part] = /^(\S+[+=])([\w-]+)$/.exec(name) ?? []
+  if (part && !declaredNames(naming).includes(name)) return prefix + displayName(naming, part)
   const former = formerNames.get(name)
   // Only the model checker had these two names.
   const isChecked = name === 'decisions last' || name === 'committed entries last'
@@ -61,6 +65,7 @@ function declaredNames(protocol: Naming): string[] {
   const properties = [invariants, sometimes, monitors, goals, eventually, checkers].flat()
   const others = [mutants, attacks, protocol.worlds, mutants?.map(({ world }) => world)].flat()
   return [
+    ...standardProperties.map(({ name }) => name),
     ...properties.flatMap((one) => one?.property ?? []),
     ...others.flatMap((one) => one?.name ?? []),
   ]

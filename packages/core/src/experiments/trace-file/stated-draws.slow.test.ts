@@ -3,10 +3,10 @@ import { catalogue } from '../../protocols/index.ts'
 import { scaled } from '../../testing/scaled.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
-import { decodeTraceFile, encodeTraceFile } from '../trace-file/trace-file.ts'
-import { campaignScenario } from './drawn-settings.ts'
-import { replayCommand } from './replay-command.ts'
-import type { Scenario } from './scenario.ts'
+import { campaignScenario } from '../scenario/drawn-settings.ts'
+import { replayCommand } from '../scenario/replay-command.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { decodeTraceFile, encodeTraceFile } from './trace-file.ts'
 
 function startOf(scenario: Scenario) {
   const experiment = new Experiment(planOf(scenario), { recordTrace: true })
