@@ -28,9 +28,10 @@ export async function upNetwork(flags: UpNetworkFlags, command: Command): Promis
   const saved = readInitialNodes(folder)
   const targetSpacingSeconds = spacingOf(flags, saved)
   if (!saved) requireUnusedFolder(folder)
-  await asOwnerOf(folder, async () => {
-    process.exitCode = await untilInterrupted((job) =>
-      withStartErrors(folder, async () => {
+  // Ctrl-C is handled before the folder is locked, so it leaves no lock behind.
+  await untilInterrupted((job) =>
+    asOwnerOf(folder, async () => {
+      process.exitCode = await withStartErrors(folder, async () => {
         const ports = await initialPorts(flags, saved)
         const genesis =
           saved?.genesis ??
@@ -40,9 +41,9 @@ export async function upNetwork(flags: UpNetworkFlags, command: Command): Promis
         writeInitialNodes(folder, initial)
         await runInitialNodes(initial, flags, job.signal)
         return job.signal.aborted ? exitCodes.held : exitCodes.violated
-      }),
-    )
-  })
+      })
+    }),
+  )
 }
 
 async function runInitialNodes(
