@@ -166,7 +166,12 @@ export const stages: { readonly [name: string]: Stage } = {
       ...cli('run', 'sweep'),
       ...commands('replay', 'run', 'sweep', 'worker'),
     ],
-    uses: [...designCommands, 'bench/bugs/', 'examples/protocols/'],
+    uses: [
+      ...designCommands,
+      'bench/bugs/',
+      'examples/protocols/',
+      'packages/lab/src/worker/whole-run.',
+    ],
   },
   check: {
     description: 'the commands check and flp',

@@ -35,7 +35,7 @@ quorate run raft --faults crash,partition --for 1m
 quorate run raft --fault crash:leader@5s+3s --fault 'partition:0,1|2,3@9s+5s'
 quorate run nakamoto --nodes 300 --network bitcoin --until 1000
 quorate run raft+joint-consensus-skipped --chaos --seed 4 --trace run.trace
-quorate run raft+vote-not-persisted --fault crash:all@2s+1s --shrunk small.yaml
+quorate run raft+vote-not-persisted --fault crash:all@2s+1s --shrunk min.yaml
 quorate run scenario.yaml --seed 9 --json
 quorate run flp --protocol paxos --steps 200`,
   main: [

@@ -15,6 +15,9 @@ function shellWords(lines: readonly string[]): string[][] {
     .map((words) => words.split('\0').slice(0, -1))
 }
 
+/** A plan without what only records how its scenario was written. */
+const whatRuns = (plan) => ({ ...plan, scenario: undefined, notesStart: undefined })
+
 const time = fc
   .tuple(fc.integer({ min: 1, max: 5_000 }), fc.constantFrom('us', 'ms', 's', 'min'))
   .map(([count, unit]) => `${count}${unit}`)
@@ -83,10 +86,7 @@ test('the command in a report reproduces the run, for any scenario', async () =>
   for (const [i, words] of shellWords(lines).entries()) {
     expect(words.slice(0, 2)).toEqual(['quorate', 'run'])
     const again = planOf(await scenarioBy(words.slice(2)))
-    expect({ ...again, scenario: undefined }, lines[i]).toEqual({
-      ...plans[i],
-      scenario: undefined,
-    })
+    expect(whatRuns(again), lines[i]).toEqual(whatRuns(plans[i]))
   }
 })
 
@@ -97,10 +97,7 @@ test("the command in a report also reproduces runs just outside each protocol's 
   const lines = plans.map((plan) => replayCommand(plan.scenario))
   for (const [i, words] of shellWords(lines).entries()) {
     const again = planOf(await scenarioBy(words.slice(2)))
-    expect({ ...again, scenario: undefined }, lines[i]).toEqual({
-      ...plans[i],
-      scenario: undefined,
-    })
+    expect(whatRuns(again), lines[i]).toEqual(whatRuns(plans[i]))
   }
 })
 
