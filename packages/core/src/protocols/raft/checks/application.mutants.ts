@@ -116,7 +116,7 @@ export const raftApplicationMutants: readonly Mutant<Raft>[] = [
   {
     name: 'snapshot-numbered-late',
     bug: 'a snapshot gets the index at which its writing ended, not the one at which it began (§5.1.1)',
-    breaks: ['state-machine safety', 'linearizability', 'exactly once'],
+    breaks: ['state-machine safety', 'linearizability', 'exactly once', 'snapshots match the log'],
     node: NumbersSnapshotLate,
     parameters: { snapshotEntries: 10, trailingEntries: 0, snapshotMs: 200 },
     world: {
