@@ -16,7 +16,11 @@ function shellWords(lines: readonly string[]): string[][] {
 }
 
 /** A plan without what only records how its scenario was written. */
-const whatRuns = (plan) => ({ ...plan, scenario: undefined, notesStart: undefined })
+const whatRuns = (plan: object | undefined) => ({
+  ...plan,
+  scenario: undefined,
+  notesStart: undefined,
+})
 
 const time = fc
   .tuple(fc.integer({ min: 1, max: 5_000 }), fc.constantFrom('us', 'ms', 's', 'min'))
