@@ -15,8 +15,6 @@ export interface OptionEntry<Value = unknown> {
   readonly aliasOf?: string
   /** Converts the value of an alias, if it is not written like that of its option. */
   convert?(value: Value): unknown
-  /** Adds what an alias has always implied beside these options. If its option is given too, that value stands. */
-  withImplied?(value: Value, given: object): Value
 }
 
 /** Options by their keys. */
@@ -71,10 +69,9 @@ export function withoutAliases<Options extends object>(
   const options = new Map<string, unknown>()
   for (const [key, written] of Object.entries(given)) {
     if (written === undefined) continue
-    const { aliasOf, convert, withImplied } = table[key] ?? {}
+    const { aliasOf, convert } = table[key] ?? {}
     const other = aliasOf === undefined ? undefined : given[aliasOf as keyof Options]
-    const meant = withImplied && other === undefined ? withImplied(written, given) : written
-    const value = convert ? convert(meant) : meant
+    const value = convert ? convert(written) : written
     if (aliasOf === undefined || other === undefined) {
       options.set(aliasOf ?? key, value)
       continue

@@ -1,5 +1,5 @@
 import { pluralize } from '@quorate/core/experiments'
-import { hostsToCrash } from '@quorate/core/user-systems/harness/crash-point-plan'
+import { hostsToCrash } from '@quorate/core/user-systems/harness/role-faults'
 import type { TestRun } from '@quorate/core/user-systems/index'
 
 /** One distinct thing that a role sends or writes, and how often a fault struck just before or just after it. */

@@ -13,14 +13,6 @@ export function faultKindsNamed(
   return randomFaultKinds(names, 'harness', flag) as FaultKind[] | undefined
 }
 
-/**
- * What a list means to the search of a system, if it is spelled `--nemesis`. In 0.6, partitions brought
- * resets with them, and tests that were written then rely on those resets to find their bugs.
- */
-export function withImpliedResets(kinds: readonly FaultKind[]): readonly FaultKind[] {
-  return kinds.includes('partition') && !kinds.includes('reset') ? [...kinds, 'reset'] : kinds
-}
-
 /** The names of random faults. The flag may be repeated. */
 export const faultList: OptionType<readonly string[]> = {
   ...commaSeparated,

@@ -7,7 +7,11 @@ import {
   roleAllows,
 } from '@quorate/core/user-systems/harness/role-faults'
 import { nodeRolesOf, numberOf } from '@quorate/core/user-systems/harness/settings'
-import type { TestFault } from '@quorate/core/user-systems/harness/test-fault'
+import {
+  firstStart,
+  type TestFault,
+  waitsForFirstStart,
+} from '@quorate/core/user-systems/harness/test-fault'
 import { parseTestFault, type TestSettings } from '@quorate/core/user-systems/index'
 
 /**
@@ -59,6 +63,22 @@ export function checkFaultsOfRoles(settings: TestSettings, specs: readonly strin
       if (why !== undefined)
         throw new RangeError(`fault '${spec}': ${nodeName(roles, numberOf(host))} ${why}`)
     }
+  }
+}
+
+/** @throws RangeError for a fault at a first start after which the test could never begin */
+export function checkFirstStartFaults(settings: TestSettings, specs: readonly string[]): void {
+  const roles = nodeRolesOf(settings)
+  for (const spec of specs) {
+    const fault = parseGivenFault(spec, settings.nodeIds, roles)
+    if (!waitsForFirstStart(fault)) continue
+    if (!roles) throw new RangeError(`fault '${spec}': only a system has the trigger ${firstStart}`)
+    const { action, chain, forMicros } = fault
+    const [first, ...later] = chain?.waits.map((wait) => Object(wait).trigger === firstStart) ?? []
+    if (action.kind !== 'crash' || forMicros === undefined || !first || later.includes(true))
+      throw new RangeError(
+        `fault '${spec}': ${firstStart} must be the first trigger of a kill or a power loss with a duration, as in kill:it@${firstStart},write+1s`,
+      )
   }
 }
 

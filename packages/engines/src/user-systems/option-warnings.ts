@@ -43,7 +43,7 @@ function faultWarnings({ settings, endMicros }: TestPlan): string[] {
   return faults.flatMap((spec) => {
     const fault = parse(spec)
     if (earliestMicros(fault) > endMicros)
-      return `the fault '${spec}' starts after the time limit of ${timeSpan(endMicros)}, so it may never strike: start it earlier, or raise --for`
+      return `the fault '${spec}' starts after the time limit of ${timeSpan(endMicros)}, so it may never strike: start it earlier, or leave out --for`
     if (fault.action.kind === 'restart' && !mayCrash)
       return `the fault '${spec}' has no effect, since it only starts a node that is down: use ${roles ? 'shutdown, or ' : ''}kill with a duration`
     return []

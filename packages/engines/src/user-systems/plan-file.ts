@@ -18,6 +18,7 @@ import { UsageError } from '../usage-error.ts'
 import {
   checkFaultsOfRoles,
   checkFaultsOfSystem,
+  checkFirstStartFaults,
   checkStoppedHosts,
   parseGivenFault,
 } from './given-fault.ts'
@@ -59,8 +60,10 @@ const planShape: JsonShape = {
     skipsRolesWithoutListener: onOrOff.shape,
     looksAgain: onOrOff.shape,
     isFurtherRun: onOrOff.shape,
+    awaitsFaults: onOrOff.shape,
+    watchesFirstStart: onOrOff.shape,
     wallStartMicros: wholeNumber(0, 4e15).shape,
-  } satisfies { [Name in keyof TestPlan | 'schema']: JsonShape },
+  } satisfies { [Name in Exclude<keyof TestPlan, 'control'> | 'schema']: JsonShape },
 }
 
 /** @throws RangeError for a fault that cannot be parsed, or that names a node which does not exist */
@@ -84,6 +87,7 @@ export function checkGivenFaults(settings: TestSettings): void {
         `fault '${spec}': only kill and power-loss can strike before a crash point. Write after- in place of before-`,
       )
   }
+  checkFirstStartFaults(settings, faults)
   const aimed = faults.find((spec) => needsHolders(parse(spec)))
   if (aimed !== undefined && !system?.leases)
     throw new RangeError(`fault '${aimed}' needs a system with a lock or an election`)
@@ -127,6 +131,7 @@ function checkFaultsOfPlan({ faults, settings }: TestPlan): void {
     if (action.kind === 'shutdown' && !isSystem)
       throw new RangeError(`fault '${spec}': shutdown applies only to a system`)
   }
+  checkFirstStartFaults(settings, faults)
   if (isSystem) checkFaultsOfRoles(settings, withoutSnapshots(faults))
 }
 

@@ -161,13 +161,11 @@ export class ProgramRunner {
       throw new UsageError(
         `fault '${pause}' needs SIGSTOP in real time, which Windows lacks: leave it out, or use WSL`,
       )
-    return await runInRealTime(plan, await this.#nativeCommand(), {
-      ...listeners,
-      directory: this.#emptyDirectory(),
-      usesSockets: this.#usesSockets,
-      signal,
-      onProgress,
-    })
+    const command = await this.#nativeCommand()
+    const options = { usesSockets: this.#usesSockets, signal, onProgress }
+    return await this.#withControl(plan, listeners, (own, ofRun) =>
+      runInRealTime(own, command, { ...ofRun, ...options, directory: this.#emptyDirectory() }),
+    )
   }
 
   /**
@@ -208,10 +206,25 @@ export class ProgramRunner {
     mustEnd?: (run: TestRun) => boolean,
   ): Promise<TestRun> {
     if (!this.#virtual) throw new Error('the program has no adapter')
-    this.#emptyDirectory()
+    const { program } = this.#virtual
     const proceed = this.#proceeding(onProgress, mustEnd)
-    const run = await runInVirtualTime(plan, this.#virtual.program, { ...listeners, proceed })
-    forgetCreatedFiles(run, this.#command.directory)
+    return await this.#withControl(plan, listeners, async (own, ofRun) => {
+      this.#emptyDirectory()
+      const run = await runInVirtualTime(own, program, { ...ofRun, proceed })
+      forgetCreatedFiles(run, this.#command.directory)
+      return run
+    })
+  }
+
+  /** If a type of request has not worked after the faults, a second run tells whether it works without them. */
+  async #withControl(
+    plan: TestPlan,
+    listeners: RunListeners,
+    runPlan: (plan: TestPlan, listeners: RunListeners) => Promise<TestRun>,
+  ): Promise<TestRun> {
+    const run = await runPlan(plan, listeners)
+    const { controlPlan } = run.fresh
+    if (controlPlan) run.fresh.compareWith((await runPlan(controlPlan, {})).fresh)
     return run
   }
 

@@ -38,7 +38,5 @@ export async function finishSeed(
     if (further.result.verdict === 'violated') break
   }
   const furtherPlan = deciding === first ? undefined : deciding.run.plan
-  // The run without faults has a seed of its own, which matters only for repeating a violation.
-  const { seed } = deciding.result.verdict === 'violated' ? deciding.result : first.result
-  return { deciding, outcome: { ...deciding.result, seed, furtherPlan, runs } }
+  return { deciding, outcome: { ...deciding.result, furtherPlan, runs } }
 }

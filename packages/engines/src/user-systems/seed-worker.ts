@@ -42,7 +42,7 @@ async function resultOf(index: number): Promise<SeedOutcome | undefined> {
   if (!runner.isVirtual || closing.signal.aborted) return undefined
   try {
     const first = await runPlan(planOf(index, true))
-    const { outcome } = await finishSeed(first, (run) => furtherPlans(index, run), runPlan)
+    const { outcome } = await finishSeed(first, furtherPlans, runPlan)
     return outcome
   } catch (error) {
     if (error instanceof EscapedAdapter || error instanceof UsageError) return undefined

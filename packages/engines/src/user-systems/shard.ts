@@ -27,8 +27,8 @@ export function shardIn(text = '1/1'): Shard {
  * How far the seed of a shard's run is from the first seed of the whole test. Each round of `count` consecutive seeds
  * has one seed for each shard, so the shards stay disjoint however many rounds each of them completes.
  *
- * The rounds after the first are rotated by a pseudorandom amount. Only every fifth seed has a long outage, so with a
- * fixed stride of five or ten most shards would never have one.
+ * The rounds after the first are rotated by a pseudorandom amount. The kinds of run repeat with the seeds, so with a
+ * fixed stride a shard could miss most of them.
  */
 export function seedOffset({ index, count }: Shard, round: number): number {
   const rotation = round === 0 ? 0 : new Random(round).split('shards').below(count)

@@ -46,6 +46,8 @@ export interface TestResult extends TestReport {
         readonly faults: readonly string[]
         /** The delays that are left, each as a kind and a node: `files:n0`. It is absent if none was removed. */
         readonly delays?: readonly string[] | undefined
+        /** If the failure came with a long outage: the shortest with which it has recurred. */
+        readonly shortestOutageMs?: number | undefined
         readonly detail?: string | undefined
         readonly lostWrites: TestReport['lostWrites']
         readonly runs: number
@@ -109,7 +111,8 @@ export function testResult(finding: Finding): TestResult {
     explanation: finding.explanation,
     shrunk: shrunk && {
       requests: shrunk.run.plan.requests,
-      faults: shrunk.run.plan.faults,
+      faults: shrunk.report.faults,
+      shortestOutageMs: shrunk.shortestOutageMicros && shrunk.shortestOutageMicros / 1_000,
       delays: shrunk.run.plan.delays?.only,
       detail: firstViolation(shrunk.report)?.detail,
       lostWrites: shrunk.report.lostWrites,

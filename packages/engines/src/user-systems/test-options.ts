@@ -30,7 +30,7 @@ import { validOptions } from '../input/options.ts'
 import { timeBudget } from '../input/time-budget.ts'
 import { numberOf, secondsAsTime, timeMicros, timeWithin } from '../input/time-options.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
-import { faultKindList, faultKindsNamed, faultList, withImpliedResets } from './fault-list.ts'
+import { faultKindList, faultKindsNamed, faultList } from './fault-list.ts'
 
 /** The flags of `quorate test`, in camel case. Latencies are in milliseconds. */
 export interface TestOptions {
@@ -71,7 +71,7 @@ export interface TestOptions {
   readonly faults?: readonly string[]
   /** The mean time from one start or end of a random fault to the next (default: `10s`). */
   readonly faultInterval?: string
-  /** Faults as in `quorate run`, such as `loss:5%@0s`. */
+  /** Faults as in `quorate run`, such as `loss:5%@0s`. Unless `for` is given, the run grows until they fit. */
   readonly fault?: readonly string[]
   /** The topology of the broadcast workload (default: `grid`). */
   readonly topology?: string
@@ -142,7 +142,7 @@ export interface TestOptions {
   readonly timeLimit?: number
   /** Maelstrom's name for `runs`. */
   readonly testCount?: number
-  /** Maelstrom's name for `faults`. In the search of a system, its `partition` also means `reset`. */
+  /** Maelstrom's name for `faults`. */
   readonly nemesis?: readonly FaultKind[]
   /** Maelstrom's name for `faultInterval`, in seconds. */
   readonly nemesisInterval?: number
@@ -156,9 +156,8 @@ export const defaultsWithBudget = {
   runs: Number.POSITIVE_INFINITY,
 } as const
 
-/** A request to a system costs more, since it crosses real HTTP parsers. Without a budget, its search has this many seeds. */
+/** A request to a system costs more, since it crosses real HTTP parsers. */
 const defaultsOfSystem = { for: '20s', rate: 10, shrinkSeconds: 120 } as const
-export const seedsOfSystem = 30
 
 /** Any edit of a program can change its timing, so a stored plan holds only if it does under this many seeds. */
 const schedulesPerPlan = 20
@@ -363,7 +362,7 @@ export const testOptions = {
   runs: {
     type: wholeNumber(1),
     flag: '--runs <n>',
-    help: 'run this many seeds, from --seed on. A system searches 30 seeds',
+    help: 'run this many seeds, from --seed on. A system searches at least 30 seeds',
     default: 1,
     besidePlan: true,
   },
@@ -431,14 +430,7 @@ export const testOptions = {
   concurrency: { type: clientCount, flag: '--concurrency <n>', aliasOf: 'clients' },
   timeLimit: { ...inSeconds, flag: '--time-limit <seconds>', aliasOf: 'for' },
   testCount: { type: wholeNumber(1), flag: '--test-count <n>', aliasOf: 'runs', besidePlan: true },
-  nemesis: {
-    type: faultKindList,
-    flag: '--nemesis <kinds>',
-    aliasOf: 'faults',
-    help: 'in the search of a system, partition also means reset',
-    withImplied: (kinds: readonly FaultKind[], given: TestOptions) =>
-      given.system !== undefined && isSearch(given) ? withImpliedResets(kinds) : kinds,
-  },
+  nemesis: { type: faultKindList, flag: '--nemesis <kinds>', aliasOf: 'faults' },
   nemesisInterval: { ...inSeconds, flag: '--nemesis-interval <seconds>', aliasOf: 'faultInterval' },
 } as const satisfies TableOf<TestOptions, PlanRole>
 
@@ -470,7 +462,6 @@ export function withDefaults(written: TestOptions) {
     ...tableDefaults(testOptions),
     ...(given.budget !== undefined && defaultsWithBudget),
     ...(given.system !== undefined && { ...defaultsOfSystem, workload: given.system }),
-    ...(given.budget === undefined && isSearch(given) && { runs: seedsOfSystem }),
     // A program cannot sync a directory on Windows, so POSIX's rules would let every new file be lost.
     ...(process.platform === 'win32' && { fileSystem: 'ext4' as const }),
     ...ofPlan,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { primaryOptions, type TestOptions } from './test-options.ts'
+import type { TestOptions } from './test-options.ts'
 import { plansOf } from './test-plans.ts'
 
 async function planWith(options: TestOptions, index = 0) {
@@ -47,19 +47,22 @@ test.for<[TestOptions, string]>([
   })
 })
 
-const system = './store.system.ts'
+test.for<[TestOptions, number]>([
+  [{ fault: ['kill:1@15s+60s'] }, 80],
+  [{ fault: ['kill:1@15s+60s'], budget: '1m', seed: 3 }, 80],
+  [{ fault: ['partition:1|2@1s', 'heal@90s'] }, 95],
+  [{ fault: ['pause:1@50s,send,20s+1h'] }, 3_675],
+  [{ fault: ['loss:5%@0s+60s'] }, 60],
+  [{ fault: ['kill:1@15s+60s'], for: '20s' }, 20],
+])('with %j, the requests end at %d s', async ([options, seconds]) => {
+  const { endMicros, requests } = await planWith(options)
+  expect(endMicros).toBe(1e6 * seconds)
+  expect(requests.at(-1)?.atMicros).toBeGreaterThan(endMicros - 1e6)
+  expect(requests.length).toBeLessThan(2_000)
+})
 
-test.for<[TestOptions, string[]]>([
-  [{ system, nemesis: ['partition', 'pause'] }, ['partition', 'pause', 'reset']],
-  [{ system, nemesis: ['reset', 'partition'] }, ['reset', 'partition']],
-  [{ system, nemesis: ['partition'], fault: ['pause:0@1s'], budget: '1m' }, ['partition', 'reset']],
-  [{ system, nemesis: ['pause'] }, ['pause']],
-  [{ system, faults: ['partition'] }, ['partition']],
-  [{ system, faults: ['partition'], nemesis: ['partition'] }, ['partition']],
-  [{ system, nemesis: ['partition'], fault: ['pause:0@1s'] }, ['partition']],
-  [{ bin: 'node.js', nemesis: ['partition'], budget: '1m' }, ['partition']],
-])('%j means the faults %j', ([options, faults]) => {
-  expect(primaryOptions(options).faults).toEqual(faults)
+test('a fault that no run could hold is refused', async () => {
+  await expect(planWith({ fault: ['pause:1@1s+1000h'] })).rejects.toThrow('shorten them')
 })
 
 test('all faults are those that a search draws', async () => {

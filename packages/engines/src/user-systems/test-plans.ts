@@ -1,18 +1,16 @@
 import { allFaults } from '@quorate/core/simulator/faults/fault-names'
-import { drawCrashPointPlan } from '@quorate/core/user-systems/harness/crash-point-plan'
-import {
-  drawFaultlessPlan,
-  planOfUnservedRun,
-} from '@quorate/core/user-systems/harness/faultless-plan'
-import { withSnapshots } from '@quorate/core/user-systems/harness/planned-snapshots'
 import { deploymentOf } from '@quorate/core/user-systems/harness/role-faults'
+import { withRoomForGivenFaults } from '@quorate/core/user-systems/harness/room-for-faults'
+import { planOfUnservedRun } from '@quorate/core/user-systems/harness/search/faultless-runs'
+import { roundOf } from '@quorate/core/user-systems/harness/search/run-kinds'
+import {
+  drawFurtherPlans,
+  drawSearchPlan,
+} from '@quorate/core/user-systems/harness/search/search-plan'
 import { withSecondLook } from '@quorate/core/user-systems/harness/second-look'
 import { defaultFaultsOfSystem, hostsOf } from '@quorate/core/user-systems/harness/settings'
-import { drawSwarmPlan } from '@quorate/core/user-systems/harness/swarm'
-import { parseTestFault } from '@quorate/core/user-systems/harness/test-fault'
 import {
   drawPlan,
-  type FaultKind,
   faultKinds,
   type TestPlan,
   type TestRun,
@@ -23,21 +21,12 @@ import { UsageError, withUsageErrors } from '../usage-error.ts'
 import { checkGivenFaults, readPlan } from './plan-file.ts'
 import { seedOffset, shardIn } from './shard.ts'
 import type { LoadedSystem } from './systems/system-file.ts'
-import {
-  isSearch,
-  primaryOptions,
-  seedsOfSystem,
-  type TestOptions,
-  withDefaults,
-} from './test-options.ts'
+import { isSearch, primaryOptions, type TestOptions, withDefaults } from './test-options.ts'
 import { settingsBesidePlan, settingsOf } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
 
-/** Version 0.8 had neither shutdowns nor snapshots of Redis, and 0.6 also drew other resets. */
-type EarlierVersion = '0.6' | '0.8'
-
-/** The plan of the run with this index, or the plan that an earlier version drew for it. */
-export type Plans = (index: number, isVirtual: boolean, version?: EarlierVersion) => TestPlan
+/** The plan of the run with this index. */
+export type Plans = (index: number, isVirtual: boolean) => TestPlan
 
 /** @throws UsageError for a plan or a workload that cannot be read. Bad settings are refused with the first plan. */
 export async function plansOf(written: TestOptions, system?: LoadedSystem): Promise<Plans> {
@@ -52,62 +41,66 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
   }
   const { workload, seed } = withDefaults(given)
   const shard = shardIn(given.shard)
-  const isChosen = given.faults !== undefined && !hasAllFaults(given)
   if (!system && given.faults?.includes('reset'))
     throw new UsageError(
       'the random fault reset applies only to a system, since other nodes have no connections: use partition, or --fault reset:1@5s to lose the messages in flight',
     )
   if (!system) await loadWorkload(workload)
-  const draw = (index: number, isVirtual: boolean, version?: EarlierVersion): TestPlan => {
-    const settings = settingsOf(given)
-    checkGivenFaults(settings)
+  const draw = (index: number, isVirtual: boolean): TestPlan => {
+    checkGivenFaults(settingsOf(given))
     const ownSeed = seed + seedOffset(shard, index)
-    if (!isSearch(given) && !hasAllFaults(given)) return drawPlan(settings, ownSeed)
-    const defaults = system
-      ? faultsOfSystem(system, version)
-      : defaultFaults(given).filter((name) => isVirtual || worksInRealTime(name))
-    const withFaults = isChosen ? settings : { ...settings, randomFaults: defaults }
-    if (isChosen || system?.randomFaults) checkCrashesHaveVictims(withFaults)
-    const fixed = fixedSettings(given, settings, isVirtual)
+    if (!isSearch(given) && !hasAllFaults(given)) return drawPlan(settingsOf(given), ownSeed)
+    const settings = searchSettings(given, system, isVirtual)
+    if (choosesFaults(given) || system?.randomFaults) checkCrashesHaveVictims(settings)
     const plan = isSearch(given)
-      ? drawSwarmPlan(withFaults, ownSeed, fixed, version === '0.6')
-      : drawPlan(withFaults, ownSeed)
-    return isChosen || system ? plan : { ...plan, skipsUnsupported: true }
+      ? drawSearchPlan(settings, ownSeed, fixedSettings(given, settings, isVirtual))
+      : drawPlan(settings, ownSeed)
+    return choosesFaults(given) || system ? plan : { ...plan, skipsUnsupported: true }
   }
-  return (index, isVirtual, version) => {
-    const plan = withUsageErrors(() => draw(index, isVirtual, version))
-    return version ? plan : withSecondLook(withSnapshots(plan))
-  }
+  return (index, isVirtual) =>
+    withUsageErrors(() => withSecondLook(fitted(draw(index, isVirtual), given)))
 }
 
-function faultsOfSystem(system: LoadedSystem, version?: EarlierVersion): readonly FaultKind[] {
-  return (
-    system.randomFaults ?? defaultFaultsOfSystem.filter((name) => !version || name !== 'shutdown')
-  )
+/** Unless the user has said how long a run is, it grows to fit the given faults. */
+function fitted(plan: TestPlan, given: TestOptions): TestPlan {
+  return given.for === undefined ? withRoomForGivenFaults(plan) : plan
 }
 
-/** The plans that follow the first run of the seed with this index. */
-export type FurtherPlans = (index: number, first: TestRun) => TestPlan[]
+function searchSettings(
+  given: TestOptions,
+  system: LoadedSystem | undefined,
+  isVirtual: boolean,
+): TestSettings {
+  const settings = settingsOf(given)
+  if (choosesFaults(given)) return settings
+  const randomFaults = system
+    ? (system.randomFaults ?? defaultFaultsOfSystem)
+    : defaultFaults(given).filter((name) => isVirtual || worksInRealTime(name))
+  return { ...settings, randomFaults }
+}
+
+/** The number of seeds. By default, the search of a system has one round of the kinds of run. */
+export function seedCountOf(given: TestOptions, system: LoadedSystem | undefined): number {
+  const isOneRound = isSearch(given) && given.budget === undefined && given.runs === undefined
+  return isOneRound ? roundOf(searchSettings(given, system, true)).length : withDefaults(given).runs
+}
+
+/** The plans that follow the first run of a seed. */
+export type FurtherPlans = (first: TestRun) => TestPlan[]
 
 /**
- * In a search of a system, some seeds have a run that strikes at crash points, and the run without faults follows the first.
- * In any test of a system, a run that has served no request is repeated without its faults.
+ * In a search of a system, some seeds have runs that aim at what their first run has done. In any test of a system, a run
+ * that has served no request is repeated without its faults.
  */
 export function furtherPlansOf(written: TestOptions, system?: LoadedSystem): FurtherPlans {
   const given = primaryOptions(written)
   if (!system || given.plan !== undefined) return () => []
-  return (index, first) => {
-    const unserved = planOfUnservedRun(first)
-    if (!isSearch(given)) return unserved ? [unserved] : []
-    const settings = settingsOf(given)
-    const isChosen = given.faults !== undefined && !hasAllFaults(given)
-    const kinds = isChosen ? settings.randomFaults : faultsOfSystem(system)
-    const fixed = fixedSettings(given, settings, true)
-    return [
-      unserved,
-      drawCrashPointPlan(first, kinds, fixed),
-      index === 0 ? drawFaultlessPlan(settings, fixed) : undefined,
-    ].filter((plan) => plan !== undefined)
+  return (first) => {
+    const settings = searchSettings(given, system, true)
+    const aimed = isSearch(given)
+      ? drawFurtherPlans(settings, first, fixedSettings(given, settings, true))
+      : []
+    return [planOfUnservedRun(first) ?? [], aimed.map((plan) => fitted(plan, given))].flat()
   }
 }
 
@@ -127,34 +120,6 @@ function checkCrashesHaveVictims(settings: TestSettings): void {
     )
 }
 
-/**
- * A test of only a few seeds relies on exactly what its seeds drew when it was written. So a short test also runs the
- * earlier plans of its seeds, where those differ: the seeds with shutdowns or snapshots as 0.8 drew them, and the seeds
- * 2, 6, 10 and so on of a search with the resets of 0.6. A search of the default length has enough seeds without
- * shutdowns, and more resets than it had in 0.6.
- * @param count the number of seeds that have run
- */
-export function earlierRuns(
-  planOf: Plans,
-  count: number,
-): { readonly index: number; readonly version: EarlierVersion }[] {
-  if (count >= seedsOfSystem) return []
-  const hasReset = ({ faults, settings }: TestPlan) =>
-    faults.some((spec) => parseTestFault(spec, settings.nodeIds).action.kind === 'reset')
-  const indexes = Array.from({ length: count }, (_, index) => index)
-  const changed = indexes.filter(
-    (index) => planOf(index, true, '0.8').faults.join() !== planOf(index, true).faults.join(),
-  )
-  const withResets = indexes.filter((index) => {
-    const plan = planOf(index, true, '0.6')
-    return plan.isSwarm && plan.seed % 4 === 2 && hasReset(plan)
-  })
-  return [
-    ...changed.map((index) => ({ index, version: '0.8' as const })),
-    ...withResets.map((index) => ({ index, version: '0.6' as const })),
-  ]
-}
-
 /** The settings that the seeds of a search do not draw. */
 function fixedSettings(given: TestOptions, settings: TestSettings, isVirtual: boolean) {
   const { latencyMs, latencyDistribution, faultIntervalSeconds, timeLimitSeconds } = settings
@@ -165,6 +130,10 @@ function fixedSettings(given: TestOptions, settings: TestSettings, isVirtual: bo
     // Idle minutes are cheap only in virtual time.
     ...((given.for !== undefined || !isVirtual) && { timeLimitSeconds }),
   }
+}
+
+function choosesFaults(given: TestOptions): boolean {
+  return given.faults !== undefined && !hasAllFaults(given)
 }
 
 function hasAllFaults({ faults }: TestOptions): boolean {

@@ -22,7 +22,7 @@ import type { ProgramRunner } from './program-runner.ts'
 import { type SeedResult, seedResultOf } from './seed-result.ts'
 import { type FinishedRun, finishSeed, type SeedOutcome, severityOf } from './seed-runs.ts'
 import type { TestOptions } from './test-options.ts'
-import { earlierRuns, type FurtherPlans, type Plans } from './test-plans.ts'
+import type { FurtherPlans, Plans } from './test-plans.ts'
 
 /** What `quorate test` found. */
 export interface TestOutcome {
@@ -65,7 +65,7 @@ export async function runTests(
 ): Promise<TestOutcome> {
   const { job } = options
   const { signal } = job
-  const searched = await withEarlierPlansTried(runner, options, await runSeeds(runner, options))
+  const searched = await runSeeds(runner, options)
   const { seeds } = searched
   const allRuns = seeds.flatMap(({ runs }) => runs)
   const shown = searched.shown && unlessAborted(searched.shown, signal)
@@ -159,28 +159,6 @@ function keepingViolation<T>(seeds: readonly SeedResult[], job: Job, run: () => 
   return isViolated ? optionalPart('a later run did not end', job.notify, run) : run()
 }
 
-/** Runs some seeds of a system's short test again, as earlier versions drew them. Such a run counts only if it fails. */
-async function withEarlierPlansTried(
-  runner: ProgramRunner,
-  options: SessionOptions,
-  searched: Searched,
-): Promise<Searched> {
-  const { search, planOf, isStoredPlan, listeners, job } = options
-  const { seeds, shown } = searched
-  const isOpen = shown?.report.verdict !== 'violated' && !job.signal.aborted
-  if (!shown?.run.workload.system || isStoredPlan || !isOpen) return searched
-  for (const { index, version } of earlierRuns(planOf, seeds.length)) {
-    const ran = await runPlan(runner, options, index, () => planOf(index, true, version), listeners)
-    if (ran?.report.verdict === 'violated') {
-      const { run, report, result } = ran
-      announcer(options)(result)
-      return { seeds: seeds.with(index, { ...result, runs: [result] }), shown: { run, report } }
-    }
-    if (job.signal.aborted || job.wallSeconds >= (search?.seconds ?? Infinity)) break
-  }
-  return searched
-}
-
 /**
  * Runs a seed in this thread.
  * @returns undefined if the job is aborted during the seed's first run
@@ -193,8 +171,7 @@ async function runSeed(
 ) {
   const run = (planOf: () => TestPlan) => runPlan(runner, options, index, planOf, listeners)
   const first = await run(() => options.planOf(index, runner.isVirtual))
-  const furtherPlans = (ran: TestRun) => options.furtherPlansOf(index, ran)
-  return first && (await finishSeed(first, furtherPlans, (plan) => run(() => plan)))
+  return first && (await finishSeed(first, options.furtherPlansOf, (plan) => run(() => plan)))
 }
 
 /** @returns undefined if the job is aborted */

@@ -28,7 +28,7 @@ import {
   withDefaults,
 } from './test-options.ts'
 import { testPage } from './test-page.ts'
-import { droppedInRealTime, furtherPlansOf, plansOf } from './test-plans.ts'
+import { droppedInRealTime, furtherPlansOf, plansOf, seedCountOf } from './test-plans.ts'
 import { runTests } from './test-session.ts'
 import { TestStore } from './test-store.ts'
 import type { Finding } from './test-summary.ts'
@@ -99,8 +99,8 @@ async function runProgram(
   const { system, planOf } = loaded
   // Bad settings are refused before anything starts.
   const shard = given.shard === undefined ? undefined : shardIn(given.shard)
-  const runs = shard ? runsOfShard(shard, options.runs) : options.runs
   const firstPlan = await stoppable(() => planOf(0, true))
+  const runs = runsOfShard(shardIn(given.shard), seedCountOf(given, system))
   for (const warning of optionWarnings(given, firstPlan, system?.randomFaults)) notify(warning)
   const workload = workloadNamed(firstPlan.settings.workload).name
   const runner = new ProgramRunner({ program: system ?? bin, args, isRealTime, signal, notify })

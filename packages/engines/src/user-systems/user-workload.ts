@@ -90,6 +90,7 @@ export function workloadOf(file: string, given: UserWorkload): Workload {
     name: basename(file, extname(file)),
     summary: `the workload of ${file}`,
     readOnly: [],
+    checksEachType: true,
     userProperties: Object.keys(given.properties),
     generator(_settings, random) {
       const next = guarded('requests', () => given.requests(random))

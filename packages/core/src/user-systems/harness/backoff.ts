@@ -1,6 +1,6 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { FaultInjector } from './fault-injector.ts'
-import { minLongOutageMicros } from './long-outage.ts'
+import { minLongOutageMicros } from './minority-outages.ts'
 import type { TestPlan } from './plan.ts'
 import { minProbingMicros } from './workload-clients.ts'
 
@@ -10,7 +10,7 @@ interface RunParts {
 }
 
 /** Maelstrom's own faults last up to this long, and programs are written for its fixed wait after them. */
-export const maxMaelstromFaultMicros = 20 * microsPerSecond
+const maxMaelstromFaultMicros = 20 * microsPerSecond
 
 /** What each wait for recovery is extended by. An exponential backoff can wait about as long again as an outage has lasted. */
 export function backoffMicrosOf({ plan, injector }: RunParts): Micros {

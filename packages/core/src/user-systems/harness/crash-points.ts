@@ -17,24 +17,44 @@ export interface CrashPoint extends HostOutput {
   pauses: number
 }
 
+/** A change that a host has made, or was about to make, during its first start. */
+export interface StartStep {
+  readonly host: string
+  readonly point: CrashPoint
+  readonly isSync: boolean
+  /** Whether the host's `start` had returned, or its script was listening. */
+  readonly isReady: boolean
+}
+
 export type PointSide = 'before' | 'after'
 
 /** The name in a trigger that stands for any point that the run reaches for the first time. */
 export const newPoint = 'new'
 
+/** When a fault has struck: on which side of the step that these words name. */
+export interface PointMoment {
+  readonly side: PointSide
+  readonly words: string
+}
+
 interface PointsContext {
   readonly system: SystemHosts
   isCalm(): boolean
   isRunning(host: string): boolean
+  isReady(host: string): boolean
+  /** Whether the run is watching the host's first start. */
+  isStarting(host: string): boolean
   /** @returns the faults that have struck */
-  fire(trigger: string, host: string, moment: string): readonly TestFault[]
+  fire(trigger: string, host: string, moment: PointMoment): readonly TestFault[]
 }
 
 /** Keys whose ids we cannot recognize would make a point for each request. */
 const maxPoints = 200
+const maxStartSteps = 2_000
 
 /** Notes the crash points of a system's own roles as the hosts pass them, and fires their triggers. */
 export class CrashPoints {
+  readonly startSteps: StartStep[] = []
   readonly #context: PointsContext
   /** By role and words. */
   readonly #points = new Map<string, CrashPoint>()
@@ -58,12 +78,14 @@ export class CrashPoints {
    * A host is about to send something.
    * @returns false if a crash has struck first
    */
-  reach(host: string, output: HostOutput, isFile = false): boolean {
-    const { isRunning, isCalm, system } = this.#context
+  reach(host: string, output: HostOutput, fileKind?: FileOperation['kind']): boolean {
+    const { isRunning, isReady, isStarting, isCalm, system } = this.#context
     this.endStep(host)
     if (!isRunning(host)) return false
-    const point = this.#pointOf(system.roles.get(host) ?? '', output, isFile)
+    const point = this.#pointOf(system.roles.get(host) ?? '', output, fileKind !== undefined)
     if (!point) return true
+    if (!point.isRead && isStarting(host) && this.startSteps.length < maxStartSteps)
+      this.startSteps.push({ host, point, isSync: fileKind === 'sync', isReady: isReady(host) })
     const isNew = point.count === 0 && !point.isRead
     point.count += 1
     if (isCalm()) point.countInCalm += 1
@@ -75,7 +97,7 @@ export class CrashPoints {
   /** The same for an operation on a file. An absolute path is outside the host's directory, and differs from run to run. */
   reachFile(host: string, { kind }: FileOperation, path: string): void {
     if (kind === 'open' || /^(\/|[A-Z]:)/i.test(path) || !this.follows(host)) return
-    this.reach(host, { words: `${fileVerbs[kind]} ${withoutIds(path) || 'its directory'}` }, true)
+    this.reach(host, { words: `${fileVerbs[kind]} ${withoutIds(path) || 'its directory'}` }, kind)
   }
 
   /** All that the host has sent so far has left. */
@@ -94,7 +116,7 @@ export class CrashPoints {
     const { fire, isRunning } = this.#context
     for (const name of isNew ? [point.name, newPoint] : [point.name]) {
       if (!isRunning(host)) return
-      for (const { action } of fire(`${side}-${name}`, host, `just ${side} it ${point.words}`))
+      for (const { action } of fire(`${side}-${name}`, host, { side, words: point.words }))
         if (action.kind === 'crash') point.crashes += 1
         else if (action.kind === 'pause') point.pauses += 1
     }

@@ -1,7 +1,8 @@
 import type { Random } from '../../base/random.ts'
-import type { Micros } from '../../model/index.ts'
+import { type Micros, maxOf } from '../../model/index.ts'
 import type { FaultAction } from '../../simulator/faults/fault.ts'
 import type { Connections } from './connections/connections.ts'
+import type { PointMoment } from './crash-points.ts'
 import type { Facts } from './facts.ts'
 import type { Holders } from './holders/holders.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
@@ -20,6 +21,8 @@ import type { Supervisor } from './supervisor.ts'
 import {
   aimsAtHolder,
   candidatesFor,
+  faultNodes,
+  firstStart,
   formatTestFault,
   hasNoDuration,
   isOnNetwork,
@@ -91,13 +94,22 @@ export class FaultInjector {
   longestOutageMicros: Micros = 0
   /** The hosts that a crash keeps down even after the faults, since their roles allow it. */
   readonly stayingDown = new Set<string>()
+  /** By fault of the plan: how long it has lasted, if the end of the faults has cut it short. */
+  readonly cutShort = new Map<string, Micros>()
   readonly #victims: Victims
   readonly #waits: TriggerWaits
+  /** The nodes whose turn to start has come. */
+  readonly #launched = new Set<string>()
   readonly #missed = new Set<TestFault>()
   /** The faults that are in effect, and the nodes that each still holds. */
   readonly #active = new Map<TestFault, readonly string[]>()
   /** The crash point whose trigger is firing. */
-  #point: { readonly node: string; readonly moment: string } | undefined
+  #point: (PointMoment & { readonly node: string }) | undefined
+  /** For each fault that has struck: the fault of the plan, and when it struck and ended on the timeline's own clock. */
+  readonly #origins = new Map<
+    TestFault,
+    { planned: TestFault; micros: Micros; endMicros?: Micros }
+  >()
 
   constructor(victims: Victims) {
     this.#victims = victims
@@ -124,7 +136,8 @@ export class FaultInjector {
     if (!chain) return void this.#waits.after(fault.atMicros - timeline.testMicros, strike)
     const target = 'target' in action ? action.target : undefined
     const mayFire = (node: string) => {
-      if (waitsForPoint(fault) && !this.#victims.nodes.get(node)?.hasProcess) return false
+      const { hasProcess, starts } = this.#victims.nodes.get(node) as NodeUnderTest
+      if (waitsForPoint(fault) && starts > 0 && !hasProcess) return false
       if (aimsAtHolder(action)) return node === holders?.latest
       if (target?.kind === 'nodes') return target.nodes.includes(numberOf(node))
       return servers.includes(node) && (target?.kind !== 'role' || node === (facts.leader ?? node))
@@ -142,24 +155,69 @@ export class FaultInjector {
    * @internal The same for the trigger of a crash point.
    * @returns the faults that have struck
    */
-  fireAtPoint(trigger: string, node: string, moment: string): TestFault[] {
+  fireAtPoint(trigger: string, node: string, moment: PointMoment): TestFault[] {
     const { length } = this.struck
-    this.#point = { node, moment }
+    this.#point = { node, ...moment }
     this.fire(trigger, node)
     this.#point = undefined
     return this.struck.slice(length).filter((fault) => fault.moment !== undefined)
+  }
+
+  /** Starts no more faults, and calls back once those with a duration have ended. */
+  awaitEnd(done: () => void): void {
+    const { timeline } = this.#victims
+    this.#waits.stop()
+    const leftMicros = maxOf(
+      [...this.#active.keys()].map((fault) => this.#leftMicrosOf(fault)),
+      0,
+    )
+    if (leftMicros > 0) timeline.after(leftMicros, done)
+    else done()
+  }
+
+  /** The duration of a shutdown is only the time from its exit to its restart. */
+  #leftMicrosOf(fault: TestFault): Micros {
+    const { action, forMicros = 0 } = fault
+    const { micros = 0 } = this.#origins.get(fault) ?? {}
+    return action.kind === 'shutdown' ? 0 : micros + forMicros - this.#victims.timeline.nowMicros
   }
 
   /** Starts no more faults, and ends all but the shutdowns that are under way and the crashes that the roles let last. */
   stop(): void {
     this.#waits.stop()
     for (const [fault, held] of this.#active) {
+      this.#noteIfCutShort(fault)
       const staying = isLastingCrash(fault) ? held.filter((one) => this.stayingDown.has(one)) : []
       if (staying.length > 0) {
         this.#active.set(fault, staying)
         this.#apply()
       } else if (fault.action.kind !== 'shutdown') this.#end(fault)
     }
+  }
+
+  /** How long a fault that has struck has lasted, or would have if the run had gone on. */
+  lastedMicrosOf(fault: TestFault): Micros {
+    const { micros = 0, endMicros } = this.#origins.get(fault) ?? {}
+    return endMicros === undefined ? (fault.forMicros ?? 0) : endMicros - micros
+  }
+
+  /** The run ends, although these faults may be in effect. */
+  abandon(): void {
+    for (const fault of this.#active.keys()) this.#noteIfCutShort(fault)
+  }
+
+  #noteIfCutShort(fault: TestFault): void {
+    const leftMicros = this.#leftMicrosOf(fault)
+    const { planned = fault } = this.#origins.get(fault) ?? {}
+    if (leftMicros > 0)
+      this.cutShort.set(formatTestFault(planned), (fault.forMicros ?? 0) - leftMicros)
+  }
+
+  /** Starts a node for the first time. */
+  launch(name: string): void {
+    this.#launched.add(name)
+    this.fire(firstStart, name)
+    this.refresh(name)
   }
 
   /** Stops, pauses or starts a node's process, as the faults and the supervisor demand. */
@@ -202,11 +260,22 @@ export class FaultInjector {
     const isRestricted = all.length < candidates.length || (aimed && namesIn(aimed).length > 0)
     const isSpared = action && isRestricted && namesIn(action).length === 0
     const { chain: _, ...rest } = planned
-    const point = this.#point
-    const at = action && point && namesIn(action).join() === point.node && { moment: point.moment }
-    const fault = action && { ...rest, action, atMicros: timeline.testMicros, ...at }
+    const moment = action && this.#momentOf(namesIn(action))
+    const fault = action && { ...rest, action, atMicros: timeline.testMicros, ...moment }
+    if (fault) this.#origins.set(fault, { planned, micros: timeline.nowMicros })
     if (fault && !isSpared && this.#begin(fault, random)) this.#missed.delete(planned)
     else this.#missed.add(planned)
+  }
+
+  #momentOf(victims: readonly string[]): Pick<TestFault, 'moment'> {
+    const point = this.#point
+    const who = victims.length > 1 ? 'one of them' : 'it'
+    const moments = [
+      !this.#victims.timeline.hasBegun &&
+        `during ${victims.length > 1 ? 'their' : 'its'} first start`,
+      point && victims.includes(point.node) && `just ${point.side} ${who} ${point.words}`,
+    ].filter(Boolean)
+    return moments.length > 0 ? { moment: moments.join(', ') } : {}
   }
 
   /** A lasting crash without the hosts that would be too many for a role whose hosts never restart. */
@@ -287,7 +356,9 @@ export class FaultInjector {
     const held = this.#active.get(fault)
     if (held === undefined) return
     this.#active.delete(fault)
-    const micros = this.#victims.timeline.testMicros - fault.atMicros
+    const origin = this.#origins.get(fault)
+    if (origin) origin.endMicros = this.#victims.timeline.nowMicros
+    const micros = this.lastedMicrosOf(fault)
     if (isOutage(fault)) this.longestOutageMicros = Math.max(this.longestOutageMicros, micros)
     if (fault.action.kind === 'remove') for (const node of held) this.#victims.operator.add(node)
     this.#victims.trace.add({ kind: 'fault', who: '', fault, isEnd: true }, 'end')
@@ -309,7 +380,7 @@ export class FaultInjector {
     network.faults = active.flatMap(([fault]) =>
       isOnNetwork(fault) ? (fault.action as FaultAction) : [],
     )
-    for (const name of nodes.keys()) this.refresh(name)
+    for (const name of nodes.keys()) if (this.#launched.has(name)) this.refresh(name)
   }
 }
 
@@ -324,9 +395,7 @@ function serversFor(fault: TestFault, settings: TestSettings): readonly string[]
 }
 
 function namesIn(action: TestAction): string[] {
-  return 'target' in action && action.target.kind === 'nodes'
-    ? action.target.nodes.map((node) => `n${node}`)
-    : []
+  return faultNodes({ action }).map((node) => `n${node}`)
 }
 
 const isCrash = ({ kind }: TestAction) => kind === 'crash' || kind === 'disk-loss'

@@ -1,8 +1,7 @@
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
-import type { Invocation, Workload } from '../protocol/workload.ts'
+import { type Invocation, maxLeaseMicros, type Workload } from '../protocol/workload.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import type { Holders } from './holders/holders.ts'
-import { maxLeaseMicros } from './holders/lease-outages.ts'
 import type { TestPlan } from './plan.ts'
 import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './stalled-requests.ts'
 
@@ -29,18 +28,14 @@ export interface FinalParts extends StalledParts {
 const firstWaitMicros = microsPerSecond
 const maxWaitMicros = 30 * microsPerSecond
 /** TCP may wait this long before it retransmits. */
-const minRecoveryMicros = 120 * microsPerSecond
+export const minRecoveryMicros = 120 * microsPerSecond
 /** The lease of a dead holder must end, a candidate may wait as long before it tries again, and a new leader must last. */
 const recoveryLeases = 3
 
 /** How long a system may take to recover, from now on. */
-export function recoveryLimitMicros({ timeline, injector, holders, workload }: FinalParts): Micros {
+export function recoveryLimitMicros({ injector, holders, workload }: FinalParts): Micros {
   // An exponential backoff can wait about as long again as a fault has lasted.
-  const outages = injector.struck
-    .filter(({ action }) => action.kind !== 'snapshot')
-    .map(({ atMicros, forMicros = Number.POSITIVE_INFINITY }) =>
-      Math.min(forMicros, timeline.testMicros - atMicros),
-    )
+  const outages = injector.struck.map((fault) => injector.lastedMicrosOf(fault))
   const leaseMicros = holders ? maxLeaseMicros(holders.leases) : 0
   const settleMicros = workload.system?.settleMicros ?? 0
   return minRecoveryMicros + maxOf(outages, 0) + recoveryLeases * leaseMicros + settleMicros

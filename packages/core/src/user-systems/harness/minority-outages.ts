@@ -4,7 +4,6 @@ import type { HistoryEvent, Workload } from '../protocol/workload.ts'
 import type { Facts } from './facts.ts'
 import type { FaultInjector, FaultSpan } from './fault-injector.ts'
 import { withoutLateReplies } from './late-replies.ts'
-import { minLongOutageMicros } from './long-outage.ts'
 import type { TestPlan } from './plan.ts'
 import { hostsOf } from './settings.ts'
 import type { TestAction } from './test-fault.ts'
@@ -18,6 +17,7 @@ interface RunParts {
   readonly facts: Facts
 }
 
+export const minLongOutageMicros = 10 * microsPerSecond
 /** A majority may need this long to take over: its timeout may be two minutes, and TCP tries to connect for 127 s. */
 export const maxFailoverMicros = 135 * microsPerSecond
 

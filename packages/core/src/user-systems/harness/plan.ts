@@ -2,10 +2,11 @@ import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Invocation } from '../protocol/workload.ts'
 import { type Delays, drawDelays } from './delays.ts'
+import type { Control } from './fresh-requests.ts'
 import { drawRandomFaults, plannedFaults } from './planned-faults.ts'
 import { drawShutdowns } from './planned-shutdowns.ts'
 import { drawLastingCrashes } from './role-faults.ts'
-import { maxRequests, type TestSettings, workloadNamed } from './settings.ts'
+import { limitMicrosOf, maxRequests, type TestSettings, workloadNamed } from './settings.ts'
 
 export interface PlannedRequest extends Invocation {
   readonly atMicros: Micros
@@ -36,6 +37,12 @@ export interface TestPlan {
   readonly looksAgain?: true
   /** Another run has shown that the system serves each kind of request, so this one may have too few requests to show it. */
   readonly isFurtherRun?: true
+  /** A fault that is in effect at `endMicros` lasts as long as planned (default: it ends there). */
+  readonly awaitsFaults?: true
+  /** The start of a system takes longer, so that the run sees what its hosts do once they are ready. */
+  readonly watchesFirstStart?: true
+  /** @internal Present if the run only serves as the control of another run's fresh requests. */
+  readonly control?: Control
   /** The time on the hosts' wall clocks when they start, in microseconds since 1970 (default: 1 January 2030). */
   readonly wallStartMicros?: Micros
 }
@@ -54,7 +61,7 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
   const workload = workloadNamed(settings.workload)
   const next = workload.generator(settings, random.split('workload'))
   const timing = random.split('requests')
-  const endMicros = Math.round(timeLimitSeconds * microsPerSecond)
+  const endMicros = limitMicrosOf(settings)
   const requests: PlannedRequest[] = []
   for (
     let micros = 0;
@@ -75,8 +82,12 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
     settings,
     seed,
     requests,
-    faults: plannedFaults(settings, drawn, faultRandom),
+    faults: plannedFaults(settings, drawn, seed),
     endMicros,
     delays: drawDelays(rate, random.split('delays')),
   }
+}
+
+export function withoutFaults(plan: TestPlan): TestPlan {
+  return { ...plan, settings: { ...plan.settings, randomFaults: [], faults: [] }, faults: [] }
 }

@@ -1,7 +1,8 @@
-import type { Random } from '../../base/random.ts'
+import { Random } from '../../base/random.ts'
 import { type Micros, membersOf, microsPerSecond, type NodeId } from '../../model/index.ts'
 import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
 import type { Timing } from '../../simulator/triggers/timing.ts'
+import { drawSnapshots } from './planned-snapshots.ts'
 import { allowedNodes, mayRestart, withinRoles } from './role-faults.ts'
 import {
   type ExtraFaultKind,
@@ -24,18 +25,35 @@ import {
   withTargets,
 } from './test-fault.ts'
 
+/** A node is back before the messages in flight arrive. */
+export const instantMicros = 1
+export const leader = { kind: 'role', role: 'leader' } as const
+
+export function between(random: Random, lowMs: number, highMs: number): Micros {
+  return 1_000 * Math.ceil(random.uniform(lowMs, highMs))
+}
+
+export function targetOf(hosts: readonly string[]): Target {
+  return { kind: 'nodes', nodes: hosts.map(numberOf) }
+}
+
 /** The user's faults and the drawn ones, in order. Unless a fault is aimed, node numbers are its only targets. */
 export function plannedFaults(
   settings: TestSettings,
   drawn: readonly TestFault[],
-  random: Random,
+  seed: number,
 ): string[] {
-  const given = settings.faults.map((spec, index) =>
-    givenFault(spec, settings, random.split(index)),
-  )
-  return [...given, ...drawn.flatMap((fault) => withinRoles(settings, fault))]
-    .sort((one, other) => earliestMicros(one) - earliestMicros(other))
-    .map(formatTestFault)
+  const given = givenFaults(settings, seed)
+  const inOrder = (some: TestFault[]) =>
+    some.sort((one, other) => earliestMicros(one) - earliestMicros(other))
+  const faults = inOrder([...given, ...drawn.flatMap((fault) => withinRoles(settings, fault))])
+  return inOrder([...faults, ...drawSnapshots(settings, faults, seed)]).map(formatTestFault)
+}
+
+/** The user's faults, with the nodes that this seed draws for them. */
+export function givenFaults(settings: TestSettings, seed: number): TestFault[] {
+  const random = new Random(seed).split('faults')
+  return settings.faults.map((spec, index) => givenFault(spec, settings, random.split(index)))
 }
 
 function givenFault(spec: string, settings: TestSettings, random: Random): TestFault {

@@ -1,16 +1,8 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
-import type { TestPlan } from './plan.ts'
 import { deploymentOf, roleAllows } from './role-faults.ts'
-import { numberOf } from './settings.ts'
-import {
-  aimsAtHolder,
-  earliestMicros,
-  formatTestFault,
-  isAimed,
-  parseTestFault,
-  type TestFault,
-} from './test-fault.ts'
+import { numberOf, type TestSettings } from './settings.ts'
+import { aimsAtHolder, earliestMicros, isAimed, type TestFault } from './test-fault.ts'
 
 // Redis takes its snapshots by the hour, so a run may hold any moment of that hour.
 
@@ -18,16 +10,18 @@ import {
 const windowMicros = 6 * microsPerSecond
 
 /**
- * In odd seeds, adds a snapshot some time before the crashes of each host that takes snapshots. In even seeds, such a host
- * has none yet. A plan in which the user has placed a snapshot stays as it is.
+ * In odd seeds, a snapshot comes some time before the crashes of each host that takes snapshots. In even seeds, such a host
+ * has none yet. There are no others if the user has placed a snapshot.
+ * @param faults in the order of their times
  */
-export function withSnapshots(plan: TestPlan): TestPlan {
-  const { settings, seed } = plan
+export function drawSnapshots(
+  settings: TestSettings,
+  faults: readonly TestFault[],
+  seed: number,
+): TestFault[] {
+  if (seed % 2 === 0 || faults.some(({ action }) => action.kind === 'snapshot')) return []
   const hosts = settings.nodeIds.filter((host) => deploymentOf(settings, host).takesSnapshots)
-  if (hosts.length === 0 || seed % 2 === 0) return plan
-  const faults = plan.faults.map((spec) => parseTestFault(spec, settings.nodeIds))
-  if (faults.some(({ action }) => action.kind === 'snapshot')) return plan
-  const snapshots = hosts.flatMap((host) => {
+  return hosts.flatMap((host) => {
     const crashes = faults.filter(
       (fault) => mayCrash(fault, host) && roleAllows(settings, fault, host),
     )
@@ -40,10 +34,6 @@ export function withSnapshots(plan: TestPlan): TestPlan {
       }),
     )
   })
-  const all = [...faults, ...snapshots].sort(
-    (one, other) => earliestMicros(one) - earliestMicros(other),
-  )
-  return { ...plan, faults: all.map(formatTestFault) }
 }
 
 function mayCrash(fault: TestFault, host: string): boolean {

@@ -5,8 +5,8 @@ import type { LockstepProgram } from '../protocol/lockstep.ts'
 import { testReportOf } from '../results/report.ts'
 import { shrinkTest } from '../results/shrink.ts'
 import { drawPlan, type TestPlan } from './plan.ts'
+import { drawSearchPlan } from './search/search-plan.ts'
 import { faultKinds, type TestSettings } from './settings.ts'
-import { drawSwarmPlan } from './swarm.ts'
 import { formatTestFault, parseTestFault } from './test-fault.ts'
 import { echoSettings } from './testing/echo-settings.ts'
 import { runInVirtualTime } from './virtual-time.ts'
@@ -228,7 +228,7 @@ describe('the operator', () => {
     const specs = Array.from(
       { length: 60 },
       (_, seed) =>
-        drawSwarmPlan(
+        drawSearchPlan(
           { ...defaults, timeLimitSeconds: 30, rate: 0, randomFaults: faultKinds },
           seed,
           {},
@@ -252,7 +252,7 @@ describe('the operator', () => {
 
   test('of a search sometimes follow an election, or are repeated during a fault', () => {
     const plans = Array.from({ length: 60 }, (_, seed) =>
-      drawSwarmPlan(
+      drawSearchPlan(
         { ...defaults, timeLimitSeconds: 30, rate: 0, randomFaults: faultKinds },
         seed,
         {},

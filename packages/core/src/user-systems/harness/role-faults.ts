@@ -1,8 +1,8 @@
 import type { Random } from '../../base/random.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
-import type { HostDeployment } from '../protocol/workload.ts'
+import { type Micros, minOf, type NodeId } from '../../model/index.ts'
+import { type HostDeployment, servicesOf } from '../protocol/workload.ts'
 import { hostsOf, nodeRolesOf, numberOf, type TestSettings, workloadNamed } from './settings.ts'
-import { parseTestFault, type TestFault } from './test-fault.ts'
+import { aimsAtHolder, isOnNetwork, parseTestFault, type TestFault } from './test-fault.ts'
 
 // Which crashes the roles of a system allow. The words are those of a protocol's roles.
 
@@ -22,6 +22,44 @@ export function deploymentOf({ workload }: TestSettings, host: string): HostDepl
 export function hostsInRoleOf({ workload, nodeIds }: TestSettings, host: string): string[] {
   const roles = workloadNamed(workload).system?.roles
   return nodeIds.filter((other) => roles?.get(other) === roles?.get(host))
+}
+
+/**
+ * These hosts, grouped by role. Ready roles come last, since a restart of their clients would undo what a fault of theirs has
+ * done. A program that is not a system has no roles.
+ */
+export function hostsByRole(settings: TestSettings, hosts: readonly string[]): string[][] {
+  const { roles, services = [] } = workloadNamed(settings.workload).system ?? {}
+  const isService = ([host = '']: string[]) => Number(services.includes(host))
+  return [...new Set(roles?.values())]
+    .map((role) => hosts.filter((host) => roles?.get(host) === role))
+    .filter(({ length }) => length > 0)
+    .sort((one, other) => isService(one) - isService(other))
+}
+
+/** The hosts that a search aims its faults at. With a lock or an election, the clients are among them. */
+function victimHosts(settings: TestSettings): readonly string[] {
+  const { leases } = workloadNamed(settings.workload).system ?? {}
+  return leases ? settings.nodeIds : hostsOf(settings).servers
+}
+
+/** Those of them that a search may kill or shut down, and then restart. */
+export function restartableHosts(settings: TestSettings): string[] {
+  return victimHosts(settings).filter((host) => mayRestart(settings, host))
+}
+
+/** Those of them that run the user's code. */
+export function hostsToStrike(settings: TestSettings): string[] {
+  const services = servicesOf(workloadNamed(settings.workload))
+  return victimHosts(settings).filter((host) => !services.includes(host))
+}
+
+export function hostsToCrash(settings: TestSettings): string[] {
+  return hostsToStrike(settings).filter((host) => mayRestart(settings, host))
+}
+
+export function crashKindsOf({ randomFaults }: TestSettings): ('kill' | 'power-loss')[] {
+  return (['kill', 'power-loss'] as const).filter((kind) => randomFaults.includes(kind))
 }
 
 type Untimed = Pick<TestFault, 'action' | 'forMicros'>
@@ -65,13 +103,40 @@ export function allowedNodes(
   return nodes.filter((node) => roleAllows(settings, fault, `n${node}`))
 }
 
-/** The fault without the hosts that it may not strike, or nothing if it names only such hosts. */
-export function withinRoles(settings: TestSettings, fault: TestFault): TestFault[] {
-  const { action } = fault
+/** A drawn fault without the hosts that it may not strike, and no longer than their roles allow. It is left out if no host remains. */
+export function withinRoles(settings: TestSettings, drawn: TestFault): TestFault[] {
+  const { action, forMicros } = drawn
+  const fault = {
+    ...drawn,
+    forMicros: forMicros && Math.min(forMicros, maxOutageMicrosOf(settings, drawn)),
+  }
   if (!endsProcess(fault) || !('target' in action) || action.target.kind !== 'nodes') return [fault]
   const nodes = allowedNodes(settings, fault, action.target.nodes)
   const target = { kind: 'nodes', nodes } as const
   return nodes.length > 0 ? [{ ...fault, action: { ...action, target } }] : []
+}
+
+/** The least `maxOutageMs` of the hosts that a fault may put out of reach. A cut does that to the hosts on both sides. */
+export function maxOutageMicrosOf(
+  settings: TestSettings,
+  fault: Pick<TestFault, 'action'>,
+): Micros {
+  const limits = hostsConcerned(settings, fault).map(
+    (host) => deploymentOf(settings, host).maxOutageMicros ?? Number.POSITIVE_INFINITY,
+  )
+  return minOf(limits)
+}
+
+function hostsConcerned(
+  settings: TestSettings,
+  fault: Pick<TestFault, 'action'>,
+): readonly string[] {
+  const { action } = fault
+  const named = (nodes: readonly NodeId[]) => nodes.map((node) => `n${node}`)
+  if (action.kind === 'partition' && !action.sides) return named(action.groups.flat())
+  if (isOnNetwork(fault) || !('target' in action)) return settings.nodeIds
+  if (action.target.kind === 'nodes') return named(action.target.nodes)
+  return aimsAtHolder(action) ? hostsToStrike(settings) : settings.nodeIds
 }
 
 /** The hosts of the clients that neither run on one of these hosts, nor have one of them as their `server`. */
@@ -89,9 +154,7 @@ export function drawLastingCrashes(
   endMicros: Micros,
   random: Random,
 ): TestFault[] {
-  const kinds = settings.randomFaults
-    .filter((name) => name === 'kill' || name === 'power-loss')
-    .sort()
+  const kinds = crashKindsOf(settings)
   if (kinds.length === 0 || !random.bernoulli(shareWithLastingCrashes)) return []
   const given = hostsOfGivenLastingCrashes(settings)
   const down = new Set(given)

@@ -6,7 +6,7 @@ import type { NodeUnderTest } from './node-under-test.ts'
 
 export const setUpTimeoutMicros = 10 * microsPerSecond
 
-interface SetUpFailure {
+export interface SetUpFailure {
   readonly why: string
   readonly kind: 'start' | 'set-up' | 'silent set-up'
 }
@@ -38,6 +38,6 @@ export function setUpFailure(
   return { why: what + hint, kind }
 }
 
-function isTimeout(error: Error): error is RequestFailed & { readonly code: 0 } {
+export function isTimeout(error: Error): error is RequestFailed & { readonly code: 0 } {
   return error instanceof RequestFailed && error.code === errorCodes.timeout
 }

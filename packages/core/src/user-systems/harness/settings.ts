@@ -1,3 +1,4 @@
+import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { NodeRoles } from '../../model/roles.ts'
 import { Registry } from '../../user-protocols/registry.ts'
 import { workloads } from '../maelstrom/workloads/workloads.ts'
@@ -70,6 +71,10 @@ export function workloadNamed(name: string): Workload {
 export function mayReorder(settings: TestSettings): boolean {
   const { orderedLinks, latencyDistribution, latencyMs } = settings
   return !orderedLinks && latencyDistribution !== 'constant' && latencyMs > 0
+}
+
+export function limitMicrosOf({ timeLimitSeconds }: TestSettings): Micros {
+  return Math.round(timeLimitSeconds * microsPerSecond)
 }
 
 /** The number by which faults name a node: 2 for `n2`. */

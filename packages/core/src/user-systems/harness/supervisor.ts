@@ -2,10 +2,12 @@ import { pluralize, secondsText } from '../../base/quantity.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { HostError } from '../protocol/incidents.ts'
 import { endOfProcess, type FailureCause } from '../protocol/lockstep.ts'
+import { minRecoveryMicros } from './final-rounds.ts'
 import type { IncidentLog } from './incident-log.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import { deploymentOf } from './role-faults.ts'
-import type { TestSettings } from './settings.ts'
+import { numberOf, type TestSettings } from './settings.ts'
+import { faultNodes, type TestFault } from './test-fault.ts'
 import type { TestTrace } from './test-trace.ts'
 import type { Timeline, Timer } from './timeline.ts'
 
@@ -32,6 +34,8 @@ interface SupervisorContext {
   readonly incidents: IncidentLog
   /** Stops or starts a host's process, as `isDown` and the faults demand. */
   refresh(host: string): void
+  /** The faults that have struck so far. */
+  struck(): readonly TestFault[]
   /** @param why words that follow the host's name */
   keepsCrashing(host: string, why: string, cause: FailureCause): void
 }
@@ -127,14 +131,37 @@ export class Supervisor {
     }
     const { restart } = deploymentOf(settings, name)
     const isCrash = cause.exitCode !== 0
-    if (restart === 'no' || (restart === 'on-failure' && !isCrash)) return false
-    if (!timeline.hasBegun && node.starts > maxRestartsBeforeTest) return false
+    if (restart === 'no' || (restart === 'on-failure' && !isCrash))
+      return this.retriesStart(node, what, cause)
+    if (!timeline.hasBegun && node.starts > maxRestartsBeforeTest && !this.#isRecoveringAtStart)
+      return false
     if (isCrash && this.#isInCrashLoop(name, what, cause)) return true
     const delayMicros = this.#nextDelayMicros(name)
     if (isCrash) this.#watchFor(delayMicros + calmMicros)
     this.#restartAfter(name, delayMicros, () => {})
     this.#endProcess(node, what, cause)
     return true
+  }
+
+  /**
+   * A host may give up its start because another has crashed during its own. An operator would then start it again.
+   * @returns false if there was no such crash
+   */
+  retriesStart(node: NodeUnderTest, what: string, cause: FailureCause = { kind: 'exit' }): boolean {
+    const { name } = node
+    const hasCrashed = this.#context.struck().flatMap(faultNodes).includes(numberOf(name))
+    if (!this.#isRecoveringAtStart || hasCrashed) return false
+    this.#restartAfter(name, this.#nextDelayMicros(name), () => {})
+    this.#endProcess(node, what, cause)
+    return true
+  }
+
+  /** Whether a fault has struck a first start, and the hosts still have time to get over it. */
+  get #isRecoveringAtStart(): boolean {
+    const { timeline, struck } = this.#context
+    const downMicros = struck().reduce((sum, { forMicros = 0 }) => sum + forMicros, 0)
+    const hasTime = timeline.nowMicros < downMicros + minRecoveryMicros
+    return !timeline.hasBegun && struck().length > 0 && hasTime
   }
 
   /** @param limitMicros how long the system may take to recover */

@@ -45,7 +45,8 @@ export interface TestFault extends Omit<Fault, 'action'> {
 }
 
 export const hasNoDuration = ({ action }: TestFault) => isMomentary(asWritten(action))
-export const isOnNetwork = ({ action }: TestFault) => isNetworkFault(asWritten(action))
+export const isOnNetwork = ({ action }: Pick<TestFault, 'action'>) =>
+  isNetworkFault(asWritten(action))
 export const slowsDisk = ({ action }: TestFault) =>
   action.kind === 'disk-slow' || action.kind === 'disk-stall'
 
@@ -84,6 +85,10 @@ export const stepTriggers = ['write', 'sync', 'send', 'ack']
 export const isPointTrigger = (trigger: string) => /^(before|after)-/.test(trigger)
 export const waitsForPoint = (fault: TestFault) => triggersIn(fault).some(isPointTrigger)
 
+/** This fires just before a host of a system starts for the first time, which is before the time 0. */
+export const firstStart = 'first-start'
+export const waitsForFirstStart = (fault: TestFault) => triggersIn(fault).includes(firstStart)
+
 /** These fire when a host reports that it holds a lock or leads, and just before it acts as the holder. */
 const holderTriggers = ['acquired', 'acting', 'untested-action'] as const
 export type HolderTrigger = (typeof holderTriggers)[number]
@@ -115,6 +120,7 @@ export function parseTestFault(
     'fact',
     ...holderTriggers,
     ...(nodeRoles ? ['before-NAME', 'after-NAME'] : []),
+    firstStart,
     ...(spec.match(/event-[a-z][a-z0-9-]*|(?:before|after)-[a-z0-9-]+/g) ?? []),
   ]
   const count = (numbers.at(-1) ?? 0) + 1
@@ -146,6 +152,10 @@ export function withTargets<Action extends TestAction>(
   if ('target' in action) return { ...action, target: change(action.target) }
   if (!('sides' in action && action.sides)) return action
   return { ...action, sides: action.sides.map((side) => side.map(change)) }
+}
+
+export function faultNodes({ action }: Pick<TestFault, 'action'>): readonly number[] {
+  return 'target' in action && action.target.kind === 'nodes' ? action.target.nodes : []
 }
 
 export function formatTestFault(fault: TestFault): string {

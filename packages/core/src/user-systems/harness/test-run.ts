@@ -19,6 +19,7 @@ import { DelaySchedule } from './delays.ts'
 import { Facts } from './facts.ts'
 import { FaultInjector } from './fault-injector.ts'
 import { type FinalRounds, recoveryLimitMicros, retryFinalRequests } from './final-rounds.ts'
+import { FreshRequests } from './fresh-requests.ts'
 import { Holders } from './holders/holders.ts'
 import { IncidentLog } from './incident-log.ts'
 import { withoutLateReplies } from './late-replies.ts'
@@ -32,12 +33,12 @@ import { RestoredData } from './restored-data.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
 import { clientsApartFrom } from './role-faults.ts'
 import { lookAgain, mayLookAgain } from './second-look.ts'
-import { setUpFailure, setUpTimeoutMicros, startFailure } from './set-up-failure.ts'
 import { hostsOf, workloadNamed } from './settings.ts'
 import { Shutdowns } from './shutdowns.ts'
 import { awaitStalledRequests, hasStalledRequests } from './stalled-requests.ts'
+import { StartUp } from './start-up.ts'
 import { Supervisor, stopsCrashing } from './supervisor.ts'
-import { parseTestFault, requestsIn } from './test-fault.ts'
+import { parseTestFault, requestsIn, waitsForFirstStart } from './test-fault.ts'
 import { TestNetwork } from './test-network.ts'
 import { TestTrace } from './test-trace.ts'
 import { Timeline } from './timeline.ts'
@@ -112,6 +113,8 @@ export class TestRun {
   readonly crashPoints: CrashPoints | undefined
   /** @internal */
   readonly finalRounds: FinalRounds = {}
+  /** @internal */
+  readonly fresh: FreshRequests = new FreshRequests(this)
   /** @internal Only a system with a lock or an election has them. */
   readonly holders: Holders | undefined
   /** What the user should know about the nodes, although it violates nothing. */
@@ -135,7 +138,7 @@ export class TestRun {
   readonly #conflicts: ConflictingCommits
   readonly #services: ReadonlyMap<string, Service>
   readonly #shutdowns: Shutdowns
-  readonly #readyNodes = new Set<string>()
+  readonly #startUp: StartUp
 
   constructor(plan: TestPlan, options: RunOptions) {
     const { settings } = plan
@@ -177,6 +180,16 @@ export class TestRun {
     // The name of a stream decides its numbers, so another name would change the run of every seed.
     this.injector = this.#newInjector(random.split('nemesis'))
     this.clients = new WorkloadClients({ workload, settings, timeline, trace, calls, malformed })
+    this.#startUp = new StartUp({
+      plan,
+      workload,
+      timeline,
+      calls,
+      injector: this.injector,
+      supervisor,
+      failed: (node, { why, kind }) => this.#fail(node, why, { kind }),
+      ready: () => this.#beginTest(),
+    })
   }
 
   #newSupervisor(): Supervisor {
@@ -188,6 +201,7 @@ export class TestRun {
       nodes,
       incidents: this.incidents,
       refresh: (host) => this.injector.refresh(host),
+      struck: () => this.injector.struck,
       keepsCrashing: (host, why, cause) =>
         this.#fail(host, why, { ...cause, property: stopsCrashing }),
     })
@@ -229,6 +243,8 @@ export class TestRun {
     return new CrashPoints({
       system,
       isCalm: () => this.timeline.testMicros > startUpMicros && this.injector.struck.length === 0,
+      isReady: (host) => this.nodes.get(host)?.isReady ?? false,
+      isStarting: (host) => this.#startUp.isWatched(host),
       isRunning: (host) => this.nodes.get(host)?.hasProcess ?? false,
       fire: (trigger, host, moment) => this.injector.fireAtPoint(trigger, host, moment),
     })
@@ -251,7 +267,7 @@ export class TestRun {
         }),
       deliver: (message) => {
         if (message.body.type === 'data') {
-          this.messageCounts.servers += 1
+          this.#countMessage('servers')
           this.holders?.dataArrived(message)
         }
         this.#arrive(message)
@@ -285,7 +301,7 @@ export class TestRun {
       delays: this.delays,
       spawn: options.spawn,
       logged: options.logged,
-      started: (node) => this.#setUp(node),
+      started: (node) => this.#processStarted(node),
       crashed: ({ name, unreadSockets }) => {
         this.facts.replicas.crashed(name)
         this.holders?.crashed(name)
@@ -315,17 +331,7 @@ export class TestRun {
   }
 
   start(): void {
-    this.#startNextGroup()
-  }
-
-  /** In a system, the ready roles start first, then the other servers, and then the clients. Each group waits for the one before it. */
-  #startNextGroup(): void {
-    const { settings } = this.plan
-    const groups = [servicesOf(this.workload), hostsOf(settings).servers, settings.nodeIds]
-    const { size: ready } = this.#readyNodes
-    if (ready > 0 && !groups.some(({ length }) => length === ready)) return
-    for (const name of groups.find(({ length }) => length > ready) ?? [])
-      this.injector.refresh(name)
+    this.#startUp.begin()
   }
 
   /** @param words follow the node's name */
@@ -335,46 +341,19 @@ export class TestRun {
 
   /** Kills the nodes. */
   stop(): void {
+    if (!this.isOver && !this.failure) this.injector.abandon()
     this.isOver = true
     for (const node of this.nodes.values()) node.kill()
   }
 
-  /** Sends `init`, and then the workload's own first request. After a restart, a missing reply is no failure. */
-  #setUp(node: NodeUnderTest): void {
-    const { settings } = this.plan
-    const { name, starts } = node
-    this.connections?.started(name)
-    this.clients.restarted(name)
+  #processStarted(node: NodeUnderTest): void {
+    this.connections?.started(node.name)
+    this.clients.restarted(node.name)
     this.supervisor.processStarted(node)
-    const client = this.#calls.newClient()
-    // A supervisor may have to start a process several times before the test begins.
-    const isFirst = () => !this.#readyNodes.has(name) && node.starts === starts && node.hasProcess
-    const end = () => {
-      node.endSetUp(client)
-      if (isFirst()) this.#nodeIsReady(name)
-    }
-    const ask = (request: JsonObject | undefined, next: JsonObject | undefined): void => {
-      if (!request) return end()
-      this.#calls.call(client, name, request, setUpTimeoutMicros, (outcome) => {
-        if (!(outcome instanceof Error)) ask(next, undefined)
-        else if (isFirst()) {
-          const { why, kind } = this.connections
-            ? startFailure(outcome)
-            : setUpFailure(request.type as string, outcome, node)
-          this.#fail(name, why, { kind })
-        } else end()
-      })
-    }
-    node.beginSetUp(client)
-    ask(
-      { type: 'init', node_id: name, node_ids: settings.nodeIds },
-      this.workload.setUp?.(settings),
-    )
+    this.#startUp.setUp(node)
   }
 
-  #nodeIsReady(name: string): void {
-    this.#readyNodes.add(name)
-    if (this.#readyNodes.size < this.nodes.size) return this.#startNextGroup()
+  #beginTest(): void {
     const { skipsUnsupported, ...plan } = this.plan
     const parse = (spec: string) => parseTestFault(spec, plan.settings.nodeIds)
     const isSupported = (spec: string) =>
@@ -382,18 +361,27 @@ export class TestRun {
     const isKept = (spec: string) => isSupported(spec) || plan.settings.faults.includes(spec)
     if (skipsUnsupported) this.plan = { ...plan, faults: plan.faults.filter(isKept) }
     this.timeline.beginTest()
-    for (const spec of this.plan.faults) this.injector.schedule(parse(spec))
+    for (const fault of this.plan.faults.map(parse))
+      if (!waitsForFirstStart(fault)) this.injector.schedule(fault)
     this.#scheduleRequest(0)
   }
 
   #scheduleRequest(index: number): void {
     const { timeline, clients, plan } = this
     const request = plan.requests[index]
-    if (!request)
-      return void timeline.at(plan.endMicros, () => clients.drain(() => this.#endFaults()))
+    if (!request) return void timeline.at(plan.endMicros, () => this.#endRequests())
     timeline.at(request.atMicros, () => {
       clients.offer(request.client, request)
       this.#scheduleRequest(index + 1)
+    })
+  }
+
+  #endRequests(): void {
+    const { plan, clients, injector, fresh } = this
+    clients.drain(() => {
+      if (plan.control) fresh.send(() => this.stop())
+      else if (plan.awaitsFaults) injector.awaitEnd(() => this.#endFaults())
+      else this.#endFaults()
     })
   }
 
@@ -415,8 +403,16 @@ export class TestRun {
       const invocations = workload.finalInvocations?.(clients.history) ?? (holders && [])
       if (invocations && catchUp?.lagging.length === 0 && mayLookAgain(this))
         lookAgain(this, invocations, () => this.#finish())
+      else if (this.#mustCheckEachType()) this.fresh.send(() => this.stop())
       else this.stop()
     })
+  }
+
+  /** A run that has failed already ends as it is. */
+  #mustCheckEachType(): boolean {
+    const { workload, clients, injector, finalRounds, catchUp, holders } = this
+    const hasFailed = finalRounds.gaveUp || catchUp?.lagging.length || holders?.deferred.length
+    return !!workload.checksEachType && clients.canSend && injector.struck.length > 0 && !hasFailed
   }
 
   #recover(): void {
@@ -425,10 +421,10 @@ export class TestRun {
     const invocations = workload.finalInvocations?.(clients.history) ?? (holders && [])
     const probes = invocations ? undefined : workload.probes?.(clients.history)
     // After a permanent crash, we cannot demand that the node recovers.
-    if (!invocations && injector.hasLastingCrash)
+    if (!invocations && !workload.checksEachType && injector.hasLastingCrash)
       return this.#afterStalledRequests(() => this.#probeMajority(probes))
     const checksRecovery = invocations || probes || this.facts.replicas.measure
-    if (checksRecovery || hasStalledRequests(this)) injector.stop()
+    if (checksRecovery || workload.checksEachType || hasStalledRequests(this)) injector.stop()
     if (!checksRecovery) this.#afterStalledRequests(() => this.#finish())
     else if (probes) clients.probe(probes, () => this.#awaitEachNode(probes), probingMicrosOf(this))
     else if (invocations && workload.hasSettled)
@@ -535,7 +531,7 @@ export class TestRun {
     { src, dest, body }: Pick<Message, 'src' | 'dest' | 'body'>,
     line: string,
   ): void {
-    this.messageCounts[isClient(src) || isClient(dest) ? 'clients' : 'servers'] += 1
+    this.#countMessage(isClient(src) || isClient(dest) ? 'clients' : 'servers')
     this.#options.sent?.(line)
     this.network.send({
       from,
@@ -546,6 +542,11 @@ export class TestRun {
       sentMicros: this.timeline.testMicros,
       sentIn: this.trace.latestOf(from),
     })
+  }
+
+  /** The fresh requests are not among the operations, so their messages would distort the messages per operation. */
+  #countMessage(kind: 'clients' | 'servers'): void {
+    if (!this.fresh.hasBegun) this.messageCounts[kind] += 1
   }
 
   #arrive(message: Message): void {

@@ -1,6 +1,6 @@
 import { microsPerSecond } from '../../model/index.ts'
 import type { TriggerChain } from '../../simulator/triggers/chain-spec.ts'
-import { isPointTrigger, stepTriggers } from './test-fault.ts'
+import { firstStart, isPointTrigger, stepTriggers } from './test-fault.ts'
 import type { Timeline, Timer } from './timeline.ts'
 
 interface Waiting {
@@ -40,7 +40,7 @@ export class TriggerWaits {
       if (typeof wait === 'number') return void this.after(wait, () => from(index + 1, it))
       const isInStep = stepTriggers.includes(wait.trigger)
       const timer = isInStep ? this.after(maxStepWaitMicros, () => waiting.proceed(it)) : undefined
-      const isOfAnyNode = !isInStep && !isPointTrigger(wait.trigger)
+      const isOfAnyNode = !isInStep && !isPointTrigger(wait.trigger) && wait.trigger !== firstStart
       const waiting: Waiting = {
         trigger: wait.trigger,
         accepts: (node) => (wait.isSameNode && it ? node === it : isOfAnyNode || mayFire(node)),

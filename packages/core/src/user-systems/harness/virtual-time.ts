@@ -45,7 +45,8 @@ export async function runInVirtualTime(
 ): Promise<TestRun> {
   const steps: (() => void | Promise<void>)[] = []
   const { nodeIds } = plan.settings
-  const hasDisks = plan.faults.some((spec) => needsDisk(parseTestFault(spec, nodeIds)))
+  const hasDisks =
+    plan.watchesFirstStart || plan.faults.some((spec) => needsDisk(parseTestFault(spec, nodeIds)))
   const disks = new Map<string, NodeDisk>()
   for (const name of hasDisks ? nodeIds : [])
     if (program.filesOf && !program.ownDiskOf?.(name))

@@ -1,4 +1,5 @@
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
+import { operationsOf } from '../history/operations.ts'
 import { RecordedHistory } from '../history/recorded-history.ts'
 import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
 import { echo } from '../maelstrom/workloads/echo.ts'
@@ -9,6 +10,7 @@ import type { Client, HistoryEvent, Invocation, Workload } from '../protocol/wor
 import { type ClientCalls, ConnectionRefused, type Outcome } from './client-calls.ts'
 import { withoutLateReplies } from './late-replies.ts'
 import { shortened } from './message.ts'
+import type { PlannedRequest } from './plan.ts'
 import { hostsOf, type TestSettings } from './settings.ts'
 import type { TestTrace } from './test-trace.ts'
 import type { Timeline } from './timeline.ts'
@@ -24,6 +26,8 @@ interface ClientsContext {
 
 /** One of the `concurrency` clients. After an operation with an unknown outcome, it goes on as a new process. */
 interface Worker {
+  /** Its number in a plan. */
+  readonly client: number
   readonly node: string
   process: number
   session: { readonly name: string; readonly client: Client } | undefined
@@ -40,6 +44,12 @@ interface OpenOperation extends Invocation {
   /** The name of the client that sends its requests. */
   readonly sender: string
   readonly steps: ReturnType<Client>
+}
+
+interface UnrecordedOperation {
+  readonly completion: HistoryEvent
+  /** Appends the operation to the history after all. */
+  record(): void
 }
 
 /** What an event says about its operation. */
@@ -68,6 +78,8 @@ export class WorkloadClients {
   readonly invoked = new Set<Invocation>()
   /** When each of them began. That is later than planned if its client was busy. */
   readonly invokedMicros = new Map<Invocation, Micros>()
+  /** @internal All invocations, including the final ones, as a plan would have them. */
+  readonly sent: PlannedRequest[] = []
   /** When, on the timeline's own clock, a late reply last completed an operation. */
   lateReplyMicros: Micros = Number.NEGATIVE_INFINITY
   readonly #context: ClientsContext
@@ -88,6 +100,11 @@ export class WorkloadClients {
     this.#workers = Array.from({ length: settings.concurrency }, (_, process) =>
       newWorker(nodes[process % nodes.length] as string, process),
     )
+  }
+
+  /** @internal False if no client is left to send a request. */
+  get canSend(): boolean {
+    return this.#workers.length > 0
   }
 
   get hasOpenRequests(): boolean {
@@ -113,7 +130,7 @@ export class WorkloadClients {
 
   /** Invokes nothing more, and calls back once the operations under way have ended. */
   drain(onIdle: () => void): void {
-    this.#give([], onIdle)
+    this.#give(() => [], onIdle)
   }
 
   /** @internal From now on, only the clients on these nodes send requests. */
@@ -124,7 +141,36 @@ export class WorkloadClients {
   /** Has every client invoke all of these. */
   finish(invocations: readonly Invocation[], onIdle: () => void): void {
     this.#isFinal = true
-    this.#give(invocations, onIdle)
+    this.#give(() => invocations, onIdle)
+  }
+
+  /**
+   * @internal Spreads these invocations over the clients, and then removes their operations from the history. Late
+   * replies must be ignored by then.
+   */
+  sendUnrecorded(
+    invocations: readonly Invocation[],
+    done: (operations: UnrecordedOperation[]) => void,
+  ): void {
+    const { history, traceEvents } = this
+    const [from, restore] = [history.length, this.checkpoint()]
+    const recorder = ({ index, isFinal: _, ...event }: HistoryEvent) => {
+      const traceEvent = traceEvents[index] as number
+      return () => this.#recorded.add({ ...event, isFresh: true }, traceEvent)
+    }
+    this.#isFinal = true
+    // Each client gets its turn at the first request, which may be the only one of its type.
+    const offset = this.sent.length
+    const shareOf = (index: number) =>
+      invocations.filter((_, i) => (i + offset) % this.#workers.length === index)
+    this.#give(shareOf, () => {
+      const operations = operationsOf(history.slice(from)).map(({ invocation, completion }) => {
+        const recorders = [invocation, completion].map(recorder)
+        return { completion, record: () => void recorders.map((record) => record()) }
+      })
+      restore()
+      done(operations)
+    })
   }
 
   /** Makes the final operations so far ordinary ones, since another round follows. */
@@ -185,10 +231,11 @@ export class WorkloadClients {
     for (const worker of this.#workers) this.#next(worker)
   }
 
-  #give(invocations: readonly Invocation[], onIdle: () => void): void {
+  #give(invocationsOf: (index: number) => readonly Invocation[], onIdle: () => void): void {
     if (this.#workers.length === 0) return onIdle()
     this.#onIdle = onIdle
-    for (const worker of this.#workers) worker.waiting = [...invocations]
+    for (const [index, worker] of this.#workers.entries())
+      worker.waiting = [...invocationsOf(index)]
     for (const worker of this.#workers) this.#next(worker)
   }
 
@@ -210,6 +257,7 @@ export class WorkloadClients {
     worker.isBusy = true
     this.invoked.add(invocation)
     this.invokedMicros.set(invocation, timeline.testMicros)
+    this.sent.push({ atMicros: timeline.testMicros, client: worker.client, f, value })
     trace.add({
       kind: 'propose',
       who: name,
@@ -314,5 +362,5 @@ export class WorkloadClients {
 }
 
 function newWorker(node: string, process: number): Worker {
-  return { node, process, session: undefined, isBusy: false, waiting: [] }
+  return { client: process, node, process, session: undefined, isBusy: false, waiting: [] }
 }

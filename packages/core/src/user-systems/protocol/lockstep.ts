@@ -124,3 +124,6 @@ export interface StepOutput {
   /** For Redis: whether it has written a snapshot in this step. */
   readonly hasSaved?: boolean | undefined
 }
+
+/** A role's `start` that is still pending after this long counts as running, as a worker's main loop does. */
+export const maxStartMicros = 10_000_000

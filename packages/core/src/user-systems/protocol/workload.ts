@@ -30,6 +30,8 @@ export interface HistoryEvent extends Invocation {
   readonly isRefused?: true
   /** Whether it was invoked after the faults had ended and the nodes had had time to recover. */
   readonly isFinal?: true
+  /** @internal Whether it shows a type of request that no longer works. The workload's properties do not see it. */
+  readonly isFresh?: true
 }
 
 /** The settings that workloads read. They have the meanings of Maelstrom's flags. */
@@ -111,6 +113,10 @@ export interface HostDeployment {
   readonly maxFaulty: number
   readonly restart: 'always' | 'on-failure' | 'no'
   readonly gracePeriodMicros: Micros
+  /** The role's `maxOutageMs`. */
+  readonly maxOutageMicros?: Micros | undefined
+  /** Whether the role has a function `start`. */
+  readonly hasStart?: boolean
   /** Whether it is a Redis that restarts from a snapshot. */
   readonly takesSnapshots: boolean
   /** The server to which a client on this host is assigned. */
@@ -127,6 +133,11 @@ export interface Leases {
       }
     | undefined
   readonly election?: { readonly leaseMicros: Micros } | undefined
+}
+
+/** @internal */
+export function maxLeaseMicros({ lock, election }: Leases): Micros {
+  return Math.max(lock?.leaseMicros ?? 0, election?.leaseMicros ?? 0)
 }
 
 /**
@@ -167,6 +178,8 @@ export interface Workload {
   probes?(history: readonly HistoryEvent[]): () => Invocation
   /** What one client then reads, to find writes that were lost. */
   readBack?(history: readonly HistoryEvent[]): readonly Invocation[]
+  /** Whether every type of request that the generator draws must work again after the faults. */
+  readonly checksEachType?: boolean
   /** The keys that an operation touches. Shrinking first drops the requests for other keys. */
   keysOf?(invocation: Invocation): readonly Json[]
   /** Makes the client of a new process. */

@@ -2,7 +2,7 @@ import { listText } from '../../captions/caption-text.ts'
 import { faultEndWords } from '../../experiments/words/run-words.ts'
 import { type NodeRoles, nodeName } from '../../model/roles.ts'
 import { faultText } from '../../simulator/faults/fault-table.ts'
-import { isOwnAction, type TestFault } from '../harness/test-fault.ts'
+import { faultNodes, isOwnAction, type TestFault } from '../harness/test-fault.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
 
 const ownWords = {
@@ -43,8 +43,4 @@ export function faultWords(fault: TestFault, isEnd = false, roles?: NodeRoles): 
   const text = fault.losesPower ? plain.replace(/^crash/, 'cut the power of') : plain
   if (isEnd) return `${faultEndWords}: ${text}`
   return fault.moment === undefined ? text : `${text} ${fault.moment}`
-}
-
-export function faultNodes({ action }: TestFault): readonly number[] {
-  return 'target' in action && action.target.kind === 'nodes' ? action.target.nodes : []
 }

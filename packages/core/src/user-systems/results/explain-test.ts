@@ -2,10 +2,10 @@ import { timeSpan } from '../../base/quantity.ts'
 import { explanationOf } from '../../explanation/assembly.ts'
 import { positioned } from '../../explanation/explained-operations.ts'
 import type { ExplainedEvent, Explanation } from '../../explanation/explanation.ts'
+import type { Micros } from '../../model/index.ts'
 import { type DelayKind, parseDelayName } from '../harness/delays.ts'
 import type { TestFault } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
-import type { TraceEvent } from '../harness/test-trace.ts'
 import { plainWords, wordedOperation } from '../history/operation-words.ts'
 import { type Operation, operationsOf } from '../history/operations.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
@@ -78,7 +78,7 @@ export function explainTest(
     waits: waits.length > 0 ? waits.map((text) => names.within(text)) : undefined,
     remarks: [
       ...(ofHolders ? unfencedRemarks(run, ofHolders) : []),
-      ...(shrunk ? modelSentences(shrunk) : []),
+      ...(shrunk ? [...outageSentences(shrunk), ...modelSentences(shrunk)] : []),
       ...(log ? [logExcerpt(names.of(log.name), log.log, isSystem).join('\n')] : []),
     ],
   })
@@ -120,7 +120,8 @@ function faultsOf(run: TestRun, names: HostNames, end: number): ExplainedEvent[]
     trace.length > trace.events.length ? Infinity : (trace.events[end]?.atMicros ?? 0)
   const struck = injector.struck.map((fault) => ({
     timeMicros: fault.atMicros,
-    text: faultWords(fault, false, names.roles) + durationClause(fault, trace.events),
+    text:
+      faultWords(fault, false, names.roles) + durationClause(fault, injector.lastedMicrosOf(fault)),
   }))
   const lost = injector.lostWrites.map(({ atMicros, node, what }) => ({
     timeMicros: atMicros,
@@ -153,12 +154,10 @@ function fullHourOf({ plan: { wallStartMicros }, timeline }: TestRun) {
 }
 
 /** The test ends all faults after the last request, so a fault may be shorter than planned. */
-function durationClause(fault: TestFault, events: readonly TraceEvent[]): string {
-  const { action, atMicros, forMicros } = fault
+function durationClause(fault: TestFault, micros: Micros): string {
+  const { action, forMicros } = fault
   if (forMicros === undefined || 'message' in action) return ''
   if (action.kind === 'shutdown') return `, with ${timeSpan(forMicros)} from exit to restart`
-  const end = events.find((event) => event.isEnd && event.fault === fault)
-  const micros = end ? end.atMicros - atMicros : forMicros
   return micros < 1_000 ? ', for an instant' : `, for ${timeSpan(micros)}`
 }
 
@@ -181,6 +180,12 @@ function delaysOf({ run: { plan }, isMinimal }: Shrunk, names: HostNames): Expla
     const hosts = left.filter((one) => one.kind === kind).map(({ node }) => names.of(node))
     return { text: `a delay on ${hosts.join(', ')}: ${delayWords[kind]}` }
   })
+}
+
+function outageSentences({ shortestOutageMicros: micros }: Shrunk): string[] {
+  return micros
+    ? [`The shortest outage with which shrinking saw it fail is ${timeSpan(micros)}.`]
+    : []
 }
 
 const modelWords = {

@@ -1,10 +1,10 @@
 import { secondsText } from '../../base/quantity.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
-import { minLongOutageMicros } from '../harness/long-outage.ts'
 import {
   type MinorityOutage,
   maxFailoverMicros,
+  minLongOutageMicros,
   minorityOutagesOf,
 } from '../harness/minority-outages.ts'
 import { hostsOf } from '../harness/settings.ts'

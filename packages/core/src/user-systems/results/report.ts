@@ -10,6 +10,7 @@ import type { TestRun } from '../harness/test-run.ts'
 import { propertyFinding, propertyResult } from '../history/properties.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
+import { departuresFromPlan, faultsAsTheyWere } from './departures.ts'
 import { exceptionsIn, type LoggedException } from './exceptions.ts'
 import { holderProperties } from './holder-properties.ts'
 import { hungRequestOf } from './hung-requests.ts'
@@ -47,6 +48,7 @@ export interface TestReport extends Omit<WorkloadResult, 'properties'> {
     readonly servers: number
     readonly perOperation: number
   }
+  /** The faults of the plan. One that the end of the run has cut short has the duration that it really had. */
   readonly faults: readonly string[]
   /**
    * The faults that had no effect, because their trigger did not fire or the message that they target was not in
@@ -84,7 +86,7 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
   const ofSystem = run.supervisor.supervisedHosts > 0 ? keepsRunningOrRestarts : keepsRunning
   const ofNodes = connections ? ofSystem : followsProtocol
   // Probes fail until the cluster has recovered, which says nothing about its availability.
-  const history = run.clients.history.filter(({ isFinal }) => !(isFinal && run.workload.probes))
+  const history = judgedHistory(run).filter(({ isFinal }) => !(isFinal && run.workload.probes))
   const timely = withoutLateReplies(history)
   const operations = {
     ...countsOf(history),
@@ -99,7 +101,7 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
   const fatal = fatalViolation(run, ofNodes)
   const result: Omit<WorkloadResult, 'properties'> & { properties: readonly TestProperty[] } = fatal
     ? { properties: [fatal] }
-    : run.workload.check(run.clients.history, plan.settings)
+    : run.workload.check(judgedHistory(run), plan.settings)
   const properties: readonly TestProperty[] = fatal
     ? result.properties
     : [
@@ -125,7 +127,7 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
     testSeconds: run.timeline.testMicros / microsPerSecond,
     operations,
     messages,
-    faults: plan.faults,
+    faults: faultsAsTheyWere(run),
     missedFaults: run.injector.missed,
     lostWrites: run.injector.lostWrites,
     restarts: run.restored.restarts,
@@ -133,9 +135,13 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
     exceptions: [...run.nodes.values()].flatMap(({ name, log }) =>
       exceptionsIn(name, log).slice(0, maxExceptionsPerNode),
     ),
-    warnings: warningsOf(run, properties),
+    warnings: [...departuresFromPlan(run, isStoredPlan), ...warningsOf(run, properties)],
     silentNodes: failure || connections ? [] : silentNodesOf(run),
   }
+}
+
+function judgedHistory({ clients }: TestRun): HistoryEvent[] {
+  return clients.history.filter(({ isFresh }) => !isFresh)
 }
 
 function warningsOf(run: TestRun, properties: readonly TestProperty[]): string[] {

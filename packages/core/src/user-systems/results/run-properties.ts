@@ -1,4 +1,5 @@
 import { secondsText } from '../../base/quantity.ts'
+import { listText } from '../../captions/caption-text.ts'
 import { examined } from '../../model/verdict.ts'
 import { probingMicrosOf } from '../harness/backoff.ts'
 import { majorityStores } from '../harness/commit-quorums.ts'
@@ -38,6 +39,7 @@ export function runProperties(run: TestRun): TestProperty[] {
       : []),
     ...majorityProgress(run),
     ...progress(run),
+    ...eachTypeWorks(run),
     ...eachNodeRecovers(run),
     ...faultCoverage(run),
   ]
@@ -83,6 +85,26 @@ function systemProgress(run: TestRun, completions: readonly HistoryEvent[]): Tes
   const end = secondsText(timeMicros, { decimals: 0 })
   const detail = `the final ${f} of ${node} was retried until ${end}, and still ended with ${error}`
   return { name, verdict: 'violated', detail, events: [index] }
+}
+
+function eachTypeWorks({ fresh, clients }: TestRun): TestProperty[] {
+  const name = 'every type of request works again after the faults'
+  const { attempts, blamed, failingTypes } = fresh
+  if (attempts.size === 0) return []
+  const last = clients.history.at(-1)
+  if (blamed && last) {
+    const { type, control } = blamed
+    const until = secondsText(last.timeMicros, { decimals: 0 })
+    const detail = `all ${attempts.get(type)?.count} new ${type} requests until ${until} failed, the last with ${last.error}. After the same requests without faults, ${control.successes} of ${control.count} succeeded`
+    return [{ name, verdict: 'violated', detail, events: [last.index] }]
+  }
+  const text = `${listText(failingTypes)} failed, but also mostly does without faults`
+  return [
+    propertyResult(
+      name,
+      failingTypes.length > 0 ? { count: 0, text } : examined(attempts.size, 'type'),
+    ),
+  ]
 }
 
 function eachNodeRecovers(run: TestRun): TestProperty[] {

@@ -1,32 +1,47 @@
 import type { Micros } from '../../model/index.ts'
-import { maxMaelstromFaultMicros } from '../harness/backoff.ts'
 import type { TestPlan } from '../harness/plan.ts'
 import {
   earliestMicros,
   formatTestFault,
+  isOutage,
   parseTestFault,
   type TestFault,
 } from '../harness/test-fault.ts'
 
-/** The plan with time passing twice as fast during its longest fault; undefined if no fault is worth shortening. */
-export function withHalvedOutage(plan: TestPlan): TestPlan | undefined {
-  const faults = plan.faults.map((spec) => parseTestFault(spec, plan.settings.nodeIds))
+/** The plan's longest outage, and how much of it lies before the plan's end. */
+export function longestOutageOf(plan: TestPlan) {
   const lengthOf = (fault: TestFault) =>
-    Math.min(fault.forMicros ?? 0, plan.endMicros - earliestMicros(fault))
-  const [longest] = faults.toSorted((one, other) => lengthOf(other) - lengthOf(one))
-  if (!longest || lengthOf(longest) <= maxMaelstromFaultMicros) return undefined
-  const moved = (micros: Micros) => {
-    const elapsed = Math.max(0, Math.min(micros - earliestMicros(longest), lengthOf(longest)))
-    return micros - 1_000 * Math.floor(elapsed / 2_000)
+    Math.min(
+      fault.forMicros ?? 0,
+      plan.awaitsFaults ? Infinity : plan.endMicros - earliestMicros(fault),
+    )
+  const [fault] = faultsOf(plan)
+    .filter(isOutage)
+    .sort((one, other) => lengthOf(other) - lengthOf(one))
+  return fault && { fault, micros: lengthOf(fault) }
+}
+
+/** The plan with time passing faster during its longest outage, so that the outage lasts this long. */
+export function withShorterOutage(plan: TestPlan, micros: Micros): TestPlan {
+  const longest = longestOutageOf(plan)
+  if (!longest) return plan
+  const savedShare = 1 - micros / longest.micros
+  const moved = (atMicros: Micros) => {
+    const elapsed = Math.max(0, Math.min(atMicros - earliestMicros(longest.fault), longest.micros))
+    return atMicros - 1_000 * Math.round((savedShare * elapsed) / 1_000)
   }
   return {
     ...plan,
     requests: plan.requests
       .map((request) => ({ ...request, atMicros: moved(request.atMicros) }))
       .sort((one, other) => one.atMicros - other.atMicros),
-    faults: faults.map((fault) => formatTestFault(movedFault(fault, moved))),
+    faults: faultsOf(plan).map((fault) => formatTestFault(movedFault(fault, moved))),
     endMicros: moved(plan.endMicros),
   }
+}
+
+function faultsOf({ faults, settings }: TestPlan): TestFault[] {
+  return faults.map((spec) => parseTestFault(spec, settings.nodeIds))
 }
 
 function movedFault(fault: TestFault, moved: (micros: Micros) => Micros): TestFault {

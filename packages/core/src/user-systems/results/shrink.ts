@@ -3,10 +3,12 @@ import { fingerprint } from '../../experiments/scenario/fingerprint.ts'
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { type Delays, delayKinds, parseDelayName } from '../harness/delays.ts'
+import { minLongOutageMicros } from '../harness/minority-outages.ts'
 import type { PlannedRequest, TestPlan } from '../harness/plan.ts'
 import { mayReorder, type TestSettings } from '../harness/settings.ts'
 import {
   earliestMicros,
+  faultNodes,
   formatTestFault,
   parseTestFault,
   type TestFault,
@@ -15,9 +17,8 @@ import type { TestRun } from '../harness/test-run.ts'
 import { type Operation, operationsOf } from '../history/operations.ts'
 import { canonicalText, type Json } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
-import { faultNodes } from './event-words.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
-import { withHalvedOutage } from './shorter-outage.ts'
+import { longestOutageOf, withShorterOutage } from './shorter-outage.ts'
 
 export interface CheckedRun {
   readonly run: TestRun
@@ -30,6 +31,8 @@ export interface Shrunk extends CheckedRun {
   readonly isMinimal: boolean
   /** For each harsh model that the run had: whether the failure went away without it. Absent if time ran out. */
   readonly needs: NeededModels
+  /** If the failure came with a long outage: the shortest with which it has recurred. */
+  readonly shortestOutageMicros?: Micros | undefined
 }
 
 export type NeededModels = { readonly [model in HarshModel]?: boolean }
@@ -77,6 +80,7 @@ export async function shrinkTest(failing: CheckedRun, attempt: Attempt): Promise
     runs: shrinker.runs,
     isMinimal: !shrinker.isOutOfTime,
     needs: shrinker.needs,
+    shortestOutageMicros: shrinker.shortestOutageMicros,
   }
 }
 
@@ -89,6 +93,7 @@ class Shrinker {
   readonly #attempt: Attempt
   /** The fingerprints of the plans that have run. Later passes arrive at many of them again. */
   readonly #tried = new Set<string>()
+  #hadLongOutage = false
 
   constructor(failing: CheckedRun, attempt: Attempt) {
     this.best = failing
@@ -106,9 +111,13 @@ class Shrinker {
 
   async shrink(): Promise<void> {
     const size = () => this.#plan.requests.length + this.#plan.faults.length
+    const { looksAgain: _look, ...withoutSecondLook } = this.#plan
+    // The fresh requests come after the second look, and seldom need it.
+    if (this.best.run.fresh.blamed) await this.#fails(withoutSecondLook)
     await this.#keepOneKindOfDelay()
     await this.#try(cutAtViolation(this.best))
-    await this.#shortenOutages()
+    // This comes early, because it makes every later attempt cheaper.
+    await this.#shortenOutage(0.6)
     await this.#tryGentlerModels(1)
     for (let before = Number.POSITIVE_INFINITY; size() < before && !this.isOutOfTime; ) {
       before = size()
@@ -121,6 +130,7 @@ class Shrinker {
       await this.#minimize(this.#plan.requests, (requests) => ({ requests }))
     }
     for (const index of this.#plan.faults.keys()) await this.#spareNodes(index)
+    await this.#shortenOutage(0.1)
     const { wallStartMicros: _, ...atDefaultTime } = this.#plan
     await this.#fails(atDefaultTime)
     await this.#minimizeDelays()
@@ -167,10 +177,26 @@ class Shrinker {
       search.answer(search.candidate.length > 1 && (await failsWith(fault, search.candidate)))
   }
 
-  /** This comes early, because it makes every later attempt cheaper. */
-  async #shortenOutages(): Promise<void> {
-    let shorter = withHalvedOutage(this.#plan)
-    while (shorter && (await this.#fails(shorter))) shorter = withHalvedOutage(this.#plan)
+  /**
+   * Halves the longest outage until the run holds, and then bisects.
+   * @param precision how far apart the failing and the holding length may remain, as a share of the failing length
+   */
+  async #shortenOutage(precision: number): Promise<void> {
+    const lengthOf = (plan: TestPlan) => longestOutageOf(plan)?.micros ?? 0
+    this.#hadLongOutage ||= lengthOf(this.#plan) >= minLongOutageMicros
+    for (let holds = 0; this.#hadLongOutage && !this.isOutOfTime; ) {
+      const fails = lengthOf(this.#plan)
+      if (fails - holds < Math.max(precision * fails, microsPerSecond)) return
+      const middle = 100_000 * Math.round((holds + fails) / 200_000)
+      if (!(await this.#fails(withShorterOutage(this.#plan, middle)))) holds = middle
+    }
+  }
+
+  /** Undefined unless the failure came with a long outage, and still has an outage. */
+  get shortestOutageMicros(): Micros | undefined {
+    const { run, report } = this.best
+    const asItWas = { ...run.plan, faults: report.faults, awaitsFaults: true } as const
+    return (this.#hadLongOutage && longestOutageOf(asItWas)?.micros) || undefined
   }
 
   /**
@@ -341,8 +367,11 @@ function requestsOnSameKeys(failing: CheckedRun): readonly PlannedRequest[] {
 }
 
 function earlyEndOf(plan: TestPlan): Micros {
-  const starts = plan.faults.map((spec) => startOf(spec, plan))
-  return Math.min(plan.endMicros, maxOf(starts, plan.requests.at(-1)?.atMicros ?? 0) + tailMicros)
+  // An earlier end must not cut a fault short, or the plan would say more than happens.
+  const ends = plan.faults.map(
+    (spec) => startOf(spec, plan) + (parseTestFault(spec, plan.settings.nodeIds).forMicros ?? 0),
+  )
+  return Math.min(plan.endMicros, maxOf(ends, plan.requests.at(-1)?.atMicros ?? 0) + tailMicros)
 }
 
 function startOf(spec: string, { settings }: TestPlan): Micros {

@@ -14,10 +14,10 @@ import {
   type RecordingStep,
 } from '../../recording/recording.ts'
 import { isClient } from '../harness/message.ts'
-import { formatTestFault, hasNoDuration } from '../harness/test-fault.ts'
+import { faultNodes, formatTestFault, hasNoDuration } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
-import { faultNodes, faultWords } from './event-words.ts'
+import { faultWords } from './event-words.ts'
 import { explainTest } from './explain-test.ts'
 import { HostNames } from './host-names.ts'
 import { firstViolation } from './report.ts'

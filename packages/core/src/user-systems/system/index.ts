@@ -57,7 +57,10 @@ export interface Role {
    * its working directory, and may not change them. The paths are relative to the file that describes the system.
    */
   readonly files?: readonly string[]
-  /** An alternative to `command`. This function runs in the host's process each time the process starts. */
+  /**
+   * An alternative to `command`. This function runs in the host's process each time the process starts. The test
+   * waits for its promise for up to 10 s, so it may be a worker's main loop.
+   */
   start?(host: HostContext): unknown
   /**
    * Makes this a ready role, which Quorate knows how to start. `etcd` is Quorate's own store, which serves etcd's API.
@@ -83,6 +86,11 @@ export interface Role {
   readonly restart?: 'always' | 'on-failure' | 'no'
   /** How long a process may take to exit after SIGTERM, before it is killed (default: 30,000). */
   readonly gracePeriodMs?: number
+  /**
+   * The longest time for which a search keeps these hosts down, paused or cut off (default: 150,000). Give it if the code
+   * that calls this role is meant to give up after some time.
+   */
+  readonly maxOutageMs?: number
 }
 
 /**

@@ -12,6 +12,8 @@ export function deploymentOf(role: Role, { server }: HostContext): HostDeploymen
     restart: role.restart ?? restart,
     gracePeriodMicros:
       role.gracePeriodMs === undefined ? gracePeriodMicros : 1_000 * role.gracePeriodMs,
+    maxOutageMicros: role.maxOutageMs && 1_000 * role.maxOutageMs,
+    hasStart: role.start !== undefined,
     takesSnapshots: role.service === 'redis' && persistenceOf(role.config).mode === 'snapshots',
     server: server.name,
   }

@@ -1,9 +1,9 @@
-import { earliestMicros } from '@quorate/core/user-systems/harness/test-fault'
+import { faultNodes } from '@quorate/core/user-systems/harness/test-fault'
 import { parseTestFault, type TestPlan } from '@quorate/core/user-systems/index'
 import { expect, test } from 'vitest'
 import { optionWarnings } from '../option-warnings.ts'
 import type { TestOptions } from '../test-options.ts'
-import { earlierRuns, furtherPlansOf, plansOf } from '../test-plans.ts'
+import { plansOf, seedCountOf } from '../test-plans.ts'
 import { loadSystem } from './system-file.ts'
 import { smallService } from './testing/small-service.ts'
 
@@ -53,29 +53,84 @@ test("a list of faults with shutdown gets a warning for a role with crashes: 'st
   ])
 })
 
-test.for(['', 'lock: { leaseMs: 5_000 }'])(
-  'with %j, the shutdowns and snapshots of a default search leave the rest of each seed as it was',
-  async (members) => {
-    const { planOf, plans } = await plansWith(`${withRedis()}, ${members}`)
-    for (const [index, { faults, requests, settings }] of plans.entries()) {
-      const earlier = planOf(index, true, '0.8')
-      expect(faults.filter((spec) => !/^(shutdown|snapshot)/.test(spec))).toEqual(earlier.faults)
-      const isEarly = ({ atMicros }: { atMicros: number }) => atMicros <= earlier.endMicros
-      expect(requests.filter(isEarly)).toEqual(earlier.requests.filter(isEarly))
-      for (const spec of faults.filter((one) => one.startsWith('shutdown')))
-        expect(earliestMicros(parseTestFault(spec, settings.nodeIds))).toBeGreaterThan(
-          earlier.endMicros,
-        )
-    }
-    expect(faultsLike(plans, /^shutdown:(1,2|2,1)@/)).not.toEqual([])
-    expect(faultsLike(plans, /^snapshot:0@/)).not.toEqual([])
+/** Each fault of these plans, with the hosts that it names. Those of a partition are the hosts on its first side. */
+function faultsIn(plans: readonly TestPlan[]) {
+  return plans.flatMap(({ faults, settings }) =>
+    faults.map((spec) => {
+      const fault = parseTestFault(spec, settings.nodeIds)
+      const { action, forMicros = 0 } = fault
+      const nodes = action.kind === 'partition' ? (action.groups[0] ?? []) : faultNodes(fault)
+      return { kind: action.kind, nodes, seconds: forMicros / 1e6 }
+    }),
+  )
+}
+
+function expectEachFault(plans: readonly TestPlan[], roles: readonly (readonly number[])[]) {
+  for (const role of roles) {
+    const own = faultsIn(plans).filter(({ nodes }) => nodes.some((node) => role.includes(node)))
+    const kinds = own.map(({ kind, seconds }) => (seconds >= 150 ? `long ${kind}` : kind))
+    expect(kinds, `hosts ${role}`).toEqual(
+      expect.arrayContaining(['crash', 'long crash', 'long partition', 'pause', 'shutdown']),
+    )
+  }
+}
+
+test('ten seeds give each of two roles each fault', async () => {
+  expectEachFault((await plansWith(withRedis())).plans.slice(0, 10), [[0], [1, 2]])
+})
+
+test.for([0, 1, 17, 1_000_001])(
+  'a search of a lock from seed %d gives each role each fault',
+  async (seed) => {
+    const { plans } = await plansWith(`${withRedis()}, lock: { leaseMs: 5_000 }`, { seed })
+    expectEachFault(plans, [[0], [1, 2]])
+    expect(plans.filter(({ faults }) => faults.length === 0)).toHaveLength(1)
   },
 )
 
-test('a short test also runs its seeds without their shutdowns', async () => {
-  const { planOf } = await plansWith('')
-  const without = earlierRuns(planOf, 7).filter(({ version }) => version === '0.8')
-  expect(without.map(({ index }) => index + 1)).toEqual([3, 6])
+test('a system with many roles gets as many seeds as they need', async () => {
+  const roles = Array.from({ length: 12 }, (_, index) => [index])
+  const system = smallService({ members: `roles: { ${roles.map((one) => `r${one}: { start }`)} }` })
+  const loaded = await loadSystem(system)
+  const planOf = await plansOf({ system }, loaded)
+  const length = seedCountOf({ system }, loaded)
+  expect(length).toBe(37)
+  expectEachFault(
+    Array.from({ length }, (_, index) => planOf(index, true)),
+    roles,
+  )
+})
+
+test('a long outage is the only fault of its run', async () => {
+  const { plans } = await plansWith(withRedis("config: { appendonly: 'yes' }"))
+  const long = plans.filter((plan) => faultsIn([plan]).some(({ seconds }) => seconds >= 150))
+  expect(long.map(({ faults }) => faults.length)).toEqual([1, 1, 1, 1, 1, 1])
+})
+
+test.for([800, 8_000, 600_000])(
+  'maxOutageMs: %d is the longest outage of its role, and leaves the other role as it is',
+  async (ms) => {
+    const { plans } = await plansWith(withRedis(`maxOutageMs: ${ms}`))
+    const longestOf = (kind: string, node: number) =>
+      Math.max(
+        ...faultsIn(plans).flatMap((one) =>
+          one.kind === kind && one.nodes.includes(node) ? one.seconds : [],
+        ),
+      )
+    expect([longestOf('crash', 0), longestOf('partition', 0)]).toEqual([ms / 1_000, ms / 1_000])
+    expect(longestOf('pause', 0)).toBeLessThanOrEqual(ms / 1_000)
+    expect(longestOf('crash', 1)).toBe(150)
+    expect(Math.max(longestOf('partition', 1), longestOf('partition', 2))).toBe(150)
+  },
+)
+
+test.for([
+  'pause:server@first-start+1s',
+  'kill:server@first-start',
+  'kill:server@1s,first-start+1s',
+  'kill:server@first-start,first-start+1s',
+])('the fault %s is refused, since the test could never begin', async (fault) => {
+  await expect(plansWith(withRedis(), { fault: [fault] })).rejects.toThrow('must be the first')
 })
 
 test('a file that lists its faults keeps its list', async () => {
@@ -123,20 +178,4 @@ test.for<[TestOptions, number[]]>([
   const { plans } = await plansWith(roles, { ...options, faults: ['kill'] })
   const counts = plans.map((plan) => faultsLike([plan], /^crash:\d@/).length)
   expect(new Set(counts)).toEqual(new Set(stopped))
-})
-
-test('every search of a lock has the same run without faults, with the latency that is given', async () => {
-  const system = smallService({ members: 'lock: { leaseMs: 1_000 }' })
-  const loaded = await loadSystem(system)
-  const further = async (options: TestOptions) => {
-    const plan = (await plansOf({ system, ...options }, loaded))(0, true)
-    return furtherPlansOf({ system, ...options }, loaded)(0, {
-      plan,
-      clients: { history: [] },
-    } as never)
-  }
-  expect(await further({ seed: 4 })).toEqual(await further({ seed: 6 }))
-  expect(await further({ latency: 50 })).toMatchObject([
-    { faults: [], settings: { latencyMs: 50 } },
-  ])
 })

@@ -77,6 +77,7 @@ const systemShape: JsonShape = {
           maxFaulty: {},
           restart: { enum: ['always', 'on-failure', 'no'] },
           gracePeriodMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
+          maxOutageMs: { type: 'integer', minimum: 1, maximum: 3_600_000 },
         } satisfies { [Name in keyof Role]-?: JsonShape },
       },
     },

@@ -1,5 +1,5 @@
 import type { SystemClient, SystemDefinition } from '@quorate/core/system'
-import type { HostOrder } from '@quorate/core/user-systems/protocol/lockstep'
+import { type HostOrder, maxStartMicros } from '@quorate/core/user-systems/protocol/lockstep'
 import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
 import { defaultExportOf } from '../../../user-files/default-export.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
@@ -26,7 +26,7 @@ interface HostNode {
 }
 
 /** A script that has not begun to listen by then may never do so, as a worker does not. */
-const maxStartMs = 5_000
+const maxListenMs = 5_000
 /** Maelstrom's codes for an error with an unknown outcome, and for one without an effect. */
 const errorCodes = { indefinite: 13, definite: 14 }
 
@@ -108,7 +108,7 @@ export class SystemHost {
       const result = request ? await this.#call(type, request) : await this.#start()
       body = { type: `${type}_ok`, result }
     } catch (error) {
-      if (!request && this.#settings.isSupervised) return this.#throwUncaught(error)
+      if (!request && this.#settings.isSupervised) return this.#failSupervised(error)
       if (request) this.#reportIfMistake(error, type)
       else this.#link.note(hostErrorOf(error, this.#directory))
       // The stack of a failed start, or of a mistake in the client, is needed to find its cause.
@@ -128,11 +128,9 @@ export class SystemHost {
   }
 
   /** Outside a test, the error of a start would be an uncaught exception of the main module. */
-  #throwUncaught(error: unknown): void {
+  #failSupervised(error: unknown): void {
     this.beginTermination()
-    process.nextTick(() => {
-      throw error
-    })
+    throwUncaught(error)
   }
 
   /** A mistyped name or a missing package would make each such request an unknown outcome, which any model allows. */
@@ -159,12 +157,12 @@ export class SystemHost {
     if (hasScript && !this.#hasListened) {
       await new Promise<void>((resolve) => {
         this.#onListening = resolve
-        setTimeout(resolve, maxStartMs).unref()
+        setTimeout(resolve, maxListenMs).unref()
       })
     }
     if (hasStart || isClient) {
       const system = defaultExportOf(await import(pathToFileURL(file).href)) as SystemDefinition
-      await system.roles[context.role]?.start?.(context)
+      await this.#awaitStart(system.roles[context.role]?.start?.(context))
       if (isClient) this.#client = await system.client?.(context)
       if (isClient && Object(this.#client) !== this.#client)
         this.#link.stop(
@@ -176,6 +174,27 @@ export class SystemHost {
         this.#link.stop(`has no function ${unknown} in its client, although readOnly names it`)
     }
     this.#isStarting = false
+  }
+
+  /** A `start` that stays pending is a worker's main loop. If it rejects later, that is an uncaught exception. */
+  #awaitStart(started: unknown): Promise<void> | undefined {
+    if (typeof Object(started).then !== 'function') return undefined
+    return new Promise((resolve, reject) => {
+      let fail = reject
+      const timer = setTimeout(() => {
+        this.#link.warn(
+          `had not returned from start() after ${maxStartMicros / 1e6} s, and has counted as running since then`,
+        )
+        fail = throwUncaught
+        resolve()
+      }, maxStartMicros / 1_000).unref()
+      Promise.resolve(started)
+        .then(
+          () => resolve(),
+          (error) => fail(error),
+        )
+        .finally(() => clearTimeout(timer))
+    })
   }
 
   #call(type: string, request: object): unknown {
@@ -206,6 +225,12 @@ export class SystemHost {
       )
     })
   }
+}
+
+function throwUncaught(error: unknown): void {
+  process.nextTick(() => {
+    throw error
+  })
 }
 
 function definiteFailure(message: string): Error {

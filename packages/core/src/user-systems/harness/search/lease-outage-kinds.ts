@@ -1,10 +1,9 @@
 import type { Random } from '../../../base/random.ts'
 import type { Target } from '../../../simulator/faults/fault.ts'
-import type { Leases } from '../../protocol/workload.ts'
 import { servicesOf } from '../../protocol/workload.ts'
-import { nodeFault } from '../planned-faults.ts'
-import { mayRestart } from '../role-faults.ts'
-import { numberOf, type TestSettings, workloadNamed } from '../settings.ts'
+import { nodeFault, targetOf } from '../planned-faults.ts'
+import { crashKindsOf, hostsToCrash, mayRestart } from '../role-faults.ts'
+import { type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'
 
 /** A fault without its times. */
@@ -20,8 +19,10 @@ const maxSends = 3
 const maxSendsToRelease = 6
 
 /** The outages of the holder that the kinds of fault allow. A leader may never act, so some wait for no trigger. */
-export function outagesOfHolder(settings: TestSettings, { lock, election }: Leases): OutageKind[] {
-  const { randomFaults, services, crash, mayCrashHolder } = partsOf(settings)
+export function outagesOfHolder(settings: TestSettings): OutageKind[] {
+  const { randomFaults, services, crash, lock, election } = partsOf(settings)
+  if (!lock && !election) return []
+  const mayCrashHolder = hostsToCrash(settings).length > 0
   const atEachMoment = (kind: OutageKind): OutageKind[] => [
     ...(election ? [kind] : []),
     ...(lock ? [{ ...kind, triggers: ['acquired'] }] : []),
@@ -32,7 +33,7 @@ export function outagesOfHolder(settings: TestSettings, { lock, election }: Leas
   const whileHolding = (kind: OutageKind) => [lock ? { ...kind, triggers: ['acquired'] } : kind]
   // The holder can then still reach the resource.
   const cutOffFromService: OutageKind = {
-    action: { kind: 'partition', groups: [], sides: [[holder], [named(services)]] },
+    action: { kind: 'partition', groups: [], sides: [[holder], [targetOf(services)]] },
   }
   const mayPartition = randomFaults.includes('partition')
   return [
@@ -44,7 +45,9 @@ export function outagesOfHolder(settings: TestSettings, { lock, election }: Leas
 }
 
 /** These stall a holder just before it acts. They spare a lock that is tested already, or a busy one would get them all. */
-export function outagesBeforeActions({ randomFaults }: TestSettings): OutageKind[] {
+export function outagesBeforeActions(settings: TestSettings): OutageKind[] {
+  const { randomFaults, lock } = partsOf(settings)
+  if (!lock) return []
   const kinds = [
     randomFaults.includes('pause') && nodeFault('pause', holder),
     randomFaults.includes('partition') && isolate(holder),
@@ -68,18 +71,14 @@ export function outagesBeforeRelease(
 }
 
 /** The outages of the lock service, and of a host that may be waiting for its turn or be about to get the lock. */
-export function outagesOfOthers(
-  settings: TestSettings,
-  { lock }: Leases,
-  random: Random,
-): OutageKind[] {
-  const { randomFaults, services, crash } = partsOf(settings)
+export function outagesOfOthers(settings: TestSettings, random: Random): OutageKind[] {
+  const { randomFaults, services, crash, lock } = partsOf(settings)
   const name = random.pick(settings.nodeIds.filter((one) => !services.includes(one)))
-  const host = named([name])
+  const host = targetOf([name])
   const triggers = lock ? Array<string>(1 + random.below(maxSends)).fill('send') : []
   const crashing = services.filter((one) => mayRestart(settings, one))
   return [
-    crash && crashing.length > 0 && nodeFault(crash, named(crashing)),
+    crash && crashing.length > 0 && nodeFault(crash, targetOf(crashing)),
     crash && mayRestart(settings, name) && { ...nodeFault(crash, host), triggers },
     randomFaults.includes('pause') && nodeFault('pause', host),
     randomFaults.includes('partition') && isolate(host),
@@ -87,15 +86,10 @@ export function outagesOfOthers(
 }
 
 function partsOf(settings: TestSettings) {
-  const { randomFaults, workload, nodeIds } = settings
-  const services = servicesOf(workloadNamed(workload))
-  const crash = randomFaults.find((name) => name === 'kill' || name === 'power-loss')
-  const mayCrashHolder = nodeIds.some((one) => !services.includes(one) && mayRestart(settings, one))
-  return { randomFaults, services, crash, mayCrashHolder }
-}
-
-function named(hosts: readonly string[]): Target {
-  return { kind: 'nodes', nodes: hosts.map(numberOf) }
+  const workload = workloadNamed(settings.workload)
+  const [crash] = crashKindsOf(settings)
+  const { randomFaults } = settings
+  return { randomFaults, services: servicesOf(workload), crash, ...workload.system?.leases }
 }
 
 function isolate(target: Target): OutageKind {

@@ -1,22 +1,22 @@
-import type { Random } from '../../base/random.ts'
-import { addAll, type Micros, type NodeId } from '../../model/index.ts'
-import type { Target } from '../../simulator/faults/fault.ts'
-import { extraFault, nodeFault, timingOf } from './planned-faults.ts'
-import type { ExtraFaultKind, FaultKind } from './settings.ts'
-import { earliestMicros, isOperatorKind, type TestFault } from './test-fault.ts'
+import type { Random } from '../../../base/random.ts'
+import { addAll, type Micros, type NodeId } from '../../../model/index.ts'
+import type { Target } from '../../../simulator/faults/fault.ts'
+import {
+  between,
+  extraFault,
+  instantMicros,
+  leader,
+  nodeFault,
+  timingOf,
+} from '../planned-faults.ts'
+import type { ExtraFaultKind, FaultKind } from '../settings.ts'
+import { earliestMicros, isOperatorKind, type TestFault } from '../test-fault.ts'
 
-// The operator's requests, the resets, and the faults of disks and clocks, which a swarm plan has on top of its other faults.
+// The operator's requests, the resets, and the faults of disks and clocks, which come on top of a run's mixed faults.
 
-/** A node is back before the messages in flight arrive. */
-export const instantMicros = 1
 /** A fault that lasts this long outlasts a typical election timeout. */
 const minOutageMicros = 2_000_000
 const microsPerReset = 4_000_000
-export const leader = { kind: 'role', role: 'leader' } as const
-
-export function between(random: Random, lowMs: number, highMs: number): Micros {
-  return 1_000 * Math.ceil(random.uniform(lowMs, highMs))
-}
 
 /** Shutdowns have a schedule of their own. */
 type Extra = Exclude<ExtraFaultKind, 'shutdown'>
@@ -51,19 +51,6 @@ function resets({ nodes, endMicros }: Swarm, random: Random): TestFault[] {
       between(random, endMicros / 10_000, endMicros / 1_000),
       random.bernoulli(0.5) ? 'send' : undefined,
     ),
-    forMicros: undefined,
-  }))
-}
-
-/** The resets that 0.6 drew. Users' tests name seeds that found a bug with them, so the draws must not change. */
-export function legacyResets(
-  nodes: readonly NodeId[],
-  endMicros: Micros,
-  random: Random,
-): TestFault[] {
-  return Array.from({ length: 3 }, () => ({
-    action: { kind: 'reset', target: { kind: 'nodes', nodes: [random.pick(nodes)] } },
-    atMicros: between(random, endMicros / 4_000, endMicros / 1_000),
     forMicros: undefined,
   }))
 }

@@ -5,15 +5,19 @@ import {
   type TestSettings,
   workloadNamed,
 } from '../settings.ts'
-import { drawSwarmPlan } from '../swarm.ts'
 import { parseTestFault } from '../test-fault.ts'
 import { echoSettings } from '../testing/echo-settings.ts'
+import { drawSearchPlan } from './search-plan.ts'
 
 const leaseMicros = 60_000_000
 registerWorkload('a lock', {
   ...workloadNamed('unique-ids'),
   system: {
-    roles: new Map(),
+    roles: new Map([
+      ['n0', 'redis'],
+      ['n1', 'client'],
+      ['n2', 'client'],
+    ]),
     servers: ['n0'],
     services: ['n0'],
     clients: ['n1', 'n2'],
@@ -31,7 +35,7 @@ const settings: TestSettings = {
 /** The faults of a search that outlast the lease, without their times. */
 function longFaults(randomFaults: TestSettings['randomFaults']): Set<string> {
   const plans = Array.from({ length: 30 }, (_, i) =>
-    drawSwarmPlan({ ...settings, randomFaults }, i + 1, {}),
+    drawSearchPlan({ ...settings, randomFaults }, i + 1, {}),
   )
   const specs = plans.flatMap(({ faults }) => faults)
   const long = specs.filter(

@@ -1,32 +1,20 @@
-import { Random } from '../../base/random.ts'
-import { type Micros, microsPerSecond } from '../../model/index.ts'
-import type { Target } from '../../simulator/faults/fault.ts'
-import { servicesOf } from '../protocol/workload.ts'
-import { type CrashPoint, newPoint, type PointSide } from './crash-points.ts'
-import { maxLeaseMicros, outlasting } from './holders/lease-outages.ts'
-import { defaultWallStartMicros, drawPlan, type TestPlan } from './plan.ts'
-import { nodeFault, plannedFaults } from './planned-faults.ts'
-import { withBursts } from './request-bursts.ts'
-import { mayRestart } from './role-faults.ts'
-import {
-  hasPassMarks,
-  hostsOf,
-  maxRequests,
-  numberOf,
-  type TestSettings,
-  workloadNamed,
-} from './settings.ts'
-import type { FixedSettings } from './swarm.ts'
-import { between, instantMicros } from './swarm-extras.ts'
-import type { TestFault } from './test-fault.ts'
-import type { TestRun } from './test-run.ts'
+import type { Random } from '../../../base/random.ts'
+import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import type { Target } from '../../../simulator/faults/fault.ts'
+import { maxLeaseMicros } from '../../protocol/workload.ts'
+import { type CrashPoint, newPoint, type PointSide } from '../crash-points.ts'
+import { defaultWallStartMicros } from '../plan.ts'
+import { between, instantMicros, nodeFault, targetOf } from '../planned-faults.ts'
+import { crashKindsOf, hostsToCrash, hostsToStrike } from '../role-faults.ts'
+import { type TestSettings, workloadNamed } from '../settings.ts'
+import type { TestFault } from '../test-fault.ts'
+import type { TestRun } from '../test-run.ts'
+import { type Draft, type Draw, fixedLimitMicros } from './draft.ts'
+import { outlasting } from './lease-outages.ts'
 
 // Faults at random times strike the steps that a program takes often, and miss a takeover or an hourly job. So some
-// seeds have a second run, whose faults are aimed at the crash points of the seed's first run. It is a run of its own
-// because a restart can cure a stuck process, and would hide the bugs that the first run shows.
+// seeds have a second run, whose faults are aimed at the crash points of the seed's first run.
 
-const seedsPerTurn = 3
-const firstSeed = 2
 /** One second run in this many has long pauses in place of crashes. */
 const turnsPerPauses = 3
 /** The wall clock reaches a full hour this long after the test has begun. */
@@ -62,72 +50,38 @@ interface Aim {
   readonly random: Random
 }
 
-/**
- * The second run of a seed, if it has one. It begins just before a full hour, and strikes at crash points.
- * @param randomFaults the kinds of fault of the whole search
- */
-export function drawCrashPointPlan(
-  first: TestRun,
-  randomFaults: TestSettings['randomFaults'],
-  { timeLimitSeconds: limit }: FixedSettings,
-): TestPlan | undefined {
-  const limitMicros = limit === undefined ? undefined : Math.round(limit * microsPerSecond)
-  const { seed } = first.plan
-  const turn = (seed - firstSeed) / seedsPerTurn
-  const fits = (limitMicros ?? Infinity) >= firstStrikeMicros + gapMicros
-  if (!Number.isInteger(turn) || !fits || hasPassMarks(first.plan.settings)) return undefined
-  const random = new Random(seed).split('crash points')
-  const settings = { ...first.plan.settings, randomFaults }
+/** The second run of a seed, if it fits. It begins just before a full hour, and strikes at crash points. */
+export function crashPointDrafts(draw: Draw, first: TestRun): Draft[] {
+  const { settings, turn } = draw
+  const limitMicros = fixedLimitMicros(draw)
+  if (limitMicros < firstStrikeMicros + gapMicros) return []
+  const random = draw.random.split('crash points')
   const { faults, strikesMicros, periodMicros, endMicros } = drawStrikes(
     { settings, points: first.crashPoints?.all ?? [], turn, random },
     limitMicros,
   )
-  // With `randomFaults`, the report would demand evidence of random faults, which this run does not have.
-  const own = { ...settings, randomFaults: [], timeLimitSeconds: endMicros / microsPerSecond }
-  if (own.rate * own.timeLimitSeconds > maxRequests) return undefined
-  const plan = drawPlan(own, seed)
-  const requests = plan.requests.filter(({ atMicros }) =>
-    keepsRequestAt(atMicros, strikesMicros, periodMicros),
-  )
   const startUpMicros = first.timeline.nowMicros - first.timeline.testMicros
   const hourMicros = (hours[turn % hours.length] as number) * 3_600 * microsPerSecond
-  return {
-    ...plan,
-    requests: withBursts(requests, own.concurrency, random.split('bursts')),
-    faults: plannedFaults(own, [...faultsAtFullHour(settings, turn, random), ...faults], random),
-    isSwarm: true,
-    looksAgain: true,
-    isFurtherRun: true,
-    wallStartMicros:
-      defaultWallStartMicros +
-      hourMicros -
-      1_000 * Math.round(startUpMicros / 1_000) -
-      fullHourMicros,
-  }
+  const wallStartMicros =
+    defaultWallStartMicros + hourMicros - 1_000 * Math.round(startUpMicros / 1_000) - fullHourMicros
+  return [
+    {
+      faults: [...faultsAtFullHour(settings, turn, random), ...faults],
+      endMicros,
+      keepsRequestAt: (atMicros) => keepsRequestAt(atMicros, strikesMicros, periodMicros),
+      plan: { looksAgain: true, wallStartMicros },
+    },
+  ]
 }
 
-/** The hosts that run the user's code, and that faults are aimed at. With a lock or an election, clients are among them. */
-function hostsToStrike(settings: TestSettings): string[] {
-  const workload = workloadNamed(settings.workload)
-  const hosts = workload.system?.leases ? settings.nodeIds : hostsOf(settings).servers
-  return hosts.filter((host) => !servicesOf(workload).includes(host))
+function allowedCrashes(settings: TestSettings): Kind[] {
+  return hostsToCrash(settings).length > 0 ? crashKindsOf(settings) : []
 }
 
-export function hostsToCrash(settings: TestSettings): string[] {
-  return hostsToStrike(settings).filter((host) => mayRestart(settings, host))
-}
-
-function crashKindsOf(settings: TestSettings): Kind[] {
-  const kinds = (['kill', 'power-loss'] as const).filter((kind) =>
-    settings.randomFaults.includes(kind),
-  )
-  return hostsToCrash(settings).length > 0 ? kinds : []
-}
-
-function drawStrikes(aim: Aim, limitMicros: Micros | undefined) {
+function drawStrikes(aim: Aim, limitMicros: Micros) {
   const { settings, turn, random } = aim
   const { leases } = workloadNamed(settings.workload).system ?? {}
-  const mayCrash = crashKindsOf(settings).length > 0
+  const mayCrash = allowedCrashes(settings).length > 0
   const isOfPauses =
     settings.randomFaults.includes('pause') && (!mayCrash || (turn + 1) % turnsPerPauses === 0)
   const pauseMicros = leases ? outlasting(leases, random) : between(random, ...pauseRangeMs)
@@ -136,7 +90,7 @@ function drawStrikes(aim: Aim, limitMicros: Micros | undefined) {
   const { length: common } = pointsToCrashAt(aim).filter((point) => !isRare(point))
   const crashCount = mayCrash ? Math.max(1, countFor(common, maxFaults.atCommonPoints)) : 0
   const wanted = isOfPauses ? maxFaults.pauses : crashCount
-  const count = Math.min(wanted, ((limitMicros ?? Infinity) - firstStrikeMicros) / periodMicros)
+  const count = Math.min(wanted, (limitMicros - firstStrikeMicros) / periodMicros)
   const strikesMicros = Array.from(
     { length: count },
     (_, i) => firstStrikeMicros + i * periodMicros,
@@ -148,7 +102,7 @@ function drawStrikes(aim: Aim, limitMicros: Micros | undefined) {
   const faults = isOfPauses
     ? pauses({ ...aim, turn: mayCrash ? earlierPauseTurns : turn }, strikesMicros, pauseMicros)
     : crashes({ ...aim, turn: turn - earlierPauseTurns }, strikesMicros)
-  const endMicros = limitMicros ?? strikesEndMicros + (isOfPauses || !mayCrash ? 0 : tailMicros)
+  const endMicros = strikesEndMicros + (isOfPauses || !mayCrash ? 0 : tailMicros)
   return { faults, strikesMicros, periodMicros, endMicros }
 }
 
@@ -160,7 +114,7 @@ function crashes(aim: Aim, strikesMicros: Micros[]): TestFault[] {
   const { settings, turn, random } = aim
   const [firstMicros] = strikesMicros
   if (firstMicros === undefined) return []
-  const kinds = crashKindsOf(settings)
+  const kinds = allowedCrashes(settings)
   const own = pointsToCrashAt(aim)
   const hasFiles = own.some(({ isFile }) => isFile)
   const crash = (atMicros: Micros, ...triggers: string[]): TestFault =>
@@ -208,12 +162,12 @@ function takeover(settings: TestSettings, kind: Kind, atMicros: Micros): TestFau
 
 /** In turn: one host is late for the full hour, no host is, one host is late, and one host is down. */
 function faultsAtFullHour(settings: TestSettings, turn: number, random: Random): TestFault[] {
-  const [crash] = crashKindsOf(settings)
+  const [crash] = allowedCrashes(settings)
   const isDown = turn % 4 === 3 && crash !== undefined
   const isLate = turn % 2 === 0 && settings.randomFaults.includes('pause')
   const hosts = isDown ? hostsToCrash(settings) : hostsToStrike(settings)
   if (!(isDown || isLate) || hosts.length === 0) return []
-  const target: Target = { kind: 'nodes', nodes: [numberOf(random.pick(hosts))] }
+  const target = targetOf([random.pick(hosts)])
   const atMicros = fullHourMicros - between(random, 50, 300)
   const forMicros = between(random, 500, 1_800)
   return [{ ...nodeFault(isDown ? crash : 'pause', target), atMicros, forMicros }]

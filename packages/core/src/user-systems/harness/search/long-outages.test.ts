@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest'
-import { firstViolation } from '../results/report.ts'
-import { shrinkTest } from '../results/shrink.ts'
-import { drawPlan, type TestPlan } from './plan.ts'
-import { basicFaultKinds, registerWorkload, type TestSettings, workloadNamed } from './settings.ts'
-import { drawSwarmPlan } from './swarm.ts'
-import { parseTestFault } from './test-fault.ts'
-import { echoSettings } from './testing/echo-settings.ts'
-import { runScript, type Script, scriptedNodes } from './testing/scripted-nodes.ts'
-import { runInVirtualTime } from './virtual-time.ts'
+import { firstViolation } from '../../results/report.ts'
+import { shrinkTest } from '../../results/shrink.ts'
+import { drawPlan, type PlannedRequest, type TestPlan } from '../plan.ts'
+import { basicFaultKinds, type TestSettings } from '../settings.ts'
+import { parseTestFault } from '../test-fault.ts'
+import { echoSettings } from '../testing/echo-settings.ts'
+import { runScript, type Script, scriptedNodes } from '../testing/scripted-nodes.ts'
+import { runInVirtualTime } from '../virtual-time.ts'
+import { drawSearchPlan } from './search-plan.ts'
 
 const defaults = { ...echoSettings, workload: 'unique-ids', timeLimitSeconds: 30, rate: 2 }
 const search = { ...defaults, randomFaults: basicFaultKinds }
@@ -21,14 +21,16 @@ const longFaultsOf = ({ faults, settings }: TestPlan) =>
 const outageSecondsOf = (plan: TestPlan) => (longFaultsOf(plan)[0]?.forMicros ?? 0) / 1e6
 
 describe('a search', () => {
-  test('has a long outage in every fifth seed, and one of over 135 s in every tenth', () => {
-    const seconds = seeds.map((seed) => outageSecondsOf(drawSwarmPlan(search, seed, {})))
-    expect(seeds.filter((_, i) => seconds[i] !== 0)).toEqual([3, 8, 13, 18, 23, 28, 33, 38])
-    expect(seeds.filter((_, i) => (seconds[i] ?? 0) > 135)).toEqual([3, 13, 23, 33])
+  test('has a long outage in every fifth seed, and half of them last over 135 s', () => {
+    const seconds = seeds
+      .slice(0, 30)
+      .map((seed) => outageSecondsOf(drawSearchPlan(search, seed, {})))
+    expect(seconds.filter((one) => one > 0)).toHaveLength(6)
+    expect(seconds.filter((one) => one > 135)).toHaveLength(3)
   })
 
   test('adds the outage to the run, with few requests', () => {
-    const plan = drawSwarmPlan({ ...search, rate: 30 }, 3, {})
+    const plan = drawSearchPlan({ ...search, rate: 30 }, 2, {})
     expect(plan.endMicros / 1e6).toBeCloseTo(30 + outageSecondsOf(plan))
     expect(plan.requests.length).toBeLessThan(1.6 * 30 * 30)
   })
@@ -37,29 +39,18 @@ describe('a search', () => {
     [15, false],
     [60, true],
   ] as const)('keeps a time limit of %d s', ([timeLimitSeconds, hasOutage]) => {
-    const plan = drawSwarmPlan(search, 3, { timeLimitSeconds })
+    const plan = drawSearchPlan(search, 2, { timeLimitSeconds })
     expect([plan.endMicros / 1e6, outageSecondsOf(plan) > 0]).toEqual([timeLimitSeconds, hasOutage])
     expect(outageSecondsOf(plan)).toBeLessThan(timeLimitSeconds - 5)
   })
 
   test('has no long outage if that would decide a pass mark', () => {
-    expect(outageSecondsOf(drawSwarmPlan({ ...search, availability: 0.5 }, 3, {}))).toBe(0)
-  })
-
-  test('cuts a client off from a single server for long', () => {
-    const system = { roles: new Map(), servers: ['n0'], clients: ['n1', 'n2'] }
-    registerWorkload('one-server', { ...workloadNamed('unique-ids'), system })
-    const plan = drawSwarmPlan(
-      { ...search, workload: 'one-server', randomFaults: ['partition'] },
-      3,
-      {},
-    )
-    expect(longFaultsOf(plan)).toMatchObject([{ action: { kind: 'partition' } }])
+    expect(outageSecondsOf(drawSearchPlan({ ...search, availability: 0.5 }, 2, {}))).toBe(0)
   })
 
   test('follows a given fault interval', () => {
     const countOf = (faultIntervalSeconds: number) =>
-      seeds.flatMap((seed) => drawSwarmPlan(search, seed, { faultIntervalSeconds }).faults).length
+      seeds.flatMap((seed) => drawSearchPlan(search, seed, { faultIntervalSeconds }).faults).length
     expect(countOf(0.5)).toBeGreaterThan(2 * countOf(10))
   })
 })
@@ -97,12 +88,13 @@ test.for([
   expect(report.verdict).toBe(verdict)
 })
 
-test('shrinking shortens an outage as far as the failure allows', async () => {
+test('shrinking finds nearly the shortest outage that fails', async () => {
   const script: Script = ({ seconds }) => ({ log: `[quorate] always ${seconds < 30} early` })
   const plan = planOf({ faults: ['isolate:0@1s+160s'], timeLimitSeconds: 170 })
-  const late = { ...plan, requests: plan.requests.filter(({ atMicros }) => atMicros > 150e6) }
-  const { run } = await shrinkTest(await runScript(late, script), (smaller) =>
-    runInVirtualTime(smaller, scriptedNodes(script)),
-  )
-  expect(run.plan.endMicros).toBeLessThan(60e6)
+  const late = { ...plan, requests: [{ ...plan.requests[0], atMicros: 161e6 } as PlannedRequest] }
+  const onlyWithOutage = (smaller: TestPlan) =>
+    runInVirtualTime(smaller, scriptedNodes(smaller.faults.length > 0 ? script : () => undefined))
+  const { shortestOutageMicros } = await shrinkTest(await runScript(late, script), onlyWithOutage)
+  expect(shortestOutageMicros).toBeGreaterThanOrEqual(28e6)
+  expect(shortestOutageMicros).toBeLessThan(33e6)
 })

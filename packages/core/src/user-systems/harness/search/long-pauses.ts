@@ -1,24 +1,15 @@
-import { Random } from '../../base/random.ts'
-import { type Micros, microsPerSecond } from '../../model/index.ts'
-import { servicesOf } from '../protocol/workload.ts'
-import { outlasting } from './holders/lease-outages.ts'
-import type { LongOutage } from './long-outage.ts'
-import { nodeFault } from './planned-faults.ts'
-import {
-  hasPassMarks,
-  hostsOf,
-  maxRequests,
-  numberOf,
-  type TestSettings,
-  workloadNamed,
-} from './settings.ts'
-import { between } from './swarm-extras.ts'
-import type { TestFault } from './test-fault.ts'
+import type { Random } from '../../../base/random.ts'
+import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import { servicesOf } from '../../protocol/workload.ts'
+import { between, nodeFault, targetOf } from '../planned-faults.ts'
+import { hostsOf, type TestSettings, workloadNamed } from '../settings.ts'
+import type { TestFault } from '../test-fault.ts'
+import { type Draft, type Draw, fixedLimitMicros } from './draft.ts'
+import { outlasting } from './lease-outages.ts'
 
 // The holder of a lease stalls in the middle of a request, and goes on after its lease has expired. A long outage that
 // begins at a random time rarely finds the holder at the one step where that does harm.
 
-const seedsPerTurn = 5
 const pausesPerSeed = 3
 /** For a system that declares no lease. These outlast a lease of 30 s and one of 15 s. */
 const upperRangeMs = [33_000, 35_000] as const
@@ -29,31 +20,16 @@ const marginMicros = 1_500_000
 const gapMicros = 2 * microsPerSecond
 const maxSends = 8
 
-/**
- * The long pauses that this seed of a system has, if any. They come one after another, and each strikes a host just after
- * a different number of sends.
- * @param isTimeLimitFixed whether the pauses must fit into the time limit, rather than be added to it
- */
-export function drawLongPauses(
-  settings: TestSettings,
-  seed: number,
-  isTimeLimitFixed: boolean,
-): LongOutage | undefined {
-  const turn = seed / seedsPerTurn
-  const mayPause =
-    workloadNamed(settings.workload).system && settings.randomFaults.includes('pause')
-  if (!mayPause || !Number.isInteger(turn) || hasPassMarks(settings)) return undefined
-  const random = new Random(seed).split('long pauses')
-  const [lowMs, highMs] = turn % 2 === 1 ? upperRangeMs : lowerRangeMs
+/** Long pauses that come one after another. Each strikes a host just after a different number of sends. */
+export function drawLongPauses(draw: Draw): Draft | undefined {
+  const { settings, turn, random } = draw
+  const [lowMs, highMs] = turn % 2 === 0 ? upperRangeMs : lowerRangeMs
   const { leases } = workloadNamed(settings.workload).system ?? {}
   const forMicros = leases ? outlasting(leases, random) : between(random, lowMs, highMs)
   const periodMicros = forMicros + gapMicros
-  const limitMicros = Math.round(settings.timeLimitSeconds * microsPerSecond)
-  const fitting = Math.floor((limitMicros - firstMicros) / periodMicros)
-  const count = isTimeLimitFixed ? Math.min(pausesPerSeed, fitting) : pausesPerSeed
-  const timeLimitSeconds =
-    (limitMicros + (isTimeLimitFixed ? 0 : count * forMicros)) / microsPerSecond
-  if (count < 1 || settings.rate * timeLimitSeconds > maxRequests) return undefined
+  const fitting = Math.floor((fixedLimitMicros(draw) - firstMicros) / periodMicros)
+  const count = Math.min(pausesPerSeed, fitting)
+  if (count < 1) return undefined
   const victims = victimsOf(settings, random)
   const fewestSends = random.bernoulli(0.7) ? 1 : 1 + random.below(maxSends - pausesPerSeed + 1)
   const faults = random
@@ -63,10 +39,8 @@ export function drawLongPauses(
       pauseAfter(sends, random.pick(victims), firstMicros + i * periodMicros, forMicros),
     )
   return {
-    atMicros: firstMicros,
-    forMicros: count * periodMicros - gapMicros,
     faults,
-    timeLimitSeconds,
+    endMicros: firstMicros + count * periodMicros + marginMicros,
     keepsRequestAt(atMicros) {
       const micros = (atMicros - firstMicros) % periodMicros
       const isAfter = atMicros >= firstMicros + count * periodMicros
@@ -86,7 +60,7 @@ function victimsOf(settings: TestSettings, random: Random): readonly string[] {
 function pauseAfter(sends: number, host: string, atMicros: Micros, forMicros: Micros): TestFault {
   const waits = Array.from({ length: sends }, () => ({ trigger: 'send', isSameNode: false }))
   return {
-    ...nodeFault('pause', { kind: 'nodes', nodes: [numberOf(host)] }),
+    ...nodeFault('pause', targetOf([host])),
     atMicros: 0,
     chain: { waits: [atMicros, ...waits], repeats: false },
     forMicros,

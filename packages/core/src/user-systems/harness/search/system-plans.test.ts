@@ -1,21 +1,30 @@
 import { describe, expect, test } from 'vitest'
-import { drawPlan, type TestPlan } from './plan.ts'
+import { drawPlan, type TestPlan } from '../plan.ts'
 import {
   basicFaultKinds,
   defaultFaultsOfSystem,
   registerWorkload,
   type TestSettings,
   workloadNamed,
-} from './settings.ts'
-import { drawSwarmPlan } from './swarm.ts'
-import { earliestMicros, parseTestFault } from './test-fault.ts'
-import { echoSettings } from './testing/echo-settings.ts'
-import { runScript } from './testing/scripted-nodes.ts'
+} from '../settings.ts'
+import { earliestMicros, parseTestFault } from '../test-fault.ts'
+import { echoSettings } from '../testing/echo-settings.ts'
+import { runScript } from '../testing/scripted-nodes.ts'
+import { drawSearchPlan } from './search-plan.ts'
 
 const { probes: _, ...ids } = workloadNamed('unique-ids')
 registerWorkload('a system', {
   ...ids,
-  system: { roles: new Map(), servers: ['n0'], clients: ['n1', 'n2', 'n3'] },
+  system: {
+    roles: new Map([
+      ['n0', 'server'],
+      ['n1', 'client'],
+      ['n2', 'client'],
+      ['n3', 'client'],
+    ]),
+    servers: ['n0'],
+    clients: ['n1', 'n2', 'n3'],
+  },
 })
 
 const search: TestSettings = {
@@ -27,7 +36,7 @@ const search: TestSettings = {
   randomFaults: defaultFaultsOfSystem,
 }
 const plansOf = (settings: Partial<TestSettings> = {}, given = {}) =>
-  Array.from({ length: 30 }, (_, i) => drawSwarmPlan({ ...search, ...settings }, i + 1, given))
+  Array.from({ length: 30 }, (_, i) => drawSearchPlan({ ...search, ...settings }, i + 1, given))
 const having = (pattern: RegExp, plans: readonly TestPlan[]) =>
   plans.filter(({ faults }) => faults.some((spec) => pattern.test(spec)))
 const hasBursts = ({ requests }: TestPlan) =>
@@ -42,21 +51,18 @@ describe('a search of a system', () => {
     expect(having(/^(crash|power-loss):[123]/, plans)).toEqual([])
   })
 
-  test('has pauses that outlast a lease in every fifth seed, and requests just before each ends', () => {
-    for (const { faults, requests, seed } of plans.filter((plan) => plan.seed % 5 === 0)) {
-      const pauses = faults
-        .map((spec) => parseTestFault(spec, search.nodeIds))
-        .filter(({ forMicros = 0 }) => forMicros > (seed % 10 === 5 ? 32e6 : 17e6))
+  test('has pauses that outlast a lease, and requests just before each ends', () => {
+    const paused = having(/^pause:.*\+(1[89]|3\d)[.s]/, plans)
+    expect(paused.length).toBeGreaterThan(3)
+    for (const { faults, requests } of paused) {
+      const pauses = faults.map((spec) => parseTestFault(spec, search.nodeIds))
       expect(new Set(pauses.map(({ chain }) => chain?.waits.length)).size).toBe(3)
       for (const pause of pauses) {
         const endMicros = earliestMicros(pause) + (pause.forMicros ?? 0)
         const last = requests.filter(({ atMicros }) => atMicros > endMicros - 1e6)
         expect(last[0]?.atMicros).toBeLessThan(endMicros)
       }
-      // The time that a seed adds for its shutdowns has requests at the full rate.
-      const randomFaults = search.randomFaults.filter((name) => name !== 'shutdown')
-      const { endMicros } = drawSwarmPlan({ ...search, randomFaults }, seed, {})
-      expect(requests.filter(({ atMicros }) => atMicros <= endMicros).length).toBeLessThan(350)
+      expect(requests.length).toBeLessThan(350)
     }
   })
 

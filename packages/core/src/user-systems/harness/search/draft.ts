@@ -1,0 +1,42 @@
+import type { Random } from '../../../base/random.ts'
+import type { Micros } from '../../../model/index.ts'
+import type { TestPlan } from '../plan.ts'
+import type { TestSettings } from '../settings.ts'
+import type { TestFault } from '../test-fault.ts'
+
+/** The settings that the user has given. A search chooses the others. */
+export type FixedSettings = Partial<
+  Pick<
+    TestSettings,
+    'latencyMs' | 'latencyDistribution' | 'timeLimitSeconds' | 'faultIntervalSeconds'
+  >
+>
+
+/** What a kind of run is drawn from. */
+export interface Draw {
+  /** Those of the search. */
+  readonly settings: TestSettings
+  readonly fixed: FixedSettings
+  readonly seed: number
+  /** How many earlier seeds have this kind. Its variants take turns, since chance would leave some out of a short search. */
+  readonly turn: number
+  /** Whether the round has already had all the runs that it needs of this kind. */
+  readonly isRepeat: boolean
+  readonly random: Random
+}
+
+/** What a kind of run decides about its plan. */
+export interface Draft {
+  readonly faults: readonly TestFault[]
+  readonly endMicros: Micros
+  /** A long run leaves most requests out, since they would only make it slow. */
+  readonly keepsRequestAt?: (atMicros: Micros) => boolean
+  /** The report demands evidence for the kinds in `randomFaults` (default: none). */
+  readonly settings?: Partial<TestSettings>
+  readonly plan?: Partial<TestPlan>
+}
+
+/** The time in which a run must end, which is infinite unless the user has given a limit. */
+export function fixedLimitMicros({ fixed }: Pick<Draw, 'fixed'>): Micros {
+  return Math.round(1e6 * (fixed.timeLimitSeconds ?? Number.POSITIVE_INFINITY))
+}

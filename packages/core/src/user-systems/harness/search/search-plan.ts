@@ -1,0 +1,68 @@
+import { Random } from '../../../base/random.ts'
+import { microsPerSecond } from '../../../model/index.ts'
+import { drawPlan, type TestPlan } from '../plan.ts'
+import { plannedFaults } from '../planned-faults.ts'
+import { latencyDistributions, maxRequests, type TestSettings, workloadNamed } from '../settings.ts'
+import type { TestRun } from '../test-run.ts'
+import type { Draft, Draw, FixedSettings } from './draft.ts'
+import { withBursts } from './request-bursts.ts'
+import { kindOfSeed, mixedFaults } from './run-kinds.ts'
+
+const latenciesMs = [0, 2, 10, 25, 50, 80]
+
+/** The plan of one seed of a search. As in swarm testing (Groce et al., 2012), each seed has its own latency and faults. */
+export function drawSearchPlan(
+  settings: TestSettings,
+  seed: number,
+  fixed: FixedSettings,
+): TestPlan {
+  const { kind, draw } = drawOf(settings, seed, fixed)
+  const draft = kind.draw(draw)
+  return planOf(draw, draft && fits(draft, settings) ? draft : mixedFaults.draw(draw))
+}
+
+/** The further plans of a seed, which aim at what its first run has done. */
+export function drawFurtherPlans(
+  settings: TestSettings,
+  first: TestRun,
+  fixed: FixedSettings,
+): TestPlan[] {
+  const { kind, draw } = drawOf(settings, first.plan.seed, fixed)
+  return (kind.further?.(draw, first) ?? [])
+    .filter((draft) => fits(draft, settings))
+    .map((draft) => ({ ...planOf(draw, draft), isFurtherRun: true }))
+}
+
+function drawOf(ofSearch: TestSettings, seed: number, fixed: FixedSettings) {
+  const { kind, turn, isRepeat } = kindOfSeed(ofSearch, seed)
+  const random = new Random(seed).split('swarm')
+  const settings = {
+    ...ofSearch,
+    latencyMs: random.pick(latenciesMs),
+    latencyDistribution: random.pick(latencyDistributions),
+    ...fixed,
+  }
+  return { kind, draw: { settings, fixed, seed, turn, isRepeat, random } }
+}
+
+function fits({ endMicros }: Draft, { rate }: TestSettings): boolean {
+  return (rate * endMicros) / microsPerSecond <= maxRequests
+}
+
+function planOf({ settings: ofSearch, fixed, seed }: Draw, draft: Draft): TestPlan {
+  const { faults, endMicros, keepsRequestAt = () => true } = draft
+  const timeLimitSeconds = endMicros / microsPerSecond
+  const settings = { ...ofSearch, randomFaults: [], timeLimitSeconds, ...draft.settings, ...fixed }
+  const plan = drawPlan({ ...settings, randomFaults: [] }, seed)
+  const requests = plan.requests.filter(({ atMicros }) => keepsRequestAt(atMicros))
+  return {
+    ...plan,
+    settings,
+    requests: workloadNamed(settings.workload).system
+      ? withBursts(requests, settings.concurrency, new Random(seed).split('bursts'))
+      : requests,
+    faults: plannedFaults(settings, faults, seed),
+    isSwarm: true,
+    ...draft.plan,
+  }
+}

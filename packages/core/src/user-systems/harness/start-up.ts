@@ -1,0 +1,118 @@
+import { microsPerSecond } from '../../model/index.ts'
+import type { JsonObject } from '../protocol/json.ts'
+import { maxStartMicros } from '../protocol/lockstep.ts'
+import { servicesOf, type Workload } from '../protocol/workload.ts'
+import type { ClientCalls } from './client-calls.ts'
+import type { FaultInjector } from './fault-injector.ts'
+import type { NodeUnderTest } from './node-under-test.ts'
+import type { TestPlan } from './plan.ts'
+import { deploymentOf } from './role-faults.ts'
+import {
+  isTimeout,
+  type SetUpFailure,
+  setUpFailure,
+  setUpTimeoutMicros,
+  startFailure,
+} from './set-up-failure.ts'
+import { hostsOf } from './settings.ts'
+import type { Supervisor } from './supervisor.ts'
+import { parseTestFault, waitsForFirstStart } from './test-fault.ts'
+import type { Timeline } from './timeline.ts'
+
+interface StartUpContext {
+  readonly plan: TestPlan
+  readonly workload: Workload
+  readonly timeline: Timeline
+  readonly calls: ClientCalls
+  readonly injector: FaultInjector
+  readonly supervisor: Supervisor
+  failed(node: string, failure: SetUpFailure): void
+  /** All nodes are ready, so the test begins. */
+  ready(): void
+}
+
+/** A service may listen first, and run its migrations in the background. This long after that, it is still starting. */
+const backgroundMicros = 2 * microsPerSecond
+
+/** Starts the nodes before the time 0, and sets up each new process. */
+export class StartUp {
+  readonly #context: StartUpContext
+  readonly #ready = new Set<string>()
+  #watchesFirstStart = false
+
+  constructor(context: StartUpContext) {
+    this.#context = context
+  }
+
+  begin(): void {
+    const { plan, injector } = this.#context
+    const faults = plan.faults.map((spec) => parseTestFault(spec, plan.settings.nodeIds))
+    const early = faults.filter(waitsForFirstStart)
+    this.#watchesFirstStart = plan.watchesFirstStart === true || early.length > 0
+    for (const fault of early) injector.schedule(fault)
+    this.#startNextGroup()
+  }
+
+  /** Whether the plan is concerned with first starts, and this host's is not over. */
+  isWatched(host: string): boolean {
+    const isService = servicesOf(this.#context.workload).includes(host)
+    return this.#watchesFirstStart && !isService && !this.#ready.has(host)
+  }
+
+  /** In a system, the ready roles start first, then the other servers, and then the clients. Each group waits for the one before it. */
+  #startNextGroup(): void {
+    const { plan, workload, injector } = this.#context
+    const groups = [servicesOf(workload), hostsOf(plan.settings).servers, plan.settings.nodeIds]
+    const { size: ready } = this.#ready
+    if (ready > 0 && !groups.some(({ length }) => length === ready)) return
+    const group = groups.find(({ length }) => length > ready) ?? []
+    for (const name of group) if (!this.#ready.has(name)) injector.launch(name)
+  }
+
+  /** Sends `init`, and then the workload's own first request. After the first start, a missing reply is no failure. */
+  setUp(node: NodeUnderTest): void {
+    const { plan, workload, timeline, calls } = this.#context
+    const { settings } = plan
+    const { name, starts } = node
+    const client = calls.newClient()
+    const timeoutMicros =
+      setUpTimeoutMicros + (deploymentOf(settings, name).hasStart ? maxStartMicros : 0)
+    // A supervisor may have to start a process several times before the test begins.
+    const isFirst = () => !this.#ready.has(name) && node.starts === starts && node.hasProcess
+    const becomeReady = () => isFirst() && this.#nodeIsReady(name)
+    const end = () => {
+      node.endSetUp(client)
+      if (this.isWatched(name)) timeline.after(backgroundMicros, becomeReady)
+      else becomeReady()
+    }
+    const ask = (request: JsonObject | undefined, next: JsonObject | undefined): void => {
+      if (!request) return end()
+      calls.call(client, name, request, timeoutMicros, (outcome) => {
+        if (!(outcome instanceof Error)) ask(next, undefined)
+        else if (isFirst() && !this.#mayStillRecover(outcome)) this.#fail(node, request, outcome)
+        else end()
+      })
+    }
+    node.beginSetUp(client)
+    ask({ type: 'init', node_id: name, node_ids: settings.nodeIds }, workload.setUp?.(settings))
+  }
+
+  /** After a crash, a start may have to wait, as for the lock of a migration to expire. */
+  #mayStillRecover(error: Error): boolean {
+    return isTimeout(error) && this.#context.injector.struck.length > 0
+  }
+
+  #fail(node: NodeUnderTest, request: JsonObject, error: Error): void {
+    const { workload, supervisor, failed } = this.#context
+    const failure = workload.system
+      ? startFailure(error)
+      : setUpFailure(request.type as string, error, node)
+    if (!supervisor.retriesStart(node, failure.why)) failed(node.name, failure)
+  }
+
+  #nodeIsReady(name: string): void {
+    this.#ready.add(name)
+    if (this.#ready.size < this.#context.plan.settings.nodeIds.length) this.#startNextGroup()
+    else this.#context.ready()
+  }
+}
