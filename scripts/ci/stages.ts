@@ -260,6 +260,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...cli('user-systems'),
       ...commands('test'),
       ...docsTests('lock-tutorial', 'server-tutorial', 'tutorial-page'),
+      'tests/service-verdicts/',
       'tests/typescript-projects/',
     ],
     uses: [
