@@ -362,7 +362,7 @@ export const testOptions = {
   runs: {
     type: wholeNumber(1),
     flag: '--runs <n>',
-    help: 'run this many seeds, from --seed on. A system searches at least 30 seeds',
+    help: 'run this many seeds, from --seed on. A system searches 30 seeds, or more if it has many roles',
     default: 1,
     besidePlan: true,
   },
