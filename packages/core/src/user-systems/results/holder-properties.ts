@@ -1,6 +1,6 @@
 import { pluralize, secondsText } from '../../base/quantity.ts'
 import { listText } from '../../captions/caption-text.ts'
-import { examined } from '../../model/verdict.ts'
+import { type Examined, examined } from '../../model/verdict.ts'
 import type { Holders } from '../harness/holders/holders.ts'
 import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'
 import { oneHolder } from '../harness/holders/mutual-exclusion.ts'
@@ -27,8 +27,7 @@ export function holderProperties(run: TestRun): TestProperty[] {
   )
   const others = [
     mutualExclusion(holders),
-    ...(tokens > 0 ? [propertyResult(uniqueTokens, examined(tokens, 'token'))] : []),
-    ...(tokens > 0 && holders.areGrantsTimely ? [tokensRise(tokens)] : []),
+    ...(tokens > 0 ? tokenProperties(holders) : []),
     ...(election ? [leadersStepDown(holders), eventualLeader(holders, when)] : []),
     ...(lock?.isEventuallyAcquired ? [eventualAcquisition(holders, when)] : []),
     ...(holders.suspicion ? [] : staleActionCoverage(run, holders)),
@@ -37,11 +36,30 @@ export function holderProperties(run: TestRun): TestProperty[] {
   return [...others.filter(({ name }) => !deferred.some((one) => one.name === name)), ...deferred]
 }
 
-function tokensRise(tokens: number): TestProperty {
-  return { ...propertyResult(risingTokens, examined(tokens, 'token')), needsOneSeed: true }
+/**
+ * A property that a correct system may never exercise, for example because its leader never changes.
+ * @param ifUnexercised what was lacking if the count is 0
+ */
+function ifExercised(name: string, evidence: Examined, ifUnexercised: string): TestProperty {
+  return evidence.count > 0
+    ? { ...propertyResult(name, evidence), needsOneSeed: true }
+    : propertyResult(name, { count: 0, text: ifUnexercised })
 }
 
-function mutualExclusion({ counts, leases, suspicion }: Holders): TestProperty {
+function tokenProperties({ tokenOrders }: Holders): TestProperty[] {
+  const tokens = tokenOrders.reduce((sum, one) => sum + one.checkedTokens, 0)
+  const pairs = tokenOrders.reduce((sum, one) => sum + one.comparedPairs, 0)
+  return [
+    ifExercised(uniqueTokens, examined(tokens, 'token'), 'only one host got tokens for each name'),
+    ifExercised(
+      risingTokens,
+      examined(pairs, 'pair of tokens', 'pairs of tokens'),
+      'no two tokens were granted in an order that is certain',
+    ),
+  ]
+}
+
+function mutualExclusion({ counts, leases, suspicion, haveTwoActed }: Holders): TestProperty {
   if (suspicion) {
     const detail = `${suspicion.host} ${suspicion.why}. But an action made several requests, and only a later one came too late. If that one is the write, this is a violation. Put only the write inside act()`
     return { name: oneHolder, verdict: 'inconclusive', detail }
@@ -59,14 +77,18 @@ function mutualExclusion({ counts, leases, suspicion }: Holders): TestProperty {
       : accepted === 0
         ? `no action was accepted${refused > 0 ? `, and ${refused} were refused or failed` : ': wrap each write to the resource in act()'}`
         : undefined
-  const result = propertyResult(oneHolder, { count: accepted, text }, undefined, undecided)
-  return { ...result, needsOneSeed: true }
+  const evidence = { count: haveTwoActed ? accepted : 0, text }
+  return undecided === undefined
+    ? ifExercised(oneHolder, evidence, 'only one holder of each name acted')
+    : { ...propertyResult(oneHolder, evidence, undefined, undecided), needsOneSeed: true }
 }
 
-function leadersStepDown({ counts, elections }: Holders): TestProperty {
-  return propertyResult(
+function leadersStepDown({ elections }: Holders): TestProperty {
+  const count = [...elections.values()].reduce((sum, one) => sum + one.replacements, 0)
+  return ifExercised(
     oldLeaderStepsDown,
-    examined(counts.elections - elections.size, 'new leader'),
+    examined(count, 'replaced leader'),
+    'no leader was replaced, unless a fault had killed it',
   )
 }
 

@@ -19,6 +19,9 @@ const notHeld = ({ properties }: TestResult) =>
     .filter(({ detail }) => detail !== undefined)
     .map(({ name, verdict }) => `${name}: ${verdict}`)
 
+const unexercised = ({ properties }: TestResult) =>
+  properties.filter(({ examined }) => examined?.count === 0).map(({ name }) => name)
+
 describe('a lock', () => {
   test('a search outlasts a lease of 60 s, and its shrunk plan repeats the violation', {
     tags: 'long',
@@ -129,6 +132,35 @@ describe('an election', () => {
     expect(notHeld(result)).toContain('a replaced leader steps down: violated')
   })
 
+  test('a leader that never changes is no evidence about tokens, and the test still holds', async () => {
+    const given = { isElection: true, mistake: 'falling tokens' } as const
+    const result = await run(given, { faults: [], for: '3s' })
+    expect(result.verdict).toBe('held')
+    expect(unexercised(result)).toEqual([
+      'one holder at a time',
+      'no fencing token is given twice',
+      'fencing tokens rise',
+      'a replaced leader steps down',
+    ])
+  })
+
+  test.for([
+    ['a kill of the leader', ['kill:holder@2s+5s']],
+    ['a pause of the service as well', ['kill:holder@2s+5s', 'pause:service@2s+3s']],
+  ] as const)('a token that falls is found after %s', async ([, fault]) => {
+    const given = { isElection: true, mistake: 'falling tokens' } as const
+    const result = await run(given, { fault: [...fault], for: '8s' })
+    expect(notHeld(result)).toEqual(['fencing tokens rise: violated'])
+  })
+
+  test('a killed leader is no evidence that a replaced leader steps down', async () => {
+    const stepsDown = 'a replaced leader steps down'
+    const after = async (fault: string) =>
+      unexercised(await run({ isElection: true }, { fault: [fault], for: '8s' }))
+    expect(await after('kill:holder@2s+5s')).toContain(stepsDown)
+    expect(await after('pause:holder@2s+5s')).not.toContain(stepsDown)
+  })
+
   test('candidates that give up leave no leader', async () => {
     const fault = ['pause:holder@2s+4s', 'pause:holder@8s+4s']
     const result = await run({ isElection: true, mistake: 'gives up' }, { fault, for: '13s' })
@@ -150,6 +182,26 @@ test('an action begins at once, as it does outside a test', async () => {
     export default { roles: { worker: { start } }, lock: { leaseMs: 1000 }, faults: [] }`,
   )
   expect(await testProgram({ system, runs: 1 })).toMatchObject({ verdict: 'held' })
+})
+
+test.for([
+  [1, ['one holder at a time']],
+  [2, []],
+] as const)('a lock with %i holders leaves %j unexercised', async ([holders, expected]) => {
+  const system = join(temporaryFolder(), 'a.system.mjs')
+  writeFileSync(
+    system,
+    `import { acquired } from 'quorate/system'
+    async function start() {
+      for (let i = 0; i < ${holders}; i += 1) await acquired().act(() => {})
+      console.log('[quorate] always true the worker runs')
+      setInterval(() => {}, 1000)
+    }
+    export default { roles: { worker: { start } }, lock: { leaseMs: 1000 }, faults: [] }`,
+  )
+  const result = await testProgram({ system, runs: 1 })
+  expect(result.verdict).toBe('held')
+  expect(unexercised(result).filter((name) => name.includes('holder'))).toEqual(expected)
 })
 
 test.for([

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { Random } from '../../../base/random.ts'
+import { parseTestFault } from '../test-fault.ts'
 import { TestTrace } from '../test-trace.ts'
 import { Timeline } from '../timeline.ts'
 import { Holders } from './holders.ts'
@@ -49,13 +50,15 @@ function hasConcurrentActions({ grants }: History): boolean {
 function checked({ isElection, hasFaults, grants }: History): Holders {
   const timeline = new Timeline()
   timeline.beginTest()
+  const trace = new TestTrace(timeline)
+  if (hasFaults) trace.add({ kind: 'fault', who: '', fault: parseTestFault('loss:50%@0s', []) })
   const holders = new Holders({
     leases: isElection
       ? { election: { leaseMicros } }
       : { lock: { leaseMicros, isEventuallyAcquired: false } },
     hasNoFaults: !hasFaults,
     timeline,
-    trace: new TestTrace(timeline),
+    trace,
     nodes: new Map(grants.map(({ host }) => [host, { runningSinceMicros: 0 }])),
     fire() {},
     violated() {},

@@ -7,6 +7,7 @@ import type { HolderTrigger } from '../test-fault.ts'
 import type { TestTrace } from '../test-trace.ts'
 import type { Timeline } from '../timeline.ts'
 import { ActionTraffic } from './action-traffic.ts'
+import { GrantOrder } from './grant-order.ts'
 import {
   type Action,
   acquisitionWords,
@@ -18,12 +19,10 @@ import { Leaders } from './leaders.ts'
 import { MutualExclusion } from './mutual-exclusion.ts'
 import { StaleActions } from './stale-actions.ts'
 import { Stalls } from './stalls.ts'
-import { risingTokens, TokenOrder } from './token-order.ts'
+import { TokenOrder } from './token-order.ts'
 
 /** Without faults, two leaders may overlap for this long, or for a round trip if that takes longer. */
 const handoverMicros = microsPerSecond
-/** A host may need this many messages in a row to learn its grant and its token. */
-const messagesPerGrant = 4
 
 interface HoldersContext {
   readonly leases: Leases
@@ -56,6 +55,8 @@ interface Checks {
   /** These date each action by its first request, and by its last. */
   readonly byFirst: MutualExclusion
   readonly byLast: MutualExclusion
+  /** The first holder whose action has ended. */
+  firstActor?: ReportedHolder
 }
 
 /** Follows who holds the locks of a system and who leads its elections, as the hosts report it. */
@@ -75,12 +76,15 @@ export class Holders {
   readonly deferred: HolderViolation[] = []
   /** What would be a violation if each action had its effect with its last request, and not with its first. */
   suspicion: HolderViolation | undefined
+  /** Whether two holders of one name have acted. The actions of a single holder cannot conflict. */
+  haveTwoActed = false
   readonly staleActions = new StaleActions()
   /** When the test ended its faults. */
   faultsEndedMicros: Micros = Number.POSITIVE_INFINITY
   readonly #context: HoldersContext
   readonly #checks = new Map<string, Checks>()
   readonly #stalls: Stalls
+  readonly #grants: GrantOrder
   readonly #processes = new Map<string, Process>()
   #position = 0
   /** Whether the run has no faults, and no process has exited yet. */
@@ -89,7 +93,10 @@ export class Holders {
 
   constructor(context: HoldersContext) {
     this.#context = context
-    this.#stalls = new Stalls(context.trace, context.leases.lock?.leaseMicros ?? 0)
+    const { lock, election } = context.leases
+    this.#stalls = new Stalls(context.trace, lock?.leaseMicros ?? 0)
+    const leaseMicros = Math.min(lock?.leaseMicros ?? Infinity, election?.leaseMicros ?? Infinity)
+    this.#grants = new GrantOrder(this.#stalls, leaseMicros)
     this.#isUndisturbed = context.hasNoFaults
   }
 
@@ -119,11 +126,9 @@ export class Holders {
     return (!election || haveLeaders) && (!lock?.isEventuallyAcquired || this.isLockAcquiredAgain)
   }
 
-  /** Whether every grant so far must have been reported within its lease, and so before the next grant. */
-  get areGrantsTimely(): boolean {
-    const { lock, election } = this.leases
-    const leaseMicros = Math.min(lock?.leaseMicros ?? Infinity, election?.leaseMicros ?? Infinity)
-    return this.#isUndisturbed && messagesPerGrant * this.#maxLatencyMicros < leaseMicros
+  /** One for each lock and each election. */
+  get tokenOrders(): TokenOrder[] {
+    return [...this.#checks.values()].map(({ tokens }) => tokens)
   }
 
   /** Whether a fault may have stalled the holder of a lock past its lease before this action arrived. */
@@ -166,6 +171,7 @@ export class Holders {
     const { testMicros } = this.#context.timeline
     this.#maxLatencyMicros = Math.max(this.#maxLatencyMicros, testMicros - sentMicros)
     this.#stalls.dataArrived(from, dest)
+    this.#grants.dataArrived(sentMicros, testMicros)
     for (const action of this.#processes.get(from)?.actions.values() ?? []) {
       if (!action.begun) continue
       action.isStale ??= this.staleActions.isReplaced(action.holder)
@@ -175,10 +181,12 @@ export class Holders {
       traffic.replyArrived(from, sentMicros, testMicros)
   }
 
-  crashed(host: string): void {
+  /** @param hasExited whether the process has ended by itself */
+  crashed(host: string, hasExited = false): void {
     if (this.#context.timeline.hasBegun) this.#isUndisturbed = false
     this.#processes.delete(host)
-    for (const leaders of this.elections.values()) leaders.forget(host)
+    this.#grants.crashed(host, this.#position)
+    for (const leaders of this.elections.values()) leaders.crashed(host, hasExited)
   }
 
   #acquired(holder: ReportedHolder): void {
@@ -192,10 +200,21 @@ export class Holders {
     this.#stalls.acquired(host)
     if (isLeader) this.#leadersOf(name).elected(holder)
     else this.lastLock = holder
-    const violation = this.#checksOf(holder).tokens.acquired(holder)
-    if (violation?.property !== risingTokens) this.#violate(violation)
-    else if (this.areGrantsTimely) this.#defer(violation)
+    if (token !== undefined) this.#checkToken(holder)
     this.#fire('acquired', host)
+  }
+
+  #checkToken(holder: ReportedHolder): void {
+    const { tokens } = this.#checksOf(holder)
+    const repetition = tokens.acquired(holder)
+    if (repetition) return this.#violate(repetition)
+    const bound = this.#grants.boundOf(holder, tokens.isRepeated(holder), this.#isUndisturbed)
+    if (bound) this.#defer(tokens.compare(holder, bound.position, bound.proof))
+  }
+
+  #lasted(leader: ReportedHolder): void {
+    const proof = `${leader.host} then led for more than two leases, so its grant was the later one`
+    this.#defer(this.#checksOf(leader).tokens.compare(leader, leader.acquired.position, proof))
   }
 
   #isUnfenced({ isLeader }: ReportedHolder): boolean {
@@ -230,6 +249,9 @@ export class Holders {
     actions.delete(number)
     const { firstRequest, lastRequest } = open.traffic
     this.counts[type === 'accepted' ? type : 'refused'] += 1
+    const checks = this.#checksOf(holder)
+    checks.firstActor ??= holder
+    this.haveTwoActed ||= checks.firstActor !== holder
     this.#context.trace.mark(
       host,
       `learns that its action ${type === 'failed' ? 'has' : 'was'} ${type}`,
@@ -275,8 +297,8 @@ export class Holders {
     this.#context.violated(violation)
   }
 
-  #defer(violation: HolderViolation): void {
-    if (!this.deferred.some(({ property }) => property === violation.property))
+  #defer(violation: HolderViolation | undefined): void {
+    if (violation && !this.deferred.some(({ property }) => property === violation.property))
       this.deferred.push(violation)
   }
 
@@ -304,6 +326,7 @@ export class Holders {
           this.#isUndisturbed ? Math.max(handoverMicros, 2 * this.#maxLatencyMicros) : Infinity,
         violated: (one) => this.#violate(one),
         overlapped: (one) => this.#defer(one),
+        lasted: (leader) => this.#lasted(leader),
       })
     this.elections.set(name, leaders)
     return leaders

@@ -29,6 +29,8 @@ interface LeadersContext {
   violated(violation: HolderViolation): void
   /** Two leaders have overlapped for longer than a handover takes. */
   overlapped(violation: HolderViolation): void
+  /** A leader has run for longer than a replaced leader may, so no earlier report can have been of a later grant. */
+  lasted(holder: ReportedHolder): void
 }
 
 /** The hosts that believe that they lead one election. */
@@ -38,10 +40,13 @@ export class Leaders {
   /** The longest time for which two running hosts have both led. */
   maxOverlapMicros: Micros = 0
   last: ReportedHolder | undefined
+  /** How often another host has succeeded a leader that had to step down, because no fault had killed it. */
+  replacements = 0
   /** By host: since when it leads, on the timeline's own clock. */
   readonly #electedMicros = new Map<string, Micros>()
   readonly #context: LeadersContext
   #changedMicros: Micros = 0
+  #isLastKilled = false
   #poll: Timer | undefined
 
   constructor(context: LeadersContext) {
@@ -66,17 +71,36 @@ export class Leaders {
       this.#electedMicros.set(holder.host, this.#context.timeline.nowMicros)
     }
     this.#leaders.set(holder.host, holder)
+    if (this.last && this.last.host !== holder.host && !this.#isLastKilled) this.replacements += 1
     this.last = holder
+    this.#isLastKilled = false
+    if (holder.token !== undefined) this.#awaitLasting(holder, this.#context.timeline.nowMicros)
     if (!this.#poll) this.#checkOverlap()
   }
 
   steppedDown(holder: ReportedHolder): void {
-    if (this.#leaders.get(holder.host) === holder) this.forget(holder.host)
+    if (this.#leaders.get(holder.host) === holder) this.#forget(holder.host)
   }
 
-  forget(host: string): void {
+  /** @param hasExited whether the process has ended by itself, which counts as stepping down */
+  crashed(host: string, hasExited: boolean): void {
+    if (!hasExited && this.last?.host === host && this.#leaders.has(host)) this.#isLastKilled = true
+    this.#forget(host)
+  }
+
+  #forget(host: string): void {
     if (this.#leaders.delete(host)) this.#changedMicros = this.#context.timeline.testMicros
     this.#electedMicros.delete(host)
+  }
+
+  #awaitLasting(holder: ReportedHolder, electedMicros: Micros): void {
+    const { timeline, nodes, leaseMicros, lasted } = this.#context
+    if (this.#leaders.get(holder.host) !== holder) return
+    const runningMicros = nodes.get(holder.host)?.runningSinceMicros ?? timeline.nowMicros
+    const limitMicros = Math.max(electedMicros, runningMicros) + maxOverlapLeases * leaseMicros
+    if (timeline.nowMicros > limitMicros) return lasted(holder)
+    const waitMicros = limitMicros + pollMicros - timeline.nowMicros
+    timeline.after(waitMicros, () => this.#awaitLasting(holder, electedMicros))
   }
 
   #checkOverlap(): void {

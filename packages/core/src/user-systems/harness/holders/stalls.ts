@@ -12,16 +12,26 @@ function reportingMicrosOf(leaseMicros: Micros): Micros {
 /** A client may wait this long before it connects again. */
 const reconnectMicros = 2 * microsPerSecond
 
+interface Downtime {
+  readonly host: string
+  readonly fromMicros: Micros
+  toMicros: Micros
+}
+
 /** Tells whether a fault may have stalled a holder past its lease. If in doubt, it has, so that no correct lock is blamed. */
 export class Stalls {
   readonly #trace: TestTrace
   readonly #leaseMicros: Micros
   /** In the order in which they struck, each with the time at which it ended. */
   readonly #faults = new Map<TestFault, Micros>()
+  /** The times for which hosts were down, whether a fault had killed them or they had exited. */
+  readonly #downtimes: Downtime[] = []
   #readEvents = 0
   readonly #holders = new Set<string>()
   /** The pairs of hosts that have exchanged data. */
   readonly #links = new Set<string>()
+  /** By host: the hosts to which it has sent data before it heard from them. */
+  readonly #callees = new Map<string, string[]>()
 
   constructor(trace: TestTrace, leaseMicros: Micros) {
     this.#trace = trace
@@ -33,6 +43,8 @@ export class Stalls {
   }
 
   dataArrived(from: string, dest: string): void {
+    if (!this.#links.has(`${from} ${dest}`) && !this.#links.has(`${dest} ${from}`))
+      this.#callees.set(from, [...(this.#callees.get(from) ?? []), dest])
     this.#links.add(`${from} ${dest}`)
   }
 
@@ -54,19 +66,49 @@ export class Stalls {
     return isStalled && from.micros - grantMicros >= this.#leaseMicros
   }
 
+  /** Until when the faults and the exits so far may delay a host. It is −Infinity if none of them concerns the host. */
+  disturbedUntil(host: string): Micros {
+    this.#readFaults()
+    if (this.#trace.length > this.#readEvents) return Number.POSITIVE_INFINITY
+    const outages = [
+      ...[...this.#faults]
+        .filter(([fault]) => this.#mayStall(fault, host))
+        .map(([{ atMicros }, toMicros]) => ({ fromMicros: atMicros, toMicros })),
+      ...this.#downtimes.filter((one) => !this.#isCompetitor(one.host, host)),
+    ].sort((one, other) => one.fromMicros - other.fromMicros)
+    let [startMicros, untilMicros] = [0, Number.NEGATIVE_INFINITY]
+    for (const { fromMicros, toMicros } of outages) {
+      // A client that is still backing off takes the next outage for a part of the same one.
+      if (fromMicros > untilMicros) startMicros = fromMicros
+      untilMicros = Math.max(untilMicros, endOfBackoff(startMicros, toMicros))
+    }
+    return untilMicros
+  }
+
   #readFaults(): void {
     const { events } = this.#trace
-    for (const { fault, isEnd, atMicros } of events.slice(this.#readEvents))
+    for (const { kind, who, fault, isEnd, atMicros } of events.slice(this.#readEvents)) {
       if (fault) this.#faults.set(fault, isEnd || hasNoDuration(fault) ? atMicros : Infinity)
+      // A supervisor may have to start a process several times before the test begins.
+      if (kind === 'crash' && atMicros > 0)
+        this.#downtimes.push({ host: who, fromMicros: atMicros, toMicros: Infinity })
+      const downtime = kind === 'start' && this.#downtimes.findLast(({ host }) => host === who)
+      if (downtime) downtime.toMicros = atMicros
+    }
     this.#readEvents = events.length
   }
 
-  /** A holder may depend on any host, except for the competitors that it has never heard from. */
+  /** A holder may depend on any host, except for the competitors that it has never heard from, and that its calls never reach. */
+  #isCompetitor(other: string, host: string): boolean {
+    if (!this.#holders.has(other) || this.#links.has(`${other} ${host}`)) return false
+    const reached = new Set([host])
+    for (const caller of reached)
+      for (const callee of this.#callees.get(caller) ?? []) reached.add(callee)
+    return !reached.has(other)
+  }
+
   #mayStall({ action }: TestFault, host: string): boolean {
-    const isCompetitor = (node: number) => {
-      const name = `n${node}`
-      return name !== host && this.#holders.has(name) && !this.#links.has(`${name} ${host}`)
-    }
+    const isCompetitor = (node: number) => this.#isCompetitor(`n${node}`, host)
     if (action.kind === 'partition') {
       const others = action.groups.filter((group) => !group.includes(numberOf(host)))
       return !others.flat().every(isCompetitor)
@@ -76,7 +118,12 @@ export class Stalls {
   }
 }
 
-/** After any fault but a pause, an exponential backoff can wait about as long again as the fault has lasted. */
+/** A pause breaks no connection, so nobody backs off after it. */
 function lastEffect({ action, atMicros }: TestFault, endMicros: Micros): Micros {
-  return action.kind === 'pause' ? endMicros : 2 * endMicros - atMicros + reconnectMicros
+  return action.kind === 'pause' ? endMicros : endOfBackoff(atMicros, endMicros)
+}
+
+/** An exponential backoff can wait about as long again as an outage has lasted. */
+function endOfBackoff(fromMicros: Micros, toMicros: Micros): Micros {
+  return 2 * toMicros - fromMicros + reconnectMicros
 }

@@ -18,6 +18,7 @@ export interface LeaseCase {
     | 'no act'
     | 'trusts replies'
     | 'gives up'
+    | 'falling tokens'
 }
 
 const given = JSON.parse(process.env.CASE ?? '{}') as LeaseCase
@@ -84,7 +85,7 @@ async function campaign(name: string): Promise<void> {
     const isGranted = await call(`acquire/${name}`)
     clearTimeout(expiry)
     if (isGranted && !hasGivenUp && Date.now() < endMs) {
-      leader ??= elected()
+      leader ??= elected('election', mistake === 'falling tokens' ? -endMs : undefined)
       if (mistake === 'renews late') await sleep(2 * leaseMs)
       else if (mistake !== 'trusts replies') expiry = setTimeout(stepDown, endMs - Date.now())
     } else stepDown()
