@@ -304,7 +304,7 @@ export class TestRun {
       started: (node) => this.#processStarted(node),
       crashed: ({ name, unreadSockets }) => {
         this.facts.replicas.crashed(name)
-        this.holders?.crashed(name)
+        this.holders?.crashed(name, this.supervisor.isDown(name))
         this.crashPoints?.crashed(name)
         this.connections?.killed(name, unreadSockets)
         this.supervisor.processEnded(name)
