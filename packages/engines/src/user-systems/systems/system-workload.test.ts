@@ -42,3 +42,20 @@ test('a violation that holds for any outcome of the refused requests assumes not
     detail: expect.not.stringContaining('assumes'),
   })
 })
+
+test.for([
+  [['n1', 'n1'], 0],
+  [['n1', 'n2'], 1],
+] as const)('equal final replies on %j count as %i comparisons', ([nodes, count]) => {
+  const history = nodes.flatMap((node, process): HistoryEvent[] => {
+    const event = { process, timeMicros: 0, node, f: 'add', value: {}, isFinal: true } as const
+    return [
+      { ...event, index: 2 * process, type: 'invoke' },
+      { ...event, index: 2 * process + 1, type: 'ok' },
+    ]
+  })
+  const hosts = { roles: new Map(), servers: ['n0'], clients: nodes }
+  const workload = systemWorkload('counter.system.ts', { ...counter, converges: true }, hosts)
+  const { properties } = workload.check(history, { concurrency: 2 } as TestSettings)
+  expect(properties[1]).toMatchObject({ name: 'all clients converge', examined: { count } })
+})

@@ -103,14 +103,17 @@ function convergence(operations: readonly Operation[]): PropertyResult {
   const name = 'all clients converge'
   const firsts = new Map<string, Operation>()
   let compared = 0
+  // Replies on one host come from the same replica, so they are no evidence of convergence.
+  let acrossHosts = 0
   for (const operation of operations.filter((one) => one.invocation.isFinal && isOk(one))) {
     const { invocation, completion } = operation
     const request = canonicalText(requestOf(invocation))
     const first = firsts.get(request)
     if (!first) firsts.set(request, operation)
-    else if (canonicalText(first.completion.value) === canonicalText(completion.value))
+    else if (canonicalText(first.completion.value) === canonicalText(completion.value)) {
       compared += 1
-    else {
+      if (first.invocation.node !== invocation.node) acrossHosts += 1
+    } else {
       const [one, other] = aroundDifference(first.completion.value, completion.value)
       const time = secondsText(completion.timeMicros, { decimals: 0 })
       const detail = `at ${time}, long after the faults, ${invocation.f} still gave ${one} on ${first.invocation.node} and ${other} on ${invocation.node}`
@@ -122,7 +125,7 @@ function convergence(operations: readonly Operation[]): PropertyResult {
   }
   const undecided =
     compared === 0 ? 'fewer than two clients got a reply to a final request' : undefined
-  return propertyResult(name, examined(compared, 'comparison'), undefined, undecided)
+  return propertyResult(name, examined(acrossHosts, 'comparison'), undefined, undecided)
 }
 
 const contextLength = 30

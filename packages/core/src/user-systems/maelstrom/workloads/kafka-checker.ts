@@ -19,14 +19,18 @@ export function checkKafka(history: readonly HistoryEvent[]): WorkloadResult {
     }
     return undefined
   }
-  const total = (noun: string, countIn: (log: Log) => number) =>
+  const total = (noun: string, countIn: (log: Log) => number, plural?: string) =>
     examined(
       [...logs.values()].reduce((sum, log) => sum + countIn(log), 0),
       noun,
+      plural,
     )
-  const offsets = total('returned offset', (log) => log.observations.length)
+  const offsets = total('returned offset', ({ observations: { length } }) =>
+    length > 1 ? length : 0,
+  )
   const polled = total('polled message', (log) => log.reads.flatMap((one) => one.entries).length)
   const sends = total('acknowledged send', (log) => [...log.sends.values()].filter(isOk).length)
+  const laterSends = total('pair of sends', pairsOfSends, 'pairs of sends')
   const listed = operations
     .filter((one) => one.invocation.f === 'assign' && isOk(one))
     .flatMap(({ completion }) => Object.keys((completion.value as Assigned).committed))
@@ -42,7 +46,11 @@ export function checkKafka(history: readonly HistoryEvent[]): WorkloadResult {
       ),
       propertyResult('polls never go back', polled, inAnyLog(nonmonotonicPoll)),
       propertyResult('polls skip no message', polled, inAnyLog(skippedMessage)),
-      propertyResult("a client's sends get increasing offsets", sends, inAnyLog(nonmonotonicSend)),
+      propertyResult(
+        "a client's sends get increasing offsets",
+        laterSends,
+        inAnyLog(nonmonotonicSend),
+      ),
       noMessageIsLost(logs.values(), operations, sends),
       propertyResult('committed offsets skip no message', commits, earlyCommit(operations, logs)),
       propertyResult('no committed offset is forgotten', commits, forgottenCommit(operations)),
@@ -125,6 +133,12 @@ function skippedMessage(log: Log): Violation | undefined {
     }
   }
   return undefined
+}
+
+/** A client's first send to a key has nothing to be compared with. */
+function pairsOfSends(log: Log): number {
+  const processes = [...log.sends.values()].filter(isOk).map(({ completion }) => completion.process)
+  return processes.length - new Set(processes).size
 }
 
 function nonmonotonicSend(log: Log): Violation | undefined {

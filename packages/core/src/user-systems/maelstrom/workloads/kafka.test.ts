@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Json } from '../../protocol/json.ts'
 import { kafka } from './kafka.ts'
+import { checkKafka } from './kafka-checker.ts'
 import type { Entry, Offset } from './kafka-client.ts'
 import { findings, historyOf, perform, type Step } from './testing/histories.ts'
 
@@ -38,6 +39,15 @@ test('offsets may have gaps and be huge, and polls may be stale or partial', () 
     poll(11, [20, 2], [huge, 3], [huge + 1n, 4]),
   ]
   expect(findings(kafka, [...two, send(0, 3, huge), send(0, 4, huge + 1n), ...polls])).toEqual([])
+})
+
+test('a single send is no evidence about the order or the uniqueness of offsets', () => {
+  const counts = (steps: Step[]) =>
+    checkKafka(historyOf(steps))
+      .properties.filter(({ name }) => /has one|increasing/.test(name))
+      .map(({ examined }) => examined?.count)
+  expect(counts([send(0, 1, 10)])).toEqual([0, 0, 0])
+  expect(counts(two)).toEqual([2, 2, 1])
 })
 
 test.each<[string, Step[]]>([
