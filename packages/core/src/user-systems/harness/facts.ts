@@ -80,7 +80,8 @@ export class Facts {
     if (other !== undefined)
       return { property: oneLeaderPerTerm, why: `leads term ${term}, and so did ${other}` }
     this.#leaders.set(term, node)
-    this.confirmations.set(oneLeaderPerTerm, this.#leaders.size)
+    // A single report has nothing to contradict.
+    if (this.terms > 1) this.confirmations.set(oneLeaderPerTerm, this.terms)
     if (term > this.#highestTerm) [this.#highestTerm, this.leader] = [term, node]
     return this.replicas.noteLeader(node, term) ?? { triggers: ['elected', 'fact'] }
   }

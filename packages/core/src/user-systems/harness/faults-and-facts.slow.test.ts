@@ -192,6 +192,18 @@ describe('a fact', () => {
     ).toBe(violated)
   })
 
+  test('of a single leader, or of an empty log, is no evidence', async () => {
+    const program = logging(({ self }) =>
+      self === 'n1' ? '[quorate] leader 7\n[quorate] committed 0' : '[quorate] committed 0',
+    )
+    const { verdict, properties } = (await checked({}, program)).report
+    expect(verdict).toBe('held')
+    expect(properties.filter((one) => one.examined?.count === 0).map(({ name }) => name)).toEqual([
+      'at most one leader per term',
+      'every replica catches up after the faults',
+    ])
+  })
+
   test('that must sometimes hold needs to be true only once', async () => {
     const program = logging(
       ({ seconds }) => `[quorate] sometimes ${seconds < 1} early\n[quorate] sometimes false never`,

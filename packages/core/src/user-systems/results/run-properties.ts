@@ -116,9 +116,9 @@ function eachNodeRecovers(run: TestRun): TestProperty[] {
     name: string,
     [node]: readonly string[],
     why: (node: string) => string,
+    evidence = examined(plan.settings.nodeIds.length, 'node'),
   ): TestProperty => {
-    if (node === undefined)
-      return propertyResult(name, examined(plan.settings.nodeIds.length, 'node'))
+    if (node === undefined) return propertyResult(name, evidence)
     const absent = operator.absent.has(node)
       ? '. It was removed, and no node has accepted add_member for it'
       : ''
@@ -132,6 +132,8 @@ function eachNodeRecovers(run: TestRun): TestProperty[] {
     replicas.hasReported(node)
       ? `had ${replicas.measure} only index ${replicas.indexOf(node)} of ${target}, ${when}`
       : `had not reported "${replicas.measure}" since its start, ${when}. The others are at index ${target}`
+  const hasNothingToCopy = target === 0n || plan.settings.nodeIds.length < 2
+  const copies = hasNothingToCopy ? examined(0, 'entry to copy', 'entries to copy') : undefined
   const stuck = livelocked ? [livelocked.node] : lagging
   const lastError = (node: string) =>
     withoutLateReplies(clients.history).findLast((event) => event.node === node)?.error
@@ -140,7 +142,7 @@ function eachNodeRecovers(run: TestRun): TestProperty[] {
   return [
     ...(target === undefined
       ? []
-      : [resultOf('every replica catches up after the faults', stuck, behind)]),
+      : [resultOf('every replica catches up after the faults', stuck, behind, copies)]),
     // After a livelock, the other nodes have not had their full time.
     ...(mustAllServe && !livelocked
       ? [resultOf('every node serves again after the faults', notServing, refusing)]
