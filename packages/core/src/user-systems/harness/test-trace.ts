@@ -1,8 +1,9 @@
+import { shortened } from '../../base/shortened-text.ts'
 import { type Micros, mixText } from '../../model/index.ts'
 import { eventCode, Trace } from '../../simulator/trace.ts'
 import type { HostOrder, WorkKind } from '../protocol/lockstep.ts'
 import { withoutColours } from './colours.ts'
-import { type Message, shortened } from './message.ts'
+import type { Message } from './message.ts'
 import type { TestFault } from './test-fault.ts'
 import type { Timeline } from './timeline.ts'
 import { TracedMessage } from './traced-message.ts'
@@ -42,6 +43,8 @@ export type FileUse = 'written' | 'synced' | 'written and synced'
 /** Pictures need no more, and a long run has millions. */
 const maxKeptEvents = 200_000
 const maxMarks = 4
+/** A line of JSON may have its message after many other fields. */
+const maxLogLength = 1_000
 
 /** The events of a run, and their hash. Standard error is not hashed, since logs may have addresses in them. */
 export class TestTrace {
@@ -113,6 +116,6 @@ export class TestTrace {
 
   log(node: string, text: string): void {
     const event = this.events[this.latestOf(node)]
-    if (event) event.log = shortened((event.log ?? '') + withoutColours(text))
+    if (event) event.log = shortened((event.log ?? '') + withoutColours(text), maxLogLength)
   }
 }
