@@ -11,6 +11,9 @@ import type { PropertyResult } from '../protocol/workload.ts'
 import { servicesOf } from '../protocol/workload.ts'
 import { idsOf, mentions } from './evidence-ids.ts'
 import { type HolderEvidence, holderEvidenceOf } from './holder-evidence.ts'
+import { logWords } from './log-words.ts'
+import { isControl, isHandshake, isInsideService } from './routine-events.ts'
+import { type Silence, silencesIn } from './silent-hosts.ts'
 
 /** The events of a test that explain its violation, by their numbers in the trace. */
 export interface CausalEvents {
@@ -18,8 +21,10 @@ export interface CausalEvents {
   readonly witnesses: ReadonlySet<number>
   /** Those that serve the operations of the violation. */
   readonly ofEvidence: ReadonlySet<number>
-  /** Those that mention an id of these operations, and the faults that come between them. */
-  readonly ofIds: ReadonlySet<number>
+  /** Those that are folded last: the mentions of these operations' ids, the faults that matter, and the steps of `silences`. */
+  readonly preferred: ReadonlySet<number>
+  /** The hosts that had fallen silent before the violation showed. */
+  readonly silences: readonly Silence[]
   /** Those and all others that may matter: other requests, faults, and what the nodes have logged. */
   readonly causes: ReadonlySet<number>
   /** The last event of a node that has failed, if one has. */
@@ -42,36 +47,8 @@ const [maxMentionsPerKind, maxMentions] = [3, 12]
 const eventsAroundMention = 2
 const maxExchangesAfterFault = 2
 const maxExplainedCrashes = 2
-
-/** Whether an event only opens a connection, or acknowledges data. */
-export function isHandshake({ message, work }: TraceEvent): boolean {
-  return work === 'handshake' || Boolean(message?.isHandshake || message?.isAcknowledgement)
-}
-
-const controlLabel =
-  /^(HTTP\/2 (settings|window|ping).*|((HELLO|CLIENT|INFO|AUTH|SELECT)( \+ |$))+)$/
-
-/** Whether an event only sets up or maintains a connection of HTTP/2 or Redis, or answers such a message. */
-export function isControl({ message }: TraceEvent, events: readonly TraceEvent[]): boolean {
-  if (!message?.isData) return false
-  const request = events[message.sentIn]?.message
-  const answersRedis = request?.from === message.dest && !request.type.startsWith('HTTP/2')
-  return controlLabel.test(message.type) || (answersRedis && controlLabel.test(request.type))
-}
-
-/** Whether an event is internal to a ready role: its timers, its disk, and the traffic between its members. */
-export function isInsideService(
-  { kind, who, message }: TraceEvent,
-  services: readonly string[],
-): boolean {
-  return services.includes(who) && (message ? services.includes(message.from) : kind === 'timeout')
-}
-
-/** Whether an event belongs to the start of a program. */
-export function isSetUp({ message }: TraceEvent): boolean {
-  if (!message || !(isClient(message.from) || isClient(message.dest))) return false
-  return /^(init|topology)(_ok)?$/.test(message.type)
-}
+/** A shrunk run needs each of its faults, and seldom has more than this. */
+const maxPreferredFaults = 4
 
 /**
  * A program's state is not known, so its messages are followed instead: forwards from each request, and backwards from
@@ -121,19 +98,32 @@ export function causalEvents(
     one.completion.type === 'ok' ? [spanOf(run, one)[1]] : [],
   )
   const mentioning = mentionsOf(run, violation, evidence, causeOf, end)
-  const interrupted = interruptedWork(run, violation, causeOf, end)
+  const interrupted = interruptedWork(run, violation, [...ofEvidence, ...mentioning], causeOf, end)
+  const silences = isSufficient || run.failure ? [] : silencesIn(run, end)
+  const ofSilences = silences.flatMap(({ steps }) => steps)
   const causes = new Set([
     ...ofEvidence,
     ...mentioning.flatMap((event) => around(event, end, events, causeOf)),
     ...interrupted,
+    ...ofSilences,
     ...(others.length <= maxOtherOperations ? others.flatMap(follow) : []),
     ...(lastFinal ? follow(lastFinal) : []),
     ...faultsAndLogs(events.slice(0, end + 1)),
     ...sparseTraffic(events.slice(0, end + 1), run.plan.endMicros),
   ])
   const witnesses = new Set([...replies, ...blamed])
-  const ofIds = new Set([...mentioning, ...interrupted, ...faultsBetween(mentioning, events)])
-  return { witnesses, ofEvidence, ofIds, causes, failure: blamed[0], end }
+  const faults = [...faultsBetween(mentioning, events), ...fewFaults(events, end)]
+  const preferred = new Set([...mentioning, ...interrupted, ...faults, ...ofSilences])
+  return { witnesses, ofEvidence, preferred, silences, causes, failure: blamed[0], end }
+}
+
+/** The start of each fault, if there are only a few. A kill is drawn as the crashes that follow it. */
+function fewFaults(events: readonly TraceEvent[], end: number): number[] {
+  const starts = [...events.slice(0, end + 1).entries()].filter(
+    ([, { fault, isEnd }]) => fault && !isEnd,
+  )
+  if (starts.length > maxPreferredFaults) return []
+  return starts.map(([number]) => (events[number + 1]?.kind === 'crash' ? number + 1 : number))
 }
 
 /**
@@ -172,11 +162,14 @@ function mentionsOf(
 
 /**
  * For a user's own property: what each crashed host was doing, and the replies that it has lost. A job may vanish there
- * without any message that has its id. A run that is not shrunk has too many crashes for this.
+ * without any message that has its id. Of many crashes, those are taken that come soonest after the host's part in
+ * the violation.
+ * @param involved the events that serve the violation's operations, or mention their ids
  */
 function interruptedWork(
   { trace: { events }, workload }: TestRun,
   { name }: PropertyResult,
+  involved: readonly number[],
   causeOf: readonly number[],
   end: number,
 ): number[] {
@@ -185,8 +178,14 @@ function interruptedWork(
   const crashes = [...events.slice(0, end + 1).entries()].filter(
     ([, { kind, who }]) => kind === 'crash' && !servicesOf(workload).includes(who),
   )
-  if (crashes.length > maxExplainedCrashes) return []
-  return crashes.flatMap(([number, { who }]) => {
+  const gapBefore = ([number, { who, atMicros }]: (typeof crashes)[number]) => {
+    const own = involved.filter((event) => event < number && events[event]?.who === who)
+    return own.length > 0 ? atMicros - (events[maxOf(own)] as TraceEvent).atMicros : Infinity
+  }
+  const nearest = crashes
+    .filter((crash) => crashes.length <= maxExplainedCrashes || gapBefore(crash) < Infinity)
+    .sort((one, other) => gapBefore(one) - gapBefore(other))
+  return nearest.slice(0, maxExplainedCrashes).flatMap(([number, { who }]) => {
     const last = lastWork(events, who, number)
     const inFlight = last.filter((event) => event > number)
     return [number, ...last, ...inFlight.flatMap((event) => around(event, end, events, causeOf))]
@@ -246,11 +245,15 @@ function causesOfHolders(
     : isOver
       ? []
       : holders.flatMap(({ host, acquired }) => lastExchanges(events, host, acquired.event, end))
-  const causes = new Set([...ofEvidence, ...exchanges, ...faultsAndLogs(events.slice(0, end + 1))])
+  const silences = isOver ? [] : silencesIn(run, end)
+  const ofSilences = silences.flatMap(({ steps }) => steps)
+  const ofFaults = faultsAndLogs(events.slice(0, end + 1))
+  const causes = new Set([...ofEvidence, ...exchanges, ...ofSilences, ...ofFaults])
   return {
     witnesses,
     ofEvidence,
-    ofIds: new Set(),
+    preferred: new Set([...fewFaults(events, end), ...ofSilences]),
+    silences,
     causes,
     failure: undefined,
     end: maxOf([...causes], 0),
@@ -437,7 +440,8 @@ function faultsAndLogs(events: readonly TraceEvent[]): number[] {
     const isRestart = kind === 'start' && hasCrashed.has(who)
     if (kind === 'fault' || kind === 'crash' || isRestart || work === 'terminate')
       faults.push(number)
-    if (log && !logged.has(`${who} ${log}`)) logged.set(`${who} ${log}`, number)
+    const key = log && `${who} ${logWords(log)}`
+    if (key && !logged.has(key)) logged.set(key, number)
   }
   const logs = [...logged.values()].filter((number) => number >= first)
   return [...faults, ...logs.slice(-maxLogLines)]

@@ -77,6 +77,7 @@ export function explainTest(
     length: causal.end + 1,
     waits: waits.length > 0 ? waits.map((text) => names.within(text)) : undefined,
     remarks: [
+      ...causal.silences.map(({ sentence }) => names.within(sentence)),
       ...(ofHolders ? unfencedRemarks(run, ofHolders) : []),
       ...(shrunk ? [...outageSentences(shrunk), ...modelSentences(shrunk)] : []),
       ...(log ? [logExcerpt(names.of(log.name), log.log, isSystem).join('\n')] : []),

@@ -2,27 +2,20 @@ import { shortened } from '../../base/shortened-text.ts'
 import { plainValueWords } from '../../checkers/specification/request-text.ts'
 import { DiagramBuilder } from '../../diagram/diagram-builder.ts'
 import type { Lane, MessageDiagram } from '../../diagram/message-diagram.ts'
-import { truncated } from '../../diagram/value-words.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { FileUse, TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
 import { isObject, parseJson } from '../protocol/json.ts'
 import { servicesOf } from '../protocol/workload.ts'
-import {
-  type CausalEvents,
-  causalEvents,
-  isControl,
-  isHandshake,
-  isInsideService,
-  isSetUp,
-} from './causal-events.ts'
+import { type CausalEvents, causalEvents } from './causal-events.ts'
 import { faultWords, workWords } from './event-words.ts'
 import { HostNames } from './host-names.ts'
+import { logWords } from './log-words.ts'
 import { firstViolation } from './report.ts'
+import { isControl, isHandshake, isInsideService, isSetUp } from './routine-events.ts'
 import { type CheckedRun, operationsInEvidence } from './shrink.ts'
 
-const maxLogLength = 100
 /** The operations of an explanation have the replies that matter in full. */
 const maxReplyLength = 60
 
@@ -159,7 +152,7 @@ class TestDrawing {
 
   #classify(event: TraceEvent, numbers: readonly number[]): void {
     if (!this.#causal) return
-    const { witnesses, ofEvidence, ofIds, causes } = this.#causal
+    const { witnesses, ofEvidence, preferred, causes } = this.#causal
     const isIn = (set: ReadonlySet<number>) => numbers.some((number) => set.has(number))
     // The nodes' own crashes and restarts follow.
     const kind = event.fault?.action.kind
@@ -173,13 +166,12 @@ class TestDrawing {
       isInsideService(event, this.#services)
     // A crash closes every connection of its host.
     const isSentByCrash = this.#events[event.message?.sentIn ?? -1]?.kind === 'crash'
-    const isImplied = isSentByCrash && !hasEffects && !isIn(ofEvidence)
+    const isImplied = isSentByCrash && !hasEffects && !isIn(ofEvidence) && !isIn(preferred)
     if (!isIn(causes) || isCrash || isQuiet || isImplied) this.builder.annotate({ routine: true })
     if (isIn(witnesses)) this.builder.annotate({ witness: true })
     const isCall = event.message !== undefined && isClient(event.message.from)
     if (isIn(ofEvidence)) this.builder.annotate({ request: isCall ? 'arrival' : 'step' })
-    // These must not be folded in favour of the faults.
-    if (isIn(ofIds)) this.builder.annotate({ request: 'arrival' })
+    if (isIn(preferred)) this.builder.annotate({ request: 'arrival' })
   }
 
   #addMessage(event: TraceEvent, message: TracedMessage): void {
@@ -244,13 +236,6 @@ class TestDrawing {
 
 function connectionWords(fields: string): string {
   return fields.replace(/^#(?=\d)/, 'connection ')
-}
-
-/** The lines that one step logs. A line of Quorate's own says more than the program's. */
-function logWords(log: string): string {
-  const lines = log.trim().split(/\s*\n\s*/)
-  const own = lines.findLast((line) => line.includes('[quorate]'))
-  return truncated(own ?? lines.join(' | '), maxLogLength)
 }
 
 /** @param json the request's fields, which may be cut off */
