@@ -74,6 +74,8 @@ export class NodeUnderTest {
   silentSinceMicros: Micros | undefined
   /** @internal Whether it has got a request after its set-up. */
   hasHadRequest = false
+  /** @internal In virtual time: whether its last step has left a timer running. */
+  hasTimer = false
   /** Since when, on the timeline's own clock, it has been neither down nor paused nor waiting for its disk. */
   runningSinceMicros: Micros | undefined
 

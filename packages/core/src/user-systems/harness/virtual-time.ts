@@ -228,6 +228,7 @@ class VirtualProcess implements NodeProcess {
     if (unprinted !== '' && !this.#isKilled) node.onStdout(unprinted)
     this.#run.crashPoints?.endStep(node.name)
     if (this.#isKilled) return
+    node.hasTimer = wakeMicros !== undefined
     node.endStep(hasPendingWork, waitingSyncs > 0)
     if (failure !== undefined) node.onFailure(failure, cause)
     // The disk may have changed its speed while this step was blocked.
