@@ -150,7 +150,7 @@ function warningsOf(run: TestRun, properties: readonly TestProperty[]): string[]
   const hasServed = run.clients.history.some(({ type }) => type === 'ok')
   const isInDoubt = run.finalRounds.gaveUp && worstVerdict(properties) !== 'held'
   return [
-    isViolated || isInDoubt ? settlingAdvice(run) : undefined,
+    isViolated || isInDoubt ? settlingAdvice(run, properties) : undefined,
     hasServed || !isViolated ? hungRequestOf(run) : undefined,
     ...run.warnings,
     ...(connections?.wrongPorts ?? []),

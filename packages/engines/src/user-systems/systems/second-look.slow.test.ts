@@ -10,11 +10,43 @@ const appendsAfter = (ms: number) => `setTimeout(() => append('late'), ${ms})`
 const lateWordIsWrong = (ms: number, members = '') =>
   ledgerService({ worker: appendsAfter(ms), isWrong: 'words.length > 0', members })
 
-test('every third seed of an idle system looks again after ten minutes, and names the setting', async () => {
+test('every third seed of an idle system looks again after ten minutes', async () => {
   const { runs, warnings } = await run(lateWordIsWrong(9 * 60_000), { runs: 3 })
   expect(runs.map(({ verdict }) => verdict)).toEqual(['violated', 'held', 'held'])
-  expect(warnings[0]).toMatch(/^everything held at 2 s, .* wait of 600 s\. .* settleMs: 0/)
+  expect(warnings[0]).toMatch(/^everything held at 2 s, .* wait of 600 s$/)
 })
+
+test('only data that has vanished during the wait brings the advice to leave the wait out', async () => {
+  const members = `client() {
+    const words = ['session']
+    setTimeout(() => words.pop(), 30_000)
+    return { read: () => words }
+  }`
+  const { warnings } = await run(ledgerService({ isWrong: 'words.length === 0', members }))
+  expect(warnings[0]).toMatch(/^everything held at .* settleMs: 0/)
+})
+
+const twoReplies = `properties: { unique(all) {
+  return all.length > 1 ? { message: 'twice', operations: all.slice(0, 2) } : undefined
+} }`
+const polls = `setInterval(() => append('?'), 10_000)`
+const grows = `client: () => ({ read: () => [Date.now()] })`
+
+test.for([
+  ['a violation among the earlier replies', { worker: polls, members: twoReplies }, false],
+  ['a wrong final reply of an idle system', { isWrong: 'true' }, false],
+  ['a wrong final reply of a busy system', { worker: polls, isWrong: 'true' }, true],
+  ['a wrong final reply that keeps changing', { members: grows, isWrong: 'true' }, true],
+] as const)(
+  '%s brings the advice to wait longer only if that may help',
+  async ([, parts, mayHelp]) => {
+    const { verdict, warnings } = await run(ledgerService(parts))
+    expect([verdict, warnings.some((one) => one.includes('settleMs'))]).toEqual([
+      'violated',
+      mayHelp,
+    ])
+  },
+)
 
 test('a busy system waits for one minute', async () => {
   const { verdict, testSeconds } = await run(ledgerService({ worker: 'setInterval(() => {}, 50)' }))
