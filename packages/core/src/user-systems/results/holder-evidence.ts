@@ -1,9 +1,15 @@
 import { positioned, type WordedOperation } from '../../explanation/explained-operations.ts'
 import type { ExplainedOperation } from '../../explanation/explanation.ts'
-import type { HolderViolation, Moment, ReportedHolder } from '../harness/holders/holder-records.ts'
+import type {
+  Action,
+  HolderViolation,
+  Moment,
+  ReportedHolder,
+} from '../harness/holders/holder-records.ts'
 import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { HostNames } from './host-names.ts'
+import { isControl } from './routine-events.ts'
 
 export const eventuallyOneLeader = 'eventually there is one leader'
 
@@ -27,15 +33,42 @@ export function holderEvidenceOf(
   return { property, holders: current.length > 0 ? current : [last], actions: [] }
 }
 
-/** Names the declaration that would accept this violation, if there is one. */
-export function unfencedRemarks({ holders }: TestRun, { actions }: HolderEvidence): string[] {
-  if (holders?.leases.lock?.isUnfenced) return []
-  const hasTokens = actions.some(({ holder }) => holder.token !== undefined)
-  return !hasTokens && actions.some((action) => holders?.isAfterStall(action))
+/** Names the declaration that would accept this violation, but only if no lock could have prevented the violation. */
+export function unfencedRemarks(run: TestRun, { actions }: HolderEvidence): string[] {
+  const { holders } = run
+  const [current, stale] = actions
+  if (!holders || !current || !stale || holders.leases.lock?.isUnfenced) return []
+  const mayBeFenced =
+    holders.staleActions.hasRefused(stale.holder) ||
+    actions.some((one) => one.holder.token !== undefined || one.doubtfulResult !== undefined)
+  const isStalled = actions.some((action) => holders.isAfterStall(action))
+  return isStalled && !mayBeFenced && !hasAskedLockService(run, stale, current.holder)
     ? [
         'If the resource cannot refuse a former holder, add unfenced: true to lock, and the test accepts such a stall and looks for other bugs.',
       ]
     : []
+}
+
+/** Whether the host that had granted the lock answered a former holder after the successor's grant, and before the action began. */
+function hasAskedLockService(
+  { trace: { events } }: TestRun,
+  { holder: { host, acquired }, begun }: Action,
+  successor: ReportedHolder,
+): boolean {
+  const received = events
+    .slice(0, begun.event + 1)
+    .flatMap((event, number) =>
+      event.kind === 'deliver' && event.who === host && event.message?.isData
+        ? [{ event, number, message: event.message }]
+        : [],
+    )
+  const service = received.findLast(({ number }) => number <= acquired.event)?.message.from
+  return received.some(
+    ({ event, message }) =>
+      message.from === service &&
+      message.sentIn > successor.acquired.event &&
+      !isControl(event, events),
+  )
 }
 
 type Point = Pick<Moment, 'position' | 'micros'>

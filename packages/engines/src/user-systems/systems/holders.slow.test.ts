@@ -62,6 +62,20 @@ describe('a lock', () => {
     },
   )
 
+  test.for([
+    ['no fence', 'acting', 1],
+    ['ignores a loss', 'acquired', 0],
+  ] as const)(
+    'with the mistake %s, a pause at %s gets %i remarks about unfenced: true',
+    async ([mistake, trigger, count]) => {
+      const fault = [`pause:holder@1s,${trigger}+3s`]
+      const result = await run({ mistake }, { fault, for: '6s' })
+      expect(notHeld(result)).toEqual(['one holder at a time: violated'])
+      const remarks = result.explanation?.remarks.filter((one) => one.includes('unfenced: true'))
+      expect(remarks).toHaveLength(count)
+    },
+  )
+
   test('a check before the write, within one action, does not make the test hold', async () => {
     const result = await run(
       { mistake: 'checks first' },

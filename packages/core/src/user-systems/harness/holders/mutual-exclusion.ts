@@ -67,7 +67,8 @@ function adviceOn(stale: Action, current: Action): string {
   const result = stale.doubtfulResult ?? current.doubtfulResult
   if (result !== undefined)
     return `. But one returned ${result}. If that is a refusal, return false instead`
-  return stale.holder.host === current.holder.host
+  // A nested acquisition has the token of the outer one.
+  return stale.holder.host === current.holder.host && stale.holder.token === current.holder.token
     ? '. If the lock is re-entrant, call acquired() only for the outermost acquisition'
     : ''
 }

@@ -32,12 +32,21 @@ export class StaleActions {
     this.#add(holder, 1)
   }
 
-  #add({ name }: ReportedHolder, count: number): string {
+  /** Whether a resource has refused a former holder of that kind of lock. */
+  hasRefused(holder: ReportedHolder): boolean {
+    return (this.counts.get(this.#kindOf(holder)) ?? 0) > 0
+  }
+
+  #add(holder: ReportedHolder, count: number): string {
+    const kind = this.#kindOf(holder)
+    this.counts.set(kind, (this.counts.get(kind) ?? 0) + count)
+    return kind
+  }
+
+  #kindOf({ name }: ReportedHolder): string {
     const own = name.replace(/\b[\da-f-]{16,}\b|[a-z\d]{16,}|\d+/gi, (part) =>
       /\d/.test(part) ? '*' : part,
     )
-    const kind = this.counts.has(own) || this.counts.size < maxKinds ? own : otherKinds
-    this.counts.set(kind, (this.counts.get(kind) ?? 0) + count)
-    return kind
+    return this.counts.has(own) || this.counts.size < maxKinds ? own : otherKinds
   }
 }

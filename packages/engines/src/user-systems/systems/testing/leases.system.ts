@@ -15,6 +15,7 @@ export interface LeaseCase {
     | 'releases any lock'
     | 'renews late'
     | 'checks first'
+    | 'ignores a loss'
     | 'no act'
     | 'trusts replies'
     | 'gives up'
@@ -24,7 +25,8 @@ export interface LeaseCase {
 const given = JSON.parse(process.env.CASE ?? '{}') as LeaseCase
 const { isElection, isUnfenced = false, leaseMs = 2_000, realLeaseMs = leaseMs, mistake } = given
 
-const isFenced = !isUnfenced && mistake !== 'no fence' && mistake !== 'checks first'
+const isFenced =
+  !isUnfenced && !['no fence', 'checks first', 'ignores a loss'].includes(mistake ?? '')
 
 function serve(): void {
   let lease = { owner: '', endMs: 0 }
@@ -62,6 +64,7 @@ async function work(name: string): Promise<never> {
     if (await call(`acquire/${owner}`)) {
       const holder = acquired()
       const write = () => call(`write/${owner}`)
+      if (mistake === 'ignores a loss') await sleep(100).then(() => call(`check/${owner}`))
       if (mistake === 'checks first')
         await holder.act(async () => (await call(`check/${owner}`)) && write())
       else if (mistake !== 'no act') await holder.act(write)
