@@ -9,8 +9,8 @@ import { shrinkTest } from '../results/shrink.ts'
 import type { Message } from './message.ts'
 import { drawPlan } from './plan.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
+import { drawSearchPlan } from './search/search-plan.ts'
 import { basicFaultKinds, faultKinds, type TestSettings } from './settings.ts'
-import { drawSwarmPlan } from './swarm.ts'
 import { earliestMicros, parseTestFault } from './test-fault.ts'
 import { echoSettings } from './testing/echo-settings.ts'
 import { runInVirtualTime } from './virtual-time.ts'
@@ -255,7 +255,7 @@ test.for([
   const settings = { ...defaults, randomFaults: chosen, rate: 0, timeLimitSeconds: 30 }
   const seeds = Array.from({ length: 40 }, (_, seed) => seed)
   const swarm = seeds
-    .map((seed) => drawSwarmPlan(settings, seed, {}))
+    .map((seed) => drawSearchPlan(settings, seed, {}))
     .filter(({ endMicros }) => endMicros === 30e6)
   for (const plans of [seeds.map((seed) => drawPlan(settings, seed)), swarm]) {
     const calmSeconds = plans.flatMap(({ faults }) => {
@@ -278,7 +278,7 @@ test.for([
 describe('a swarm', () => {
   const seeds = Array.from({ length: 120 }, (_, seed) => seed)
   const planOf = (chosen: TestSettings['randomFaults'], seed: number) =>
-    drawSwarmPlan({ ...defaults, randomFaults: chosen, rate: 0, timeLimitSeconds: 30 }, seed, {})
+    drawSearchPlan({ ...defaults, randomFaults: chosen, rate: 0, timeLimitSeconds: 30 }, seed, {})
 
   test('gives about a third of the seeds one kind of fault, and no extra faults', () => {
     const basicKinds = /^(isolate|partition|cut|crash|pause|power-loss):/

@@ -6,6 +6,7 @@ import { oldLeaderStepsDown } from '../harness/holders/leaders.ts'
 import { oneHolder } from '../harness/holders/mutual-exclusion.ts'
 import { otherKinds } from '../harness/holders/stale-actions.ts'
 import { risingTokens, uniqueTokens } from '../harness/holders/token-order.ts'
+import { hostsToStrike } from '../harness/role-faults.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
 import { eventuallyOneLeader, lockIsAcquiredAgain } from './holder-evidence.ts'
@@ -146,7 +147,9 @@ function staleActionCoverage({ plan }: TestRun, { staleActions }: Holders): Test
 }
 
 function takeoverCoverage({ plan }: TestRun, { counts: { takeovers } }: Holders): TestProperty[] {
-  if (takeovers === 0 && !plan.settings.randomFaults.includes('pause')) return []
+  const { settings } = plan
+  const isExpected = settings.randomFaults.includes('pause') && hostsToStrike(settings).length > 1
+  if (takeovers === 0 && !isExpected) return []
   const undecided =
     takeovers > 0
       ? undefined

@@ -22,6 +22,8 @@ export function settlingAdvice(
   const { finalRounds, timeline, failure, workload } = run
   const { heldMicros, waitedMicros, gaveUp } = finalRounds
   const violations = properties.filter(({ verdict }) => verdict === 'violated')
+  // The fresh requests come only once the second look has held.
+  if (run.fresh.hasBegun) return undefined
   if (heldMicros !== undefined) {
     const when =
       waitedMicros === undefined

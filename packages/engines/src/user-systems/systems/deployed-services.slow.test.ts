@@ -27,11 +27,11 @@ describe.runIf(redisFound && process.platform === 'linux')(`on Redis${unlessRedi
     )
 
   for (const [mistake, seed, words] of [
-    ['slow-renewal', 1, 'side by side for more than 1 s without any fault'],
-    ['setnx', 2, 'just before it sends PEXPIRE leader'],
+    ['slow-renewal', 8, 'side by side for more than 1 s without any fault'],
+    ['setnx', 3, 'just before it sends PEXPIRE leader'],
   ] as const)
     test(
-      `a further run finds the mistake ${mistake} of an election`,
+      `a search finds the mistake ${mistake} of an election`,
       longUnless(mistake === 'slow-renewal'),
       async () => {
         vi.stubEnv('MISTAKE', mistake)

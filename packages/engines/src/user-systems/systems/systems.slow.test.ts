@@ -120,9 +120,9 @@ describe('a stored plan whose only write cannot succeed', () => {
     return await testProgram({ system, plan, runs: 1 })
   }
 
-  test('is inconclusive if the write fails only after a restart', async () => {
+  test('is violated if the write fails only after a restart', async () => {
     const handle = "if (request.url === '/add' && isRestarted) return request.destroy()"
-    expect((await runWithOneAdd(counter({ handle }), 3_500_000)).verdict).toBe('inconclusive')
+    expect((await runWithOneAdd(counter({ handle }), 3_500_000)).verdict).toBe('violated')
   })
 
   // The write never reaches the server, so the plan cannot tell these servers apart.
@@ -141,8 +141,8 @@ describe('a stored plan whose only write cannot succeed', () => {
   })
 })
 
-test('a search that is aborted during its further run with resets does not hold', async () => {
-  // Seed 14 draws no reset, so the server's second start belongs to that run.
+test('a search that is aborted during a further run does not hold', async () => {
+  // Seed 2 has a run at crash points, and nothing crashes. So the server's second start belongs to that run.
   const aborter = new AbortController()
   let starts = 0
   const members = "faults: ['partition', 'reset']"
@@ -155,7 +155,7 @@ test('a search that is aborted during its further run with resets does not hold'
   })
   const caller = { replayOf: String, listeners: { logged } }
   const { tested } = await runJob({ signal: aborter.signal }, async (job) => ({
-    tested: await runTest({ system, seed: 14, runs: 1, for: '4s' }, caller, job),
+    tested: await runTest({ system, seed: 2, runs: 1, for: '8s' }, caller, job),
   }))
   expect(tested?.finding.seeds).toMatchObject([{ verdict: 'held' }])
   expect(tested?.finding.shown.report.verdict).toBe('inconclusive')

@@ -1,4 +1,4 @@
-import { hasPassMarks, type TestSettings, workloadNamed } from '../settings.ts'
+import { type FaultKind, hasPassMarks, type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestRun } from '../test-run.ts'
 import { crashPointDrafts } from './crash-point-faults.ts'
 import type { Draft, Draw } from './draft.ts'
@@ -34,8 +34,10 @@ export interface RunKind {
 
 const systemOf = ({ workload }: TestSettings) => workloadNamed(workload).system
 const ofSystem = (settings: TestSettings) => Number(systemOf(settings) !== undefined)
-const ofSystemWith = (kind: 'pause' | 'shutdown') => (settings: TestSettings) =>
-  ofSystem(settings) * Number(settings.randomFaults.includes(kind))
+const ofSystemWith =
+  (...kinds: FaultKind[]) =>
+  (settings: TestSettings) =>
+    ofSystem(settings) * Number(kinds.some((kind) => settings.randomFaults.includes(kind)))
 const ofLeases = (settings: TestSettings) => Number(outagesOfHolder(settings).length > 0)
 
 /** It applies to every search, and replaces a run that does not fit. */
@@ -71,7 +73,7 @@ const runKinds: readonly RunKind[] = [
   },
   {
     name: 'short faults of each role, and first starts',
-    needed: ofSystem,
+    needed: ofSystemWith('kill', 'power-loss', 'pause', 'reset'),
     share: 0,
     draw: drawShortFaults,
     further: firstStartDrafts,
