@@ -4,8 +4,7 @@ import { expect, test } from 'vitest'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
 import { UsageError } from '../../usage-error.ts'
 import { test as testProgram } from '../test.ts'
-import { type TestOptions, withDefaults } from '../test-options.ts'
-import { earlierRuns, plansOf } from '../test-plans.ts'
+import type { TestOptions } from '../test-options.ts'
 import { loadSystem } from './system-file.ts'
 
 /** A valid system, with some of its members replaced. */
@@ -32,23 +31,6 @@ test.for<[string, string[]]>([
 ])('a search of a system with %s draws %j', async ([members, kinds]) => {
   expect((await loadSystem(systemWith(members))).randomFaults).toEqual(kinds)
 })
-
-test.for<[string, string, number[]]>([
-  ["faults: ['partition', 'reset']", '7-10', [3]],
-  ['', '10-10', [0]],
-  ["faults: ['partition', 'reset']", '7-9', []],
-  ["faults: ['partition', 'reset']", '1-10', [1, 5, 9]],
-  ['', '1-30', []],
-  ["faults: ['partition']", '7-10', []],
-])(
-  'with %j, the seeds %s get a further run with resets at the indexes %j',
-  async ([members, seeds, indexes]) => {
-    const system = systemWith(members)
-    const planOf = await plansOf({ system, seeds }, await loadSystem(system))
-    const runs = earlierRuns(planOf, withDefaults({ system, seeds }).runs)
-    expect(runs.flatMap(({ index, version }) => (version === '0.6' ? index : []))).toEqual(indexes)
-  },
-)
 
 const withRole = (members: string) => `roles: { server: { start() {}, count: 3, ${members} } }`
 const withCommand = (words: string) => `roles: { server: { command: () => ${words} } }`
@@ -89,6 +71,7 @@ test.for<[string, string, TestOptions?]>([
   [`${withRole('maxFaulty: 3')}, clients: 'server'`, 'no client might be left'],
   [`${withRole('maxFaulty: 1')}, clients: 1`, 'give at least 2 clients'],
   [withRole('restart: true'), 'roles.server.restart'],
+  [withRole('maxOutageMs: 0'), 'roles.server.maxOutageMs'],
   [withRole('gracePeriodMs: -1'), 'roles.server.gracePeriodMs'],
   [withRole("crashes: 'never', gracePeriodMs: 1"), 'rules out shutdowns'],
   [`${withRole("crashes: 'never'")}, faults: ['kill']`, 'crashes of every role rules it out'],

@@ -9,7 +9,7 @@ import { type Draft, type Draw, fixedLimitMicros } from './draft.ts'
 // A service runs its migrations only once, so no later crash can leave them half done.
 
 /** The most runs of one seed. The next seed of this kind goes on with the other steps. */
-const maxRuns = 24
+const maxRuns = 100
 /** A start may take the same two steps many times, as when it fills a table. */
 const maxRepeats = 4
 /** A fault waits for each earlier occurrence of its step, and must remain readable. */
@@ -47,7 +47,7 @@ export function firstStartDrafts(draw: Draw, first: TestRun): Draft[] {
   return [...drafts.slice(from), ...drafts.slice(0, from)].slice(0, maxRuns)
 }
 
-/** The steps that end a gap which no earlier step of their role has ended. Those of new gaps come before the repeats. */
+/** The steps that end a gap which no earlier step of their role has ended. Repeats and syncs tell least, and come last. */
 function distinctGaps(steps: readonly StartStep[]): StartStep[] {
   const previous = new Map<string, string>()
   const counts = new Map<string, number>()
@@ -65,5 +65,10 @@ function distinctGaps(steps: readonly StartStep[]): StartStep[] {
     if (count <= (isReady ? 1 : maxRepeats) && !gaps.has(`${gap} ${count}`))
       gaps.set(`${gap} ${count}`, { step, count })
   }
-  return [...gaps.values()].sort((one, other) => one.count - other.count).map(({ step }) => step)
+  return [...gaps.values()]
+    .sort(
+      (one, other) =>
+        one.count - other.count || Number(one.step.isSync) - Number(other.step.isSync),
+    )
+    .map(({ step }) => step)
 }
