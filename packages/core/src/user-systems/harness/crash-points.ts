@@ -10,6 +10,7 @@ export interface CrashPoint extends HostOutput {
   /** The role and the words, as they appear in a trigger: `worker-sends-hset-payments`. */
   readonly name: string
   readonly isFile: boolean
+  readonly isSync: boolean
   /** How often the role has passed it while the test had begun and no fault had struck. */
   countInCalm: number
   count: number
@@ -21,7 +22,6 @@ export interface CrashPoint extends HostOutput {
 export interface StartStep {
   readonly host: string
   readonly point: CrashPoint
-  readonly isSync: boolean
   /** Whether the host's `start` had returned, or its script was listening. */
   readonly isReady: boolean
 }
@@ -82,10 +82,10 @@ export class CrashPoints {
     const { isRunning, isReady, isStarting, isCalm, system } = this.#context
     this.endStep(host)
     if (!isRunning(host)) return false
-    const point = this.#pointOf(system.roles.get(host) ?? '', output, fileKind !== undefined)
+    const point = this.#pointOf(system.roles.get(host) ?? '', output, fileKind)
     if (!point) return true
     if (!point.isRead && isStarting(host) && this.startSteps.length < maxStartSteps)
-      this.startSteps.push({ host, point, isSync: fileKind === 'sync', isReady: isReady(host) })
+      this.startSteps.push({ host, point, isReady: isReady(host) })
     const isNew = point.count === 0 && !point.isRead
     point.count += 1
     if (isCalm()) point.countInCalm += 1
@@ -122,13 +122,18 @@ export class CrashPoints {
     }
   }
 
-  #pointOf(role: string, output: HostOutput, isFile: boolean): CrashPoint | undefined {
+  #pointOf(
+    role: string,
+    output: HostOutput,
+    fileKind?: FileOperation['kind'],
+  ): CrashPoint | undefined {
     const key = `${role} ${output.words}`
     const known = this.#points.get(key)
     if (known || this.#points.size >= maxPoints) return known
     const name = (key.toLowerCase().match(/[a-z0-9]+|\*/g) ?? []).join('-').replaceAll('*', 'x')
     const counts = { countInCalm: 0, count: 0, crashes: 0, pauses: 0 }
-    const point = { ...output, role, name, isFile, ...counts }
+    const kind = { isFile: fileKind !== undefined, isSync: fileKind === 'sync' }
+    const point = { ...output, role, name, ...kind, ...counts }
     this.#points.set(key, point)
     return point
   }

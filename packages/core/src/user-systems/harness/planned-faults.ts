@@ -27,6 +27,7 @@ import {
 
 /** A node is back before the messages in flight arrive. */
 export const instantMicros = 1
+export const holder = { kind: 'role', role: 'holder' } as const
 export const leader = { kind: 'role', role: 'leader' } as const
 
 export function between(random: Random, lowMs: number, highMs: number): Micros {

@@ -1,8 +1,7 @@
 import type { Random } from '../../base/random.ts'
 import type { Micros } from '../../model/index.ts'
-import type { Target } from '../../simulator/faults/fault.ts'
 import { servicesOf } from '../protocol/workload.ts'
-import { between, targetOf, timingOf } from './planned-faults.ts'
+import { between, holder, targetOf, timingOf } from './planned-faults.ts'
 import { hostsInRoleOf, restartableHosts } from './role-faults.ts'
 import { hostsOf, type TestSettings, workloadNamed } from './settings.ts'
 import type { TestFault } from './test-fault.ts'
@@ -42,9 +41,7 @@ export function drawShutdowns(
       random.bernoulli(inTurnShare) && hostsOf(settings).servers.includes(host)
         ? random.shuffle(hostsInRoleOf(settings, host)).slice(0, maxHostsInTurn)
         : [host]
-    const target: Target = isOfHolder
-      ? { kind: 'role', role: 'holder' }
-      : targetOf(role?.slice(0, maxHostsInTurn) ?? nodes)
+    const target = isOfHolder ? holder : targetOf(role?.slice(0, maxHostsInTurn) ?? nodes)
     faults.push({
       action: { kind: 'shutdown', target },
       ...timingOf(atMicros, isOfHolder && leases.lock ? 'acquired' : random.pick(triggers)),

@@ -4,7 +4,7 @@ import type { Target } from '../../../simulator/faults/fault.ts'
 import { maxLeaseMicros } from '../../protocol/workload.ts'
 import { type CrashPoint, newPoint, type PointSide } from '../crash-points.ts'
 import { defaultWallStartMicros } from '../plan.ts'
-import { between, instantMicros, nodeFault, targetOf } from '../planned-faults.ts'
+import { between, holder, instantMicros, nodeFault, targetOf } from '../planned-faults.ts'
 import { crashKindsOf, hostsToCrash, hostsToStrike } from '../role-faults.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'
@@ -23,7 +23,7 @@ const fullHourMicros = 3 * microsPerSecond
 const hours = [0, 0, 3, 0, 0, 2, 0, 0, 9, 0, 0, 1, 0, 0, 4, 0, 0, 6, 0, 0, 8]
 const firstStrikeMicros = 5 * microsPerSecond
 /** The most faults of one run. */
-const maxFaults = { atCommonPoints: 4, atRarePoints: 2, pauses: 2 }
+const maxFaults = { atCommonPoints: 4, atRarePoints: 2, atSyncs: 2, pauses: 2 }
 /** Each restart is costly, so a role with few points has only the crashes that cover them in this many turns. */
 const turnsPerRound = 3
 /** A point that a run passes more often than this comes soon, even if it came only after the run's first fault. */
@@ -132,11 +132,26 @@ function crashes(aim: Aim, strikesMicros: Micros[]): TestFault[] {
   return [
     ...atCommon.map((trigger, i) => crash(strikesMicros[i] as Micros, trigger)),
     ...atRare.map((trigger) => crash(firstMicros, trigger)),
+    ...tornWrites(aim, common, (strikesMicros.at(-1) as Micros) + gapMicros),
     ...takeover(settings, kinds[0] as Kind, strikesMicros[1] ?? firstMicros),
     // A crash before a job's first step has no effect, so these let at least one step pass.
     atNew(fullHourMicros - 100_000, 1 + (turn % 3)),
     atNew(firstMicros + gapMicros, 1 + ((turn + 1) % 2)),
   ]
+}
+
+/** A power loss just before a sync tears the write only now and then, so every run has such strikes. */
+function tornWrites(
+  { settings, turn }: Aim,
+  points: readonly CrashPoint[],
+  fromMicros: Micros,
+): TestFault[] {
+  const syncs = points.filter(({ isSync }) => isSync)
+  if (syncs.length === 0 || !settings.randomFaults.includes('power-loss')) return []
+  return Array.from({ length: maxFaults.atSyncs }, (_, i) => {
+    const { name } = syncs[(turn * maxFaults.atSyncs + i) % syncs.length] as CrashPoint
+    return aimed('power-loss', fromMicros + 2 * i * gapMicros, [`before-${name}`], instantMicros)
+  })
 }
 
 /** A host that stalls between a read and a write acts on what is no longer true, so reads count here. */
@@ -156,18 +171,19 @@ function pauses(
 /** A leader that is down for a whole lease makes another host take over. */
 function takeover(settings: TestSettings, kind: Kind, atMicros: Micros): TestFault[] {
   const { election } = workloadNamed(settings.workload).system?.leases ?? {}
-  const holder: Target = { kind: 'role', role: 'holder' }
   return election ? [{ ...nodeFault(kind, holder), atMicros, forMicros: election.leaseMicros }] : []
 }
 
-/** In turn: one host is late for the full hour, no host is, one host is late, and one host is down. */
+/** In turn: one host is late for the full hour, one is down, none is disturbed, and one is late again. */
 function faultsAtFullHour(settings: TestSettings, turn: number, random: Random): TestFault[] {
   const [crash] = allowedCrashes(settings)
-  const isDown = turn % 4 === 3 && crash !== undefined
-  const isLate = turn % 2 === 0 && settings.randomFaults.includes('pause')
+  const isDown = turn % 4 === 1 && crash !== undefined
+  const isLate = [0, 3].includes(turn % 4) && settings.randomFaults.includes('pause')
   const hosts = isDown ? hostsToCrash(settings) : hostsToStrike(settings)
   if (!(isDown || isLate) || hosts.length === 0) return []
-  const target = targetOf([random.pick(hosts)])
+  // A job of the leader's is missed only if the leader is down.
+  const hasLeader = workloadNamed(settings.workload).system?.leases?.election !== undefined
+  const target = isDown && hasLeader ? holder : targetOf([random.pick(hosts)])
   const atMicros = fullHourMicros - between(random, 50, 300)
   const forMicros = between(random, 500, 1_800)
   return [{ ...nodeFault(isDown ? crash : 'pause', target), atMicros, forMicros }]

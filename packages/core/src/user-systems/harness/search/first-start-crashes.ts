@@ -24,9 +24,9 @@ export function firstStartDrafts(draw: Draw, first: TestRun): Draft[] {
   const hosts = hostsToCrash(settings)
   const steps = first.crashPoints?.startSteps.filter(({ host }) => hosts.includes(host)) ?? []
   const drafts = distinctGaps(steps).flatMap((step): Draft[] => {
-    const { point, host, isSync } = step
+    const { point, host } = step
     // Just before a sync, a kill has the same effect as at the next step.
-    const kind = isSync ? kinds.find((name) => name === 'power-loss') : kinds[0]
+    const kind = point.isSync ? kinds.find((name) => name === 'power-loss') : kinds[0]
     const earlier = steps.slice(0, steps.indexOf(step)).filter((one) => one.point === point)
     if (!kind || earlier.length > maxOccurrences) return []
     const triggers = [
@@ -68,7 +68,7 @@ function distinctGaps(steps: readonly StartStep[]): StartStep[] {
   return [...gaps.values()]
     .sort(
       (one, other) =>
-        one.count - other.count || Number(one.step.isSync) - Number(other.step.isSync),
+        one.count - other.count || Number(one.step.point.isSync) - Number(other.step.point.isSync),
     )
     .map(({ step }) => step)
 }

@@ -1,7 +1,7 @@
 import type { Random } from '../../../base/random.ts'
 import type { Target } from '../../../simulator/faults/fault.ts'
 import { servicesOf } from '../../protocol/workload.ts'
-import { nodeFault, targetOf } from '../planned-faults.ts'
+import { holder, nodeFault, targetOf } from '../planned-faults.ts'
 import { crashKindsOf, hostsToCrash, mayRestart } from '../role-faults.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'
@@ -14,7 +14,6 @@ export interface OutageKind extends Pick<TestFault, 'action' | 'losesPower'> {
   readonly stallsSuccessor?: true
 }
 
-const holder: Target = { kind: 'role', role: 'holder' }
 const maxSends = 3
 const maxSendsToRelease = 6
 
