@@ -113,7 +113,7 @@ Unless you give --fault or --plan, the test of a system searches 30 seeds, with
 With --bin, a node reads messages from standard input and writes them to
 standard output, as one JSON object per line. This is Maelstrom's protocol.
 
-With --budget, each seed has its own latency and mix of faults. One seed in five
+With --budget, each seed has its own latency and mix of faults. One in five
 also has a long outage, whose length is added to the default of --for. The
 defaults are then --for ${defaultsWithBudget.for}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds}, and all kinds of
 fault except disk-loss, clock and reset. The echo workload gets no faults by

@@ -23,7 +23,7 @@ const fullHourMicros = 3 * microsPerSecond
 const hours = [0, 0, 3, 0, 0, 2, 0, 0, 9, 0, 0, 1, 0, 0, 4, 0, 0, 6, 0, 0, 8]
 const firstStrikeMicros = 5 * microsPerSecond
 /** The most faults of one run. */
-const maxFaults = { atCommonPoints: 4, atRarePoints: 2, atSyncs: 2, pauses: 2 }
+const maxFaults = { atCommonPoints: 4, atRarePoints: 2, atSyncs: 3, pauses: 2 }
 /** Each restart is costly, so a role with few points has only the crashes that cover them in this many turns. */
 const turnsPerRound = 3
 /** A point that a run passes more often than this comes soon, even if it came only after the run's first fault. */
