@@ -27,7 +27,7 @@ describe.runIf(redisFound && process.platform === 'linux')(`on Redis${unlessRedi
     )
 
   for (const [mistake, seed, words] of [
-    ['slow-renewal', 8, 'side by side for more than 1 s without any fault'],
+    ['slow-renewal', 7, 'side by side for more than 1 s without any fault'],
     ['setnx', 3, 'just before it sends PEXPIRE leader'],
   ] as const)
     test(

@@ -1,0 +1,48 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { temporaryFolder } from '../../testing/temporary-folder.ts'
+import { planText } from '../plan-file.ts'
+import { test as testProgram } from '../test.ts'
+import { plansOf } from '../test-plans.ts'
+import { loadSystem } from './system-file.ts'
+import { smallService } from './testing/small-service.ts'
+
+const quick = { seed: 2, rate: 1 }
+
+test('a fault that waits for a late trigger still has its whole length', async () => {
+  const start = "setTimeout(() => console.log('[quorate] event late'), 18_000)"
+  const fault = ['pause:server@event-late+15s']
+  const result = await testProgram({ system: smallService({ start }), fault, ...quick })
+  expect(result).toMatchObject({ faults: ['pause:0@event-late+15s'], warnings: [] })
+  expect(result.testSeconds).toBeGreaterThan(32)
+})
+
+test('a fault that --for cuts short is reported with its real length', async () => {
+  const fault = ['partition:server|client@15s+1min']
+  const { faults, warnings } = await testProgram({
+    system: smallService({ members: 'timeoutMs: 1_000' }),
+    fault,
+    for: '20s',
+    ...quick,
+  })
+  expect(faults).toEqual([expect.stringMatching(/@15s\+[56](\.\d+)?s$/)])
+  expect(warnings).toContainEqual(expect.stringMatching(/lasted only .* leave out --for/))
+})
+
+test('a stored plan keeps its end, and the report names what it has cut short and skipped', async () => {
+  const system = smallService()
+  const planOf = await plansOf({ system, fault: ['pause:0@1s+1min'] }, await loadSystem(system))
+  const requests = [500_000, 1_500_000, 1_600_000, 1_700_000].map((atMicros) => ({
+    atMicros,
+    client: 0,
+    f: 'ask',
+    value: {},
+  }))
+  const plan = join(temporaryFolder(), 'plan.json')
+  writeFileSync(plan, planText({ ...planOf(0, true), seed: 2, requests, endMicros: 3_000_000 }))
+  expect((await testProgram({ system, plan, runs: 1 })).warnings).toEqual([
+    expect.stringMatching(/pause:0@1s\+1min lasted only 6 s.*endMicros/),
+    expect.stringMatching(/skipped 2 of the plan’s 4 requests.*ask at 1.6 s/),
+  ])
+})
