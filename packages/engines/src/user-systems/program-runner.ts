@@ -216,15 +216,14 @@ export class ProgramRunner {
     })
   }
 
-  /** If a type of request has not worked after the faults, a second run tells whether it works without them. */
+  /** If a type of request has not worked after the faults, further runs tell whether it works without them. */
   async #withControl(
     plan: TestPlan,
     listeners: RunListeners,
     runPlan: (plan: TestPlan, listeners: RunListeners) => Promise<TestRun>,
   ): Promise<TestRun> {
     const run = await runPlan(plan, listeners)
-    const { controlPlan } = run.fresh
-    if (controlPlan) run.fresh.compareWith((await runPlan(controlPlan, {})).fresh)
+    await run.fresh.compareWithControls(async (control) => (await runPlan(control, {})).fresh)
     return run
   }
 

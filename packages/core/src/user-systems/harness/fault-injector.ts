@@ -163,15 +163,11 @@ export class FaultInjector {
     return this.struck.slice(length).filter((fault) => fault.moment !== undefined)
   }
 
-  /** Starts no more faults, and calls back once those with a duration have ended. */
+  /** Calls back once no fault is due after a delay, and those with a duration have ended. */
   awaitEnd(done: () => void): void {
-    const { timeline } = this.#victims
-    this.#waits.stop()
-    const leftMicros = maxOf(
-      [...this.#active.keys()].map((fault) => this.#leftMicrosOf(fault)),
-      0,
-    )
-    if (leftMicros > 0) timeline.after(leftMicros, done)
+    const durations = [...this.#active.keys()].map((fault) => this.#leftMicrosOf(fault))
+    const leftMicros = maxOf(durations, this.#waits.endRepeats())
+    if (leftMicros > 0) this.#victims.timeline.after(leftMicros, () => this.awaitEnd(done))
     else done()
   }
 
@@ -267,15 +263,17 @@ export class FaultInjector {
     else this.#missed.add(planned)
   }
 
-  #momentOf(victims: readonly string[]): Pick<TestFault, 'moment'> {
+  #momentOf(victims: readonly string[]): Pick<TestFault, 'moment' | 'isBeforeTest'> {
+    const isBeforeTest = !this.#victims.timeline.hasBegun
     const point = this.#point
     const who = victims.length > 1 ? 'one of them' : 'it'
     const moments = [
-      !this.#victims.timeline.hasBegun &&
-        `during ${victims.length > 1 ? 'their' : 'its'} first start`,
+      isBeforeTest && `during ${victims.length > 1 ? 'their' : 'its'} first start`,
       point && victims.includes(point.node) && `just ${point.side} ${who} ${point.words}`,
     ].filter(Boolean)
-    return moments.length > 0 ? { moment: moments.join(', ') } : {}
+    return moments.length > 0
+      ? { moment: moments.join(', '), ...(isBeforeTest && { isBeforeTest }) }
+      : {}
   }
 
   /** A lasting crash without the hosts that would be too many for a role whose hosts never restart. */

@@ -1,45 +1,40 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
+import { type Attempts, type Before, controlPlans, differs } from './control-runs.ts'
 import { type FinalParts, recoveryLimitMicros } from './final-rounds.ts'
-import { type TestPlan, withoutFaults } from './plan.ts'
+import type { TestPlan } from './plan.ts'
 
 // The final requests may all be reads, and a server that never writes again answers those. So a run ends with fresh
 // requests of each type. No property sees them, since a further write could hide a lost one.
 
-/** How the fresh requests of one type have gone. */
-export interface Attempts {
-  count: number
-  successes: number
-}
-
-/** What a control run repeats without faults. */
-export interface Control {
-  /** By type: how many attempts have failed after the faults, without any success. */
-  readonly failures: ReadonlyMap<string, number>
-  readonly rounds: number
+interface Comparison {
+  readonly type: string
+  /** Its attempts in the last control run. */
+  readonly control: Attempts
+  readonly isBlamed: boolean
 }
 
 /** Each round chooses among this many requests, so a type that the workload draws less often may be left out. */
 const drawsPerRound = 1_000
 /** A type may depend on the others, as a pop depends on a push. So later rounds also repeat the types that have worked. */
-const requestsPerRound = { ofFailing: 12, ofWorking: 6 }
+const requestsPerRound = { ofFailing: 25, ofWorking: 6 }
 const maxWaitMicros = 30 * microsPerSecond
-/** The most that chance may explain, if a type is to be blamed. */
-const maxChance = 1e-5
+/** A request that hangs ends its client's round, and fewer attempts than this could all fail by chance. */
+const minRounds = 8
 
 /** Sends fresh requests after the faults, until each type has succeeded or the time for the recovery is up. */
 export class FreshRequests {
   /** By type. It is empty until the first round has begun. */
   readonly attempts = new Map<string, Attempts>()
-  /** A type that fails after the faults, although it works in the control run. */
-  blamed: { readonly type: string; readonly control: Attempts } | undefined
+  /** What the control runs have shown about a type that has failed in all its attempts. */
+  comparison: Comparison | undefined
   readonly #run: FinalParts
   /** By type: puts the latest attempt back into the history. */
   readonly #latest = new Map<string, () => void>()
   #rounds = 0
   #isOver = false
-  #before: Pick<TestPlan, 'requests' | 'endMicros'> | undefined
+  #before: Before | undefined
 
   constructor(run: FinalParts) {
     this.#run = run
@@ -53,41 +48,43 @@ export class FreshRequests {
     return [...this.attempts].flatMap(([type, { successes }]) => (successes > 0 ? [] : type))
   }
 
-  /**
-   * A type may fail by design, as when the stock is sold out. This plan tells: it has the same requests at the same times,
-   * but no faults.
-   */
-  get controlPlan(): TestPlan | undefined {
-    const { plan } = this.#run
-    const types = this.failingTypes
-    if (types.length === 0 || !this.#isOver) return undefined
-    const failures = new Map(types.map((type) => [type, this.attempts.get(type)?.count ?? 0]))
-    return { ...withoutFaults(plan), ...this.#before, control: { failures, rounds: this.#rounds } }
+  get isBlamed(): boolean {
+    return this.comparison?.isBlamed ?? false
   }
 
-  /** Takes the outcome of the control run. */
-  compareWith(control: FreshRequests): void {
-    const type = control.#workingSuspect()
-    if (type === undefined) return
-    this.blamed = { type, control: control.attempts.get(type) as Attempts }
-    this.#latest.get(type)?.()
+  /**
+   * Finds out whether a type that has failed in all its attempts works without the faults.
+   * @param runPlan runs a control, and returns its attempts
+   */
+  async compareWithControls(runPlan: (plan: TestPlan) => Promise<FreshRequests>): Promise<void> {
+    if (!this.#isOver || !this.#before) return
+    for (const type of this.failingTypes) {
+      const control = { type, failures: this.attempts.get(type)?.count ?? 0, rounds: this.#rounds }
+      for (const plan of controlPlans(this.#run, this.#before, control)) {
+        const attempts = (await runPlan(plan)).attempts.get(type) ?? { count: 0, successes: 0 }
+        this.comparison = { type, control: attempts, isBlamed: differs(attempts, control) }
+        if (!this.isBlamed) break
+      }
+      if (this.isBlamed) return this.#latest.get(type)?.()
+    }
   }
 
   send(done: () => void): void {
     const { timeline, clients, workload, plan } = this.#run
     const { settings, seed } = plan
-    this.#before = { requests: [...clients.sent], endMicros: timeline.testMicros }
+    this.#before = { sent: [...clients.sent], endMicros: timeline.testMicros }
     clients.ignoreLateReplies()
-    const next = workload.generator(settings, new Random(seed).split('workload'))
-    const draw = (length: number) => Array.from({ length }, () => next(0))
+    const draw = drawer(workload.generator(settings, new Random(seed).split('workload')))
     // The workload may count its ids, so this goes on where the plan's requests have ended.
     draw(Math.ceil(1.2 * settings.rate * settings.timeLimitSeconds))
+    const { control } = plan
     const endMicros = timeline.nowMicros + recoveryLimitMicros(this.#run)
     const round = (waitMicros: Micros) =>
       this.#sendRound(draw(drawsPerRound), () => {
-        this.#isOver = plan.control
-          ? this.#rounds >= plan.control.rounds || this.#workingSuspect() !== undefined
-          : this.failingTypes.length === 0 || timeline.nowMicros >= endMicros
+        const isLate = timeline.nowMicros >= endMicros && this.#rounds >= minRounds
+        this.#isOver = control
+          ? this.#rounds >= control.rounds || differs(this.attempts.get(control.type), control)
+          : this.failingTypes.length === 0 || isLate
         if (this.#isOver) done()
         else timeline.after(waitMicros, () => round(Math.min(2 * waitMicros, maxWaitMicros)))
       })
@@ -98,7 +95,7 @@ export class FreshRequests {
     const { clients, plan } = this.#run
     const isFirst = this.#rounds++ === 0
     if (isFirst) for (const { f } of drawn) this.attempts.set(f, { count: 0, successes: 0 })
-    const failing = [...(plan.control?.failures.keys() ?? this.failingTypes)]
+    const failing = plan.control ? [plan.control.type] : this.failingTypes
     const counts = new Map<string, number>()
     const chosen = drawn.filter(({ f }) => {
       const count = (counts.get(f) ?? 0) + 1
@@ -119,20 +116,19 @@ export class FreshRequests {
     if (type === 'ok') attempts.successes += 1
     this.#latest.set(f, record)
   }
-
-  /** In a control run: a type that has failed after the faults, and succeeds here too often for chance. */
-  #workingSuspect(): string | undefined {
-    const suspects = [...(this.#run.plan.control?.failures ?? [])]
-    return suspects.find(([type, failures]) => {
-      const attempts = this.attempts.get(type)
-      return attempts !== undefined && chanceOf(attempts, failures) <= maxChance
-    })?.[0]
-  }
 }
 
-/** Fisher's exact test: the chance that all successes fall to the control run, if the faults make no difference. */
-function chanceOf({ count, successes }: Attempts, failures: number): number {
-  let chance = 1
-  for (let i = 0; i < successes; i += 1) chance *= (count - i) / (count + failures - i)
-  return chance
+/** A workload may have only so many requests, and throw or return nothing after them. Its last ones are then repeated. */
+function drawer(next: (client: number) => Invocation): (count: number) => Invocation[] {
+  let latest: Invocation[] = []
+  return (count) => {
+    const drawn: Invocation[] = []
+    try {
+      while (drawn.length < count) drawn.push(next(0))
+    } catch {
+      if (drawn.length === 0) return latest
+    }
+    latest = drawn
+    return drawn
+  }
 }

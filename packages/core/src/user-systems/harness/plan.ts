@@ -1,8 +1,8 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Invocation } from '../protocol/workload.ts'
+import type { Control } from './control-runs.ts'
 import { type Delays, drawDelays } from './delays.ts'
-import type { Control } from './fresh-requests.ts'
 import { drawRandomFaults, plannedFaults } from './planned-faults.ts'
 import { drawShutdowns } from './planned-shutdowns.ts'
 import { drawLastingCrashes } from './role-faults.ts'
@@ -37,7 +37,7 @@ export interface TestPlan {
   readonly looksAgain?: true
   /** Another run has shown that the system serves each kind of request, so this one may have too few requests to show it. */
   readonly isFurtherRun?: true
-  /** A fault that is in effect at `endMicros` lasts as long as planned (default: it ends there). */
+  /** A fault that is in effect or due at `endMicros` lasts as long as planned (default: it ends there). */
   readonly awaitsFaults?: true
   /** The start of a system takes longer, so that the run sees what its hosts do once they are ready. */
   readonly watchesFirstStart?: true

@@ -133,7 +133,13 @@ function hostsConcerned(
 ): readonly string[] {
   const { action } = fault
   const named = (nodes: readonly NodeId[]) => nodes.map((node) => `n${node}`)
-  if (action.kind === 'partition' && !action.sides) return named(action.groups.flat())
+  if (action.kind === 'partition' && !action.sides) {
+    const services = servicesOf(workloadNamed(settings.workload))
+    const groups = action.groups.map(named)
+    // A ready role calls nobody, so a cut that leaves it alone puts only that role out of reach.
+    const alone = groups.find((group) => group.every((host) => services.includes(host)))
+    return (groups.length === 2 && alone) || groups.flat()
+  }
   if (isOnNetwork(fault) || !('target' in action)) return settings.nodeIds
   if (action.target.kind === 'nodes') return named(action.target.nodes)
   return aimsAtHolder(action) ? hostsToStrike(settings) : settings.nodeIds

@@ -24,7 +24,7 @@ export function withRoomForGivenFaults(plan: TestPlan): TestPlan {
   const isOutside = (fault: TestFault) =>
     startOf(fault) >= plan.endMicros || endOf(fault) > plan.endMicros
   // When a trigger fires is known only in the run.
-  const awaitsFaults = faults.some(({ chain, forMicros }) => chain && forMicros !== undefined)
+  const awaitsFaults = faults.some(({ chain }) => chain !== undefined)
   const fitted: TestPlan = { ...plan, ...(awaitsFaults && { awaitsFaults }) }
   if (!faults.some(isOutside)) return fitted
   const endMicros = maxOf(edges, 0) + tailMicros

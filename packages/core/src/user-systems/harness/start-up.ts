@@ -1,6 +1,6 @@
 import { microsPerSecond } from '../../model/index.ts'
 import type { JsonObject } from '../protocol/json.ts'
-import { maxStartMicros } from '../protocol/lockstep.ts'
+import { maxStartMicros, type StartReply } from '../protocol/lockstep.ts'
 import { servicesOf, type Workload } from '../protocol/workload.ts'
 import type { ClientCalls } from './client-calls.ts'
 import type { FaultInjector } from './fault-injector.ts'
@@ -38,6 +38,8 @@ const backgroundMicros = 2 * microsPerSecond
 export class StartUp {
   readonly #context: StartUpContext
   readonly #ready = new Set<string>()
+  /** The hosts on which a start has finished in time. */
+  readonly #finished = new Set<string>()
   #watchesFirstStart = false
 
   constructor(context: StartUpContext) {
@@ -59,6 +61,10 @@ export class StartUp {
     return this.#watchesFirstStart && !isService && !this.#ready.has(host)
   }
 
+  hasFinished(host: string): boolean {
+    return this.#finished.has(host)
+  }
+
   /** In a system, the ready roles start first, then the other servers, and then the clients. Each group waits for the one before it. */
   #startNextGroup(): void {
     const { plan, workload, injector } = this.#context
@@ -75,8 +81,10 @@ export class StartUp {
     const { settings } = plan
     const { name, starts } = node
     const client = calls.newClient()
-    const timeoutMicros =
-      setUpTimeoutMicros + (deploymentOf(settings, name).hasStart ? maxStartMicros : 0)
+    const { hasStart } = deploymentOf(settings, name)
+    const timeoutMicros = setUpTimeoutMicros + (hasStart ? maxStartMicros : 0)
+    const hasClient = hostsOf(settings).clients.includes(name)
+    const awaitsStart = hasStart && hasClient && this.#finished.has(name)
     // A supervisor may have to start a process several times before the test begins.
     const isFirst = () => !this.#ready.has(name) && node.starts === starts && node.hasProcess
     const becomeReady = () => isFirst() && this.#nodeIsReady(name)
@@ -88,13 +96,16 @@ export class StartUp {
     const ask = (request: JsonObject | undefined, next: JsonObject | undefined): void => {
       if (!request) return end()
       calls.call(client, name, request, timeoutMicros, (outcome) => {
-        if (!(outcome instanceof Error)) ask(next, undefined)
-        else if (isFirst() && !this.#mayStillRecover(outcome)) this.#fail(node, request, outcome)
+        if (!(outcome instanceof Error)) {
+          if (outcome.result !== ('pending' satisfies StartReply)) this.#finished.add(name)
+          ask(next, undefined)
+        } else if (isFirst() && !this.#mayStillRecover(outcome)) this.#fail(node, request, outcome)
         else end()
       })
     }
     node.beginSetUp(client)
-    ask({ type: 'init', node_id: name, node_ids: settings.nodeIds }, workload.setUp?.(settings))
+    const init = { type: 'init', node_id: name, node_ids: settings.nodeIds }
+    ask(awaitsStart ? { ...init, awaitsStart } : init, workload.setUp?.(settings))
   }
 
   /** After a crash, a start may have to wait, as for the lock of a migration to expire. */

@@ -34,6 +34,8 @@ interface SupervisorContext {
   readonly incidents: IncidentLog
   /** Stops or starts a host's process, as `isDown` and the faults demand. */
   refresh(host: string): void
+  /** Whether a start of this host has ever finished. */
+  hasStarted(host: string): boolean
   /** The faults that have struck so far. */
   struck(): readonly TestFault[]
   /** @param why words that follow the host's name */
@@ -149,9 +151,13 @@ export class Supervisor {
    */
   retriesStart(node: NodeUnderTest, what: string, cause: FailureCause = { kind: 'exit' }): boolean {
     const { name } = node
-    const hasCrashed = this.#context.struck().flatMap(faultNodes).includes(numberOf(name))
-    if (!this.#isRecoveringAtStart || hasCrashed) return false
-    this.#restartAfter(name, this.#nextDelayMicros(name), () => {})
+    const { timeline, hasStarted, struck } = this.#context
+    const hasCrashed = struck().flatMap(faultNodes).includes(numberOf(name))
+    const isStarting = !timeline.hasBegun || !hasStarted(name)
+    if (!this.#isRecoveringAtStart || !isStarting || hasCrashed) return false
+    const delayMicros = this.#nextDelayMicros(name)
+    this.#watchFor(delayMicros + calmMicros)
+    this.#restartAfter(name, delayMicros, () => {})
     this.#endProcess(node, what, cause)
     return true
   }
@@ -159,9 +165,9 @@ export class Supervisor {
   /** Whether a fault has struck a first start, and the hosts still have time to get over it. */
   get #isRecoveringAtStart(): boolean {
     const { timeline, struck } = this.#context
-    const downMicros = struck().reduce((sum, { forMicros = 0 }) => sum + forMicros, 0)
-    const hasTime = timeline.nowMicros < downMicros + minRecoveryMicros
-    return !timeline.hasBegun && struck().length > 0 && hasTime
+    const early = struck().filter(({ isBeforeTest }) => isBeforeTest)
+    const downMicros = early.reduce((sum, { forMicros = 0 }) => sum + forMicros, 0)
+    return early.length > 0 && timeline.nowMicros < downMicros + minRecoveryMicros
   }
 
   /** @param limitMicros how long the system may take to recover */

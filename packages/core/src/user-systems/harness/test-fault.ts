@@ -42,6 +42,8 @@ export interface TestFault extends Omit<Fault, 'action'> {
   readonly losesPower?: true
   /** For a fault that has struck at a crash point: `just before it sends HSET payments`. */
   readonly moment?: string
+  /** Whether it has struck during a first start. Everything until the test begins has the time 0. */
+  readonly isBeforeTest?: true
 }
 
 export const hasNoDuration = ({ action }: TestFault) => isMomentary(asWritten(action))

@@ -201,6 +201,7 @@ export class TestRun {
       nodes,
       incidents: this.incidents,
       refresh: (host) => this.injector.refresh(host),
+      hasStarted: (host) => this.#startUp.hasFinished(host),
       struck: () => this.injector.struck,
       keepsCrashing: (host, why, cause) =>
         this.#fail(host, why, { ...cause, property: stopsCrashing }),

@@ -1,4 +1,5 @@
-import { microsPerSecond } from '../../model/index.ts'
+import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
+import { notInHeap } from '../../simulator/event-queue/scheduled-event.ts'
 import type { TriggerChain } from '../../simulator/triggers/chain-spec.ts'
 import { firstStart, isPointTrigger, stepTriggers } from './test-fault.ts'
 import type { Timeline, Timer } from './timeline.ts'
@@ -17,6 +18,7 @@ export class TriggerWaits {
   readonly #timeline: Timeline
   readonly #waiting = new Set<Waiting>()
   readonly #timers = new Set<Timer>()
+  #isEnding = false
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline
@@ -35,7 +37,7 @@ export class TriggerWaits {
       const wait = chain.waits[index]
       if (wait === undefined) {
         done(it)
-        return chain.repeats ? from(0, undefined) : undefined
+        return chain.repeats && !this.#isEnding ? from(0, undefined) : undefined
       }
       if (typeof wait === 'number') return void this.after(wait, () => from(index + 1, it))
       const isInStep = stepTriggers.includes(wait.trigger)
@@ -68,6 +70,18 @@ export class TriggerWaits {
     const timer = this.#timeline.after(delayMicros, action)
     this.#timers.add(timer)
     return timer
+  }
+
+  /**
+   * From now on, no chain begins again.
+   * @returns the time until the last delay that is under way has passed
+   */
+  endRepeats(): Micros {
+    this.#isEnding = true
+    const times = [...this.#timers].flatMap((one) =>
+      one.heapIndex === notInHeap ? [] : one.timeMicros,
+    )
+    return maxOf(times, this.#timeline.nowMicros) - this.#timeline.nowMicros
   }
 
   stop(): void {

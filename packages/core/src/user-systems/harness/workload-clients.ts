@@ -37,6 +37,13 @@ interface Worker {
   onCompleted?: ((completion: HistoryEvent) => void) | undefined
 }
 
+/** @internal */
+export interface SentRequest {
+  readonly request: PlannedRequest
+  /** The latest event of its operation. */
+  latest?: HistoryEvent
+}
+
 /** An operation that has been invoked. */
 interface OpenOperation extends Invocation {
   readonly process: number
@@ -44,6 +51,7 @@ interface OpenOperation extends Invocation {
   /** The name of the client that sends its requests. */
   readonly sender: string
   readonly steps: ReturnType<Client>
+  readonly sent: SentRequest
 }
 
 interface UnrecordedOperation {
@@ -79,7 +87,7 @@ export class WorkloadClients {
   /** When each of them began. That is later than planned if its client was busy. */
   readonly invokedMicros = new Map<Invocation, Micros>()
   /** @internal All invocations, including the final ones, as a plan would have them. */
-  readonly sent: PlannedRequest[] = []
+  readonly sent: SentRequest[] = []
   /** When, on the timeline's own clock, a late reply last completed an operation. */
   lateReplyMicros: Micros = Number.NEGATIVE_INFINITY
   readonly #context: ClientsContext
@@ -257,14 +265,15 @@ export class WorkloadClients {
     worker.isBusy = true
     this.invoked.add(invocation)
     this.invokedMicros.set(invocation, timeline.testMicros)
-    this.sent.push({ atMicros: timeline.testMicros, client: worker.client, f, value })
+    const sent = { request: { atMicros: timeline.testMicros, client: worker.client, f, value } }
+    this.sent.push(sent)
     trace.add({
       kind: 'propose',
       who: name,
       operation: value === null ? f : `${f} ${shortened(jsonText(value))}`,
     })
     const { process, node } = worker
-    const operation = { f, value, process, node, sender: name, steps: client({ f, value }) }
+    const operation = { f, value, process, node, sender: name, steps: client({ f, value }), sent }
     this.#open.add(operation)
     this.#record(operation, { type: 'invoke', value })
     const late = {
@@ -336,13 +345,13 @@ export class WorkloadClients {
 
   /** @param timeout the event that this one replaces */
   #record(
-    { process, node, f, sender }: OpenOperation,
+    { process, node, f, sender, sent }: OpenOperation,
     { type, value, error }: Result,
     timeout?: HistoryEvent,
   ): HistoryEvent {
     const { timeline, trace } = this.#context
     const isFinal = timeout ? timeout.isFinal : this.#isFinal
-    return this.#recorded.add(
+    sent.latest = this.#recorded.add(
       {
         type,
         timeMicros: timeline.testMicros,
@@ -358,6 +367,7 @@ export class WorkloadClients {
       },
       trace.latestOf(sender),
     )
+    return sent.latest
   }
 }
 

@@ -127,3 +127,12 @@ export interface StepOutput {
 
 /** A role's `start` that is still pending after this long counts as running, as a worker's main loop does. */
 export const maxStartMicros = 10_000_000
+
+/** What `init` adds for the host of a system. */
+export interface StartRequest {
+  /** The role's `start` has returned in an earlier process. So it is no main loop, and the client waits for it. */
+  readonly awaitsStart?: boolean
+}
+
+/** The `result` of that host's `init_ok`. With `pending`, its `start` has not returned, or its script is not listening. */
+export type StartReply = 'pending' | undefined

@@ -1,5 +1,4 @@
 import { secondsText } from '../../base/quantity.ts'
-import { listText } from '../../captions/caption-text.ts'
 import { examined } from '../../model/verdict.ts'
 import { probingMicrosOf } from '../harness/backoff.ts'
 import { majorityStores } from '../harness/commit-quorums.ts'
@@ -89,22 +88,19 @@ function systemProgress(run: TestRun, completions: readonly HistoryEvent[]): Tes
 
 function eachTypeWorks({ fresh, clients }: TestRun): TestProperty[] {
   const name = 'every type of request works again after the faults'
-  const { attempts, blamed, failingTypes } = fresh
+  const { attempts, comparison, failingTypes } = fresh
   if (attempts.size === 0) return []
+  if (failingTypes.length === 0) return [propertyResult(name, examined(attempts.size, 'type'))]
   const last = clients.history.at(-1)
-  if (blamed && last) {
-    const { type, control } = blamed
-    const until = secondsText(last.timeMicros, { decimals: 0 })
-    const detail = `all ${attempts.get(type)?.count} new ${type} requests until ${until} failed, the last with ${last.error}. After the same requests without faults, ${control.successes} of ${control.count} succeeded`
-    return [{ name, verdict: 'violated', detail, events: [last.index] }]
-  }
-  const text = `${listText(failingTypes)} failed, but also mostly does without faults`
-  return [
-    propertyResult(
-      name,
-      failingTypes.length > 0 ? { count: 0, text } : examined(attempts.size, 'type'),
-    ),
-  ]
+  if (!comparison || !last) return []
+  const { type, control, isBlamed } = comparison
+  const all = `all ${attempts.get(type)?.count} new ${type} requests`
+  const some = `${control.successes} of ${control.count} succeeded`
+  if (!isBlamed)
+    return [propertyResult(name, { count: 0, text: `${all} failed, and without faults ${some}` })]
+  const until = secondsText(last.timeMicros, { decimals: 0 })
+  const detail = `${all} until ${until} failed, the last with ${last.error}. After the same requests without faults, ${some}`
+  return [{ name, verdict: 'violated', detail, events: [last.index] }]
 }
 
 function eachNodeRecovers(run: TestRun): TestProperty[] {

@@ -2,6 +2,7 @@ import { secondsText } from '../../base/quantity.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { isOk, operationsOf } from '../history/operations.ts'
+import { errorCodes } from '../maelstrom/errors.ts'
 import { canonicalText, type Json } from '../protocol/json.ts'
 import { type PropertyResult, servicesOf } from '../protocol/workload.ts'
 import { eventuallyOneLeader, lockIsAcquiredAgain } from './holder-evidence.ts'
@@ -81,7 +82,8 @@ function wasStillWorking(run: TestRun): boolean {
   )
   if (hasLongTimer) return true
   const calls = operationsOf(clients.history).filter(
-    (one) => isOk(one) && one.completion.timeMicros >= sinceMicros,
+    ({ completion }) =>
+      completion.code !== errorCodes.timeout && completion.timeMicros >= sinceMicros,
   )
   const isWithinCall = (micros: Micros) =>
     calls.some((one) => one.invocation.timeMicros <= micros && micros <= one.completion.timeMicros)

@@ -113,7 +113,7 @@ class Shrinker {
     const size = () => this.#plan.requests.length + this.#plan.faults.length
     const { looksAgain: _look, ...withoutSecondLook } = this.#plan
     // The fresh requests come after the second look, and seldom need it.
-    if (this.best.run.fresh.blamed) await this.#fails(withoutSecondLook)
+    if (this.best.run.fresh.isBlamed) await this.#fails(withoutSecondLook)
     await this.#keepOneKindOfDelay()
     await this.#try(cutAtViolation(this.best))
     // This comes early, because it makes every later attempt cheaper.

@@ -70,3 +70,70 @@ test('the only candidate of an election may lead in the main loop of its start',
     warnings: [expect.stringContaining('n0 had not returned from start()')],
   })
 })
+
+const sleep = 'const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))'
+
+test('a role that gives up its start only after the time 0 is started again', async () => {
+  const system = smallService({
+    start: `${sleep}; if (isRestart) await sleep(30_000); ${migration(isWritten)}`,
+    members: `roles: {
+      server: { start },
+      worker: {
+        async start({ servers: [server] }) {
+          ${sleep}
+          const isUp = () => text(connect(server.port, server.name)).catch(() => false)
+          for (let left = 25; !(await isUp()); await sleep(1_000))
+            if (--left === 0) throw new Error('gave up')
+          setInterval(() => {}, 1e6)
+        },
+      },
+    }`,
+  })
+  const { verdict, exits } = await testProgram({ system, fault: [beforeData], seed: 2 })
+  expect([verdict, exits?.[0]?.exits]).toEqual(['held', 1])
+})
+
+test.for([
+  ['its first start', 'true', 'pause:0@1s+1ms'],
+  ['a restart', 'isRestart', 'kill:0@1s+1s'],
+])('a client that needs what start builds waits if %s is slow', async ([, isSlow, fault = '']) => {
+  // After a restart, this client would not even throw. It would keep the missing value.
+  const take = isSlow === 'true' ? 'globalThis.built.db' : 'globalThis.built?.db'
+  const system = smallService({
+    start: `${sleep}; if (${isSlow}) await sleep(15_000); globalThis.built = { db: {} }`,
+    members: `clients: 'server', client() { const db = ${take}; return { ask: () => db.size } }`,
+  })
+  expect((await testProgram({ system, fault: [fault], seed: 2 })).verdict).toBe('held')
+})
+
+test('a holder that a crash before the time 0 has stalled does not violate an unfenced lock', async () => {
+  const system = smallService({
+    members: `roles: {
+      server: { start },
+      worker: {
+        count: 2,
+        start: ({ index, servers: [server] }) => void (async () => {
+          ${sleep}
+          const { acquired } = await import('quorate/system')
+          const call = () => text(connect(server.port, server.name))
+          await sleep(2_000 * index)
+          const holder = acquired()
+          while (!(await call().catch(() => false))) await sleep(100)
+          if (index === 0) await sleep(500)
+          await holder.act(call)
+          setInterval(() => {}, 1e6)
+        })(),
+      },
+    },
+    lock: { leaseMs: 2_000, unfenced: true }`,
+  })
+  const { properties } = await testProgram({
+    system,
+    fault: ['kill:server@first-start+5s'],
+    for: '1s',
+    seed: 2,
+  })
+  expect(properties).toContainEqual(
+    expect.objectContaining({ name: 'one holder at a time', verdict: 'held' }),
+  )
+})

@@ -18,6 +18,13 @@ test('a fault that waits for a late trigger still has its whole length', async (
   expect(result.testSeconds).toBeGreaterThan(32)
 })
 
+test('a fault that is due some time after a late trigger still strikes', async () => {
+  const start = "if (!isRestart) setTimeout(() => console.log('[quorate] event late'), 12_000)"
+  const fault = ['kill:server@event-late,15s+2s']
+  const result = await testProgram({ system: smallService({ start }), fault, ...quick })
+  expect(result).toMatchObject({ verdict: 'held', missedFaults: [] })
+})
+
 test('a fault that --for cuts short is reported with its real length', async () => {
   const fault = ['partition:server|client@15s+1min']
   const { faults, warnings } = await testProgram({

@@ -168,7 +168,7 @@ describe('a shutdown', () => {
       fault: [],
       for: '16s',
       rate: 1,
-      seed: 6,
+      seed: 5,
       runs: 1,
       faults: ['kill', 'shutdown'],
     }

@@ -124,6 +124,12 @@ test.for([800, 8_000, 600_000])(
   },
 )
 
+test('maxOutageMs of the role that calls Redis does not spare it the long cut of Redis', async () => {
+  const roles = "roles: { server: { start, maxOutageMs: 5_000 }, redis: { service: 'redis' } }"
+  const { plans } = await plansWith(roles)
+  expect(faultsLike(plans, /^partition:1\|0,2@.*\+2.5min/)).not.toEqual([])
+})
+
 test.for([
   'pause:server@first-start+1s',
   'kill:server@first-start',

@@ -59,6 +59,8 @@ export class Stalls {
     for (const [fault, endMicros] of [...this.#faults].reverse()) {
       const isInSpan = fault.atMicros <= from.micros && lastEffect(fault, endMicros) >= grantMicros
       if (!isInSpan || !this.#mayStall(fault, holder.host)) continue
+      // The times before the test are all 0, so they do not tell how long the holder has waited.
+      if (fault.isBeforeTest && holder.acquired.micros === 0) return true
       isStalled = true
       // The grant may have been on its way when the fault struck.
       grantMicros = Math.min(grantMicros, fault.atMicros - reportingMicros)
@@ -73,7 +75,10 @@ export class Stalls {
     const outages = [
       ...[...this.#faults]
         .filter(([fault]) => this.#mayStall(fault, host))
-        .map(([{ atMicros }, toMicros]) => ({ fromMicros: atMicros, toMicros })),
+        .map(([{ atMicros, isBeforeTest, forMicros = 0 }, toMicros]) => ({
+          fromMicros: isBeforeTest ? -forMicros : atMicros,
+          toMicros,
+        })),
       ...this.#downtimes.filter((one) => !this.#isCompetitor(one.host, host)),
     ].sort((one, other) => one.fromMicros - other.fromMicros)
     let [startMicros, untilMicros] = [0, Number.NEGATIVE_INFINITY]

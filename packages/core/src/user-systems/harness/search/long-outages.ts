@@ -1,5 +1,6 @@
 import { Random } from '../../../base/random.ts'
 import { type Micros, microsPerSecond, minOf } from '../../../model/index.ts'
+import { servicesOf } from '../../protocol/workload.ts'
 import { minLongOutageMicros } from '../minority-outages.ts'
 import {
   between,
@@ -17,7 +18,7 @@ import {
   maxOutageMicrosOf,
   mayRestart,
 } from '../role-faults.ts'
-import { hostsOf, limitMicrosOf, numberOf, type TestSettings } from '../settings.ts'
+import { hostsOf, limitMicrosOf, numberOf, type TestSettings, workloadNamed } from '../settings.ts'
 import { earliestMicros, type TestAction, type TestFault } from '../test-fault.ts'
 import { type Draft, type Draw, fixedLimitMicros } from './draft.ts'
 import { basicKindsOf, drawMixedFaults } from './mixed-faults.ts'
@@ -73,7 +74,7 @@ export function longCuts(settings: TestSettings): Cut[] {
   })
 }
 
-/** Cuts off one host of a role. It still reaches the roles that must not be out of reach for so long. */
+/** Cuts off one host of a role. If it may call other roles, it still reaches those that must not be out of reach so long. */
 export function drawLongCut(draw: Draw): Draft | undefined {
   const { settings, turn, random } = draw
   const cuts = longCuts(settings)
@@ -84,8 +85,10 @@ export function drawLongCut(draw: Draw): Draft | undefined {
   }
   const host = random.pick(hosts)
   const others = settings.nodeIds.filter((other) => other !== host)
+  const isService = servicesOf(workloadNamed(settings.workload)).includes(host)
   const tolerant = others.filter(
     (other) =>
+      isService ||
       (deploymentOf(settings, other).maxOutageMicros ?? Infinity) >= lengthFor(settings, [host]),
   )
   const groups = [[host], tolerant.length > 0 ? tolerant : others]

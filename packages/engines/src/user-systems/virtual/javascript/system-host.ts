@@ -1,5 +1,10 @@
 import type { SystemClient, SystemDefinition } from '@quorate/core/system'
-import { type HostOrder, maxStartMicros } from '@quorate/core/user-systems/protocol/lockstep'
+import {
+  type HostOrder,
+  maxStartMicros,
+  type StartReply,
+  type StartRequest,
+} from '@quorate/core/user-systems/protocol/lockstep'
 import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
 import { defaultExportOf } from '../../../user-files/default-export.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
@@ -16,7 +21,16 @@ const { pathToFileURL } = process.getBuiltinModule('node:url')
 /** A message of one of the harness's clients. */
 interface Call {
   readonly src: string
-  readonly body: { readonly type: string; readonly msg_id: number; readonly request?: object }
+  readonly body: StartRequest & {
+    readonly type: string
+    readonly msg_id: number
+    readonly request?: object
+  }
+}
+
+/** A role's `start` that has not returned in time. */
+interface Pending {
+  readonly returned: Promise<void>
 }
 
 interface HostNode {
@@ -101,11 +115,14 @@ export class SystemHost {
     this.sockets.receive(message)
   }
 
-  async #answer({ src: dest, body: { type, msg_id: id, request } }: Call): Promise<void> {
+  async #answer({
+    src: dest,
+    body: { type, msg_id: id, request, awaitsStart },
+  }: Call): Promise<void> {
     const before = { ...this.#counts }
     let body: object
     try {
-      const result = request ? await this.#call(type, request) : await this.#start()
+      const result = request ? await this.#call(type, request) : await this.#start(awaitsStart)
       body = { type: `${type}_ok`, result }
     } catch (error) {
       if (!request && this.#settings.isSupervised) return this.#failSupervised(error)
@@ -152,7 +169,8 @@ export class SystemHost {
     return isFirst
   }
 
-  async #start(): Promise<void> {
+  async #start(awaitsStart: boolean | undefined): Promise<StartReply> {
+    let pending: Pending | undefined
     const { context, file, hasStart, hasScript, isClient } = this.#settings
     if (hasScript && !this.#hasListened) {
       await new Promise<void>((resolve) => {
@@ -162,8 +180,9 @@ export class SystemHost {
     }
     if (hasStart || isClient) {
       const system = defaultExportOf(await import(pathToFileURL(file).href)) as SystemDefinition
-      await this.#awaitStart(system.roles[context.role]?.start?.(context))
-      if (isClient) this.#client = await system.client?.(context)
+      pending = await this.#awaitStart(system.roles[context.role]?.start?.(context))
+      if (awaitsStart) await pending?.returned
+      if (isClient) this.#client = await clientBeside(pending, async () => system.client?.(context))
       if (isClient && Object(this.#client) !== this.#client)
         this.#link.stop(
           'got no object from client(): return one with a function for each type of request',
@@ -174,23 +193,24 @@ export class SystemHost {
         this.#link.stop(`has no function ${unknown} in its client, although readOnly names it`)
     }
     this.#isStarting = false
+    return pending || (hasScript && !this.#hasListened) ? 'pending' : undefined
   }
 
   /** A `start` that stays pending is a worker's main loop. If it rejects later, that is an uncaught exception. */
-  #awaitStart(started: unknown): Promise<void> | undefined {
+  #awaitStart(started: unknown): Promise<Pending | undefined> | undefined {
     if (typeof Object(started).then !== 'function') return undefined
     return new Promise((resolve, reject) => {
-      let fail = reject
+      let [succeed, fail] = [() => resolve(undefined), reject]
       const timer = setTimeout(() => {
         this.#link.warn(
           `had not returned from start() after ${maxStartMicros / 1e6} s, and has counted as running since then`,
         )
         fail = throwUncaught
-        resolve()
+        resolve({ returned: new Promise((returned) => (succeed = returned)) })
       }, maxStartMicros / 1_000).unref()
       Promise.resolve(started)
         .then(
-          () => resolve(),
+          () => succeed(),
           (error) => fail(error),
         )
         .finally(() => clearTimeout(timer))
@@ -224,6 +244,18 @@ export class SystemHost {
         `returned a ${kind} from the client's ${type}(), but a reply must be JSON data, or nothing`,
       )
     })
+  }
+}
+
+/** A `start` that is pending may only be slow, and the client may need what it builds. */
+async function clientBeside<Client>(pending: Pending | undefined, create: () => Promise<Client>) {
+  try {
+    return await create()
+  } catch (error) {
+    if (!pending) throw error
+    console.error(error)
+    await pending.returned
+    return await create()
   }
 }
 
