@@ -113,8 +113,8 @@ Unless you give --fault or --plan, the test of a system searches 30 seeds, with
 With --bin, a node reads messages from standard input and writes them to
 standard output, as one JSON object per line. This is Maelstrom's protocol.
 
-With --budget, each seed has its own latency and mix of faults. One in five
-also has a long outage, whose length is added to the default of --for. The
+With --budget, each seed has its own latency and mix of faults. Some seeds
+also have a long outage, whose length is added to the default of --for. The
 defaults are then --for ${defaultsWithBudget.for}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds}, and all kinds of
 fault except disk-loss, clock and reset. The echo workload gets no faults by
 default. A system keeps its own defaults for --for, --rate and --faults.

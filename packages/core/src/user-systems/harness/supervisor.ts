@@ -136,7 +136,7 @@ export class Supervisor {
     if (restart === 'no' || (restart === 'on-failure' && !isCrash))
       return this.retriesStart(node, what, cause)
     if (!timeline.hasBegun && node.starts > maxRestartsBeforeTest && !this.#isRecoveringAtStart)
-      return false
+      return this.#keepsCrashingAtStart(node, what, cause)
     if (isCrash && this.#isInCrashLoop(name, what, cause)) return true
     const delayMicros = this.#nextDelayMicros(name)
     if (isCrash) this.#watchFor(delayMicros + calmMicros)
@@ -159,6 +159,23 @@ export class Supervisor {
     this.#watchFor(delayMicros + calmMicros)
     this.#restartAfter(name, delayMicros, () => {})
     this.#endProcess(node, what, cause)
+    return true
+  }
+
+  /** @returns false if no fault has struck, so that the process just cannot start */
+  #keepsCrashingAtStart(
+    { name, starts }: NodeUnderTest,
+    what: string,
+    cause: FailureCause,
+  ): boolean {
+    const { timeline, struck, keepsCrashing } = this.#context
+    if (struck().length === 0) return false
+    const time = secondsText(timeline.nowMicros, { decimals: 0 })
+    keepsCrashing(
+      name,
+      `${what}, and has failed to start ${pluralize(starts, 'time')} in ${time}`,
+      cause,
+    )
     return true
   }
 

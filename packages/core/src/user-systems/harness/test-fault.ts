@@ -123,7 +123,7 @@ export function parseTestFault(
     ...holderTriggers,
     ...(nodeRoles ? ['before-NAME', 'after-NAME'] : []),
     firstStart,
-    ...(spec.match(/event-[a-z][a-z0-9-]*|(?:before|after)-[a-z0-9-]+/g) ?? []),
+    ...(spec.match(/event-[a-z][a-z0-9-]*|(?:before|after)-[a-z0-9-]+(?=[,+]|$)/g) ?? []),
   ]
   const count = (numbers.at(-1) ?? 0) + 1
   const kinds = nodeRoles ? suggestedForSystems : suggestedForPrograms

@@ -512,7 +512,9 @@ export class TestRun {
   #mayReply(host: string, { type }: JsonObject): boolean {
     const { crashPoints, workload } = this
     const request = typeof type === 'string' && /^(.+)_ok$/.exec(type)?.[1]
-    if (!crashPoints || !request || !this.nodes.get(host)?.isReady) return true
+    // After a slow start, the reply to `init` comes when the host already counts as ready.
+    if (!crashPoints || !request || request === 'init' || !this.nodes.get(host)?.isReady)
+      return true
     const output = { words: `replies to ${request}`, isRead: workload.readOnly.includes(request) }
     return !workload.system?.servers.includes(host) || crashPoints.reach(host, output)
   }

@@ -1,6 +1,7 @@
 import { pluralize, secondsText, timeSpan } from '../../base/quantity.ts'
 import { givenFaults } from '../harness/planned-faults.ts'
-import { formatTestFault, parseTestFault } from '../harness/test-fault.ts'
+import { maxOutageMicrosOf } from '../harness/role-faults.ts'
+import { formatTestFault, isOutage, parseTestFault } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
 
 // A run may do less than its plan says: its end cuts faults short, and a busy client skips requests.
@@ -37,4 +38,17 @@ export function departuresFromPlan(run: TestRun, isStoredPlan: boolean): string[
     ...cut,
     `the run skipped ${skipped.length} of the plan’s ${pluralize(plan.requests.length, 'request')}, since a client was still busy. The first was ${which}`,
   ]
+}
+
+/** For a violation. A search keeps within `maxOutageMs`, but `--fault` and `--plan` need not. */
+export function outagesPastLimit({ plan, injector }: TestRun): string[] {
+  return injector.struck.filter(isOutage).flatMap((fault) => {
+    const [micros, maxMicros] = [
+      injector.lastedMicrosOf(fault),
+      maxOutageMicrosOf(plan.settings, fault),
+    ]
+    return micros > maxMicros
+      ? `the fault ${formatTestFault(fault)} lasted longer than the ${timeSpan(maxMicros)} that maxOutageMs declares, so a search would not have drawn it`
+      : []
+  })
 }

@@ -44,3 +44,8 @@ export function faultWords(fault: TestFault, isEnd = false, roles?: NodeRoles): 
   if (isEnd) return `${faultEndWords}: ${text}`
   return fault.moment === undefined ? text : `${text} ${fault.moment}`
 }
+
+/** An error's text, for a sentence that another follows. */
+export function withoutFullStop(error = ''): string {
+  return error.replace(/\.$/, '')
+}

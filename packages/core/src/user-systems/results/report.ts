@@ -10,7 +10,8 @@ import type { TestRun } from '../harness/test-run.ts'
 import { propertyFinding, propertyResult } from '../history/properties.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, PropertyResult, WorkloadResult } from '../protocol/workload.ts'
-import { departuresFromPlan, faultsAsTheyWere } from './departures.ts'
+import { departuresFromPlan, faultsAsTheyWere, outagesPastLimit } from './departures.ts'
+import { withoutFullStop } from './event-words.ts'
 import { exceptionsIn, type LoggedException } from './exceptions.ts'
 import { holderProperties } from './holder-properties.ts'
 import { hungRequestOf } from './hung-requests.ts'
@@ -152,6 +153,7 @@ function warningsOf(run: TestRun, properties: readonly TestProperty[]): string[]
   return [
     isViolated || isInDoubt ? settlingAdvice(run, properties) : undefined,
     hasServed || !isViolated ? hungRequestOf(run) : undefined,
+    ...(isViolated ? outagesPastLimit(run) : []),
     ...run.warnings,
     ...(connections?.wrongPorts ?? []),
     // Many programs do without an optional package.
@@ -271,7 +273,7 @@ function eachFunctionSucceeds(
     const last = events.at(-1)
     if (ok > 0 || !last) continue
     const isLate = run.clients.history[last.index]?.type === 'ok'
-    const detail = `none of ${invoked} ${f} operations succeeded${isLate ? ' in time' : ''}; the last one, on ${last.node}, ended with ${last.error}`
+    const detail = `none of ${invoked} ${f} operations succeeded${isLate ? ' in time' : ''}; the last one, on ${last.node}, ended with ${withoutFullStop(last.error)}`
     const isRejected =
       last.code === errorCodes['not-supported'] || last.code === errorCodes['malformed-request']
     const { length: answered } = events.filter(isAnswerAboutState)

@@ -8,6 +8,7 @@ import { stopsCrashing } from '../harness/supervisor.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
 import type { HistoryEvent } from '../protocol/workload.ts'
+import { withoutFullStop } from './event-words.ts'
 import { faultCoverage } from './fault-coverage.ts'
 import { majorityProgress } from './majority-progress.ts'
 import type { TestProperty } from './test-property.ts'
@@ -99,7 +100,7 @@ function eachTypeWorks({ fresh, clients }: TestRun): TestProperty[] {
   if (!isBlamed)
     return [propertyResult(name, { count: 0, text: `${all} failed, and without faults ${some}` })]
   const until = secondsText(last.timeMicros, { decimals: 0 })
-  const detail = `${all} until ${until} failed, the last with ${last.error}. After the same requests without faults, ${some}`
+  const detail = `${all} until ${until} failed, the last with ${withoutFullStop(last.error)}. After the same requests without faults, ${some}`
   return [{ name, verdict: 'violated', detail, events: [last.index] }]
 }
 

@@ -130,7 +130,7 @@ class Shrinker {
       await this.#minimize(this.#plan.requests, (requests) => ({ requests }))
     }
     for (const index of this.#plan.faults.keys()) await this.#spareNodes(index)
-    await this.#shortenOutage(0.1)
+    await this.#shortenOutage(0.1, true)
     const { wallStartMicros: _, ...atDefaultTime } = this.#plan
     await this.#fails(atDefaultTime)
     await this.#minimizeDelays()
@@ -180,15 +180,23 @@ class Shrinker {
   /**
    * Halves the longest outage until the run holds, and then bisects.
    * @param precision how far apart the failing and the holding length may remain, as a share of the failing length
+   * @param keepsRequests whether to try each length also with the requests at their old times
    */
-  async #shortenOutage(precision: number): Promise<void> {
+  async #shortenOutage(precision: number, keepsRequests = false): Promise<void> {
     const lengthOf = (plan: TestPlan) => longestOutageOf(plan)?.micros ?? 0
     this.#hadLongOutage ||= lengthOf(this.#plan) >= minLongOutageMicros
     for (let holds = 0; this.#hadLongOutage && !this.isOutOfTime; ) {
       const fails = lengthOf(this.#plan)
       if (fails - holds < Math.max(precision * fails, microsPerSecond)) return
       const middle = 100_000 * Math.round((holds + fails) / 200_000)
-      if (!(await this.#fails(withShorterOutage(this.#plan, middle)))) holds = middle
+      const faster = withShorterOutage(this.#plan, middle)
+      // A request may have to keep its time, as when it waits for a lease to end.
+      const { requests, endMicros } = this.#plan
+      const mayKeepTimes = keepsRequests && requests.length > 0
+      const stillFails =
+        (await this.#fails(faster)) ||
+        (mayKeepTimes && (await this.#fails({ ...faster, requests, endMicros })))
+      if (!stillFails) holds = middle
     }
   }
 

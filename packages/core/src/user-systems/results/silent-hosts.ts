@@ -1,4 +1,5 @@
 import { secondsText } from '../../base/quantity.ts'
+import { listText } from '../../captions/caption-text.ts'
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
@@ -28,6 +29,8 @@ const maxSilentIntervals = 3
 /** The messages that follow each other more closely belong to one round of work. */
 const minIntervalMicros = 100_000
 const minIntervals = 2
+/** A loop that waits for something has no more than two requests, each with its reply. */
+const loop = { maxMessages: 4, minRounds: 3 }
 const maxSilences = 3
 const maxLastSteps = 3
 
@@ -49,10 +52,12 @@ export function silencesIn(run: TestRun, end: number): Silence[] {
     // A new process owes no answer to a request that the previous process got.
     const start = events.findLastIndex(({ kind, who }) => kind === 'start' && who === host)
     const ofProcess = own.filter(({ number }) => number > start)
+    const isRestarted = events.some(({ kind, who }) => kind === 'crash' && who === host)
     return (
       unansweredCaller(host, ofProcess, endMicros) ??
       endOfRounds(host, own, endMicros) ??
       (isCalled || isServer ? undefined : abandonedRequest(host, own, events)) ??
+      (isRestarted ? repeatedRequests(host, ofProcess) : undefined) ??
       []
     )
   })
@@ -157,6 +162,25 @@ function abandonedRequest(
   return {
     sentence: `${host} has not sent ${type} to ${dest} since ${timeText(sentMicros)}. That request had no reply when its connection ended at ${timeText(end.atMicros)}.`,
     steps: [request.number, end.number],
+  }
+}
+
+/** A restarted host that asks the same thing again and again, as when it waits for a lock that its crash has left behind. */
+function repeatedRequests(host: string, ofProcess: readonly Exchange[]): Silence | undefined {
+  const data = ofProcess.filter(({ kind, message }) => kind === 'deliver' && message.isData)
+  const textOf = ({ message }: Exchange) =>
+    `${message.from} ${message.type} ${message.fields.replace(/^#\d+/, '')}`
+  const texts = new Set(data.slice(-loop.maxMessages).map(textOf))
+  const repeated = data.slice(data.findLastIndex((one) => !texts.has(textOf(one))) + 1)
+  const requests = repeated.filter((one) => isDataFrom(host, one))
+  const [first] = requests
+  const isLong = first && (requests.at(-1)?.atMicros ?? 0) - first.atMicros >= minSilenceMicros
+  const isOwn = requests.every(({ initiator }) => initiator === host)
+  if (!isLong || !isOwn || repeated.length < loop.minRounds * texts.size) return undefined
+  const types = listText([...new Set(requests.map(({ message }) => message.type))])
+  return {
+    sentence: `${host} has only repeated ${types} since ${timeText(first.message.sentMicros)}, and has always got the same reply.`,
+    steps: repeated.slice(-loop.maxMessages).map(({ number }) => number),
   }
 }
 

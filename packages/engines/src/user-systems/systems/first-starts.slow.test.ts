@@ -137,3 +137,38 @@ test('a holder that a crash before the time 0 has stalled does not violate an un
     expect.objectContaining({ name: 'one holder at a time', verdict: 'held' }),
   )
 })
+
+test('a supervised process that can never start again keeps crashing', async () => {
+  const system = smallService({ start: migration('isRestart'), role: "restart: 'always'" })
+  const { properties } = await testProgram({ system, fault: [beforeData], shrink: false })
+  expect(properties).toMatchObject([
+    {
+      name: 'no process keeps crashing after the faults',
+      detail: expect.stringMatching(/has failed to start \d+ times in 1\d\d s/),
+    },
+  ])
+})
+
+test('a report names the request that a restarted worker only repeats', async () => {
+  const system = smallService({
+    members: `roles: {
+      server: { start },
+      worker: {
+        async start({ servers: [server] }) {
+          ${sleep}
+          const isLocked = fs.existsSync('lock')
+          fs.writeFileSync('lock', '')
+          fs.rmSync('lock')
+          for (; isLocked; await sleep(2_000))
+            await text(connect(server.port, server.name).end('acquire'))
+          createServer((socket) => socket.end()).listen(7000)
+        },
+      },
+    },
+    client: () => ({ ask: () => text(connect(7000, 'n1')) })`,
+  })
+  const fault = ['kill:worker@first-start,before-worker-removes-lock+1s']
+  const { explanation, warnings } = await testProgram({ system, fault, for: '1s' })
+  expect(JSON.stringify(explanation)).toContain('worker has only repeated')
+  expect(warnings.join()).not.toContain('settleMs')
+})

@@ -53,3 +53,19 @@ test('a stored plan keeps its end, and the report names what it has cut short an
     expect.stringMatching(/skipped 2 of the plan’s 4 requests.*ask at 1.6 s/),
   ])
 })
+
+test('a failure says that a given fault is longer than maxOutageMs', async () => {
+  const system = smallService({
+    role: 'maxOutageMs: 2_000',
+    start: 'if (isRestart) process.exit(1)',
+  })
+  const { warnings } = await testProgram({ system, fault: ['kill:0@1s+3s'], shrink: false })
+  expect(warnings).toContainEqual(expect.stringContaining('longer than the 2 s that maxOutageMs'))
+})
+
+test('a malformed crash point is not offered as a trigger', async () => {
+  const fault = ['kill:0@1s,before-server-sends-a:B+1s']
+  await expect(testProgram({ system: smallService(), fault })).rejects.toThrow(
+    /first-start(?!.*sends-a\b)/,
+  )
+})

@@ -125,7 +125,7 @@ export class SystemHost {
       const result = request ? await this.#call(type, request) : await this.#start(awaitsStart)
       body = { type: `${type}_ok`, result }
     } catch (error) {
-      if (!request && this.#settings.isSupervised) return this.#failSupervised(error)
+      if (!request && this.#settings.isSupervised) return this.#throwUncaught(error)
       if (request) this.#reportIfMistake(error, type)
       else this.#link.note(hostErrorOf(error, this.#directory))
       // The stack of a failed start, or of a mistake in the client, is needed to find its cause.
@@ -145,9 +145,11 @@ export class SystemHost {
   }
 
   /** Outside a test, the error of a start would be an uncaught exception of the main module. */
-  #failSupervised(error: unknown): void {
+  #throwUncaught(error: unknown): void {
     this.beginTermination()
-    throwUncaught(error)
+    process.nextTick(() => {
+      throw error
+    })
   }
 
   /** A mistyped name or a missing package would make each such request an unknown outcome, which any model allows. */
@@ -205,7 +207,7 @@ export class SystemHost {
         this.#link.warn(
           `had not returned from start() after ${maxStartMicros / 1e6} s, and has counted as running since then`,
         )
-        fail = throwUncaught
+        fail = (error) => void Promise.reject(error)
         resolve({ returned: new Promise((returned) => (succeed = returned)) })
       }, maxStartMicros / 1_000).unref()
       Promise.resolve(started)
@@ -257,12 +259,6 @@ async function clientBeside<Client>(pending: Pending | undefined, create: () => 
     await pending.returned
     return await create()
   }
-}
-
-function throwUncaught(error: unknown): void {
-  process.nextTick(() => {
-    throw error
-  })
 }
 
 function definiteFailure(message: string): Error {
