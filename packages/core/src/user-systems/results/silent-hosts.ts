@@ -175,7 +175,7 @@ function repeatedRequests(host: string, ofProcess: readonly Exchange[]): Silence
   const requests = repeated.filter((one) => isDataFrom(host, one))
   const [first] = requests
   const isLong = first && (requests.at(-1)?.atMicros ?? 0) - first.atMicros >= minSilenceMicros
-  const isOwn = requests.every(({ initiator }) => initiator === host)
+  const isOwn = requests.some(({ initiator }) => initiator === host)
   if (!isLong || !isOwn || repeated.length < loop.minRounds * texts.size) return undefined
   const types = listText([...new Set(requests.map(({ message }) => message.type))])
   return {
