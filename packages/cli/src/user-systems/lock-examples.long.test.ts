@@ -55,7 +55,7 @@ describe.runIf(redisFound)(`on Redis${unlessRedis}`, () => {
 const seed = (number: number) => ['--seed', String(number), '--runs', '1', '--no-shrink']
 
 test("etcd3's issue 158: a restart of etcd leaves two leaders", async () => {
-  const result = await testExample('locks/etcd3-election', {}, seed(2))
+  const result = await testExample('locks/etcd3-election', {}, seed(5))
   expect(result.runs).toMatchObject([{ property: 'a replaced leader steps down' }])
 })
 

@@ -1,6 +1,6 @@
 import type { Micros } from '../../model/index.ts'
 import type { FinalParts } from './final-rounds.ts'
-import { type TestPlan, withoutFaults } from './plan.ts'
+import { type Control, type TestPlan, withoutFaults } from './plan.ts'
 import { hostsInRoleOf, isLastingCrash } from './role-faults.ts'
 import { faultNodes, formatTestFault } from './test-fault.ts'
 import type { SentRequest } from './workload-clients.ts'
@@ -12,13 +12,6 @@ import type { SentRequest } from './workload-clients.ts'
 export interface Attempts {
   count: number
   successes: number
-}
-
-/** A type whose attempts have all failed after the faults, and how many attempts and rounds it had. */
-export interface Control {
-  readonly type: string
-  readonly failures: number
-  readonly rounds: number
 }
 
 /** What a run had sent when its fresh requests began. */

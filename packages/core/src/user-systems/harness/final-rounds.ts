@@ -4,6 +4,7 @@ import type { FaultInjector } from './fault-injector.ts'
 import type { Holders } from './holders/holders.ts'
 import type { TestPlan } from './plan.ts'
 import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './stalled-requests.ts'
+import { minRecoveryMicros } from './supervisor.ts'
 
 /** How the final rounds of a run went. */
 export interface FinalRounds {
@@ -27,8 +28,6 @@ export interface FinalParts extends StalledParts {
 
 const firstWaitMicros = microsPerSecond
 const maxWaitMicros = 30 * microsPerSecond
-/** TCP may wait this long before it retransmits. */
-export const minRecoveryMicros = 120 * microsPerSecond
 /** The lease of a dead holder must end, a candidate may wait as long before it tries again, and a new leader must last. */
 const recoveryLeases = 3
 

@@ -1,7 +1,6 @@
 import { Random } from '../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Invocation } from '../protocol/workload.ts'
-import type { Control } from './control-runs.ts'
 import { type Delays, drawDelays } from './delays.ts'
 import { drawRandomFaults, plannedFaults } from './planned-faults.ts'
 import { drawShutdowns } from './planned-shutdowns.ts'
@@ -11,6 +10,13 @@ import { limitMicrosOf, maxRequests, type TestSettings, workloadNamed } from './
 export interface PlannedRequest extends Invocation {
   readonly atMicros: Micros
   readonly client: number
+}
+
+/** A type of request whose attempts have all failed after the faults, and how many attempts and rounds it had. */
+export interface Control {
+  readonly type: string
+  readonly failures: number
+  readonly rounds: number
 }
 
 /** One run as data. Requests and faults are drawn beforehand, so that removing one leaves the others as they are. */

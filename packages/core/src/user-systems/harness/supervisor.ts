@@ -2,7 +2,6 @@ import { pluralize, secondsText } from '../../base/quantity.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { HostError } from '../protocol/incidents.ts'
 import { endOfProcess, type FailureCause } from '../protocol/lockstep.ts'
-import { minRecoveryMicros } from './final-rounds.ts'
 import type { IncidentLog } from './incident-log.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import { deploymentOf } from './role-faults.ts'
@@ -55,6 +54,8 @@ const backoff = {
   maxMicros: 30 * microsPerSecond,
   resetMicros: 10 * microsPerSecond,
 }
+/** The least time that a system gets to recover. TCP may wait this long before it retransmits. */
+export const minRecoveryMicros = 120 * microsPerSecond
 /** Another role may need some seconds to start. A process that exits more often than this cannot start at all. */
 const maxRestartsBeforeTest = 3
 /** A job that has crashed a process typically comes back within this time. */

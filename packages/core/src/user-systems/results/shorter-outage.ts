@@ -9,7 +9,7 @@ import {
 } from '../harness/test-fault.ts'
 
 /** The plan's longest outage, and how much of it lies before the plan's end. */
-export function longestOutageOf(plan: TestPlan) {
+export function mainOutageOf(plan: TestPlan) {
   const lengthOf = (fault: TestFault) =>
     Math.min(
       fault.forMicros ?? 0,
@@ -23,11 +23,11 @@ export function longestOutageOf(plan: TestPlan) {
 
 /** The plan with time passing faster during its longest outage, so that the outage lasts this long. */
 export function withShorterOutage(plan: TestPlan, micros: Micros): TestPlan {
-  const longest = longestOutageOf(plan)
-  if (!longest) return plan
-  const savedShare = 1 - micros / longest.micros
+  const outage = mainOutageOf(plan)
+  if (!outage) return plan
+  const savedShare = 1 - micros / outage.micros
   const moved = (atMicros: Micros) => {
-    const elapsed = Math.max(0, Math.min(atMicros - earliestMicros(longest.fault), longest.micros))
+    const elapsed = Math.max(0, Math.min(atMicros - earliestMicros(outage.fault), outage.micros))
     return atMicros - 1_000 * Math.round((savedShare * elapsed) / 1_000)
   }
   return {

@@ -18,7 +18,7 @@ import { type Operation, operationsOf } from '../history/operations.ts'
 import { canonicalText, type Json } from '../protocol/json.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
-import { longestOutageOf, withShorterOutage } from './shorter-outage.ts'
+import { mainOutageOf, withShorterOutage } from './shorter-outage.ts'
 
 export interface CheckedRun {
   readonly run: TestRun
@@ -183,7 +183,7 @@ class Shrinker {
    * @param keepsRequests whether to try each length also with the requests at their old times
    */
   async #shortenOutage(precision: number, keepsRequests = false): Promise<void> {
-    const lengthOf = (plan: TestPlan) => longestOutageOf(plan)?.micros ?? 0
+    const lengthOf = (plan: TestPlan) => mainOutageOf(plan)?.micros ?? 0
     this.#hadLongOutage ||= lengthOf(this.#plan) >= minLongOutageMicros
     for (let holds = 0; this.#hadLongOutage && !this.isOutOfTime; ) {
       const fails = lengthOf(this.#plan)
@@ -204,7 +204,7 @@ class Shrinker {
   get shortestOutageMicros(): Micros | undefined {
     const { run, report } = this.best
     const asItWas = { ...run.plan, faults: report.faults, awaitsFaults: true } as const
-    return (this.#hadLongOutage && longestOutageOf(asItWas)?.micros) || undefined
+    return (this.#hadLongOutage && mainOutageOf(asItWas)?.micros) || undefined
   }
 
   /**

@@ -14,7 +14,7 @@ function withWrite(write: string, members = ''): string {
     start: 'globalThis.isRestart = isRestart',
     members: `clients: 'server',
       client: () => ({ ask() {}, write(request) { ${write} } }),
-      requests: (random) => () => ({ type: random.pick(['ask', 'write']), luck: random.below(5) }),
+      requests: (random) => () => ({ type: random.pick(['ask', 'write']), roll: random.below(5) }),
       ${members}`,
   })
 }
@@ -26,7 +26,7 @@ async function resultOf(system: string, fault = 'kill:0@1s+1s') {
 
 test.for([
   ['always succeeds', "if (isRestart) throw new Error('broken')"],
-  ['succeeds one time in five', "if (isRestart || request.luck > 0) throw new Error('broken')"],
+  ['succeeds one time in five', "if (isRestart || request.roll > 0) throw new Error('broken')"],
 ])('a type that %s without faults, and never after a restart, is blamed', async ([, write]) => {
   expect(await resultOf(withWrite(write as string))).toMatchObject({ verdict: 'violated' })
 })

@@ -111,16 +111,19 @@ test.for([800, 8_000, 600_000])(
   'maxOutageMs: %d is the longest outage of its role, and leaves the other role as it is',
   async (ms) => {
     const { plans } = await plansWith(withRedis(`maxOutageMs: ${ms}`))
-    const longestOf = (kind: string, node: number) =>
+    const maxSecondsOf = (kind: string, node: number) =>
       Math.max(
         ...faultsIn(plans).flatMap((one) =>
           one.kind === kind && one.nodes.includes(node) ? one.seconds : [],
         ),
       )
-    expect([longestOf('crash', 0), longestOf('partition', 0)]).toEqual([ms / 1_000, ms / 1_000])
-    expect(longestOf('pause', 0)).toBeLessThanOrEqual(ms / 1_000)
-    expect(longestOf('crash', 1)).toBe(150)
-    expect(Math.max(longestOf('partition', 1), longestOf('partition', 2))).toBe(150)
+    expect([maxSecondsOf('crash', 0), maxSecondsOf('partition', 0)]).toEqual([
+      ms / 1_000,
+      ms / 1_000,
+    ])
+    expect(maxSecondsOf('pause', 0)).toBeLessThanOrEqual(ms / 1_000)
+    expect(maxSecondsOf('crash', 1)).toBe(150)
+    expect(Math.max(maxSecondsOf('partition', 1), maxSecondsOf('partition', 2))).toBe(150)
   },
 )
 
