@@ -207,7 +207,7 @@ const slowUses = {
 
   // docs/test/node-server.md names the seed that fails. The earlier seeds hold, and would only take time.
   'find the bug of the system'() {
-    const flags = '--seed 8 --runs 1 --no-shrink'.split(' ')
+    const flags = '--seed 9 --runs 1 --no-shrink'.split(' ')
     const { status, stdout, stderr } = exited(['test', './store.system.ts', ...flags])
     assert.match(stdout + stderr, /^× violated: .*replies are linearizable/)
     assert.equal(status, 1)

@@ -34,7 +34,7 @@ export function testFirstJobs(command: Command, systemTestOptions: TestOptions =
   test('test finds the stale read of a new store', systemTestOptions, async () => {
     const quorate = inNewFolder(command)
     await quorate('new store --system')
-    const line = 'test ./store.system.ts --seed 8 --runs 1 --for 10s --no-shrink'
+    const line = 'test ./store.system.ts --seed 7 --runs 1 --for 10s --no-shrink'
     expectEnding(await quorate(line), 1, '‘replies are linearizable’')
   })
 
