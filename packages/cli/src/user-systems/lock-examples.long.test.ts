@@ -63,7 +63,7 @@ test("etcd3's issue 176: in 1.1.0, the loss of a waiting candidate does too", as
   const result = await testExample(
     'locks/etcd3-election',
     { ETCD3: 'etcd3-1.1.0', GUARDED: '1' },
-    seed(5),
+    seed(2),
   )
   expect(result.runs).toMatchObject([{ property: 'a replaced leader steps down' }])
 })
