@@ -40,6 +40,7 @@ describe.skipIf(lacksRedis)('an outage of Redis (needs redis-server)', () => {
     const flags = ['--fault', 'kill:redis@15s+60s', '--for', '20s']
     const result = await testSystem('outage', { VARIANT }, ...flags)
     expectHeld(result)
-    expect(unwrapped(result.stdout)).toMatch(/(?<![\d.])5(\.0+)? ?s\b/)
+    // The faults end once the requests that are under way have ended.
+    expect(unwrapped(result.stdout)).toMatch(/(?<![\d.])5(\.\d+)? ?s\b/)
   })
 })
