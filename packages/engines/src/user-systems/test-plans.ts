@@ -47,9 +47,10 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
     )
   if (!system) await loadWorkload(workload)
   const draw = (index: number, isVirtual: boolean): TestPlan => {
-    checkGivenFaults(settingsOf(given))
+    const asGiven = settingsOf(given)
+    checkGivenFaults(asGiven)
     const ownSeed = seed + seedOffset(shard, index)
-    if (!isSearch(given) && !hasAllFaults(given)) return drawPlan(settingsOf(given), ownSeed)
+    if (!isSearch(given) && !hasAllFaults(given)) return drawPlan(asGiven, ownSeed)
     const settings = searchSettings(given, system, isVirtual)
     if (choosesFaults(given) || system?.randomFaults) checkCrashesHaveVictims(settings)
     const plan = isSearch(given)

@@ -54,7 +54,7 @@ function lossesOfRoles({ injector, plan }: FinalParts): string[] {
     .map(formatTestFault)
 }
 
-/** Fisher's exact test: whether chance can hardly explain that all successes have fallen to the control run. */
+/** Whether the control run has significantly more successes than the run with faults, by Fisher's exact test. */
 export function differs(attempts: Attempts | undefined, { failures }: Control): boolean {
   const { count = 0, successes = 0 } = attempts ?? {}
   let chance = 1

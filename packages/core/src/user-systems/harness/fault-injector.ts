@@ -163,7 +163,7 @@ export class FaultInjector {
     return this.struck.slice(length).filter((fault) => fault.moment !== undefined)
   }
 
-  /** Calls back once no fault is due after a delay, and those with a duration have ended. */
+  /** Calls back once the faults that are only waiting for a delay have struck, and all faults with a duration have ended. */
   awaitEnd(done: () => void): void {
     const durations = [...this.#active.keys()].map((fault) => this.#leftMicrosOf(fault))
     const leftMicros = maxOf(durations, this.#waits.endRepeats())
@@ -197,7 +197,7 @@ export class FaultInjector {
     return endMicros === undefined ? (fault.forMicros ?? 0) : endMicros - micros
   }
 
-  /** The run ends, although these faults may be in effect. */
+  /** Notes the faults that the end of the run cuts short. */
   abandon(): void {
     for (const fault of this.#active.keys()) this.#noteIfCutShort(fault)
   }

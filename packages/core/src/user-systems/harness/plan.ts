@@ -6,6 +6,7 @@ import { drawRandomFaults, plannedFaults } from './planned-faults.ts'
 import { drawShutdowns } from './planned-shutdowns.ts'
 import { drawLastingCrashes } from './role-faults.ts'
 import { limitMicrosOf, maxRequests, type TestSettings, workloadNamed } from './settings.ts'
+import { parseTestFault, type TestFault } from './test-fault.ts'
 
 export interface PlannedRequest extends Invocation {
   readonly atMicros: Micros
@@ -92,6 +93,10 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
     endMicros,
     delays: drawDelays(rate, random.split('delays')),
   }
+}
+
+export function faultsOf({ faults, settings }: TestPlan): TestFault[] {
+  return faults.map((spec) => parseTestFault(spec, settings.nodeIds))
 }
 
 export function withoutFaults(plan: TestPlan): TestPlan {

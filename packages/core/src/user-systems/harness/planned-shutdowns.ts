@@ -6,6 +6,7 @@ import { hostsInRoleOf, restartableHosts } from './role-faults.ts'
 import { hostsOf, type TestSettings, workloadNamed } from './settings.ts'
 import type { TestFault } from './test-fault.ts'
 
+export const maxShutdownGapMs = 4_000
 const maxHostsInTurn = 3
 /** The bugs are in the user's handlers, so a ready role is chosen less often. */
 const serviceShare = 0.15
@@ -32,7 +33,11 @@ export function drawShutdowns(
   const faults: TestFault[] = []
   const firstMs = Math.min(1_500, (toMicros - fromMicros) / 2_000)
   let atMicros = between(random, fromMicros / 1_000 + firstMs / 5, fromMicros / 1_000 + firstMs)
-  for (; hosts.length > 0 && atMicros < toMicros; atMicros += between(random, 2_000, 4_000)) {
+  for (
+    ;
+    hosts.length > 0 && atMicros < toMicros;
+    atMicros += between(random, 2_000, maxShutdownGapMs)
+  ) {
     const role = firstRoles[faults.length]
     const isOfHolder = !role && leases && own.length > 0 && random.bernoulli(holderShare)
     const others = own.length < hosts.length && random.bernoulli(serviceShare) ? [] : own

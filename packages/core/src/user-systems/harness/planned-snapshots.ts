@@ -11,7 +11,7 @@ const windowMicros = 6 * microsPerSecond
 
 /**
  * In odd seeds, a snapshot comes some time before the crashes of each host that takes snapshots. In even seeds, such a host
- * has none yet. There are no others if the user has placed a snapshot.
+ * has none yet. If the user has placed a snapshot, none is drawn.
  * @param faults in the order of their times
  */
 export function drawSnapshots(

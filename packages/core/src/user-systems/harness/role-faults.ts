@@ -43,12 +43,12 @@ function victimHosts(settings: TestSettings): readonly string[] {
   return leases ? settings.nodeIds : hostsOf(settings).servers
 }
 
-/** Those of them that a search may kill or shut down, and then restart. */
+/** The victims that a search may kill or shut down, and then restart. */
 export function restartableHosts(settings: TestSettings): string[] {
   return victimHosts(settings).filter((host) => mayRestart(settings, host))
 }
 
-/** Those of them that run the user's code. */
+/** The victims that run the user's code. */
 export function hostsToStrike(settings: TestSettings): string[] {
   const services = servicesOf(workloadNamed(settings.workload))
   return victimHosts(settings).filter((host) => !services.includes(host))
@@ -136,7 +136,7 @@ function hostsConcerned(
   if (action.kind === 'partition' && !action.sides) {
     const services = servicesOf(workloadNamed(settings.workload))
     const groups = action.groups.map(named)
-    // A ready role calls nobody, so a cut that leaves it alone puts only that role out of reach.
+    // A ready role calls nobody, so a cut that has only that role on one side puts only that role out of reach.
     const alone = groups.find((group) => group.every((host) => services.includes(host)))
     return (groups.length === 2 && alone) || groups.flat()
   }

@@ -49,7 +49,7 @@ export function withRoomForGivenFaults(plan: TestPlan): TestPlan {
   }
 }
 
-/** If its triggers fire at once. */
+/** When a fault strikes if its triggers fire at once. */
 function startOf({ atMicros, chain }: TestFault): Micros {
   const delays = chain?.waits.filter((wait) => typeof wait === 'number') ?? []
   return delays.reduce((sum, micros) => sum + micros, atMicros)

@@ -5,7 +5,7 @@ import { servicesOf, type Workload } from '../protocol/workload.ts'
 import type { ClientCalls } from './client-calls.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
-import type { TestPlan } from './plan.ts'
+import { faultsOf, type TestPlan } from './plan.ts'
 import { deploymentOf } from './role-faults.ts'
 import {
   isTimeout,
@@ -16,7 +16,7 @@ import {
 } from './set-up-failure.ts'
 import { hostsOf } from './settings.ts'
 import type { Supervisor } from './supervisor.ts'
-import { parseTestFault, waitsForFirstStart } from './test-fault.ts'
+import { waitsForFirstStart } from './test-fault.ts'
 import type { Timeline } from './timeline.ts'
 
 interface StartUpContext {
@@ -31,7 +31,7 @@ interface StartUpContext {
   ready(): void
 }
 
-/** A service may listen first, and run its migrations in the background. This long after that, it is still starting. */
+/** A service may listen first, and run its migrations in the background. So its first start lasts this much longer. */
 const backgroundMicros = 2 * microsPerSecond
 
 /** Starts the nodes before the time 0, and sets up each new process. */
@@ -48,14 +48,13 @@ export class StartUp {
 
   begin(): void {
     const { plan, injector } = this.#context
-    const faults = plan.faults.map((spec) => parseTestFault(spec, plan.settings.nodeIds))
-    const early = faults.filter(waitsForFirstStart)
+    const early = faultsOf(plan).filter(waitsForFirstStart)
     this.#watchesFirstStart = plan.watchesFirstStart === true || early.length > 0
     for (const fault of early) injector.schedule(fault)
     this.#startNextGroup()
   }
 
-  /** Whether the plan is concerned with first starts, and this host's is not over. */
+  /** Whether the plan watches or strikes first starts, and this host is still in its first start. */
   isWatched(host: string): boolean {
     const isService = servicesOf(this.#context.workload).includes(host)
     return this.#watchesFirstStart && !isService && !this.#ready.has(host)

@@ -139,15 +139,25 @@ export class Supervisor {
     if (!timeline.hasBegun && node.starts > maxRestartsBeforeTest && !this.#isRecoveringAtStart)
       return this.#keepsCrashingAtStart(node, what, cause)
     if (isCrash && this.#isInCrashLoop(name, what, cause)) return true
-    const delayMicros = this.#nextDelayMicros(name)
-    if (isCrash) this.#watchFor(delayMicros + calmMicros)
-    this.#restartAfter(name, delayMicros, () => {})
-    this.#endProcess(node, what, cause)
+    this.#restartWithBackoff(node, what, cause, isCrash)
     return true
   }
 
+  /** @param mayRecur whether the run must go on for long enough to see the process end again */
+  #restartWithBackoff(
+    node: NodeUnderTest,
+    what: string,
+    cause: FailureCause,
+    mayRecur: boolean,
+  ): void {
+    const delayMicros = this.#nextDelayMicros(node.name)
+    if (mayRecur) this.#watchFor(delayMicros + calmMicros)
+    this.#restartAfter(node.name, delayMicros, () => {})
+    this.#endProcess(node, what, cause)
+  }
+
   /**
-   * A host may give up its start because another has crashed during its own. An operator would then start it again.
+   * A host may give up its start because another host has crashed while starting. An operator would then start it again.
    * @returns false if there was no such crash
    */
   retriesStart(node: NodeUnderTest, what: string, cause: FailureCause = { kind: 'exit' }): boolean {
@@ -156,10 +166,7 @@ export class Supervisor {
     const hasCrashed = struck().flatMap(faultNodes).includes(numberOf(name))
     const isStarting = !timeline.hasBegun || !hasStarted(name)
     if (!this.#isRecoveringAtStart || !isStarting || hasCrashed) return false
-    const delayMicros = this.#nextDelayMicros(name)
-    this.#watchFor(delayMicros + calmMicros)
-    this.#restartAfter(name, delayMicros, () => {})
-    this.#endProcess(node, what, cause)
+    this.#restartWithBackoff(node, what, cause, true)
     return true
   }
 

@@ -12,8 +12,8 @@ import {
 } from '../protocol/lockstep.ts'
 import { delayName } from './delays.ts'
 import type { NodeProcess, NodeUnderTest } from './node-under-test.ts'
-import { defaultWallStartMicros, type TestPlan } from './plan.ts'
-import { needsDisk, parseTestFault } from './test-fault.ts'
+import { defaultWallStartMicros, faultsOf, type TestPlan } from './plan.ts'
+import { needsDisk } from './test-fault.ts'
 import { type RunListeners, TestRun } from './test-run.ts'
 import type { Timer } from './timeline.ts'
 
@@ -45,8 +45,7 @@ export async function runInVirtualTime(
 ): Promise<TestRun> {
   const steps: (() => void | Promise<void>)[] = []
   const { nodeIds } = plan.settings
-  const hasDisks =
-    plan.watchesFirstStart || plan.faults.some((spec) => needsDisk(parseTestFault(spec, nodeIds)))
+  const hasDisks = plan.watchesFirstStart || faultsOf(plan).some(needsDisk)
   const disks = new Map<string, NodeDisk>()
   for (const name of hasDisks ? nodeIds : [])
     if (program.filesOf && !program.ownDiskOf?.(name))

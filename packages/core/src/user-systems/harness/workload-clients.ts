@@ -174,7 +174,10 @@ export class WorkloadClients {
     this.#give(shareOf, () => {
       const operations = operationsOf(history.slice(from)).map(({ invocation, completion }) => {
         const recorders = [invocation, completion].map(recorder)
-        return { completion, record: () => void recorders.map((record) => record()) }
+        const record = () => {
+          for (const add of recorders) add()
+        }
+        return { completion, record }
       })
       restore()
       done(operations)

@@ -45,7 +45,7 @@ export function faultWords(fault: TestFault, isEnd = false, roles?: NodeRoles): 
   return fault.moment === undefined ? text : `${text} ${fault.moment}`
 }
 
-/** An error's text, for a sentence that another follows. */
-export function withoutFullStop(error = ''): string {
-  return error.replace(/\.$/, '')
+/** For a text that is quoted within a sentence. */
+export function withoutFullStop(text = ''): string {
+  return text.replace(/\.$/, '')
 }

@@ -86,8 +86,9 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
   const { plan, failure, messageCounts, connections } = run
   const ofSystem = run.supervisor.supervisedHosts > 0 ? keepsRunningOrRestarts : keepsRunning
   const ofNodes = connections ? ofSystem : followsProtocol
+  const judged = run.clients.history.filter(({ isFresh }) => !isFresh)
   // Probes fail until the cluster has recovered, which says nothing about its availability.
-  const history = judgedHistory(run).filter(({ isFinal }) => !(isFinal && run.workload.probes))
+  const history = judged.filter(({ isFinal }) => !(isFinal && run.workload.probes))
   const timely = withoutLateReplies(history)
   const operations = {
     ...countsOf(history),
@@ -102,7 +103,7 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
   const fatal = fatalViolation(run, ofNodes)
   const result: Omit<WorkloadResult, 'properties'> & { properties: readonly TestProperty[] } = fatal
     ? { properties: [fatal] }
-    : run.workload.check(judgedHistory(run), plan.settings)
+    : run.workload.check(judged, plan.settings)
   const properties: readonly TestProperty[] = fatal
     ? result.properties
     : [
@@ -139,10 +140,6 @@ function reportOf(run: TestRun, isStoredPlan: boolean): TestReport {
     warnings: [...departuresFromPlan(run, isStoredPlan), ...warningsOf(run, properties)],
     silentNodes: failure || connections ? [] : silentNodesOf(run),
   }
-}
-
-function judgedHistory({ clients }: TestRun): HistoryEvent[] {
-  return clients.history.filter(({ isFresh }) => !isFresh)
 }
 
 function warningsOf(run: TestRun, properties: readonly TestProperty[]): string[] {

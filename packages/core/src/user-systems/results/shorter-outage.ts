@@ -1,12 +1,6 @@
 import type { Micros } from '../../model/index.ts'
-import type { TestPlan } from '../harness/plan.ts'
-import {
-  earliestMicros,
-  formatTestFault,
-  isOutage,
-  parseTestFault,
-  type TestFault,
-} from '../harness/test-fault.ts'
+import { faultsOf, type TestPlan } from '../harness/plan.ts'
+import { earliestMicros, formatTestFault, isOutage, type TestFault } from '../harness/test-fault.ts'
 
 /** The plan's longest outage, and how much of it lies before the plan's end. */
 export function mainOutageOf(plan: TestPlan) {
@@ -38,10 +32,6 @@ export function withShorterOutage(plan: TestPlan, micros: Micros): TestPlan {
     faults: faultsOf(plan).map((fault) => formatTestFault(movedFault(fault, moved))),
     endMicros: moved(plan.endMicros),
   }
-}
-
-function faultsOf({ faults, settings }: TestPlan): TestFault[] {
-  return faults.map((spec) => parseTestFault(spec, settings.nodeIds))
 }
 
 function movedFault(fault: TestFault, moved: (micros: Micros) => Micros): TestFault {

@@ -4,7 +4,7 @@ import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { type Delays, delayKinds, parseDelayName } from '../harness/delays.ts'
 import { minLongOutageMicros } from '../harness/minority-outages.ts'
-import type { PlannedRequest, TestPlan } from '../harness/plan.ts'
+import { faultsOf, type PlannedRequest, type TestPlan } from '../harness/plan.ts'
 import { mayReorder, type TestSettings } from '../harness/settings.ts'
 import {
   earliestMicros,
@@ -376,9 +376,7 @@ function requestsOnSameKeys(failing: CheckedRun): readonly PlannedRequest[] {
 
 function earlyEndOf(plan: TestPlan): Micros {
   // An earlier end must not cut a fault short, or the plan would say more than happens.
-  const ends = plan.faults.map(
-    (spec) => startOf(spec, plan) + (parseTestFault(spec, plan.settings.nodeIds).forMicros ?? 0),
-  )
+  const ends = faultsOf(plan).map((fault) => earliestMicros(fault) + (fault.forMicros ?? 0))
   return Math.min(plan.endMicros, maxOf(ends, plan.requests.at(-1)?.atMicros ?? 0) + tailMicros)
 }
 

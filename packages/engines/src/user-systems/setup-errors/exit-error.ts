@@ -1,6 +1,8 @@
 /** The setup errors that end a process. */
+
 import type { NodeUnderTest } from '@quorate/core/user-systems/harness/node-under-test'
 import type { TestRun } from '@quorate/core/user-systems/index'
+import { withoutFullStop } from '@quorate/core/user-systems/results/event-words'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { adviceFor } from '../../user-files/load-error.ts'
 import { endOfLog } from './end-of-log.ts'
@@ -43,7 +45,7 @@ export function exitError(
     missingAdvice(run, causes.length > 0 ? causes : lookups) ??
     startAdvice(run, failure)
   return {
-    message: `${new HostNames(run).of(node.name)} ${summary.replace(/\.$/, '')}. ${advice}`,
+    message: `${new HostNames(run).of(node.name)} ${withoutFullStop(summary)}. ${advice}`,
     confirmation: isAtStart && !cannotLoad ? 'start' : 'run',
   }
 }

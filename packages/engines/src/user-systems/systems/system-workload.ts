@@ -24,6 +24,7 @@ import type {
   SystemHosts,
   Workload,
 } from '@quorate/core/user-systems/protocol/workload'
+import { withoutFullStop } from '@quorate/core/user-systems/results/event-words'
 import { guardOf, type UserWorkload, workloadOf } from '../user-workload.ts'
 import { findsOrderByDeadlines } from './deadline-order.ts'
 
@@ -156,7 +157,7 @@ function linearizability(
   if (ofSent.detail === undefined || sent.length === all.length) return ofSent
   const ofAll = linearizabilityOf(compiled, all, clients)
   if (ofAll.verdict !== 'inconclusive' || ofSent.verdict !== 'violated') return ofAll
-  const suspicion = `if the ${all.length - sent.length} requests whose connections were refused had no effect, this is a violation: ${ofSent.detail?.replace(/\.$/, '')}`
+  const suspicion = `if the ${all.length - sent.length} requests whose connections were refused had no effect, this is a violation: ${withoutFullStop(ofSent.detail)}`
   const advice =
     'Unless your client sends such requests later, throw DefiniteFailure for ECONNREFUSED'
   return { ...ofAll, detail: `${suspicion}. The check gave up without that assumption. ${advice}` }

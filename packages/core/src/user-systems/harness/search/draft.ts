@@ -1,5 +1,5 @@
 import type { Random } from '../../../base/random.ts'
-import type { Micros } from '../../../model/index.ts'
+import { type Micros, microsPerSecond } from '../../../model/index.ts'
 import type { TestPlan } from '../plan.ts'
 import type { TestSettings } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'
@@ -14,7 +14,7 @@ export type FixedSettings = Partial<
 
 /** What a kind of run is drawn from. */
 export interface Draw {
-  /** Those of the search. */
+  /** The settings of the search, with this seed's latency. */
   readonly settings: TestSettings
   readonly fixed: FixedSettings
   readonly seed: number
@@ -31,12 +31,12 @@ export interface Draft {
   readonly endMicros: Micros
   /** A long run leaves most requests out, since they would only make it slow. */
   readonly keepsRequestAt?: (atMicros: Micros) => boolean
-  /** The report demands evidence for the kinds in `randomFaults` (default: none). */
+  /** These replace the search's settings. The report demands evidence for the kinds in `randomFaults` (default: none). */
   readonly settings?: Partial<TestSettings>
   readonly plan?: Partial<TestPlan>
 }
 
 /** The time in which a run must end, which is infinite unless the user has given a limit. */
 export function fixedLimitMicros({ fixed }: Pick<Draw, 'fixed'>): Micros {
-  return Math.round(1e6 * (fixed.timeLimitSeconds ?? Number.POSITIVE_INFINITY))
+  return Math.round(microsPerSecond * (fixed.timeLimitSeconds ?? Number.POSITIVE_INFINITY))
 }

@@ -1,7 +1,7 @@
 import { microsPerSecond } from '../../../model/index.ts'
 import { type Leases, maxLeaseMicros } from '../../protocol/workload.ts'
 import { type TestPlan, withoutFaults } from '../plan.ts'
-import { workloadNamed } from '../settings.ts'
+import { limitMicrosOf, workloadNamed } from '../settings.ts'
 import type { TestRun } from '../test-run.ts'
 import type { Draft, Draw } from './draft.ts'
 
@@ -18,7 +18,7 @@ export function drawFaultless({ settings, fixed }: Draw): Draft {
   const endMicros =
     fixed.timeLimitSeconds === undefined
       ? Math.max(minMicros, leasesPerRun * maxLeaseMicros(leases))
-      : Math.round(fixed.timeLimitSeconds * microsPerSecond)
+      : limitMicrosOf(settings)
   return {
     faults: [],
     endMicros,

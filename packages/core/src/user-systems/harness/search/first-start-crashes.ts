@@ -47,7 +47,7 @@ export function firstStartDrafts(draw: Draw, first: TestRun): Draft[] {
   return [...drafts.slice(from), ...drafts.slice(0, from)].slice(0, maxRuns)
 }
 
-/** The steps that end a gap which no earlier step of their role has ended. Repeats and syncs tell least, and come last. */
+/** One step for each distinct gap between two steps. Repeated gaps and those before a sync tell least, and come last. */
 function distinctGaps(steps: readonly StartStep[]): StartStep[] {
   const previous = new Map<string, string>()
   const counts = new Map<string, number>()

@@ -74,7 +74,7 @@ export function longCuts(settings: TestSettings): Cut[] {
   })
 }
 
-/** Cuts off one host of a role. If it may call other roles, it still reaches those that must not be out of reach so long. */
+/** Cuts off one host of a role. A host that runs the user's code still reaches the roles with a lower `maxOutageMs`. */
 export function drawLongCut(draw: Draw): Draft | undefined {
   const { settings, turn, random } = draw
   const cuts = longCuts(settings)

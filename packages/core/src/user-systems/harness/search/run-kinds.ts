@@ -40,7 +40,7 @@ const ofSystemWith =
     ofSystem(settings) * Number(kinds.some((kind) => settings.randomFaults.includes(kind)))
 const ofLeases = (settings: TestSettings) => Number(outagesOfHolder(settings).length > 0)
 
-/** It applies to every search, and replaces a run that does not fit. */
+/** This kind applies to every search, and replaces a run that does not fit. */
 export const mixedFaults = {
   name: 'mixed faults',
   needed: () => 1,

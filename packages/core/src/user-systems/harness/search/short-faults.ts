@@ -1,6 +1,6 @@
 import type { Micros } from '../../../model/index.ts'
 import { between, nodeFault, targetOf, timingOf } from '../planned-faults.ts'
-import { drawShutdowns } from '../planned-shutdowns.ts'
+import { drawShutdowns, maxShutdownGapMs } from '../planned-shutdowns.ts'
 import { crashKindsOf, hostsByRole, restartableHosts } from '../role-faults.ts'
 import { limitMicrosOf } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'
@@ -10,7 +10,7 @@ import { type Draft, type Draw, fixedLimitMicros } from './draft.ts'
 
 const calmMicros = 1_500_000
 
-/** Each role crashes briefly, then each is paused, and then each has its connections reset. A restart after that would cure it. */
+/** Each role crashes briefly, is paused, and has its connections reset. The crashes come first, since a restart cures a stuck process. */
 export function drawShortFaults(draw: Draw): Draft {
   const { settings, random } = draw
   const { randomFaults, nodeIds } = settings
@@ -53,13 +53,10 @@ type Untimed = Pick<TestFault, 'action' | 'losesPower' | 'forMicros'>
 
 const spanOf = ({ forMicros = 0 }: Untimed) => forMicros + calmMicros
 
-/** The longest time that `drawShutdowns` leaves between two shutdowns. */
-const microsPerShutdown = 4_000_000
-
 export function drawShutdownOfEachRole(draw: Draw): Draft {
   const { settings, isRepeat, random } = draw
   const roles = isRepeat ? [] : hostsByRole(settings, restartableHosts(settings))
-  const wantedMicros = Math.max(limitMicrosOf(settings), roles.length * microsPerShutdown)
+  const wantedMicros = Math.max(limitMicrosOf(settings), 1_000 * maxShutdownGapMs * roles.length)
   const endMicros = Math.min(wantedMicros, fixedLimitMicros(draw))
   return {
     faults: drawShutdowns(settings, 0, endMicros, random, roles),
