@@ -16,3 +16,8 @@ const colours = { held: 'green', violated: 'red', inconclusive: 'yellow' } as co
 export function styledAs(verdict: keyof typeof colours, text: string): string {
   return styleText('bold', styleText(colours[verdict], text))
 }
+
+/** The mark of one property. A property that nothing exercised gets a dash. */
+export function statusMark(status: keyof typeof colours | 'not exercised'): string {
+  return status === 'not exercised' ? '–' : styledAs(status, verdictWords[status].slice(0, 1))
+}

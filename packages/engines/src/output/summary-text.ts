@@ -1,0 +1,73 @@
+import type { Summary, SummaryGroup, SummaryItem, SummaryOf } from './summary.ts'
+import { labelled, wrapped } from './text-layout.ts'
+import { statusMark, styledAs, verdictWords } from './verdict-style.ts'
+
+/** A summary has at most this many lines, so that the verdict at its top does not scroll away. */
+export const maxSummaryLines = 16
+
+/** The width of a summary in a file or a pipe. */
+const defaultColumns = 80
+
+const listLengths = [24, 12, 8, 6, 5, 4, 3, 2, 1]
+
+/** The fullest form of a summary that fits on one screen. Its lists get shorter, and last its blank lines go. */
+export function summaryText(summaryOf: SummaryOf, terminalColumns: number): string {
+  const columns = Number.isFinite(terminalColumns) ? terminalColumns : defaultColumns
+  const forms = listLengths.map((maxItems) => paragraphsOf(summaryOf(maxItems), columns))
+  const texts = ['\n\n', '\n'].flatMap((gap) => forms.map((form) => form.join(gap)))
+  const fitting = texts.find((text) => text.split('\n').length <= maxSummaryLines)
+  return `${fitting ?? texts.at(-1)}\n`
+}
+
+function paragraphsOf(summary: Summary, columns: number): string[] {
+  const { groups, rows, footer } = summary
+  const labelWidth = Math.max(0, ...rows.map(([label]) => label.length)) + 5
+  return [
+    headlineLines(summary, columns),
+    groups.flatMap((group) => groupLines(group, columns)),
+    rows.map(([label, text]) => labelled(`  ${label}:`, labelWidth, text, columns)),
+    footer.map((sentence) => labelled('', 2, sentence, columns)),
+  ]
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+}
+
+function headlineLines({ verdict, headline, notes }: Summary, columns: number): string[] {
+  const word = verdictWords[verdict]
+  const [first = '', ...more] = [`${word}: ${headline}`, ...notes].flatMap((sentence) =>
+    wrapped(sentence, columns - 2),
+  )
+  return [styledAs(verdict, word) + first.slice(word.length), ...more.map((line) => `  ${line}`)]
+}
+
+/** Under a heading, items without a limit share their lines. */
+function groupLines({ heading, items }: SummaryGroup, columns: number): string[] {
+  if (heading === undefined) return items.map((item) => itemLines(item, 2, columns))
+  const isShort = ({ text, limit }: SummaryItem) => !limit && text.length + 6 <= columns
+  return [
+    labelled('', 2, `${heading}:`, columns),
+    ...sharedLines(items.filter(isShort), columns - 4).map((line) => `    ${line}`),
+    ...items.filter((item) => !isShort(item)).map((item) => itemLines(item, 4, columns)),
+  ]
+}
+
+function itemLines({ status, text, limit }: SummaryItem, indent: number, columns: number): string {
+  const lines = labelled('', indent + 2, limit ? `${text}, ${limit}` : text, columns)
+  return `${' '.repeat(indent)}${statusMark(status)} ${lines.trimStart()}`
+}
+
+function sharedLines(items: readonly SummaryItem[], width: number): string[] {
+  const gap = '   '
+  const lines: { cells: string[]; length: number }[] = []
+  for (const { status, text } of items) {
+    const visible = wrapped(text, Number.POSITIVE_INFINITY).join('')
+    const cell = `${statusMark(status)} ${visible}`
+    const length = visible.length + 2
+    const last = lines.at(-1)
+    if (last && last.length + gap.length + length <= width) {
+      last.cells.push(cell)
+      last.length += gap.length + length
+    } else lines.push({ cells: [cell], length })
+  }
+  return lines.map(({ cells }) => cells.join(gap))
+}
