@@ -10,10 +10,11 @@ import { droppedProperties } from '@quorate/core/user-protocols/dropped-properti
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
 import { evidenceOf, mergedProperties, unexercisedBy, vacuity } from './check-evidence.ts'
 import type { CheckSubject } from './check-subject.ts'
+import type { Claim } from './claim.ts'
 import { type DeepSearchReport, deepSearchReport, searchedWorlds } from './deep-report.ts'
 import { neededGuesses } from './needed-guesses.ts'
 import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
-import { withBounds } from './proof-bounds.ts'
+import { claimsOf, withLimits } from './proved-claims.ts'
 import type { DeepOutcome } from './random-searches.ts'
 import { type SpecificationRemark, specificationRemarks } from './remarks/specification-remarks.ts'
 import type { SearchedWorld } from './search-world.ts'
@@ -52,6 +53,8 @@ export interface CheckReport
   /** What was checked: the protocol, including any planted bug, or the reference model. */
   readonly subject: string
   readonly search: string
+  /** What was proved, with one claim for each world that proves something. Empty for a reference model. */
+  readonly claims: readonly Claim[]
   readonly worlds: readonly CheckedWorldReport[]
   readonly skipped: readonly SkippedWorld[]
   /**
@@ -165,7 +168,7 @@ export function checkReport(
       isExplored &&
       !(simulated?.failure ?? storm) &&
       subject.worlds.every(({ name }) => exhaustive.some(({ world }) => world.name === name)),
-    properties: properties.map((one) => withBounds(one, subject, worlds, exhaustive)),
+    ...provedParts(subject, outcome, properties),
     worlds,
     draws: drawsIn([...exhaustive.map((one) => one.searched), ...(deep?.trials ?? [])]),
     skipped,
@@ -184,6 +187,24 @@ export function checkReport(
       verdict.verdict !== 'violated' && {
         leftOut: notCoveredBy(subject, exploredWorlds(searched)),
       }),
+  }
+}
+
+function provedParts(
+  { protocol }: CheckSubject,
+  { searched, simulations, deep }: CheckOutcome,
+  properties: CheckReport['properties'],
+): Pick<CheckReport, 'properties' | 'claims'> {
+  if (!protocol) return { properties, claims: [] }
+  const claims = claimsOf(protocol, searched)
+  const sampled = [
+    ...(deep?.trials ?? []).map(({ result }) => result),
+    ...(simulations?.batches ?? []),
+  ]
+  const needed = sampled.flatMap(({ neededNodes }) => neededNodes)
+  return {
+    properties: properties.map((one) => withLimits(one, protocol, claims, searched, needed)),
+    claims,
   }
 }
 

@@ -70,7 +70,6 @@ export interface ClaimConditions
     | 'finality'
     | 'mining'
     | 'messagesSurviveSender'
-    | 'ignored'
     | 'stakes'
     | 'winners'
     | 'startChoices'
@@ -79,10 +78,12 @@ export interface ClaimConditions
   readonly idleTimers?: readonly string[]
   /** The values that `host.random()` returned. Absent if no node called it. */
   readonly draws?: readonly number[]
-  /** Set if nodes crash and keep records, but no crash comes between a write and its sync. */
+  /** Set if the clients try only this many of the commands of each kind that the protocol can draw. */
+  readonly commandsPerKind?: number
+  /** Set if the protocol writes records, and each is durable at once, so no crash comes between a write and its sync. */
   readonly instantDisk?: true
   /** Set if the protocol's roles or `brokenByFaulty` rule out some crashes within the bounds. */
   readonly onlyToleratedCrashes?: true
-  /** `progress` was not demanded while all nodes of one of these sets were down, as with a fixed leader. */
-  readonly progressNeeds?: readonly (readonly NodeId[])[]
+  /** `progress` was not demanded while all nodes of one of these sets were down or Byzantine, as with a fixed leader. */
+  readonly neededNodes?: readonly (readonly NodeId[])[]
 }

@@ -23,10 +23,7 @@ export function deepSearchReport({ seed, trials, wallSeconds }: DeepOutcome): De
   return {
     seed,
     steps: stepsOf(trials),
-    runs: results.reduce(
-      (sum, { certainty }) => sum + (certainty.kind === 'sampled' ? certainty.walks : 0),
-      0,
-    ),
+    runs: runsOf(trials),
     depth: maxOf(
       results.map(({ depth }) => depth),
       0,
@@ -37,7 +34,14 @@ export function deepSearchReport({ seed, trials, wallSeconds }: DeepOutcome): De
   }
 }
 
-/** The last trial in each world, in the form of an exhaustive search of it. */
+function runsOf(trials: DeepOutcome['trials']): number {
+  return trials.reduce(
+    (sum, { result: { certainty } }) => sum + (certainty.kind === 'sampled' ? certainty.walks : 0),
+    0,
+  )
+}
+
+/** The last trial in each world, with the work of all its trials, in the form of an exhaustive search of it. */
 export function searchedWorlds(
   protocol: Protocol,
   { seed, trials, wallSeconds, interrupted }: DeepOutcome,
@@ -47,10 +51,10 @@ export function searchedWorlds(
   )
   return last.map(({ task, result: own }) => {
     const { world } = task
+    const inWorld = trials.filter((one) => one.task.world.name === world.name)
     // The trial's own seed is derived from the user's.
-    const { certainty } = own
-    const result =
-      certainty.kind === 'sampled' ? { ...own, certainty: { ...certainty, seed } } : own
+    const sample = { seed, walks: runsOf(inWorld), steps: stepsOf(inWorld) }
+    const result = { ...own, certainty: { kind: 'sampled', ...sample } } as const
     const options = optionsOfSubject({ protocol: task.protocol, world: world as never })
     return {
       world: { name: world.name, what: worldText(protocol, world), data: world, options },

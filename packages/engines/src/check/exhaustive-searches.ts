@@ -1,6 +1,14 @@
 import type { Protocol } from '@quorate/core/model'
-import { type CheckWorld, ImpossibleOpening } from '@quorate/core/model-checker'
-import { containsWorld, smallerWorlds } from '@quorate/core/model-checker/setup/world-sizes'
+import {
+  type CheckWorld,
+  type ExplorationResult,
+  ImpossibleOpening,
+} from '@quorate/core/model-checker'
+import {
+  containsWorld,
+  smallerWorlds,
+  withRequestsAtAnyNode,
+} from '@quorate/core/model-checker/setup/world-sizes'
 import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
 import { worldsWithAllProposals } from '@quorate/core/user-protocols/default-worlds'
 import type { Job } from '../job.ts'
@@ -86,11 +94,32 @@ export class ExhaustiveSearches {
     const [first] = this.skipped
     if (first && this.searched.every(({ world }) => world.sampled))
       throw new UsageError(`${first.name}: ${first.because}`)
-    if (!protocol || this.searched.some(isProof)) return
-    if (!this.searched.some(({ searched }) => searched.result.hasDecided))
-      await this.#exploreWithAllProposals(protocol)
+    if (!protocol) return
+    const hasDecided = this.searched.some(({ searched }) => searched.result.hasDecided)
+    if (!hasDecided && !this.searched.some(isProof)) await this.#exploreWithAllProposals(protocol)
     if (tooLarge[0] && !this.searched.some(isProof))
       await this.#exploreSmaller(protocol, tooLarge[0])
+    await this.#exploreAtAnyNode()
+  }
+
+  /** A derived world sends its requests to fixed nodes, to stay small. Where the work allows it, any node gets them. */
+  async #exploreAtAnyNode(): Promise<void> {
+    const isDerived = ({ world }: SearchedWorld) => world.capped || world.number === undefined
+    const narrow = this.searched
+      .filter((one) => isDerived(one) && one.searched.result.complete && !hasLimit(one.world))
+      .sort((left, right) => right.searched.result.uniqueStates - left.searched.result.uniqueStates)
+    for (const { world, searched } of narrow) {
+      const data = world.data as CheckWorld
+      const wide = withRequestsAtAnyNode(data)
+      if (this.#isOver) return
+      if (!wide || !mayFit(data, searched.result)) continue
+      const isCovered = this.searched.some(
+        (one) => isDecided(one) && containsWorld(one.world.data as CheckWorld, wide),
+      )
+      const isAsGood = (one: SearchedWorld) =>
+        isDecided({ world, searched }) ? isDecided(one) : one.searched.result.complete
+      if (!isCovered) await this.#addIf(isAsGood, wide, cappedWork)
+    }
   }
 
   /**
@@ -177,6 +206,15 @@ export class ExhaustiveSearches {
       return undefined
     }
   }
+}
+
+/** Whether a world is likely to stay within `cappedWork` once each of its requests has a choice of nodes. */
+function mayFit(
+  { nodes, commands = [], clients = [] }: CheckWorld,
+  { uniqueStates }: ExplorationResult,
+): boolean {
+  const fixed = [...commands, ...clients].filter(({ node }) => typeof node === 'number')
+  return uniqueStates * nodes ** fixed.length <= cappedWork.states
 }
 
 const isViolated = ({ world, searched }: SearchedWorld) =>

@@ -3,9 +3,9 @@ import type { Protocol } from '@quorate/core/model'
 import type { CheckWorld, ExplorationResult, LivenessResult } from '@quorate/core/model-checker'
 import { hasLeases } from '@quorate/core/model-checker/deep/deep-requests'
 import { maxListLength } from '@quorate/core/model-checker/node/draws'
+import { containsWorld } from '@quorate/core/model-checker/setup/world-sizes'
 import { faultWords } from '@quorate/core/system-model/declared-faults'
 import type { CheckedWorld, CheckSubject } from './check-subject.ts'
-import { boundsText } from './proof-bounds.ts'
 import { untriedFaults, withLossesByDelay } from './untried-faults.ts'
 
 /** A world whose every state was seen. */
@@ -34,7 +34,8 @@ export function notCoveredBy(subject: CheckSubject, explored: readonly ExploredW
     (fault) => !(clocksStandStill && (fault === 'drift' || fault === 'jump')),
   )
   return [
-    `more than ${boundsText(worlds, 'or')}`,
+    'more nodes, requests or faults',
+    !none(({ commands }) => commands?.length) && 'other values in requests',
     ...listed('commands', unusedCommands(protocol, explored)),
     ...listed(
       'timers',
@@ -52,7 +53,8 @@ export function notCoveredBy(subject: CheckSubject, explored: readonly ExploredW
     clocksStandStill && 'clocks that advance',
     !none(({ opening }) => typeof opening === 'object') &&
       'other orders of the events in an opening',
-    worlds.length > 1 && 'combinations of what only different worlds contain',
+    !worlds.some((large) => worlds.every((small) => containsWorld(large, small))) &&
+      'combinations of what only different worlds contain',
   ].filter((item) => typeof item === 'string')
 }
 

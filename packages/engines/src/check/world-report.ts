@@ -30,11 +30,14 @@ export interface CheckedProperty {
   /** No world that was explored in full has exercised it, so it is not proved. */
   readonly searched?: true
   /**
-   * If it is proved: the highest bounds of the worlds in which it is, such as `3 nodes, 2 requests and 1 timeout`.
+   * If it is proved: the largest of the claims that prove it, in words, such as `3 nodes, with up to 2 proposals at any
+   * node`. The report's `claims` have the same as data.
    */
   readonly bounds?: string
   /** The worlds that were explored in full, but in which a fair run neither reached it nor repeated itself. */
   readonly undecidedIn?: readonly string[]
+  /** It was not demanded while all nodes of one of these sets were down or Byzantine, as with a fixed leader. */
+  readonly neededNodes?: readonly (readonly number[])[]
   /** Only simulations have exercised it. */
   readonly simulated?: true
   /** Events up to the first state that breaks it; for `sometimes`, up to the first that shows it. */

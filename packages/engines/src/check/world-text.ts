@@ -1,107 +1,144 @@
-import { timeSpan } from '@quorate/core/base/quantity'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import type { Protocol } from '@quorate/core/model'
-import { nodeName } from '@quorate/core/model/roles'
-import type { CheckWorld } from '@quorate/core/model-checker'
-import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
+import { formatInteger, pluralize } from '@quorate/core/base/quantity'
+import { listText, nodesText } from '@quorate/core/captions/caption-text'
+import type { CheckWorld, NodeId, Protocol } from '@quorate/core/model'
+import type { WorldBound } from '@quorate/core/model/check-world'
+import { hasNodesThat } from '@quorate/core/system-model/node-faults'
+import type { ClaimedRequest } from './claim.ts'
+import { conditionClauses } from './condition-text.ts'
+import { nodesServing, nodesServingClients, scopeOf, type WorldScope } from './world-scope.ts'
 
-/** A world and its bounds, in words: `3 nodes, 2 writes, up to 2 election timeouts and 1 crash`. */
+/** A world in words, with the limits of its search. It leaves out how the disk works, unless that is a fault. */
 export function worldText(protocol: Protocol, world: CheckWorld): string {
-  const parts = [
-    pluralize(world.nodes, 'node'),
-    ...commandWords(world),
-    ...clientWords(world),
-    ...twinWords(world),
-    ...attackerWords(world),
-  ]
-  const limits = boundWords(world)
-  if (limits.length > 0) parts.push(`up to ${limits.join(', ')}`)
-  for (const [field, value] of Object.entries(world.atMost ?? {}))
-    parts.push(`${field} up to ${value}`)
-  for (const { field, is, nodes } of world.only ?? []) {
-    const whose = nodes ? ` of ${nodes.join(', ')}` : ''
-    parts.push(`${field}${whose} only ${is.join(' or ')}`)
-  }
-  if (world.timing === 'lockstep') parts.push('in lockstep')
-  if (world.clock === 'global') parts.push('no timer fires early')
-  if (world.finality === 'assumed')
-    parts.push('assuming that no competing branch displaces a final block')
-  if (world.driftPpm) parts.push(`clocks drift by ${world.driftPpm.join(', ')} ppm`)
-  for (const [node, micros] of (world.jumpMicros ?? []).entries()) {
-    const name = nodeName(rolesOfNodes(protocol, world.nodes), node)
-    const how = `${micros < 0 ? 'back' : 'forwards'} by ${timeSpan(Math.abs(micros))}`
-    if (micros !== 0)
-      parts.push(`the clock of ${name} jumps ${how} after ${timeSpan(world.jumpAfterMicros ?? 0)}`)
-  }
-  if (typeof world.opening === 'object')
-    parts.push(`after ${pluralize(world.opening.length, 'event')}`)
-  if (world.messagesSurviveSender) parts.push('a crash loses no message')
-  if (world.disk === 'asynchronous') parts.push('asynchronous disks')
-  if (world.draws && world.draws.length > 1) parts.push(`draws of ${world.draws.join(' and ')}`)
-  if (world.startChoices) parts.push('a random start')
-  const parameters = Object.entries(world.parameters ?? {})
-  if (parameters.length > 0)
-    parts.push(parameters.map(([name, value]) => `${name}=${value}`).join(', '))
-  return parts.join(', ')
-}
-
-function commandWords({ commands = [] }: CheckWorld): string[] {
-  const nouns = commands.map(({ write, propose, read, submit, command }) => {
-    if (write !== undefined) return 'write'
-    if (propose !== undefined) return 'proposal'
-    if (submit !== undefined) return 'transaction'
-    if (read !== undefined) return read === 'lease' ? 'lease read' : 'read'
-    return `${command?.kind as string} command`
-  })
-  return [...new Set(nouns)].map((noun) =>
-    pluralize(nouns.filter((one) => one === noun).length, noun),
-  )
-}
-
-function clientWords({ clients = [] }: CheckWorld): string[] {
-  if (clients.length === 0) return []
-  const requests = clients.reduce((sum, one) => sum + one.requests, 0)
-  return [
-    `${pluralize(clients.length, 'client')} with ${pluralize(requests, 'request')}${clients.length > 1 ? ' in all' : ''}`,
-  ]
-}
-
-function twinWords({ twins = [] }: CheckWorld): string[] {
-  return twins.map(({ node, second, hears = 'in time' }) => {
-    const when = hears === 'at once' ? ', immediate delivery' : ''
-    if (!second) return `twin ${node} (all see both copies${when})`
-    return `twin ${node} (${second.join(', ')} see the second copy${when})`
-  })
-}
-
-function attackerWords({ attackers = [] }: CheckWorld): string[] {
-  return attackers.map(({ node, attack, hears = 'in time' }) => {
-    const when = hears === 'at once' ? ', immediate delivery' : ''
-    return `attacker ${node} (${attack}${when})`
-  })
-}
-
-function boundWords({ bounds = {} }: CheckWorld): string[] {
-  const { timeouts = 0, crashes, losses, duplications, blocks, lies, depth, states } = bounds
-  const boundText = (
-    bound: number | 'any' | undefined,
-    one: string,
-    many = `${one}s`,
-  ): string[] => {
-    if (bound === undefined || bound === 0) return []
-    if (bound === 'any') return [`any number of ${many}`]
-    return [`${formatInteger(bound)} ${bound === 1 ? one : many}`]
-  }
-  const perTimer = typeof timeouts === 'object' ? Object.entries(timeouts) : []
-  return [
-    ...(typeof timeouts === 'object' ? [] : boundText(timeouts, 'timeout')),
-    ...perTimer.flatMap(([timer, bound]) => boundText(bound, `${timer} timeout`)),
-    ...boundText(crashes, 'crash', 'crashes'),
-    ...boundText(losses, 'loss', 'losses'),
-    ...boundText(duplications, 'duplication'),
-    ...boundText(blocks, 'block'),
+  const scope = scopeOf(protocol, world)
+  const { instantDisk: _, commandsPerKind: __, ...conditions } = scope.conditions
+  const { lies, depth, states } = world.bounds ?? {}
+  const limits = [
     ...boundText(lies, 'lie'),
     ...boundText(depth, 'event'),
     ...boundText(states, 'state'),
   ]
+  const disks = world.disk === 'asynchronous' ? ', on asynchronous disks' : ''
+  return scopeText(protocol, { ...scope, conditions }, limits) + disks
+}
+
+/** Such as `3 nodes, with up to 2 writes at node 0 and 1 crash, after 2 scripted events, where no timeout fires`. */
+export function scopeText(protocol: Protocol, scope: WorldScope, limits: string[] = []): string {
+  const { opening } = scope.conditions
+  const counts = [
+    ...requestWords(protocol, scope),
+    ...clientWords(protocol, scope),
+    ...boundWords(protocol, scope),
+    ...limits,
+  ]
+  const clauses = conditionClauses(protocol, scope)
+  const upTo = counts[0]?.startsWith('any number') ? '' : 'up to '
+  return [
+    pluralize(scope.nodes, 'node'),
+    counts.length > 0 ? `with ${upTo}${listText(counts)}` : 'without requests or faults',
+    opening === 'settled' && 'after their first messages have arrived',
+    typeof opening === 'object' && `after ${pluralize(opening.length, 'scripted event')}`,
+    clauses.length > 0 && `where ${listText(clauses)}`,
+  ]
+    .filter(Boolean)
+    .join(', ')
+}
+
+/** Whether a request of the search, as opposed to the opening, cannot go to some node that would serve it. */
+export function hasFixedRequests(protocol: Protocol, scope: WorldScope): boolean {
+  const servers = nodesServingClients(protocol, scope.nodes).length
+  return (
+    freeRequests(scope).some((request) => isFixed(protocol, scope.nodes, request)) ||
+    scope.clients.some(({ nodes }) => nodes.length < servers)
+  )
+}
+
+function freeRequests({ requests, conditions: { opening } }: WorldScope): ClaimedRequest[] {
+  const events = typeof opening === 'object' ? opening : []
+  return requests.filter((_, i) => !events.some((event) => 'put' in event && event.put === i))
+}
+
+function isFixed(protocol: Protocol, size: number, request: ClaimedRequest): boolean {
+  return nodesServing(protocol, size, request).some((node) => !request.nodes.includes(node))
+}
+
+function requestWords(protocol: Protocol, scope: WorldScope): string[] {
+  const requests = freeRequests(scope).map((request) => ({
+    noun: nounOf(request),
+    ...request,
+    isFixed: isFixed(protocol, scope.nodes, request),
+  }))
+  const keyOf = ({ noun, isFixed, toAll }: (typeof requests)[number]) =>
+    [noun, isFixed, toAll].join()
+  return [...new Set(requests.map(keyOf))].map((key) => {
+    const group = requests.filter((request) => keyOf(request) === key)
+    const { noun, isFixed, toAll, nodes } = group[0] as (typeof requests)[number]
+    const where = isFixed
+      ? fixedNodesText(group.flatMap((request) => request.nodes))
+      : serversText(nodes, scope.nodes, toAll ? 'every' : 'any')
+    return `${pluralize(group.length, noun)} ${where}`
+  })
+}
+
+/** Each request has its own node, so `2 writes at nodes 0 and 1` would wrongly include two writes at node 0. */
+function fixedNodesText(ofEach: readonly NodeId[]): string {
+  const distinct = [...new Set(ofEach)]
+  if (distinct.length === 1) return `at node ${distinct[0]}`
+  const shares = distinct.map((node) => {
+    const count = ofEach.filter((one) => one === node).length
+    return `${count} at node ${node}`
+  })
+  return `(${shares.join(', ')})`
+}
+
+function serversText(servers: readonly NodeId[], size: number, which: 'any' | 'every'): string {
+  if (servers.length === size) return `at ${which} node`
+  if (servers.length === 1) return `at node ${servers[0]}`
+  return `at ${which === 'any' ? 'any' : 'each'} of ${nodesText(servers)}`
+}
+
+function nounOf({ write, propose, read, submit, command }: ClaimedRequest): string {
+  if (write !== undefined) return 'write'
+  if (propose !== undefined) return 'proposal'
+  if (submit !== undefined) return 'transaction'
+  if (read !== undefined) return read === 'lease' ? 'lease read' : 'read'
+  return `${command?.kind as string} command`
+}
+
+function clientWords(protocol: Protocol, { clients, nodes: size }: WorldScope): string[] {
+  const servers = nodesServingClients(protocol, size)
+  const placeOf = (nodes: readonly NodeId[]) =>
+    nodes.length < servers.length ? `at node ${nodes[0]}` : serversText(nodes, size, 'any')
+  return [...new Set(clients.map(({ nodes }) => placeOf(nodes)))].map((place) => {
+    const counts = clients.flatMap(({ nodes, requests }) =>
+      placeOf(nodes) === place ? requests : [],
+    )
+    const [first = 0] = counts
+    const requests = counts.every((count) => count === first)
+      ? pluralize(first, 'request') + (counts.length > 1 ? ' each' : '')
+      : `${listText(counts.map(String))} requests`
+    return `${pluralize(counts.length, 'client')} (${requests}, ${place})`
+  })
+}
+
+function boundWords(protocol: Protocol, { bounds }: WorldScope): string[] {
+  const { timeouts, crashes, restarts, losses, duplications, blocks } = bounds
+  const isPermanent = restarts === 0 && hasNodesThat('recover', protocol)
+  return [
+    ...(typeof timeouts === 'object'
+      ? Object.entries(timeouts).flatMap(([timer, bound]) => boundText(bound, `${timer} timeout`))
+      : boundText(timeouts, 'timeout')),
+    ...boundText(crashes, 'crash', 'crashes').map((text) =>
+      isPermanent ? `${text} without a restart` : text,
+    ),
+    ...(restarts === 'any' || crashes === 0 ? [] : boundText(restarts, 'restart')),
+    ...boundText(losses, 'lost message'),
+    ...boundText(duplications, 'duplicated message'),
+    ...boundText(blocks, 'block'),
+  ]
+}
+
+function boundText(bound: WorldBound | undefined, one: string, many = `${one}s`): string[] {
+  if (bound === undefined || bound === 0) return []
+  if (bound === 'any') return [`any number of ${many}`]
+  return [`${formatInteger(bound)} ${bound === 1 ? one : many}`]
 }

@@ -14,7 +14,7 @@ export type CommandDeclaration = Pick<
 }
 
 /** The model checker tries this many drawn commands of each kind, among so many draws. */
-const maxPerKind = 2
+export const maxCommandsPerKind = 2
 const draws = 16
 
 export const kindOfCommand = (command: unknown) => (command as { readonly kind: string }).kind
@@ -124,7 +124,7 @@ export class OwnCommands {
     for (let i = 0; i < draws; i += 1) {
       const command = this.draw(context)
       const ofKind = kept.filter((one) => kindOfCommand(one) === kindOfCommand(command))
-      if (ofKind.length < maxPerKind && !ofKind.some((one) => type.equal(one, command)))
+      if (ofKind.length < maxCommandsPerKind && !ofKind.some((one) => type.equal(one, command)))
         kept.push(command)
     }
     return kept

@@ -5,6 +5,7 @@ import {
 } from '../../checkers/specification/goals.ts'
 import { channelFaultsOf } from '../../model/channels.ts'
 import type { AnyNode, Protocol } from '../../model/index.ts'
+import { minimalSets, type NeededNodes } from '../../system-model/needed-nodes.ts'
 import { tolerates } from '../../system-model/node-faults.ts'
 import { type Situation, stayingDownForGoals } from '../liveness/fair-run.ts'
 import { type Demand, demandOf, isClientProgress, isDeclaredGoal } from '../liveness/progress.ts'
@@ -24,6 +25,8 @@ export class Healing<N extends AnyNode> {
   extraSteps = 0
   /** Set if the protocol may never decide in this world. Termination then applies only after a first decision. */
   needsDecision = false
+  /** The sets of stopped nodes that have excused a stall. */
+  neededNodes: NeededNodes = []
   readonly property: string
   readonly isDeclared: boolean
   readonly #demand: Demand
@@ -144,10 +147,12 @@ export class Healing<N extends AnyNode> {
     if (this.isDeclared || hasDecided || runner.setting.bounds.restarts !== 0 || run.crashed === 0)
       return false
     const control = runner.initial.copy()
-    for (const slot of run.locals.keys())
-      if (run.crashed & (1 << slot)) runner.move(control, slot, localEvent(crash, 0), 0)
+    const stopped = [...run.locals.keys()].filter((slot) => run.crashed & (1 << slot))
+    for (const slot of stopped) runner.move(control, slot, localEvent(crash, 0), 0)
     runner.broken = undefined
-    return this.seemsStalled(control)
+    const isNeeded = this.seemsStalled(control)
+    if (isNeeded) this.neededNodes = minimalSets([...this.neededNodes, stopped])
+    return isNeeded
   }
 
   #promisesProgress(run: Run): boolean {

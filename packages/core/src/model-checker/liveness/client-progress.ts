@@ -17,6 +17,8 @@ import { livenessBoundMicros, type Progress, quickEffort, Stalls } from './stall
  * result of any later command counts.
  */
 export class ClientProgress<N extends AnyNode> {
+  /** The sets of stopped and Byzantine nodes without which no progress was demanded. */
+  readonly neededNodes: number[][] = []
   readonly #setting: Setting<N>
   readonly #retries: boolean
   readonly #isPromised: boolean
@@ -109,8 +111,12 @@ export class ClientProgress<N extends AnyNode> {
     )
     if (roleFaults || stopped.length + byzantine.nodes.length === 0) return true
     const key = stopped.join()
-    if (!this.#startsWithout.has(key)) this.#startsWithout.set(key, this.#answersWithout(stopped))
-    return this.#startsWithout.get(key) as boolean
+    const known = this.#startsWithout.get(key)
+    if (known !== undefined) return known
+    const starts = this.#answersWithout(stopped)
+    this.#startsWithout.set(key, starts)
+    if (!starts) this.neededNodes.push([...byzantine.nodes, ...stopped])
+    return starts
   }
 
   #answersWithout(stopped: readonly number[]): boolean {

@@ -2,6 +2,7 @@ import { faultyAfterCrash, recoversFromDisk } from '../../checkers/specification
 import { channelFaultsOf } from '../../model/channels.ts'
 import type { AnyNode, LivenessGoal, Protocol } from '../../model/index.ts'
 import { verdictOfSearch } from '../../model/verdict.ts'
+import { minimalSets } from '../../system-model/needed-nodes.ts'
 import { nodesThat, tolerates } from '../../system-model/node-faults.ts'
 import { kindOf } from '../node/local-event.ts'
 import type { Exploration } from '../search/exploration.ts'
@@ -108,12 +109,14 @@ export class GoalCheck<N extends AnyNode> {
 
   result(): LivenessResult {
     const { goals, hopeless, count, deadEnds, detours } = this.#components
+    const needed = this.#conditions instanceof ClientProgress ? this.#conditions.neededNodes : []
     const isDone = this.#isWhole && this.#continued === deadEnds.length && !this.#isUndecided
     return {
       property: this.#property,
       verdict: verdictOfSearch(this.#violation, isDone, this.#graph.space.states.count),
       ...(this.#isUndecided && { stepLimit: this.#stalls.steps }),
       assumption: livenessAssumption,
+      ...(needed.length > 0 && { neededNodes: minimalSets(needed) }),
       states: this.#demanding,
       goalStates: goals,
       statesWithoutGoal: hopeless,

@@ -59,6 +59,8 @@ export interface LivenessResult {
   readonly stepLimit?: number
   /** What `held` proves and what it does not, in words. */
   readonly assumption: string
+  /** The goal was not demanded while all nodes of one of these sets were down or Byzantine, as with a fixed leader. */
+  readonly neededNodes?: readonly (readonly NodeId[])[]
   /** The number of states in the graph. */
   readonly states: number
   /** The number of states in which the goal holds. */

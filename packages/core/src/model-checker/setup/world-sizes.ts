@@ -1,13 +1,15 @@
+import type { WorldClient, WorldCommand } from '../../model/check-world.ts'
 import type { CheckWorld, OpeningEvent, Protocol } from '../../model/index.ts'
 import type { ClusterSizes } from '../../system-model/cluster-sizes.ts'
 
 const same = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.stringify(right)
 
-/** Whether a world differs from another only by further requests and higher bounds, so that it has all its runs. */
+/** Whether a world differs from another only by further requests, freer requests and higher bounds, so that it has all its runs. */
 export function containsWorld(large: CheckWorld, small: CheckWorld): boolean {
-  const { name: _, commands = [], clients = [], bounds = {}, ...rest } = large
+  const { name: _, capped: _capped, commands = [], clients = [], bounds = {}, ...rest } = large
   const {
     name: __,
+    capped: __capped,
     commands: fewer = [],
     clients: fewerClients = [],
     bounds: lower = {},
@@ -16,15 +18,36 @@ export function containsWorld(large: CheckWorld, small: CheckWorld): boolean {
   const limits: { readonly [kind: string]: unknown } = { ...bounds }
   return (
     same(rest, others) &&
-    same(commands.slice(0, fewer.length), fewer) &&
+    fewer.every((one, i) => [one, atAnyNode(one)].some((form) => same(form, commands[i]))) &&
     fewerClients.every(
       ({ requests, node }, i) =>
-        requests <= (clients[i]?.requests ?? 0) && node === clients[i]?.node,
+        requests <= (clients[i]?.requests ?? 0) && node === (clients[i]?.node ?? node),
     ) &&
     Object.entries(lower).every(
       ([kind, limit]) => same(limit, limits[kind]) || Number(limit) <= Number(limits[kind]),
     )
   )
+}
+
+function atAnyNode<Request extends WorldCommand | WorldClient>(request: Request): Request {
+  const { node, ...rest } = request
+  return typeof node === 'number' ? (rest as Request) : request
+}
+
+/**
+ * The same world, in which each request may go to any node. Undefined if each already does. A request to a Byzantine
+ * node stays there, since it gives that node something to equivocate about.
+ */
+export function withRequestsAtAnyNode(world: CheckWorld): CheckWorld | undefined {
+  const { commands, clients, twins = [] } = world
+  const freed = <Request extends WorldCommand | WorldClient>(request: Request) =>
+    twins.some(({ node }) => node === request.node) ? request : atAnyNode(request)
+  const wide = {
+    ...world,
+    ...(commands && { commands: commands.map(freed) }),
+    ...(clients && { clients: clients.map(freed) }),
+  }
+  return same(wide, world) ? undefined : { ...wide, name: `${world.name}, at any node` }
 }
 
 /**

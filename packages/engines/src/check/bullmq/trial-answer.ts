@@ -37,6 +37,7 @@ const resultShape = record(
     sometimes: list(record({ property: text }, { depth: count })),
     evidence: list(record({ name: text, reached: flag })),
     healedStates: count,
+    neededNodes: list(list(count)),
     isStall: flag,
   },
   {

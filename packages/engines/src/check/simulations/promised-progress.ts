@@ -17,7 +17,7 @@ export class PromisedProgress {
   /** The events of the control runs so far. */
   events = 0
   /** The sets of nodes without which the protocol does not even start. */
-  readonly neededNodes = new Set<string>()
+  readonly neededNodes: (readonly NodeId[])[] = []
   /** The control runs whose safety has not been judged yet. The caller removes them. */
   readonly controls: Experiment[] = []
   readonly #needs = new Map<string, boolean>()
@@ -73,7 +73,7 @@ export class PromisedProgress {
     const isNeeded =
       normal?.hasProgressed === true && [...without.sent].every((one) => normal.sent.has(one))
     this.#needs.set(key, isNeeded)
-    if (isNeeded) this.neededNodes.add(absent.join(' and '))
+    if (isNeeded) this.neededNodes.push(absent)
     return isNeeded
   }
 

@@ -60,7 +60,7 @@ function simulated(name: string, members: Partial<ProtocolDeclaration<FixedLeade
 test('no progress is demanded while a fixed leader is down', () => {
   const { failure, neededNodes } = simulated('simulated-fixed-leader', {})
   expect(failure).toBeUndefined()
-  expect(neededNodes).toContain('0')
+  expect(neededNodes).toContainEqual([0])
 })
 
 test('progress is demanded of nodes that try to take over', () => {

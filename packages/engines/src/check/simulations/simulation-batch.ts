@@ -21,6 +21,7 @@ import {
 } from '@quorate/core/simulator/workload/drawn-transactions'
 import { atLeast } from '@quorate/core/sweep/rates'
 import type { DeclaredFault } from '@quorate/core/system-model/declared-faults'
+import type { NeededNodes } from '@quorate/core/system-model/needed-nodes'
 import { type PropertyBehaviour, SpecificationProbe } from '../remarks/specification-probe.ts'
 import { AimedRuns } from './aimed-runs.ts'
 import { PromisedProgress } from './promised-progress.ts'
@@ -70,7 +71,7 @@ export interface SimulationResult {
   /** The values that each parameter had. */
   readonly parameters: { readonly [name: string]: readonly number[] }
   /** The sets of nodes without which no progress was demanded. */
-  readonly neededNodes: readonly string[]
+  readonly neededNodes: NeededNodes
   /** What the protocol's monitors and goals have done. */
   readonly behaviours: readonly PropertyBehaviour[]
   /** For a chain with a state: how many were applied, and what became of each drawn text. */

@@ -13,6 +13,7 @@ import {
   DrawnTransactions,
   type DrawnTransactionsReport,
 } from '@quorate/core/simulator/workload/drawn-transactions'
+import { minimalSets } from '@quorate/core/system-model/needed-nodes'
 import type { Job } from '../../job.ts'
 import { shrinkToEnd } from '../../run/shrink-to-end.ts'
 import type { ShorterRun } from '../shorter-run.ts'
@@ -93,7 +94,9 @@ export function simulationsReport(
     cutShort: batches.reduce((sum, { cutShort }) => sum + cutShort, 0),
     undecided: batches.reduce((sum, { undecided }) => sum + undecided, 0),
     events: batches.reduce((sum, { events }) => sum + events, 0),
-    neededNodes: [...new Set(batches.flatMap(({ neededNodes }) => neededNodes))].sort(),
+    neededNodes: minimalSets(batches.flatMap(({ neededNodes }) => neededNodes)).map((set) =>
+      set.join(' and '),
+    ),
     ...(refused && { refused }),
     ...(chainStateOf(protocol) && { transactions: transactionsOf(batches) }),
   }

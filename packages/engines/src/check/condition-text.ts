@@ -1,0 +1,99 @@
+import { timeSpan } from '@quorate/core/base/quantity'
+import { listText, nodesText } from '@quorate/core/captions/caption-text'
+import { type Protocol, parameterValues } from '@quorate/core/model'
+import { nodeName } from '@quorate/core/model/roles'
+import type { NeededNodes } from '@quorate/core/system-model/needed-nodes'
+import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
+import type { ClaimConditions } from './claim.ts'
+import type { WorldScope } from './world-scope.ts'
+
+type Clauses<Name extends keyof ClaimConditions> = (
+  value: NonNullable<ClaimConditions[Name]>,
+  scope: WorldScope,
+  protocol: Protocol,
+) => string | readonly string[]
+
+const maxListedDraws = 3
+
+const atOnce = (hears: string | undefined) => (hears === 'at once' ? ' and hears at once' : '')
+
+/** The words of each condition. The type demands an entry for every condition, so that no claim hides one. */
+const clauses: { readonly [Name in keyof ClaimConditions]-?: Clauses<Name> } = {
+  // The sentence names the opening before these clauses.
+  opening: () => [],
+  idleTimers: (timers, _, { node }) =>
+    timers.length === node.schema.timers.length ? 'no timeout fires' : 'no other timeout fires',
+  twins: (twins) =>
+    twins.map(({ node, second, hears }) => {
+      const sides = second?.length ? `to ${nodesText(second)}` : 'as twins'
+      return `node ${node} equivocates ${sides}${atOnce(hears)}`
+    }),
+  attackers: (attackers) =>
+    attackers.map(
+      ({ node, attack, hears }) => `node ${node} runs the attack ${attack}${atOnce(hears)}`,
+    ),
+  atMost: (limits) => Object.entries(limits).map(([field, most]) => `${field} is at most ${most}`),
+  only: (rules) =>
+    rules.map(
+      ({ field, is, nodes }) =>
+        `${field}${nodes ? ` of ${nodesText(nodes)}` : ''} is ${listText(is.map(String), 'or')}`,
+    ),
+  timing: () => 'the nodes run in lockstep',
+  clock: (clock, { conditions }) =>
+    clock === 'global'
+      ? 'no timer fires early'
+      : conditions.timing
+        ? []
+        : 'a clock advances only at its own timeouts',
+  driftPpm: (drifts) => `clocks drift by ${drifts.join(', ')} ppm`,
+  jumpMicros: (jumps, { nodes, conditions }, protocol) =>
+    jumps.flatMap((micros, node) => {
+      const name = nodeName(rolesOfNodes(protocol, nodes), node)
+      const how = `${micros < 0 ? 'back' : 'forwards'} by ${timeSpan(Math.abs(micros))}`
+      const after = timeSpan(conditions.jumpAfterMicros ?? 0)
+      return micros === 0 ? [] : `the clock of ${name} jumps ${how} after ${after}`
+    }),
+  jumpAfterMicros: () => [],
+  finality: () => 'no competing branch displaces a final block',
+  mining: () => 'each block takes one block interval',
+  stakes: (stakes) => `the stakes are ${stakes.join(', ')}`,
+  winners: () => 'the winners of the lottery are scripted',
+  startChoices: () => 'the random choices at the start are scripted',
+  draws: (draws) =>
+    draws.length > maxListedDraws
+      ? `random() returns one of ${draws.length} values`
+      : `random() returns ${listText(
+          draws.map((draw) => String(Number(draw.toFixed(3)))),
+          'or',
+        )}`,
+  commandsPerKind: (count) => `clients try at most ${count} commands of each kind`,
+  messagesSurviveSender: () => 'a crash loses no message',
+  onlyToleratedCrashes: () => 'only tolerated crashes happen',
+  instantDisk: () => 'writes are durable at once',
+  neededNodes: (sets) => `progress is not demanded ${whileDownText(sets)}`,
+}
+
+/** What narrows a world besides its bounds, as clauses such as `no timeout fires`. */
+export function conditionClauses(protocol: Protocol, scope: WorldScope): string[] {
+  const initial = parameterValues(protocol.node.schema.parameters)
+  const names = Object.keys(clauses) as (keyof ClaimConditions)[]
+  return [
+    ...names.flatMap((name) => {
+      const value = scope.conditions[name]
+      return value === undefined ? [] : clauses[name](value as never, scope, protocol)
+    }),
+    ...Object.entries(scope.parameters)
+      .filter(([name, value]) => value !== initial[name])
+      .map((pair) => pair.join('=')),
+  ]
+}
+
+/** `while node 0 is down`, or `while node 0 is down, or nodes 1 and 2 are down`. */
+export function whileDownText(sets: NeededNodes): string {
+  const singles = sets.filter(({ length }) => length === 1).flat()
+  const parts = [
+    ...(singles.length > 0 ? [`node ${listText(singles.map(String), 'or')} is down`] : []),
+    ...sets.filter(({ length }) => length > 1).map((set) => `${nodesText(set)} are down`),
+  ]
+  return `while ${parts.join(', or ')}`
+}
