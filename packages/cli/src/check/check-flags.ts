@@ -20,7 +20,12 @@ export const checkFlags = {
   },
   trace: { type: text, flag: '--trace <file>', help: 'save the counterexample for quorate replay' },
   svg: { type: text, flag: '--svg <file>', help: 'draw the counterexample as an SVG diagram' },
-  html: { type: text, flag: '--html <file>', help: 'write the counterexample as an HTML page' },
+  html: { type: text, flag: '--html <file>', help: 'write the report as an HTML page' },
+  details: {
+    type: onOrOff,
+    flag: '--details',
+    help: 'after a pass, also print each world, property and parameter',
+  },
   ...worldFlags,
   ...checkOptions,
   ...engineFlags,

@@ -9,6 +9,7 @@ import {
 } from '@quorate/engines/check/check-counterexample'
 import { checkWorlds } from '@quorate/engines/check/check-stages'
 import { modelSubject, worldsFor } from '@quorate/engines/check/check-subject'
+import { checkPage } from '@quorate/engines/check/presentation/check-page'
 import { searchChoice } from '@quorate/engines/check/search-choice'
 import { limitsOf } from '@quorate/engines/check/search-limits'
 import { worldText } from '@quorate/engines/check/world-text'
@@ -75,7 +76,16 @@ quorate check paxos --propose a@0 --propose b@1 --liveness
 quorate check paxos --world 'two proposers' --search depth-first --threads 2
 quorate check --model paxos-register --param clients=2
 quorate check ./my-raft --stage 2 --open`,
-  main: ['--nodes', '--param', '--budget', '--property', '--trace', '--html', '--open'],
+  main: [
+    '--nodes',
+    '--param',
+    '--budget',
+    '--property',
+    '--details',
+    '--trace',
+    '--html',
+    '--open',
+  ],
   groups: {
     'What to check:': ['--worlds', '--world', '--liveness', '--stage', '--model'],
     'The requests of a world:': ['--write', '--propose', '--read', '--command'],
@@ -151,10 +161,11 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
     process.stdout.write(
       flags.json
         ? `${JSON.stringify(withExplanation(report, found), null, 2)}\n`
-        : checkText(report, subject, found, typedWords()),
+        : checkText(report, subject, found, typedWords(), flags.details ?? false),
     )
     if (found) files.write(found)
-    else if (files.areWanted) {
+    else files.writePage(() => checkPage(report, subject, repeatingCommands(flags).check))
+    if (!found && (flags.trace ?? flags.svg) !== undefined) {
       process.stderr.write(
         `quorate: ${report.verdict === 'violated' ? 'a node fails as it starts' : 'nothing was violated'}, so there is no counterexample to write\n`,
       )
@@ -176,7 +187,8 @@ function repeatingCommands({ trace }: CheckFlags) {
   const words = typedWords()
   const takesFile = (word = '') => /^--(trace|html|svg)$/.test(word)
   const ofSearch = words.filter(
-    (word, i) => !/^--(json|open|trace|html|svg)(=|$)/.test(word) && !takesFile(words[i - 1]),
+    (word, i) =>
+      !/^--(json|details|open|trace|html|svg)(=|$)/.test(word) && !takesFile(words[i - 1]),
   )
   return {
     check: ofSearch.map(shellWord).join(' '),
@@ -242,7 +254,7 @@ async function listWorlds(name: string, asJson: boolean): Promise<number> {
   } else {
     for (const [i, world] of worlds.entries()) {
       process.stdout.write(
-        `${i + 1}  ${world.name}${world.large ? ' (large)' : ''}\n   ${worldText(protocol, world)}\n`,
+        `${i + 1}  ${world.name}${world.large ? ' (large)' : ''}\n   ${withUsageErrors(() => worldText(protocol, world))}\n`,
       )
     }
   }

@@ -17,10 +17,10 @@ import { defaultDelayBound } from '@quorate/core/simulator/network/synchrony'
 import { difficultyRangeText } from '@quorate/core/user-chains/pace/pace-text'
 import { entriesText } from '@quorate/core/user-chains/state/state-words'
 import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
+import { transactionNotes } from '@quorate/engines/output/transaction-notes'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { placementText } from '@quorate/engines/run/placement-text'
 import { histogramLines } from '../output/histogram.ts'
-import { transactionNotes } from '../output/transaction-notes.ts'
 import { withNpx } from '../output/with-npx.ts'
 
 const labelWidth = 15

@@ -153,8 +153,9 @@ export class CounterexampleFiles {
     }
   }
 
-  get areWanted(): boolean {
-    return this.#trace !== undefined || this.#pictures.areWanted
+  /** For a check without a counterexample, `--html` gets its report. */
+  writePage(page: () => string): void {
+    this.#pictures.writePage(page)
   }
 
   write({ replay, diagram, page }: FoundCounterexample): void {

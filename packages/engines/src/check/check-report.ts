@@ -2,9 +2,11 @@ import type { Unexercised } from '@quorate/core/checkers/specification/declared-
 import { ifUnexercised } from '@quorate/core/checkers/standard-properties'
 import type { Explanation } from '@quorate/core/explanation/explanation'
 import { type Evidence, maxOf } from '@quorate/core/model'
+import { checkedName } from '@quorate/core/model/checked-name'
 import { doubt, type Finding, findingOf, judge } from '@quorate/core/model/verdict'
 import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
-import { maxSearchedNodes } from '@quorate/core/system-model/cluster-sizes'
+import { propertyNamesOf } from '@quorate/core/model-checker/setup/world-options'
+import { ClusterSizes, maxSearchedNodes } from '@quorate/core/system-model/cluster-sizes'
 import { faultWords } from '@quorate/core/system-model/declared-faults'
 import { droppedProperties } from '@quorate/core/user-protocols/dropped-properties'
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
@@ -67,6 +69,11 @@ export interface CheckReport
    * them were exercised.
    */
   readonly unexercised?: readonly string[]
+  /**
+   * The properties that none of the chosen searches has checked, and that `properties` therefore lacks. Absent if there
+   * are none, or if the verdict is `violated`.
+   */
+  readonly notChecked?: readonly string[]
   /**
    * The faults that the protocol declares, and that no search was seen to make, such as `duplicated messages`. Absent
    * if there are none, or if the verdict is `violated`.
@@ -158,6 +165,8 @@ export function checkReport(
       complete || (sampled && verdict !== 'violated' && ignoresSamples),
   )
   const mayHold = verdict.verdict !== 'violated' && !interrupted
+  const isIdle = unexercised.length > 0 && verdict.verdict !== 'violated'
+  const hasProof = isExplored && worlds.length > 0 && !storm && verdict.verdict !== 'violated'
   return {
     schema: 'quorate.check/2',
     subject: subject.name,
@@ -173,21 +182,34 @@ export function checkReport(
     draws: drawsIn([...exhaustive.map((one) => one.searched), ...(deep?.trials ?? [])]),
     skipped,
     evidence,
-    ...(unexercised.length > 0 &&
-      verdict.verdict !== 'violated' && { unexercised: unexercised.map(({ what }) => what) }),
+    ...(isIdle && { unexercised: unexercised.map(({ what }) => what) }),
     ...(mayHold && remarksOn(subject, properties, simulations, linesNeverRun)),
     ...(mayHold && faultsNeverTried(subject, outcome, properties)),
+    ...(mayHold && propertiesLeftOut(subject, outcome, properties)),
     ...(simulated && { simulations: simulated }),
     ...(deep && { deepSearch: deepSearchReport(deep) }),
     ...parametersOf(subject, outcome, worlds, simulated),
     ...(linesNeverRun && { linesNeverRun }),
-    ...(isExplored &&
-      worlds.length > 0 &&
-      !storm &&
-      verdict.verdict !== 'violated' && {
-        leftOut: notCoveredBy(subject, exploredWorlds(searched)),
-      }),
+    ...(hasProof && { leftOut: notCoveredBy(subject, exploredWorlds(searched)) }),
   }
+}
+
+function propertiesLeftOut(
+  { protocol, worlds }: CheckSubject,
+  { simulations }: CheckOutcome,
+  properties: CheckReport['properties'],
+): Pick<CheckReport, 'notChecked'> {
+  if (!protocol) return {}
+  const simulated = simulations?.batches.flatMap(({ examined }) => examined) ?? []
+  const declared = [
+    ...protocol.invariants.map(({ property }) => property),
+    ...propertyNamesOf(protocol, worlds[0]?.options.nodes ?? new ClusterSizes(protocol).smallest),
+    ...simulated.map(({ name }) => checkedName(protocol, name)),
+  ]
+  const notChecked = [...new Set(declared)].filter(
+    (name) => !properties.some((one) => one.name === name),
+  )
+  return notChecked.length > 0 ? { notChecked } : {}
 }
 
 function provedParts(

@@ -70,7 +70,7 @@ const clauses: { readonly [Name in keyof ClaimConditions]-?: Clauses<Name> } = {
   messagesSurviveSender: () => 'a crash loses no message',
   onlyToleratedCrashes: () => 'only tolerated crashes happen',
   instantDisk: () => 'writes are durable at once',
-  neededNodes: (sets) => `progress is not demanded ${whileDownText(sets)}`,
+  neededNodes: (sets, _, protocol) => `progress is not demanded ${whileDownText(sets, protocol)}`,
 }
 
 /** What narrows a world besides its bounds, as clauses such as `no timeout fires`. */
@@ -89,11 +89,12 @@ export function conditionClauses(protocol: Protocol, scope: WorldScope): string[
 }
 
 /** `while node 0 is down`, or `while node 0 is down, or nodes 1 and 2 are down`. */
-export function whileDownText(sets: NeededNodes): string {
+export function whileDownText(sets: NeededNodes, { family }: Protocol): string {
+  const down = family === 'byzantine' ? 'down or Byzantine' : 'down'
   const singles = sets.filter(({ length }) => length === 1).flat()
   const parts = [
-    ...(singles.length > 0 ? [`node ${listText(singles.map(String), 'or')} is down`] : []),
-    ...sets.filter(({ length }) => length > 1).map((set) => `${nodesText(set)} are down`),
+    ...(singles.length > 0 ? [`node ${listText(singles.map(String), 'or')} is ${down}`] : []),
+    ...sets.filter(({ length }) => length > 1).map((set) => `${nodesText(set)} are ${down}`),
   ]
   return `while ${parts.join(', or ')}`
 }

@@ -35,15 +35,13 @@ export function notCoveredBy(subject: CheckSubject, explored: readonly ExploredW
   )
   return [
     'more nodes, requests or faults',
-    !none(({ commands }) => commands?.length) && 'other values in requests',
+    ...faults.map((fault) => faultWords[fault]),
     ...listed('commands', unusedCommands(protocol, explored)),
     ...listed(
       'timers',
       protocol.node.schema.timers.filter((timer) => none((world) => mayFire(world, timer))),
     ),
     ...listed('messages', unsentMessages(protocol, explored)),
-    ...untriedDraws(explored),
-    ...faults.map((fault) => faultWords[fault]),
     protocol.node.prototype.connectionLost && 'notifications of a lost connection',
     !none(({ twins, attackers }) => twins?.length || attackers?.length) &&
       'Byzantine behaviour other than these twins and attacks',
@@ -51,10 +49,12 @@ export function notCoveredBy(subject: CheckSubject, explored: readonly ExploredW
       none(hasTwinWithTwoRequests) &&
       'twins whose copies get different requests',
     clocksStandStill && 'clocks that advance',
+    !none(({ commands }) => commands?.length) && 'other values in requests',
+    ...untriedDraws(explored),
     !none(({ opening }) => typeof opening === 'object') &&
       'other orders of the events in an opening',
     !worlds.some((large) => worlds.every((small) => containsWorld(large, small))) &&
-      'combinations of what only different worlds contain',
+      'runs that combine several configurations',
   ].filter((item) => typeof item === 'string')
 }
 

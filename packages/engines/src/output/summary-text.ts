@@ -8,15 +8,34 @@ export const maxSummaryLines = 16
 /** The width of a summary in a file or a pipe. */
 const defaultColumns = 80
 
-const listLengths = [24, 12, 8, 6, 5, 4, 3, 2, 1]
+/** From the fullest form of a summary to the shortest: the length of its lists, and whether it has blank lines. */
+const forms = [
+  ...[24, 12, 8, 6, 5].map((maxItems) => ({ maxItems, gap: '\n\n' })),
+  ...[4, 3, 2, 1].flatMap((maxItems) => ['\n\n', '\n'].map((gap) => ({ maxItems, gap }))),
+]
 
-/** The fullest form of a summary that fits on one screen. Its lists get shorter, and last its blank lines go. */
+/** The fullest form of a summary that fits on one screen. */
 export function summaryText(summaryOf: SummaryOf, terminalColumns: number): string {
   const columns = Number.isFinite(terminalColumns) ? terminalColumns : defaultColumns
-  const forms = listLengths.map((maxItems) => paragraphsOf(summaryOf(maxItems), columns))
-  const texts = ['\n\n', '\n'].flatMap((gap) => forms.map((form) => form.join(gap)))
+  const candidates = [
+    ...forms.map(({ maxItems, gap }) => ({ summary: summaryOf(maxItems), gap })),
+    ...withoutParts(summaryOf(1)).map((summary) => ({ summary, gap: '\n' })),
+  ]
+  const texts = candidates.map(({ summary, gap }) => paragraphsOf(summary, columns).join(gap))
   const fitting = texts.find((text) => text.split('\n').length <= maxSummaryLines)
   return `${fitting ?? texts.at(-1)}\n`
+}
+
+/** For a narrow terminal, or a result with very many limits: ticks go before the statements that limit them. */
+function withoutParts(summary: Summary): Summary[] {
+  const { groups, rows, notes } = summary
+  const isTicked = ({ items }: SummaryGroup) => items.every(({ status }) => status === 'held')
+  const cut = {
+    ...summary,
+    notes: [...notes, 'Only --details has room for the whole result.'],
+    groups: groups.filter((group) => !isTicked(group)),
+  }
+  return [cut, ...rows.map((_, i) => ({ ...cut, groups: [], rows: rows.slice(0, -i - 1) }))]
 }
 
 function paragraphsOf(summary: Summary, columns: number): string[] {

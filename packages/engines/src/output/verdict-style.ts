@@ -17,7 +17,11 @@ export function styledAs(verdict: keyof typeof colours, text: string): string {
   return styleText('bold', styleText(colours[verdict], text))
 }
 
-/** The mark of one property. A property that nothing exercised gets a dash. */
-export function statusMark(status: keyof typeof colours | 'not exercised'): string {
-  return status === 'not exercised' ? '–' : styledAs(status, verdictWords[status].slice(0, 1))
+/** The mark of one property, without a style. A property that nothing exercised gets a dash. */
+export function plainMark(status: keyof typeof colours | 'not exercised'): string {
+  return status === 'not exercised' ? '–' : verdictWords[status].slice(0, 1)
+}
+
+export function statusMark(status: Parameters<typeof plainMark>[0]): string {
+  return status === 'not exercised' ? plainMark(status) : styledAs(status, plainMark(status))
 }

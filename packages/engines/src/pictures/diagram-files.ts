@@ -37,6 +37,11 @@ export class DiagramFiles {
     this.#html?.write(Buffer.from(diagramPage(diagram, about)))
   }
 
+  /** Writes another page in place of the diagram's, if a page is wanted. */
+  writePage(page: () => string): void {
+    this.#html?.write(Buffer.from(page()))
+  }
+
   /** Deletes the files that were begun and not written. */
   discard(): void {
     this.#svg?.discard()

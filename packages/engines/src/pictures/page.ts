@@ -119,6 +119,7 @@ h1{font-size:28px;line-height:34px;margin:0 0 8px;letter-spacing:-.015em}
 h2{font-size:17px;line-height:24px;margin:0 0 4px}
 .lead{font-size:17px;line-height:26px;max-width:70ch;color:var(--ink-2);margin:0 0 24px}
 section{margin:32px 0}section>p,section>ul{max-width:75ch;color:var(--ink-2);margin:0 0 12px}
+.summary>p,.summary>ul{color:var(--ink)}.summary>ul{list-style:none;padding-left:16px}
 .wide{overflow-x:auto}.wide:focus-visible{outline:2px solid var(--focus);outline-offset:3px}
 table{border-collapse:collapse;min-width:100%}
 th,td{padding:7px 16px 7px 0;text-align:left;vertical-align:top;border-bottom:1px solid var(--rule)}

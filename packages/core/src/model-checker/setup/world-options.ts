@@ -109,7 +109,7 @@ function propertiesOf<N extends AnyNode>(
 }
 
 /** The properties that some world or some simulation of a protocol checks. */
-function propertyNamesOf<N extends AnyNode>(protocol: Protocol<N>, count: number): string[] {
+export function propertyNamesOf<N extends AnyNode>(protocol: Protocol<N>, count: number): string[] {
   const { monitors = [], eventually, node } = protocol
   const nodes = Array.from({ length: count }, (_, id) => id)
   const parameters = parameterValues(node.schema.parameters)

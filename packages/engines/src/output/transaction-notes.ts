@@ -1,6 +1,6 @@
 import type { DrawnTransactionsReport } from '@quorate/core/simulator/workload/drawn-transactions'
 import { itemsText } from '@quorate/core/user-chains/state/state-words'
-import { oneLine } from '@quorate/engines/usage-error'
+import { oneLine } from '../usage-error.ts'
 
 const maxNamed = 5
 

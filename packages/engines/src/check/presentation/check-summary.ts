@@ -1,0 +1,163 @@
+import { listText } from '@quorate/core/captions/caption-text'
+import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
+import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
+import { type Summary, shortList, shortPhrases, shortText } from '../../output/summary.ts'
+import { transactionNotes } from '../../output/transaction-notes.ts'
+import { linesNeverRunText } from '../../user-files/lines-never-run.ts'
+import { certaintyText } from '../certainty-text.ts'
+import { becauseInWorld, type CheckReport } from '../check-report.ts'
+import type { CheckSubject } from '../check-subject.ts'
+import {
+  hasRoomForReasons,
+  isChecked,
+  listedProperties,
+  propertyGroups,
+  uncheckedItems,
+} from './property-groups.ts'
+
+/** The result of a check that has no counterexample to show. */
+export function checkSummary(
+  report: CheckReport,
+  subject: CheckSubject,
+  maxItems: number,
+): Summary {
+  const { verdict, simulations } = report
+  const title = shortText(subject.title, maxItems)
+  if (verdict === 'violated')
+    return { verdict, ...violation(report, title), groups: [], rows: [], footer: [] }
+  const doubts = doubtsAbout(report, maxItems)
+  const but = doubts.length > 0 ? `, but ${doubts.join(', and ')}` : ''
+  return {
+    verdict,
+    headline:
+      verdict === 'held'
+        ? `${title} broke ${propertiesText(report, subject)}${but}`
+        : `the check found no violation in ${title}, but that proves nothing yet`,
+    notes: [
+      // The reason has the way forward, so it gets more room.
+      ...(verdict === 'held' ? [] : [shortText(`Reason: ${reason(report)}`, maxItems + 4)]),
+      ...transactionNotes(simulations?.transactions).map((note) => shortText(note, maxItems)),
+    ],
+    groups: propertyGroups(report, subject, maxItems),
+    rows: gapRows(report, subject, maxItems),
+    footer: [workText(report)],
+  }
+}
+
+/** A violation that has no run to explain it. */
+function violation(report: CheckReport, title: string): Pick<Summary, 'headline' | 'notes'> {
+  const { counterexample } = report.worlds.find((one) => one.counterexample) ?? {}
+  if (!counterexample) return { headline: `${title} fails the check: ${reason(report)}`, notes: [] }
+  const { property, message } = counterexample
+  return {
+    headline: `${title} breaks the property ‘${property}’: ${message.replace(/\.$/, '')}.`,
+    notes: ['The node fails as it starts.'],
+  }
+}
+
+/** The report's reason may begin with the name of a world, which means nothing to a reader unless it is called one. */
+function reason({ because = '', worlds }: CheckReport): string {
+  const world = worlds.find((one) => because === becauseInWorld(one))
+  return world ? `in the world ‘${world.name}’, ${world.because}` : because
+}
+
+function propertiesText(report: CheckReport, subject: CheckSubject): string {
+  const all = listedProperties(report, subject)
+  const { length } = all.filter(isChecked)
+  const isAll = length === all.length && !report.notChecked
+  if (length === 1) return isAll ? 'no property' : 'no property that was checked'
+  return isAll ? `none of its ${length} properties` : `none of ${length} checked properties`
+}
+
+/** What the headline of a pass must add. */
+function doubtsAbout(report: CheckReport, maxItems: number): string[] {
+  const { remarks, untriedFaults, unexercised, linesNeverRun = {}, properties, deepSearch } = report
+  const neverRun = Object.values(linesNeverRun).flat().length
+  const isLeftOpen = !deepSearch && properties.some(({ undecidedIn }) => undecidedIn)
+  const { runs = 0, onPurpose = 0 } = report.simulations?.refused ?? {}
+  const refused = runs - onPurpose
+  return [
+    unexercised && shortText(unexercisedText(unexercised), maxItems + 1),
+    refused > 0 && `${pluralize(refused, 'simulation')} could not start`,
+    isLeftOpen && 'a goal was decided in only some worlds',
+    untriedFaults && `no search tried ${shortList(untriedFaults, maxItems + 3, 'or')}`,
+    remarks
+      ? 'the specification may be mistaken'
+      : neverRun > 0 && `${pluralize(neverRun, 'line')} never ran`,
+  ].filter((doubt) => typeof doubt === 'string')
+}
+
+function gapRows(report: CheckReport, subject: CheckSubject, maxItems: number): Summary['rows'] {
+  const { remarks = [], linesNeverRun = {}, parameters = [] } = report
+  const fixed = parameters.filter(({ varied }) => !varied).map(({ name }) => name)
+  const unchecked = hasRoomForReasons(maxItems) ? [] : uncheckedItems(report, subject)
+  const rows = [
+    [
+      'Not checked',
+      shortList(
+        unchecked.map(({ text }) => shortText(text, 1)),
+        maxItems,
+      ),
+    ],
+    [
+      'Remark',
+      shortPhrases(
+        remarks.map(({ message }) => message),
+        maxItems + 1,
+      ),
+    ],
+    ['Not proved for', shortPhrases(notProvedFor(report), maxItems + 2)],
+    [
+      'Not varied',
+      fixed.length > maxItems ? pluralize(fixed.length, 'parameter') : listText(fixed),
+    ],
+    ['Never ran', shortPhrases(linesNeverRunText(linesNeverRun), maxItems)],
+  ] as const
+  return rows.filter(([, text]) => text !== '')
+}
+
+function notProvedFor(report: CheckReport): string[] {
+  const { verdict, leftOut = [], untriedFaults = [], worlds, skipped } = report
+  const sampled = worlds.filter((world) => world.sampled).length
+  return [
+    // The headline of a pass has the faults that no search has tried.
+    ...leftOut.filter((item) => verdict !== 'held' || !untriedFaults.includes(item)),
+    ...(leftOut.length > 0 && sampled > 0 ? [pluralize(sampled, 'large configuration')] : []),
+    ...(skipped.length > 0 ? [pluralize(skipped.length, 'skipped configuration')] : []),
+  ]
+}
+
+function workText({
+  uniqueStates,
+  seconds,
+  worlds,
+  simulations,
+  deepSearch,
+  search,
+}: CheckReport): string {
+  const { runs = 0, cutShort = 0, undecided = 0 } = simulations ?? {}
+  const gaps = [
+    ...(cutShort > 0 ? [`${formatInteger(cutShort)} cut short`] : []),
+    ...(undecided > 0 ? [`${formatInteger(undecided)} too hard to check in full`] : []),
+  ]
+  const isDeep = search === 'deep' && deepSearch
+  const [only] = worlds.length === 1 && !isDeep ? worlds : []
+  const certainty = only?.certainty.kind === 'hashed' && certaintyText(only.certainty)
+  const published = only?.expectedStates
+  const states = [
+    pluralize(uniqueStates, 'state'),
+    worlds.length > 1 && `in ${worlds.length} configurations`,
+    published !== undefined &&
+      `(the published count is ${formatInteger(published)}${only?.symmetry ? ', without symmetry' : ''})`,
+    certainty && `(${certainty})`,
+  ]
+  const work = [
+    ...(uniqueStates > 0 && !isDeep ? [states.filter(Boolean).join(' ')] : []),
+    ...(runs > 0
+      ? [pluralize(runs, 'simulation') + (gaps.length > 0 ? ` (${gaps.join(', ')})` : '')]
+      : []),
+    ...(deepSearch ? [pluralize(deepSearch.runs, 'sampled run')] : []),
+  ]
+  const time = wallTime((isDeep ? 0 : seconds) + (deepSearch?.seconds ?? 0))
+  return `${listText(work) || 'No search ran'}, in ${time}.`
+}
