@@ -27,6 +27,7 @@ interface Output {
   readonly logNetSend?: boolean
   readonly logNetRecv?: boolean
   readonly open?: boolean
+  readonly details?: boolean
   readonly json?: boolean
 }
 
@@ -83,7 +84,15 @@ quorate test --bin node.js --plan store/latest/shrunk.json --open`,
       '--no-shrink',
       '--shrink-seconds',
     ],
-    'Output:': ['--store', '--junit', '--json', '--log-stderr', '--log-net-send', '--log-net-recv'],
+    'Output:': [
+      '--details',
+      '--store',
+      '--junit',
+      '--json',
+      '--log-stderr',
+      '--log-net-send',
+      '--log-net-recv',
+    ],
   },
 }
 
@@ -99,6 +108,7 @@ export function addTest(program: Command): void {
     .option('--log-net-send', 'print each message when it is sent')
     .option('--log-net-recv', 'print each message when it arrives')
     .option(...openFlag)
+    .option('--details', 'also print every count, and the measurements of one run')
     .option('--json', 'print the result as JSON')
   layOutHelp(command, helpLayout)
     .addHelpText(
@@ -167,7 +177,7 @@ async function test(options: TestOptions, output: Output): Promise<number> {
   const replayOf = (seed: number, ...more: string[]) =>
     commandWith(
       options,
-      (flag) => ['--seed', '--seeds', '--runs', '--shard', '--junit'].includes(flag),
+      (flag) => ['--seed', '--seeds', '--runs', '--shard', '--junit', '--details'].includes(flag),
       ['--seed', String(seed), ...(isSearch(options) ? ['--runs', '1'] : []), ...more],
     )
   const listeners = listenersOf(output)
@@ -185,7 +195,7 @@ async function test(options: TestOptions, output: Output): Promise<number> {
   }
   const { finding } = tested
   const { shown, shrunk, storePath } = finding
-  process.stdout.write(output.json ? testJson(finding) : testText(finding))
+  process.stdout.write(output.json ? testJson(finding) : testText(finding, output.details ?? false))
   tested.store()
   if (finding.interrupted) return exitCodes.interrupted
   if (output.open || finding.isReplayable) {

@@ -4,52 +4,51 @@ import type { Explanation } from '@quorate/core/explanation/explanation'
 import { type CheckedRun, firstViolation } from '@quorate/core/user-systems/index'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { logExcerpt } from '@quorate/core/user-systems/results/log-excerpt'
+import { detailsText } from '@quorate/engines/output/details'
+import { summaryText } from '@quorate/engines/output/summary-text'
 import { columnsOf, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
-import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { exitRows } from '@quorate/engines/user-systems/exit-tally'
+import { testDetails } from '@quorate/engines/user-systems/test-details'
 import {
   exitsOf,
   type Finding,
-  figureRows,
-  headline,
   notReplayable,
-  propertiesOf,
   propertyRow,
   seedsText,
   sizeText,
+  subjectText,
   warnings,
-} from '@quorate/engines/user-systems/test-summary'
+} from '@quorate/engines/user-systems/test-finding'
+import { testSummary } from '@quorate/engines/user-systems/test-summary'
 import { withNpx } from '../output/with-npx.ts'
 import { explanationText } from '../run/explanation-text.ts'
 
 const labelWidth = 18
 
-/** A test, for a person to read: the explanation of its violation, or else its properties and its figures. */
-export function testText(finding: Finding): string {
+/** A test, for a person to read: the explanation of its violation, or else its summary. */
+export function testText(finding: Finding, hasDetails: boolean): string {
   const columns = columnsOf(process.stdout)
-  const { explanation, storePath } = finding
-  const lines = explanation
-    ? violationLines(finding, explanation, columns)
-    : verdictLines(finding, columns)
-  if (storePath) lines.push(row('report', join(storePath, 'report.html'), columns))
-  return `${lines.join('\n')}\n`
+  const { explanation, storePath, shown } = finding
+  const page = storePath && join(storePath, 'report.html')
+  const details = hasDetails ? detailsText(testDetails(finding), columns) : ''
+  if (explanation) {
+    const lines = violationLines(finding, explanation, columns)
+    return `${[...lines, ...(page ? [row('report', page, columns)] : [])].join('\n')}\n${details}`
+  }
+  const more = [
+    page && `Report: ${page}`,
+    !hasDetails && `${page ? 'or add' : 'Add'} --details`,
+  ].filter(Boolean)
+  const summary = summaryText((maxItems) => {
+    const { footer, ...rest } = testSummary(finding, maxItems)
+    return { ...rest, footer: more.length > 0 ? [...footer, more.join(', ')] : footer }
+  }, columns)
+  const log = shown.report.verdict === 'held' && !hasDetails ? [] : logLines(shown, columns)
+  return summary + (log.length > 0 ? `\n${log.join('\n')}\n` : '') + details
 }
 
 function row(label: string, text: string, columns: number): string {
   return labelled(`  ${label}`, labelWidth, text, columns)
-}
-
-function verdictLines(finding: Finding, columns: number): string[] {
-  const { shown } = finding
-  const { verdict } = shown.report
-  return [
-    styledAs(verdict, `${verdictWords[verdict]}: ${headline(finding)}`),
-    ...propertyLines(shown, propertiesOf(finding), columns),
-    ...warnings(finding).map((sentence) => labelled('  !', 4, sentence, columns)),
-    ...logLines(shown, columns),
-    '',
-    ...figureRows(finding).map(([label, text]) => row(label, text, columns)),
-  ]
 }
 
 /** The figures of a violated run say little about its bug, and are left to the HTML report and the JSON. */
@@ -65,7 +64,7 @@ function violationLines(finding: Finding, explanation: Explanation, columns: num
   const unfinished = shrunk?.isMinimal ? '' : `; not yet minimal, ${why}`
   return [
     explanationText(explanation, { columns }),
-    `Found in ${headline(finding)}${isVirtual && isReplayable !== false ? `, trace hash ${shown.run.trace.hash}` : ''}`,
+    `Found in ${subjectText(finding)}${isVirtual && isReplayable !== false ? `, trace hash ${shown.run.trace.hash}` : ''}`,
     ...propertyLines(shown, others, columns),
     ...told.map((sentence) => labelled('  !', 4, sentence, columns)),
     ...(finding.services.length > 0 ? [row('services', finding.services.join(' '), columns)] : []),

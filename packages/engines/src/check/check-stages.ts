@@ -24,6 +24,7 @@ export async function checkWorlds(
   job: Job,
 ): Promise<CheckReport> {
   checkGoals(subject, choice)
+  checkReduction(subject, choice)
   if (choice.redis !== undefined) await checkRedis(subject, choice.redis, job)
   const steps = deepStepsOf(subject, choice)
   const worlds = new ExhaustiveSearches(subject, choice, job)
@@ -127,6 +128,14 @@ function checkGoals(subject: CheckSubject, { name, symmetry, reduction }: Search
     return
   throw new UsageError(
     '--liveness needs the whole state graph: leave out --search, --symmetry and --reduction',
+  )
+}
+
+/** Partial-order reduction skips states, so it checks only the properties of outputs and replies. */
+function checkReduction({ worlds, title }: CheckSubject, { reduction }: SearchChoice): void {
+  if (reduction === 'none' || worlds.some(({ options }) => options.history?.always.length)) return
+  throw new UsageError(
+    `partial-order reduction cannot check invariants, and ${title} has no other safety property: leave out --reduction`,
   )
 }
 

@@ -44,7 +44,7 @@ function paragraphsOf(summary: Summary, columns: number): string[] {
   return [
     headlineLines(summary, columns),
     groups.flatMap((group) => groupLines(group, columns)),
-    rows.map(([label, text]) => labelled(`  ${label}:`, labelWidth, text, columns)),
+    rows.map(([label, text]) => labelled(label && `  ${label}:`, labelWidth, text, columns)),
     footer.map((sentence) => labelled('', 2, sentence, columns)),
   ]
     .filter((lines) => lines.length > 0)
@@ -59,14 +59,17 @@ function headlineLines({ verdict, headline, notes }: Summary, columns: number): 
   return [styledAs(verdict, word) + first.slice(word.length), ...more.map((line) => `  ${line}`)]
 }
 
-/** Under a heading, items without a limit share their lines. */
-function groupLines({ heading, items }: SummaryGroup, columns: number): string[] {
-  if (heading === undefined) return items.map((item) => itemLines(item, 2, columns))
-  const isShort = ({ text, limit }: SummaryItem) => !limit && text.length + 6 <= columns
+function groupLines(group: SummaryGroup, columns: number): string[] {
+  const { heading, items, sharesLines = heading !== undefined } = group
+  const indent = heading === undefined ? 2 : 4
+  const isShort = ({ text, limit }: SummaryItem) =>
+    sharesLines && !limit && indent + 2 + text.length <= columns
   return [
-    labelled('', 2, `${heading}:`, columns),
-    ...sharedLines(items.filter(isShort), columns - 4).map((line) => `    ${line}`),
-    ...items.filter((item) => !isShort(item)).map((item) => itemLines(item, 4, columns)),
+    ...(heading === undefined ? [] : [labelled('', 2, `${heading}:`, columns)]),
+    ...sharedLines(items.filter(isShort), columns - indent).map(
+      (line) => ' '.repeat(indent) + line,
+    ),
+    ...items.filter((item) => !isShort(item)).map((item) => itemLines(item, indent, columns)),
   ]
 }
 

@@ -10,7 +10,7 @@ export interface Summary {
   /** Sentences that belong to the headline, such as the reason for the verdict. */
   readonly notes: readonly string[]
   readonly groups: readonly SummaryGroup[]
-  /** What was done and what was not, each under a label such as `Not tried`. */
+  /** What was done and what was not, each under a label such as `Not tried`. An empty label continues the last. */
   readonly rows: readonly (readonly [label: string, text: string])[]
   /** The amount of work, and where to read more. */
   readonly footer: readonly string[]
@@ -20,6 +20,8 @@ export interface Summary {
 export interface SummaryGroup {
   readonly heading?: string | undefined
   readonly items: readonly SummaryItem[]
+  /** Whether short items stand side by side (default: only under a heading). */
+  readonly sharesLines?: boolean
 }
 
 export interface SummaryItem {

@@ -12,7 +12,7 @@ export function summaryPage(
 ): string {
   const { verdict, headline, notes, groups, rows, footer } = summaryOf(Number.POSITIVE_INFINITY)
   const labelled = rows.map(([label, text]) =>
-    element('p', {}, `${element('strong', {}, escaped(`${label}:`))} ${escaped(text)}`),
+    element('p', {}, (label && element('strong', {}, escaped(`${label}: `))) + escaped(text)),
   )
   const opening = element(
     'section',

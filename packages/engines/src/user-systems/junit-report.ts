@@ -1,6 +1,6 @@
 import { element, escaped } from '@quorate/core/diagram/markup'
 import { explanationReport } from '../output/explanation-report.ts'
-import type { Finding } from './test-summary.ts'
+import type { Finding } from './test-finding.ts'
 
 /** A JUnit report with one test case per seed, and one for each assertion that must sometimes hold. */
 export function junitReport(finding: Finding, replayOf: (seed: number) => string): string {

@@ -4,6 +4,7 @@ import { worstVerdict } from '@quorate/core/user-systems/results/report'
 import { crashPointsOfRun, type StruckPoint } from './crash-point-tally.ts'
 import type { ExaminedByProperty } from './examined-totals.ts'
 import { exitsOfRun, type RoleExits } from './exit-tally.ts'
+import { faultsOfRun, type RoleFaults } from './fault-tally.ts'
 import type { CoverageFact } from './function-coverage/coverage-facts.ts'
 import { coverageLogOf } from './function-coverage/coverage-log.ts'
 
@@ -20,6 +21,7 @@ export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'somet
   /** The longest time for which two running hosts have both led one election, if they have. */
   readonly leaderOverlapMs?: number | undefined
   readonly exits: readonly RoleExits[]
+  readonly faults: readonly RoleFaults[]
   /** @internal */
   readonly finalRounds: TestRun['finalRounds']
   readonly crashPoints: readonly StruckPoint[]
@@ -54,6 +56,7 @@ export function seedResultOf(run: TestRun, report: TestReport, startMs: number):
     hasHungRequest: hungRequestOf(run) !== undefined,
     leaderOverlapMs: (run.holders?.maxOverlapMicros ?? 0) / 1_000 || undefined,
     exits: exitsOfRun(run),
+    faults: faultsOfRun(run),
     finalRounds: run.finalRounds,
     crashPoints: crashPointsOfRun(run),
     examined: Object.fromEntries(

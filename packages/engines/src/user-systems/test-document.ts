@@ -11,6 +11,7 @@ import type { NeededModels } from '@quorate/core/user-systems/results/shrink'
 import type { StruckPoint } from './crash-point-tally.ts'
 import type { ExaminedByProperty } from './examined-totals.ts'
 import type { RoleExits } from './exit-tally.ts'
+import type { RoleFaults } from './fault-tally.ts'
 import type { FunctionCoverage } from './function-coverage/coverage-facts.ts'
 import {
   coverageOf,
@@ -18,7 +19,9 @@ import {
   examinedInAllRuns,
   exitsOf,
   type Finding,
-} from './test-summary.ts'
+  faultsOf,
+  untriedFaultsOf,
+} from './test-finding.ts'
 
 /**
  * What `quorate test --json` prints. It describes the first run that had the worst verdict, and has a short entry for
@@ -69,6 +72,15 @@ export interface TestResult extends TestReport {
     readonly leaderOverlapMs?: number | undefined
     readonly traceHash?: string | undefined
   }[]
+  /** The faults that have struck each role, over all seeds. */
+  readonly faultsByRole: readonly RoleFaults[]
+  /** What no seed has tried. */
+  readonly notTried: {
+    /** The kinds of fault that have struck no role, with their names in `--faults`. */
+    readonly faults: readonly string[]
+    /** The kinds of run that a search has left out, in whole or for some roles. */
+    readonly runKinds: readonly string[]
+  }
   /** For a system: how the processes of each role have exited and were shut down, over all seeds. */
   readonly exits?: readonly RoleExits[] | undefined
   /** For a system: what its roles send and write, and how often a fault struck there, over all seeds. */
@@ -129,6 +141,8 @@ export function testResult(finding: Finding): TestResult {
       leaderOverlapMs: one.leaderOverlapMs,
       traceHash: isVirtual ? one.traceHash : undefined,
     })),
+    faultsByRole: faultsOf(finding),
+    notTried: { faults: untriedFaultsOf(finding), runKinds: finding.untriedRunKinds },
     exits: shown.run.workload.system && exitsOf(finding),
     crashPoints: shown.run.workload.system && crashPointsOf(finding),
     examinedInAllRuns: examinedInAllRuns(finding),

@@ -8,23 +8,16 @@ import {
 } from '@quorate/core/user-systems/index'
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { lastLines } from '@quorate/core/user-systems/results/log-excerpt'
-import { verdictWords } from '../output/verdict-style.ts'
 import { diagramSection } from '../pictures/diagram-page.ts'
 import { explanationPage } from '../pictures/explanation-page.ts'
 import { type LineChart, lineChart } from '../pictures/line-chart.ts'
-import { figure, figures, page, type Section, table } from '../pictures/page.ts'
+import { figure, figures, type Section, table } from '../pictures/page.ts'
+import { detailSections, summaryPage } from '../pictures/summary-page.ts'
 import { transactionsSections } from '../transactions/transactions-page.ts'
 import { functionText } from './function-coverage/coverage-text.ts'
-import {
-  coverageOf,
-  type Finding,
-  figureRows,
-  headline,
-  propertiesOf,
-  propertyRow,
-  sizeText,
-  warnings,
-} from './test-summary.ts'
+import { testDetails } from './test-details.ts'
+import { coverageOf, type Finding, sizeText } from './test-finding.ts'
+import { testSummary } from './test-summary.ts'
 
 const maxMoments = 80
 const logLines = 100
@@ -33,37 +26,26 @@ const intervals = 40
 /** The report on a test, as one HTML file. */
 export function testPage(finding: Finding): string {
   const { shown, shrunk, explanation } = finding
-  const { run, report } = shown
   const diagram = explanation ? undefined : diagramOfTest(shown, maxMoments)
-  const rows = propertiesOf(finding).map((property) => propertyRow(property, run))
-  const sections = [
-    ...anomalySections(shrunk ?? shown),
-    {
-      title: shrunk ? 'The run before shrinking' : 'Properties',
-      text: [
-        ...(shrunk ? [`It was shrunk from ${sizeText(shown)} to ${sizeText(shrunk)}`] : []),
-        ...warnings(finding),
-      ]
-        .map((sentence) => `${sentence}.`)
-        .join(' '),
-      content: table('Properties', ['property', 'verdict', 'why'], rows),
-    },
-    coverageSection(finding),
+  const ofRun = [
     diagram && diagram.moments.length > 0 && diagramSection(diagram),
-    {
-      title: 'Measurements',
-      text: '',
-      content: table('Measurements', ['', 'value'], figureRows(finding)),
-    },
     operationsSection(shown),
     logsSection(shown),
+  ]
+  const sections = [
+    ...anomalySections(shrunk ?? shown),
+    shrunk && {
+      title: 'The run before shrinking',
+      text: `It was shrunk from ${sizeText(shown)} to ${sizeText(shrunk)}. The rest of this page is about the whole run.`,
+      content: '',
+    },
+    coverageSection(finding),
+    ...detailSections(testDetails(finding)),
+    ...ofRun,
   ].filter((section) => section !== false && section !== undefined)
-  if (explanation) return explanationPage(explanation, sections, finding.replay)
-  const lead =
-    report.properties.find(({ detail }) => detail)?.detail ??
-    'Every property that was exercised held'
-  const title = `${verdictWords[report.verdict]}: ${headline(finding)}`
-  return page(title, `${lead}.`, sections, finding.replay)
+  return explanation
+    ? explanationPage(explanation, sections, finding.replay)
+    : summaryPage((maxItems) => testSummary(finding, maxItems), sections, finding.replay)
 }
 
 /** For a workload of transactions: the isolation levels that its history satisfies, and a picture of each anomaly. */

@@ -6,6 +6,7 @@ import { roundOf } from '@quorate/core/user-systems/harness/search/run-kinds'
 import {
   drawFurtherPlans,
   drawSearchPlan,
+  runKindsLeftOut,
 } from '@quorate/core/user-systems/harness/search/search-plan'
 import { withSecondLook } from '@quorate/core/user-systems/harness/second-look'
 import { defaultFaultsOfSystem, hostsOf } from '@quorate/core/user-systems/harness/settings'
@@ -84,6 +85,25 @@ function searchSettings(
 export function seedCountOf(given: TestOptions, system: LoadedSystem | undefined): number {
   const isOneRound = isSearch(given) && given.budget === undefined && given.runs === undefined
   return isOneRound ? roundOf(searchSettings(given, system, true)).length : withDefaults(given).runs
+}
+
+/** The kinds of run that a search of these seeds has left out, in whole or for some roles. */
+export function untriedRunKinds(
+  written: TestOptions,
+  system: LoadedSystem | undefined,
+  {
+    seeds,
+    isVirtual,
+  }: { readonly seeds: readonly { readonly seed: number }[]; readonly isVirtual: boolean },
+): string[] {
+  const given = primaryOptions(written)
+  if (given.plan !== undefined || !isSearch(given)) return []
+  const settings = searchSettings(given, system, isVirtual)
+  return runKindsLeftOut(
+    settings,
+    seeds.map(({ seed }) => seed),
+    fixedSettings(given, settings, isVirtual),
+  )
 }
 
 /** The plans that follow the first run of a seed. */

@@ -1,310 +1,210 @@
-import { secondsText, timeSpan } from '@quorate/core/base/quantity'
-import { nodesText } from '@quorate/core/captions/caption-text'
-import { pluralize } from '@quorate/core/experiments'
-import type { Explanation } from '@quorate/core/explanation/explanation'
+import { timeSpan } from '@quorate/core/base/quantity'
+import { listText } from '@quorate/core/captions/caption-text'
+import { pluralize, wallTime } from '@quorate/core/experiments'
 import { statusOf } from '@quorate/core/model/verdict'
-import { propertyFinding, propertyResult } from '@quorate/core/user-systems/history/properties'
-import type {
-  CheckedRun,
-  PlannedRequest,
-  TestProperty,
-  TestRun,
-} from '@quorate/core/user-systems/index'
-import { HostNames } from '@quorate/core/user-systems/results/host-names'
-import { verdictWords } from '../output/verdict-style.ts'
-import { crashPointsText, type StruckPoint, totalCrashPoints } from './crash-point-tally.ts'
-import { type ExaminedByProperty, examinedTotals } from './examined-totals.ts'
-import { exitRows, exitWarnings, type RoleExits, totalExits } from './exit-tally.ts'
-import { type FunctionCoverage, functionCoverageOf } from './function-coverage/coverage-facts.ts'
-import { coverageLogOf } from './function-coverage/coverage-log.ts'
+import { propertyFinding } from '@quorate/core/user-systems/history/properties'
+import {
+  type Summary,
+  type SummaryGroup,
+  type SummaryItem,
+  shortItems,
+  shortList,
+  shortPhrases,
+  shortText,
+} from '../output/summary.ts'
+import { kindsIn, type RoleFaults, type StruckKind, struckFaultWords } from './fault-tally.ts'
 import { coverageDoubt, coverageRows } from './function-coverage/coverage-text.ts'
-import { secondLookText } from './second-look-tally.ts'
-import type { Shard } from './shard.ts'
-import type { TestOutcome } from './test-session.ts'
+import {
+  coverageOf,
+  type Finding,
+  faultsOf,
+  figureRows,
+  missedFaultsOf,
+  overlapRow,
+  propertiesOf,
+  propertyRow,
+  searchedCrashPoints,
+  seedsText,
+  untriedFaultsOf,
+  warnings,
+} from './test-finding.ts'
 
-/** An outcome with at least one finished run, and what the command knows about it. */
-export interface Finding extends TestOutcome {
-  readonly shown: CheckedRun
-  readonly realTimeReason: string | undefined
-  /** A sentence for each ready role, which says what has run in it. */
-  readonly services: readonly string[]
-  readonly wallSeconds: number
-  readonly interrupted: boolean
-  /** The commands that run the shown seed and the shrunk plan again. */
-  readonly replay: string
-  readonly shrunkReplay: string | undefined
-  /** Of the shrunk run, if there is one. Undefined if nothing is violated. */
-  readonly explanation: Explanation | undefined
-  /** Undefined if nothing is stored. */
-  readonly storePath: string | undefined
-  readonly shard?: Shard | undefined
+/** A search leaves these out unless it is asked for them, so their absence is not worth a headline. */
+const optionalKinds: readonly StruckKind[] = ['clock', 'disk-slow', 'disk-loss']
+
+const wordsOf = (kinds: readonly StruckKind[]) => kinds.map((kind) => struckFaultWords[kind])
+
+/** The result of a test that has no violation to explain. It is about all seeds, unless it names one. */
+export function testSummary(finding: Finding, maxItems: number): Summary {
+  const {
+    seeds,
+    shown: {
+      run,
+      report: { verdict, seed },
+    },
+  } = finding
+  const name = shortText(run.plan.settings.workload, maxItems + 1)
+  const tried = seeds.length > 1 ? pluralize(seeds.length, 'seed') : `seed ${seed}`
+  const doubts = doubtsAbout(finding)
+  const headlines = {
+    held: `${name} passed ${tried}${doubts.length > 0 ? `, but ${doubts.join(', and ')}` : ''}`,
+    inconclusive: `the test of ${name} has no verdict after ${tried}`,
+    violated: `${name} fails the test in seed ${seed}`,
+  }
+  const isMixed = seeds.length > 1 && seeds.some((one) => one.verdict !== 'held')
+  return {
+    verdict,
+    headline: headlines[verdict],
+    notes: isMixed ? [`Of these, ${seedsText(finding)}.`] : [],
+    groups: propertyGroups(finding, maxItems),
+    rows: [...roleRows(faultsOf(finding), maxItems), ...gapRows(finding, maxItems)],
+    footer: [workText(finding)],
+  }
 }
 
-const maxListed = 12
-
-const count = (value: number) => value.toLocaleString('en', { useGrouping: true })
-
-export function headline(finding: Finding): string {
+function doubtsAbout(finding: Finding): string[] {
   const coverage = coverageOf(finding)
-  const doubt = coverage && coverageDoubt(coverage)
-  return subjectText(finding) + (doubt ? `, but ${doubt}` : '')
+  return [faultDoubt(finding), coverage && coverageDoubt(coverage)].filter(
+    (doubt) => doubt !== undefined,
+  )
 }
 
-function subjectText({ shown: { run }, isVirtual, seeds, shard }: Finding): string {
-  const { workload, nodeIds } = run.plan.settings
-  // A shard skips the seeds of the other shards.
-  const some = shard ? `${seeds.length} of the ` : ''
-  const tried =
-    seeds.length > 1
-      ? `${some}seeds ${seeds[0]?.seed} to ${seeds.at(-1)?.seed}`
-      : `seed ${run.plan.seed}`
-  const range = shard ? `shard ${shard.index}/${shard.count}, ${tried}` : tried
-  return `${workload}, ${pluralize(nodeIds.length, run.connections ? 'host' : 'node')}, ${range}, in ${isVirtual ? 'virtual' : 'real'} time`
+function faultDoubt(finding: Finding): string | undefined {
+  const roles = faultsOf(finding)
+  const tried = wordsOf(kindsIn(roles))
+  const untried = untriedFaultsOf(finding).filter((kind) => !optionalKinds.includes(kind))
+  if (tried.length === 0) return 'no fault was tried'
+  if (untried.length === 0)
+    return finding.untriedRunKinds.length > 0 ? 'some kinds of run were left out' : undefined
+  return tried.length < untried.length
+    ? `only ${listText(tried)} were tried`
+    : `no ${listText(wordsOf(untried), 'or')} were tried`
 }
 
-/** Over all seeds of a system. A violation ends the search early, so it has no coverage. */
-export function coverageOf({ shown, seeds }: Finding): FunctionCoverage | undefined {
-  const log = coverageLogOf(shown.run)
-  if (!log || shown.report.verdict === 'violated') return undefined
-  const ofSeeds = seeds.flatMap(({ runs }) => runs).flatMap(({ coverage }) => coverage)
-  // This thread's log also has the runs that belong to no seed's result.
-  return functionCoverageOf([...log.facts, ...ofSeeds])
-}
-
-/** Undefined for a single run, and for a violation, whose report is about one run. */
-export function examinedInAllRuns({ shown, seeds }: Finding): ExaminedByProperty | undefined {
-  const runs = seeds.flatMap((seed) => seed.runs)
-  if (runs.length < 2 || shown.report.verdict === 'violated') return undefined
-  return examinedTotals(runs.map(({ examined }) => examined))
-}
-
-/** The properties of the shown run, with what they have examined in all seeds. */
-export function propertiesOf(finding: Finding): TestProperty[] {
-  const totals = new Map(Object.entries(examinedInAllRuns(finding) ?? {}))
-  return finding.shown.report.properties.map((property) => {
-    const total = property.detail === undefined && totals.get(property.name)
-    return total ? { ...property, ...propertyResult(property.name, total) } : property
+function itemsOf(finding: Finding): (SummaryItem & { readonly why: string })[] {
+  return propertiesOf(finding).map((property) => {
+    const [text, , why] = propertyRow(property, finding.shown.run)
+    return { status: statusOf(propertyFinding(property)), text, why }
   })
 }
 
-/** A property's name, its marked status, and why it has that status. */
-export function propertyRow(
-  property: TestProperty,
-  run: TestRun,
-): [name: string, status: string, why: string] {
-  const { name, detail, examined } = property
-  const status = statusOf(propertyFinding(property))
-  const words = status === 'not exercised' ? `– ${status}` : verdictWords[status]
+function propertyGroups(finding: Finding, maxItems: number): SummaryGroup[] {
+  const items = itemsOf(finding)
+  const held = items.filter(({ status }) => status === 'held')
+  // The reason of an open property has the way forward, so it gets more room.
+  const open = items
+    .filter(({ status }) => status === 'inconclusive' || status === 'violated')
+    .slice(0, maxItems)
+    .map(({ status, text, why }) => ({ status, text: `${text}: ${shortText(why, maxItems + 6)}` }))
+  const counted = held.map(({ status, text, why }) => ({
+    status,
+    text: why ? `${text} (${why})` : text,
+  }))
+  const groups =
+    maxItems > 12
+      ? [{ items: [...open, ...counted] }]
+      : [{ items: open }, { items: shortItems(held, 4 * maxItems), sharesLines: true }]
+  return groups.filter((group) => group.items.length > 0)
+}
+
+/** Roles that got the same kinds of fault as the one before them do not repeat the list. */
+function roleRows(roles: readonly RoleFaults[], maxItems: number): Summary['rows'] {
+  if (kindsIn(roles).length === 0) return []
+  const shown = roles.length > maxItems + 2 ? roles.slice(0, maxItems + 1) : roles
+  const texts = shown.map((one, i) => {
+    const kinds = listText(wordsOf(kindsIn([one])))
+    const isSame =
+      i > 0 && kinds.includes(',') && kinds === listText(wordsOf(kindsIn(shown.slice(i - 1, i))))
+    const what = kinds === '' ? 'no faults' : isSame ? 'the same' : kinds
+    return `${shortText(one.role, 1)}: ${[what, ...outageTexts(one)].join('; ')}`
+  })
+  const more = roles.length > shown.length ? [`and ${roles.length - shown.length} more roles`] : []
+  return [...texts, ...more].map((text, i) => [i === 0 ? 'Faults' : '', text])
+}
+
+export function outageTexts({ longestOutageMs, stayedDown, maxOutageMs }: RoleFaults): string[] {
+  const longest = timeSpan(
+    1_000 * Number(longestOutageMs.toPrecision(longestOutageMs < 1e5 ? 2 : 3)),
+  )
+  const limit = maxOutageMs === undefined ? '' : ' (limited by maxOutageMs)'
   return [
-    name,
-    words,
-    (detail && new HostNames(run).inDetail(detail, name)) ?? examined?.text ?? '',
+    ...(longestOutageMs > 0 ? [`longest outage ${longest}${limit}`] : []),
+    ...(stayedDown ? ['a host stayed down'] : []),
   ]
 }
 
-/** The measurements of the shown run, as labels and texts. */
-export function figureRows(finding: Finding): (readonly [label: string, text: string])[] {
-  const { run, report } = finding.shown
-  const { operations, messages, stableLatenciesMs: stable, faults, missedFaults } = report
-  // A node that fails ends the run at once.
-  const unfinished = operations.invoked - operations.ok - operations.fail - operations.info
+function gapRows(finding: Finding, maxItems: number): Summary['rows'] {
   const coverage = coverageOf(finding)
-  const rows: (readonly [string, string] | false | undefined)[] = [
-    ...(coverage ? coverageRows(coverage) : []),
-    crashPointsRow(finding),
-    secondLookRow(finding),
-    run.workload.system && ['hosts', hostsText(run.workload.system.roles)],
-    finding.services.length > 0 && ['services', finding.services.join(' ')],
-    overlapRow(finding),
-    ...exitRows(exitsOf(finding)),
-    finding.isStoredPlan &&
-      report.verdict === 'held' && [
-        'not tried',
-        'other requests and faults than the plan’s. A change of timing can hide a bug from a plan, so also run the test without --plan',
-      ],
-    finding.seeds.length > 1 && ['seeds', seedsText(finding)],
-    run.plan.settings.concurrency > 0 && [
-      'operations',
-      `${count(operations.invoked)}: ${count(operations.ok)} ok, ${count(operations.fail)} failed, ${count(operations.info)} unknown${unfinished > 0 ? `, ${count(unfinished)} unfinished` : ''}`,
-    ],
-    [
-      'messages',
-      `${count(messages.servers)} ${run.connections ? 'on connections' : 'between nodes and services'}${run.plan.settings.concurrency > 0 ? `, ${Number(messages.perOperation.toFixed(2))} per operation` : ''}`,
-    ],
-    stable?.['1'] !== undefined && [
-      'stable latency',
-      `median ${stable['0.5']} ms, p95 ${stable['0.95']} ms, p99 ${stable['0.99']} ms, max ${stable['1']} ms`,
-    ],
-    faults.length > 0 && ['faults', listed(faults, ' ', 4)],
-    run.plan.isSwarm && [
-      'latency',
-      `${run.plan.settings.latencyMs} ms, ${run.plan.settings.latencyDistribution}`,
-    ],
-    missedFaults.length > 0 &&
-      (!run.plan.isSwarm || finding.isStoredPlan) && ['did not strike', listed(missedFaults, ' ')],
-    ...diskRows(finding.shown),
-    [
-      'time',
-      `${secondsText(report.testSeconds * 1e6, { decimals: 1 })} of the test; the command took ${secondsText(finding.wallSeconds * 1e6, { decimals: 1 })}`,
-    ],
-    finding.isVirtual && finding.isReplayable !== false
-      ? ['trace hash', run.trace.hash]
-      : ['replay', notReplayable(finding)],
+  const { 'never ran': neverRan = '', 'no coverage': noCoverage } = Object.fromEntries(
+    coverage ? coverageRows(coverage) : [],
+  )
+  const overlap = overlapRow(finding)
+  const told = [
+    ...(overlap ? [`${overlap[0]} were ${overlap[1]}`] : []),
+    ...warnings(finding),
+    ...(noCoverage ? [noCoverage] : []),
   ]
-  return rows.filter((row) => row !== false && row !== undefined)
+  const rows = [
+    ['Not tried', shortPhrases(notTried(finding, maxItems), maxItems + 3)],
+    ['Not checked', shortPhrases(notChecked(finding, maxItems), maxItems + 1)],
+    ['Never ran', shortText(neverRan, maxItems)],
+    ['Warning', shortPhrases(told.slice(0, 1), maxItems + 3)],
+    ...told.slice(1, maxItems).map((sentence) => ['', shortText(sentence, maxItems + 3)] as const),
+    ['', told.length > maxItems ? `and ${pluralize(told.length - maxItems, 'more warning')}` : ''],
+    ['Services', shortText(finding.services.join(' '), maxItems)],
+    ['Measured', measuredText(finding)],
+  ] as const
+  return rows.filter(([, text]) => text !== '')
 }
 
-/** What the power losses have lost, and what each Redis has come back with. */
-function diskRows({ run, report }: CheckedRun): [string, string][] {
-  const names = new HostNames(run)
-  const rows = {
-    'lost writes': report.lostWrites.map(({ node, what }) => `${names.of(node)}: ${what}`),
-    restarts: report.restarts.map(({ node, what }) => `${names.of(node)} ${what}`),
-  }
-  return Object.entries(rows)
-    .filter(([, items]) => items.length > 0)
-    .map(([label, items]) => [label, listed(items, '; ', 2)])
-}
-
-/** Over all seeds. */
-export function exitsOf({ seeds }: Finding): RoleExits[] {
-  return totalExits(seeds.flatMap(({ runs }) => runs).flatMap(({ exits }) => exits))
-}
-
-/** Over all seeds. */
-export function crashPointsOf({ seeds }: Finding): StruckPoint[] {
-  return totalCrashPoints(seeds.flatMap(({ runs }) => runs).flatMap((one) => one.crashPoints))
-}
-
-/** The faults that a user names are not meant to reach every point. */
-function crashPointsRow(finding: Finding): readonly [string, string] | false {
-  const points = crashPointsOf(finding)
-  const isSearch = finding.shown.run.plan.isSwarm === true && !finding.isStoredPlan
-  return isSearch && points.length > 0 && ['crash points', crashPointsText(points)]
-}
-
-function secondLookRow({ shown: { run }, seeds }: Finding): readonly [string, string] | undefined {
-  const rounds = seeds.flatMap(({ runs }) => runs).map(({ finalRounds }) => finalRounds)
-  return run.workload.system && ['second look', secondLookText(rounds)]
-}
-
-/** Two leaders for a short time violate nothing, but a user who has no fence must know of them. */
-function overlapRow({ seeds }: Finding): readonly [string, string] | undefined {
-  const overlapping = seeds
-    .flatMap(({ runs }) => runs)
-    .filter(({ leaderOverlapMs }) => leaderOverlapMs !== undefined)
-  const [worst] = overlapping.sort(
-    (one, other) => (other.leaderOverlapMs ?? 0) - (one.leaderOverlapMs ?? 0),
+function notTried(finding: Finding, maxItems: number): string[] {
+  const { untriedRunKinds: runKinds, isStoredPlan } = finding
+  const kinds = wordsOf(untriedFaultsOf(finding))
+  const points = searchedCrashPoints(finding)
+  const { length: unstruck } = points.filter(({ crashes }) => crashes === 0)
+  const missed = missedFaultsOf(finding)
+  const names = shortList(
+    runKinds.map((name) => `‘${name}’`),
+    maxItems,
   )
-  return (
-    worst && [
-      'two leaders',
-      `both running for up to ${timeSpan(1_000 * (worst.leaderOverlapMs ?? 0))}, in seed ${worst.seed}`,
-    ]
-  )
+  return [
+    isStoredPlan &&
+      'other requests and faults than the plan’s, so also run the test without --plan',
+    kinds.length > 0 && listText(kinds),
+    runKinds.length > 0 && `the ${runKinds.length > 1 ? 'kinds' : 'kind'} of run ${names}`,
+    unstruck > 0 &&
+      kindsIn(faultsOf(finding)).some((kind) => kind === 'kill' || kind === 'power-loss') &&
+      `a crash at ${unstruck} of the ${pluralize(points.length, 'place')} where your code sends or writes`,
+    missed.length > 0 &&
+      `${shortList(missed, maxItems)}, which did not strike in seed ${finding.shown.report.seed}`,
+  ].filter((text) => text !== false)
 }
 
-/** `seed 8 failed; 7 seeds held`. */
-export function seedsText({ seeds, shown: { report } }: Finding): string {
-  const seedsWith = (verdict: string) =>
-    seeds.filter((one) => one.verdict === verdict).map(({ seed }) => seed)
-  const named = (list: readonly number[]) =>
-    list.length > maxListed ? `seeds ${listed(list)}` : nodesText(list, 'seed')
-  const [violated, inconclusive] = [seedsWith('violated'), seedsWith('inconclusive')]
-  const lackOnlyEvidence = seeds.every(
-    (one) => one.verdict !== 'inconclusive' || one.lacksOnlyEvidence,
+function notChecked(finding: Finding, maxItems: number): string[] {
+  const { shown, seeds } = finding
+  const hasWaited = seeds.some(({ runs }) =>
+    runs.some(({ finalRounds }) => finalRounds.waitedMicros !== undefined),
   )
-  const undecided =
-    report.verdict !== 'inconclusive' && lackOnlyEvidence
-      ? 'exercised too little'
-      : 'had no verdict'
-  const { length: held } = seedsWith('held')
-  const parts = [
-    violated.length > 0 && `${named(violated)} failed`,
-    inconclusive.length > 0 && `${named(inconclusive)} ${undecided}`,
-    held > 0 &&
-      `${held === seeds.length ? 'all ' : ''}${pluralize(held, held === seeds.length ? 'seed' : 'other seed')} held`,
+  return [
+    ...itemsOf(finding)
+      .filter(({ status }) => status === 'not exercised')
+      .map(({ text, why }) => (maxItems > 1 && why ? `${text} (${why})` : text)),
+    ...(shown.run.workload.system && !hasWaited ? ['that the properties still hold later'] : []),
   ]
-  const isOnly = violated.length === 1 && violated[0] === report.seed
-  return parts.filter(Boolean).join('; ') + (isOnly ? '' : `. This is seed ${report.seed}`)
 }
 
-/** `server n0, n1; client n2`. */
-function hostsText(roles: ReadonlyMap<string, string>): string {
-  const namesOf = (role: string) => [...roles.keys()].filter((name) => roles.get(name) === role)
-  return [...new Set(roles.values())].map((role) => `${role} ${listed(namesOf(role))}`).join('; ')
+/** Maelstrom's exercises ask for these figures. Of several runs, the report would have only the first's. */
+function measuredText(finding: Finding): string {
+  if (finding.seeds.length > 1 || finding.shown.run.workload.system) return ''
+  const wanted = ['operations', 'messages', 'stable latency']
+  const rows = figureRows(finding).filter(([label]) => wanted.includes(label))
+  return rows.map(([label, text]) => `${label} ${text}`).join('; ')
 }
 
-export function notReplayable({ isVirtual, shown }: Finding): string {
-  const remedy = shown.run.workload.system ? '' : '. Confirm the result with --real-time'
-  return isVirtual
-    ? `not replayable: a second run of this seed was different, so something in the program escapes virtual time${remedy}`
-    : 'not replayable: in real time, the seed fixes only the requests and the faults'
-}
-
-function listed(items: readonly (string | number)[], separator = ', ', max = maxListed): string {
-  return (
-    items.slice(0, max).join(separator) +
-    (items.length > max ? ` and ${items.length - max} more` : '')
-  )
-}
-
-const maxWarningsOfKind = 3
-
-/** What the user should know, although it violates nothing. */
-export function warnings(finding: Finding, leftOut?: 'exceptions' | 'half-open'): string[] {
-  const { run, report } = finding.shown
-  const exits = exitsOf(finding)
-  const isUncaught = (text: string) =>
-    exits.some((role) => role.uncaughtExceptions.some((one) => one.text.startsWith(text)))
-  const silent = report.silentNodes.map(
-    ({ node, sinceSeconds }) =>
-      `${node} has printed no message since a request at ${secondsText(sinceSeconds * 1e6, { decimals: 3 })}: it may hang or spin`,
-  )
-  const thrown = report.exceptions
-    .filter(({ text }) => leftOut !== 'exceptions' && !isUncaught(text))
-    .map(
-      ({ node, text, count: times }) =>
-        `${node} logged ${times === 1 ? 'an exception' : `an exception ${times} times`}: ${text}`,
-    )
-  // Many systems have no leader, and their search aims at one unasked.
-  const isUnasked = run.connections && run.plan.isSwarm
-  const isUnaimed = run.injector.hasGuessedLeader && run.facts.leader === undefined && !isUnasked
-  const names = new HostNames(run)
-  const halfOpen = leftOut === 'half-open' ? (run.connections?.halfOpen ?? []) : []
-  const ofRun = [
-    ...joinNodes(report.warnings.filter((one) => !halfOpen.includes(one))).slice(
-      0,
-      2 * maxWarningsOfKind,
-    ),
-    ...silent.slice(0, maxWarningsOfKind),
-    ...thrown.slice(0, maxWarningsOfKind),
-    ...(isUnaimed
-      ? ['faults for the leader struck random nodes, since no node logged "[quorate] leader TERM"']
-      : []),
-  ].map((sentence) => names.inOwnWords(sentence))
-  return [...exitWarnings(exits), ...ofRun]
-}
-
-/** Joins sentences that differ only in their first word, which is a node's name. */
-function joinNodes(sentences: Iterable<string>): string[] {
-  const nodesByWords = new Map<string, string[]>()
-  for (const sentence of sentences) {
-    const space = sentence.indexOf(' ')
-    const words = sentence.slice(space)
-    nodesByWords.set(words, [...(nodesByWords.get(words) ?? []), sentence.slice(0, space)])
-  }
-  return [...nodesByWords].map(([words, nodes]) => listed(nodes) + words)
-}
-
-function invokedRequests({ plan, clients }: TestRun): PlannedRequest[] {
-  return plan.requests.filter((request) => clients.invoked.has(request))
-}
-
-export function sizeText({ run }: CheckedRun): string {
-  if (run.plan.settings.concurrency === 0) return pluralize(run.plan.faults.length, 'fault')
-  const { length } = invokedRequests(run)
-  const hasOnlyFinal = length === 0 && run.clients.history.some(({ isFinal }) => isFinal)
-  const requests = hasOnlyFinal ? 'only the final requests' : pluralize(length, 'request')
-  return `${requests}, ${pluralize(run.plan.faults.length, 'fault')}`
+function workText({ shown: { run }, seeds, isVirtual, wallSeconds, shard }: Finding): string {
+  const runs = seeds.reduce((sum, one) => sum + one.runs.length, 0)
+  const size = pluralize(run.plan.settings.nodeIds.length, run.connections ? 'host' : 'node')
+  const share = shard ? ` in shard ${shard.index}/${shard.count}` : ''
+  const time = isVirtual ? 'virtual' : 'real'
+  return `A sample, not a proof: ${pluralize(runs, 'run')}${share} of ${size} in ${time} time, in ${wallTime(wallSeconds)}.`
 }

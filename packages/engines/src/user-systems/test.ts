@@ -18,6 +18,7 @@ import { ProgramRunner } from './program-runner.ts'
 import { runsOfShard, shardIn } from './shard.ts'
 import { loadSystem } from './systems/system-file.ts'
 import { type TestResult, testJson, testResult } from './test-document.ts'
+import type { Finding } from './test-finding.ts'
 import {
   isSearch,
   optionsReplacedByPlan,
@@ -28,10 +29,15 @@ import {
   withDefaults,
 } from './test-options.ts'
 import { testPage } from './test-page.ts'
-import { droppedInRealTime, furtherPlansOf, plansOf, seedCountOf } from './test-plans.ts'
+import {
+  droppedInRealTime,
+  furtherPlansOf,
+  plansOf,
+  seedCountOf,
+  untriedRunKinds,
+} from './test-plans.ts'
 import { runTests } from './test-session.ts'
 import { TestStore } from './test-store.ts'
-import type { Finding } from './test-summary.ts'
 
 /**
  * Tests a system, or a program that speaks Maelstrom's protocol, as `quorate test` does. If the test is aborted, the result
@@ -92,8 +98,7 @@ async function runProgram(
   const options = withDefaults(given)
   const { bin = '', args = [], realTime: isRealTime = false } = options
   const { signal, notify } = job
-  const seconds = given.budget === undefined ? Infinity : budgetSecondsOf(given.budget)
-  const search = isSearch(given) ? { seconds, options: given } : undefined
+  const search = searchOf(given)
   const loaded = await loadUnlessAborted(given, signal)
   if (!loaded) return undefined
   const { system, planOf } = loaded
@@ -140,6 +145,7 @@ async function runProgram(
       replay,
       shrunkReplay,
       explanation: explanation && { ...explanation, command: (shrunk && shrunkReplay) ?? replay },
+      untriedRunKinds: untriedRunKinds(given, system, outcome),
       storePath: store?.path,
       shard,
     }
@@ -154,6 +160,11 @@ async function runProgram(
   } finally {
     runner.close()
   }
+}
+
+function searchOf(given: TestOptions) {
+  const seconds = given.budget === undefined ? Infinity : budgetSecondsOf(given.budget)
+  return isSearch(given) ? { seconds, options: given } : undefined
 }
 
 function storedFiles(finding: Finding) {

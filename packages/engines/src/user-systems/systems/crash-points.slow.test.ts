@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import { runJob } from '../../job.ts'
 import { temporaryFolder } from '../../testing/temporary-folder.ts'
 import { testProgram as testCommand, test as testProgram } from '../test.ts'
+import { totalRows } from '../test-finding.ts'
 import type { TestOptions } from '../test-options.ts'
-import { figureRows } from '../test-summary.ts'
 import { ledgerService } from './testing/ledger-service.ts'
 
 const run = (system: string, options: TestOptions) =>
@@ -107,7 +107,7 @@ test('a search that holds counts the points that it has struck, and names the ot
   const tested = await runJob({}, async (job) => ({
     ...(await testCommand(options, { replayOf: () => '' }, job)),
   }))
-  expect(Object.fromEntries(figureRows(tested.finding!))['crash points']).toMatch(
+  expect(Object.fromEntries(totalRows(tested.finding!))['crash points']).toMatch(
     /^crashes struck 1 of the 3 points .*\. Not struck: worker creates once; worker sends data tick$/,
   )
 })

@@ -3,8 +3,8 @@ import { runJob } from '../../job.ts'
 import { UsageError } from '../../usage-error.ts'
 import { testProgram } from '../test.ts'
 import { testResult } from '../test-document.ts'
+import { type Finding, figureRows, totalRows, warnings } from '../test-finding.ts'
 import type { TestOptions } from '../test-options.ts'
-import { type Finding, figureRows, warnings } from '../test-summary.ts'
 import { smallService } from './testing/small-service.ts'
 
 async function run(system: string, options: TestOptions = {}) {
@@ -17,7 +17,10 @@ async function run(system: string, options: TestOptions = {}) {
   return {
     ...testResult(finding),
     violation: finding.shown.report.properties.find(({ verdict }) => verdict === 'violated'),
-    report: [...warnings(finding), ...figureRows(finding).map((row) => row.join(': '))],
+    report: [
+      ...warnings(finding),
+      ...[...totalRows(finding), ...figureRows(finding)].map((row) => row.join(': ')),
+    ],
     /** Each end of a process that was no violation, with its time in whole seconds. */
     endings: supervisor.exits.map(
       ({ node, what, atMicros }) => `${Math.floor(atMicros / 1e6)} s: ${node} ${what}`,

@@ -72,7 +72,7 @@ const runKinds: readonly RunKind[] = [
     draw: drawLongCrash,
   },
   {
-    name: 'short faults of each role, and first starts',
+    name: 'short faults of each role',
     needed: ofSystemWith('kill', 'power-loss', 'pause', 'reset'),
     share: 0,
     draw: drawShortFaults,

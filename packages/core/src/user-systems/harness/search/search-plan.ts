@@ -6,7 +6,7 @@ import { latencyDistributions, maxRequests, type TestSettings, workloadNamed } f
 import type { TestRun } from '../test-run.ts'
 import type { Draft, Draw, FixedSettings } from './draft.ts'
 import { withBursts } from './request-bursts.ts'
-import { kindOfSeed, mixedFaults } from './run-kinds.ts'
+import { kindOfSeed, mixedFaults, roundOf } from './run-kinds.ts'
 
 const latenciesMs = [0, 2, 10, 25, 50, 80]
 
@@ -16,9 +16,36 @@ export function drawSearchPlan(
   seed: number,
   fixed: FixedSettings,
 ): TestPlan {
+  const { draw, draft } = draftOf(settings, seed, fixed)
+  return planOf(draw, draft)
+}
+
+/** A run that does not fit gives way to mixed faults. */
+function draftOf(settings: TestSettings, seed: number, fixed: FixedSettings) {
   const { kind, draw } = drawOf(settings, seed, fixed)
   const draft = kind.draw(draw)
-  return planOf(draw, draft && fits(draft, settings) ? draft : mixedFaults.draw(draw))
+  return draft && fits(draft, settings)
+    ? { kind, draw, draft }
+    : { kind: mixedFaults, draw, draft: mixedFaults.draw(draw) }
+}
+
+/** The names of the kinds of run of which these seeds have fewer than a round needs. */
+export function runKindsLeftOut(
+  settings: TestSettings,
+  seeds: readonly number[],
+  fixed: FixedSettings,
+): string[] {
+  const round = roundOf(settings)
+  const missing = new Map(round.map((kind) => [kind, kind.needed(settings)]))
+  for (const seed of seeds) {
+    const { kind } = kindOfSeed(settings, seed)
+    const count = missing.get(kind) ?? 0
+    if (count > 0 && draftOf(settings, seed, fixed).kind === kind) missing.set(kind, count - 1)
+  }
+  // Every other kind of run has faults too, so a report gains nothing by naming the mixed ones.
+  return [...missing].flatMap(([kind, count]) =>
+    count > 0 && kind !== mixedFaults ? kind.name : [],
+  )
 }
 
 /** The further plans of a seed, which aim at what its first run has done. */
