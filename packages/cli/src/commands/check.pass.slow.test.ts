@@ -42,9 +42,9 @@ function expectOneScreen(stdout: string) {
 }
 
 test('the model checker sends requests to the last node too', async () => {
-  const { code, stdout } = await check(protocol([2]), '--steps', '0')
+  const { exitCode, stdout } = await check(protocol([2]), '--steps', '0')
   expect(prose(stdout)).toContain("node 0 decided 'a' and node 2 decided 'b'")
-  expect(code).toBe(1)
+  expect(exitCode).toBe(1)
 })
 
 test('a claim names the nodes that get the requests', async () => {
@@ -55,8 +55,8 @@ test('a claim names the nodes that get the requests', async () => {
 })
 
 test('a pass separates what was proved from what was tested, with each limit beside its claim', async () => {
-  const { code, stdout } = await check(protocol([]), '--steps', '100000')
-  expect(code).toBe(0)
+  const { exitCode, stdout } = await check(protocol([]), '--steps', '100000')
+  expect(exitCode).toBe(0)
   expectOneScreen(stdout)
   expect(prose(stdout)).toContain(
     'Proved for 3 nodes, with up to 2 proposals at any node, 1 crash and 1 lost message, where writes are durable at once: ✓ agreement ✓ validity ✓ integrity Only tested, in random runs: ✓ termination, but not demanded while node 0 is down',
@@ -83,9 +83,9 @@ test('the bounds of different worlds are never merged', async () => {
 test('--details and --html have each world, and a page is written for a pass', async () => {
   const folder = folderWith({ 'p.mjs': protocol([], "title: '<b>Leader</b>'") })
   const flags = ['--steps', '0', '--details', '--html', 'report.html']
-  const { code, stdout, stderr } = await quorateIn(folder, 'check', './p.mjs', ...flags)
+  const { exitCode, stdout, stderr } = await quorateIn(folder, 'check', './p.mjs', ...flags)
   const page = readFileSync(join(folder, 'report.html'), 'utf8')
-  expect([code, stderr]).toEqual([0, ''])
+  expect([exitCode, stderr]).toEqual([0, ''])
   for (const text of [stdout, page]) {
     expect(text).toContain('3 nodes, with up to 1 proposal at node 0')
     expect(text).toContain('Not covered by this verdict')
@@ -106,7 +106,7 @@ test('the steps of the deep search have one total', async () => {
 })
 
 test('partial-order reduction is refused at the start if there are only invariants', async () => {
-  const { code, stderr } = await quorate(
+  const { exitCode, stderr } = await quorate(
     'check',
     '--model',
     'two-phase-commit',
@@ -114,7 +114,7 @@ test('partial-order reduction is refused at the start if there are only invarian
     'partial-order',
   )
   expect(stderr).toContain('partial-order reduction cannot check invariants')
-  expect(code).toBe(2)
+  expect(exitCode).toBe(2)
 })
 
 const quick = [

@@ -25,7 +25,7 @@ describe('quorate check', () => {
       name: 'agreement',
       kind: 'safety',
       held: true,
-      bounds: '3 nodes, 3 requests and 1 crash',
+      bounds: expect.stringMatching(/^3 nodes, with up to \d proposals/),
       examined: { count: expect.any(Number), text: expect.stringMatching(/\d states$/) },
     })
     for (const name of ['depth', 'seconds', 'statesPerSecond']) {
@@ -37,7 +37,7 @@ describe('quorate check', () => {
     tags: 'long',
   }, async () => {
     const words = ['check', 'ben-or', '--steps', '50000']
-    const { exitCode, stdout } = await quorate(...words)
+    const { exitCode, stdout } = await quorate(...words, '--details')
     expect(exitCode).toBe(0)
     expect(stdout).toMatch(/\nDeep search.*\nEvidence/s)
     const { deepSearch, evidence } = await quorateJson(...words)
@@ -56,28 +56,28 @@ describe('quorate check', () => {
       '--property',
       property,
     ]
-    const { stdout } = await quorate(...words(released))
-    for (const name of displayed) expect(stdout).toContain(name)
-    for (const name of released) expect(stdout).not.toContain(name)
+    const { stdout } = await quorate(...words(released), '--details')
+    for (const name of displayed) expect(stdout).toContain(name.replace('raft+', ''))
+    for (const name of released) expect(stdout).not.toContain(name.replace('raft+', ''))
     const { subject, worlds, properties } = await quorateJson(...words(released))
     expect([subject, worlds[0].name, properties[0].name]).toEqual(displayed)
   })
 
   test('explores a custom world defined by flags', async () => {
-    const { exitCode, stdout, stderr } = await quorate('check', 'raft', '--timeouts', 'election=1')
+    const { exitCode, stdout, stderr } = await quorate('check', 'raft', '--timeouts', 'election=1', '--details')
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' })
     expect(stdout).toMatch(
-      /^✓ held, but no search tried crashes, .*: Raft broke none of the properties that were checked\.\n {2}The check explored every interleaving in /,
+      /^✓ held: Raft broke none of 13 checked properties, but no search tried crashes,/,
     )
-    expect(stdout).toContain('3 nodes, up to 1 election timeout')
+    expect(stdout).toContain('3 nodes, with up to 1 election timeout, where no other timeout fires')
     expect(stdout).toContain('667 states in up to 11 events')
   })
 
   test('reports what a verdict of held does not cover', async () => {
     const flags = ['check', 'raft', '--timeouts', 'election=1', '--write', 'a@0']
-    const { stdout } = await quorate(...flags)
+    const { stdout } = await quorate(...flags, '--details')
     expect(stdout).toContain(
-      'Not covered by the exhaustive search\n- more than 3 nodes, 1 request or 1 timeout\n',
+      'Not covered by the exhaustive search\n- more nodes, requests or faults\n',
     )
     const { leftOut } = await quorateJson(
       ...flags,
@@ -232,7 +232,7 @@ describe('quorate check', () => {
       const args = ['check', 'raft', '--timeouts', 'election=1', '--search', ...search.split(' ')]
       const { exitCode, stdout } = await quorate(...args)
       expect(exitCode).toBe(3)
-      expect(stdout).toContain('which proves nothing')
+      expect(stdout).toMatch(/which\s+proves\s+nothing/)
     }
     const bug = ['check', 'raft+two-votes-in-a-term', '--timeouts', 'election=2']
     const found = await quorateJson(...bug, '--search', 'deep', '--seed', '3')
@@ -251,7 +251,7 @@ describe('quorate check', () => {
 
   test('does not call a goal unreachable if liveness was not decided', async () => {
     const asked = ['check', 'paxos', '--propose', 'a@0', '--propose', 'b@1', '--liveness']
-    const { exitCode, stdout } = await quorate(...asked, '--states', '2000')
+    const { exitCode, stdout } = await quorate(...asked, '--states', '2000', '--details')
     expect(exitCode).toBe(3)
     expect(stdout).toMatch(/… termination +not decided/)
     expect(stdout).toMatch(/✓ agreement +in all visited states/)
@@ -322,7 +322,9 @@ describe('quorate check', () => {
     const { exitCode, stdout } = await running.result
     expect(exitCode).toBe(130)
     expect(stdout).toContain(
-      '… inconclusive: the check found no violation in Paxos, but that proves nothing yet.\n  Reason: in the world ‘two proposers’, interrupted before the search was complete',
+      '… inconclusive: no violation in Paxos, but that proves nothing yet
+  Reason: in the world ‘two proposers’, interrupted before the search was
+  complete',
     )
   })
 

@@ -20,7 +20,7 @@ const system = `export default {
 
 async function pass(...flags: string[]) {
   const folder = folderWith({ 'a.system.mjs': system, 'server.mjs': server })
-  const { code, stdout, stderr } = await quorateIn(
+  const { exitCode, stdout, stderr } = await quorateIn(
     folder,
     'test',
     './a.system.mjs',
@@ -30,7 +30,7 @@ async function pass(...flags: string[]) {
     '1',
     ...flags,
   )
-  expect(code, stdout + stderr).toBe(0)
+  expect(exitCode, stdout + stderr).toBe(0)
   const stored = (name: string) => readFileSync(join(folder, 'store/latest', name), 'utf8')
   return {
     stdout,

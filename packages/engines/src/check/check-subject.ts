@@ -153,7 +153,7 @@ function listedWorld(
     name: data.name,
     number,
     givenParameters: changed.parameters,
-    what: worldText(protocol, data),
+    what: withUsageErrors(() => worldText(protocol, data)),
     data,
     options,
     ...(data.large && wanted === undefined

@@ -2,9 +2,9 @@ import type { CheckWorld, NodeId } from '@quorate/core/model'
 import type { WorldBound, WorldCommand } from '@quorate/core/model/check-world'
 
 /**
- * What the model checker has proved in one world that it explored in full. The claim covers every run with these nodes
- * and requests that stays within the `bounds` and meets the `conditions`. It says nothing about any other run, not even
- * about a run that combines what two claims allow.
+ * What the model checker has proved in one world that it explored in full. Of the runs that the protocol's system model
+ * allows, the claim covers those with these nodes and requests that stay within the `bounds` and meet the `conditions`.
+ * It says nothing about any other run, not even about a run that combines what two claims allow.
  */
 export interface Claim {
   /** The name of the world. */
@@ -76,7 +76,10 @@ export interface ClaimConditions
   > {
   /** The protocol's timers that never fire. */
   readonly idleTimers?: readonly string[]
-  /** The values that `host.random()` returned. Absent if no node called it. */
+  /**
+   * The values that `host.random()` returned. Absent if no node called it. A call during the first start or the opening
+   * gets only one value, and so do the calls of a step after the third, unless the world lists its `draws`.
+   */
   readonly draws?: readonly number[]
   /** Set if the clients try only this many of the commands of each kind that the protocol can draw. */
   readonly commandsPerKind?: number

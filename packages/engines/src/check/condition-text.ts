@@ -59,13 +59,13 @@ const clauses: { readonly [Name in keyof ClaimConditions]-?: Clauses<Name> } = {
   stakes: (stakes) => `the stakes are ${stakes.join(', ')}`,
   winners: () => 'the winners of the lottery are scripted',
   startChoices: () => 'the random choices at the start are scripted',
-  draws: (draws) =>
-    draws.length > maxListedDraws
-      ? `random() returns one of ${draws.length} values`
-      : `random() returns ${listText(
-          draws.map((draw) => String(Number(draw.toFixed(3)))),
-          'or',
-        )}`,
+  draws: (draws, { conditions }) => {
+    const values = draws.map((draw) => String(Number(draw.toFixed(3))))
+    const all =
+      draws.length > maxListedDraws ? `one of ${draws.length} values` : listText(values, 'or')
+    const atStart = draws.length > 1 && !conditions.startChoices ? ' (only one at the start)' : ''
+    return `random() returns ${all}${atStart}`
+  },
   commandsPerKind: (count) => `clients try at most ${count} commands of each kind`,
   messagesSurviveSender: () => 'a crash loses no message',
   onlyToleratedCrashes: () => 'only tolerated crashes happen',

@@ -32,7 +32,7 @@ export function checkSummary(
     headline:
       verdict === 'held'
         ? `${title} broke ${propertiesText(report, subject)}${but}`
-        : `the check found no violation in ${title}, but that proves nothing yet`,
+        : `no violation in ${title}, but that proves nothing yet`,
     notes: [
       // The reason has the way forward, so it gets more room.
       ...(verdict === 'held' ? [] : [shortText(`Reason: ${reason(report)}`, maxItems + 4)]),
