@@ -180,6 +180,7 @@ export const stages: { readonly [name: string]: Stage } = {
       ...engines('check'),
       ...cli('check', 'counterexample', 'flp'),
       ...commands('check', 'flp'),
+      'tests/claims/',
       'tests/textbook/',
     ],
     uses: [
