@@ -64,7 +64,13 @@ describe('quorate check', () => {
   })
 
   test('explores a custom world defined by flags', async () => {
-    const { exitCode, stdout, stderr } = await quorate('check', 'raft', '--timeouts', 'election=1', '--details')
+    const { exitCode, stdout, stderr } = await quorate(
+      'check',
+      'raft',
+      '--timeouts',
+      'election=1',
+      '--details',
+    )
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' })
     expect(stdout).toMatch(
       /^✓ held: Raft broke none of 13 checked properties, but no search tried crashes,/,
@@ -322,9 +328,7 @@ describe('quorate check', () => {
     const { exitCode, stdout } = await running.result
     expect(exitCode).toBe(130)
     expect(stdout).toContain(
-      '… inconclusive: no violation in Paxos, but that proves nothing yet
-  Reason: in the world ‘two proposers’, interrupted before the search was
-  complete',
+      '… inconclusive: no violation in Paxos, but that proves nothing yet\n  Reason: in the world ‘two proposers’, interrupted before the search was\n  complete',
     )
   })
 
