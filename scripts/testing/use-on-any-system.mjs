@@ -173,7 +173,7 @@ const uses = {
       '--time-limit',
       '2',
     ]
-    assert.match(quorate(...words), /held: .* in virtual time/)
+    assert.match(quorate(...words), /held: .* in virtual time/s)
     assert.match(quorate(...words, '--real-time'), /held/)
     if (process.platform !== 'win32') return
     const paused = exited([...words, '--real-time', '--nemesis', 'pause'])
@@ -184,7 +184,10 @@ const uses = {
   'test a system'() {
     quorate('new', 'store', '--system')
     const flags = '--time-limit 5 --test-count 2 --threads 1'.split(' ')
-    assert.match(quorate('test', `.${sep}store.system.ts`, ...flags), /^✓ held.*power-loss/s)
+    assert.match(
+      quorate('test', `.${sep}store.system.ts`, ...flags),
+      /^✓ held.*Faults: +server: [^;]*power\s+losses/s,
+    )
   },
 }
 

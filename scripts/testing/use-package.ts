@@ -103,7 +103,9 @@ async function testNodes(project: string): Promise<void> {
     if (spawnSync(tool, ['--version']).error !== undefined) continue
     await run(command, ['new', 'node', '--node', language], { cwd: project })
     const words = ['test', '-w', 'echo', '--node-count', '1', '--bin', `node.${extension}`]
-    expect((await run(command, words, { cwd: project })).stdout).toMatch(/held: .* in virtual time/)
+    expect((await run(command, words, { cwd: project })).stdout).toMatch(
+      /held: .* in virtual time/s,
+    )
   }
 }
 

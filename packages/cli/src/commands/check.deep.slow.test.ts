@@ -55,7 +55,7 @@ test('a verdict comes with its evidence, and only the deep search has five nodes
 test('a condition that is never reached makes the verdict inconclusive', {
   tags: 'long',
 }, async () => {
-  const { exitCode, stdout } = await checkAnnouncer(9, '--steps', '20000')
+  const { exitCode, stdout } = await checkAnnouncer(9, '--steps', '20000', '--details')
   expect(exitCode).toBe(3)
   expect(stdout).toContain("no state satisfies '9 nodes have decided'")
   expect(stdout).toMatch(/not reached +9 nodes have decided/)

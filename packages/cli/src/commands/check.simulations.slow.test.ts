@@ -63,9 +63,12 @@ test("the user's --param stays, and the verdict says that lines never ran", {
     file,
     readFileSync(file, 'utf8').replace('defineProtocol({', `$& worlds: [${world}],`),
   )
-  const flags = ['--param', 'snapshotEntries=10000', '--steps', '400000']
+  const flags = ['--param', 'snapshotEntries=10000', '--steps', '400000', '--details']
   const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', ...flags)
-  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/held, but \d+ lines never ran: /)])
+  expect([exitCode, stdout]).toEqual([
+    0,
+    expect.stringMatching(/^✓ held: .*, but \d+ lines never ran/),
+  ])
   expect(stdout).toMatch(/^Simulations/m)
 })
 

@@ -24,9 +24,9 @@ for (const { language, isInstalled } of languages) {
       )
 
       const virtual = await quorateIn(folder, ...words)
-      expect(virtual.stdout).toMatch(/held: echo, .* in virtual time/)
+      expect(virtual.stdout).toMatch(/held: echo passed .* in virtual time/s)
       const real = await quorateIn(folder, ...words, '--real-time', '--for', '1s')
-      expect(real.stdout).toMatch(/held: echo, .* in real time/)
+      expect(real.stdout).toMatch(/held: echo passed seed 1 in real time/)
 
       const partitioned = await quorateIn(folder, ...flawed, '--no-shrink')
       expect(partitioned.stdout).toMatch(/^× violated: .* ‘no element is lost’/)
@@ -69,7 +69,7 @@ test.for(['register', 'broadcast'])(
     await quorateIn(folder, 'new', 'mine', '--example', example)
     const flags = ['--steps', '20000', '--threads', '1']
     const { stdout } = await quorateIn(folder, 'check', './mine.ts', ...flags)
-    expect(stdout).toMatch(/^✓ held.*: mine broke none .*\n.* every interleaving in [1-9]/)
+    expect(stdout).toMatch(/^✓ held: mine broke none .*\n {2}Proved (for|in some of) [1-9]/s)
   },
 )
 

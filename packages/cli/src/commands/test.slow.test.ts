@@ -104,7 +104,7 @@ test('a failure is found by a sweep, shrunk, stored, and run again from its seed
   writeFileSync(join(folder, 'faults.json'), JSON.stringify({ ...plan, requests: [] }))
   const onlyFaults = await testIn(folder, '--bin node.js --plan faults.json --test-count 1')
   expect(onlyFaults.stdout).toContain('✓ held')
-  expect(onlyFaults.stdout).toMatch(/not tried +other requests and faults/)
+  expect(onlyFaults.stdout).toMatch(/Not tried: +other requests and faults/)
   const moved = await testIn(folder, '--bin node.js --plan store/latest/shrunk.json')
   expect(moved.stderr).toContain('earlier tests are in store/*/*/shrunk.json')
   expect((await testIn(folder, '-w echo --bin nod.js')).stderr).toContain('Did you mean node.js?')

@@ -20,6 +20,7 @@ import {
   faultsOf,
   figureRows,
   missedFaultsOf,
+  notReplayable,
   overlapRow,
   propertiesOf,
   propertyRow,
@@ -44,7 +45,8 @@ export function testSummary(finding: Finding, maxItems: number): Summary {
     },
   } = finding
   const name = shortText(run.plan.settings.workload, maxItems + 1)
-  const tried = seeds.length > 1 ? pluralize(seeds.length, 'seed') : `seed ${seed}`
+  const time = finding.isVirtual ? '' : ' in real time'
+  const tried = (seeds.length > 1 ? pluralize(seeds.length, 'seed') : `seed ${seed}`) + time
   const doubts = doubtsAbout(finding)
   const headlines = {
     held: `${name} passed ${tried}${doubts.length > 0 ? `, but ${doubts.join(', and ')}` : ''}`,
@@ -152,6 +154,7 @@ function gapRows(finding: Finding, maxItems: number): Summary['rows'] {
     ...told.slice(1, maxItems).map((sentence) => ['', shortText(sentence, maxItems + 3)] as const),
     ['', told.length > maxItems ? `and ${pluralize(told.length - maxItems, 'more warning')}` : ''],
     ['Services', shortText(finding.services.join(' '), maxItems)],
+    ['Replay', finding.isVirtual ? '' : notReplayable(finding)],
     ['Measured', measuredText(finding)],
   ] as const
   return rows.filter(([, text]) => text !== '')
