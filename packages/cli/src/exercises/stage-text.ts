@@ -12,8 +12,7 @@ const labelWidth = 16
 /** Explanations are paragraphs, which are hard to read across a wide terminal. */
 const maxColumns = 100
 
-const legend = `▼ request, ▲ reply, ◇ timeout, ↺ message to itself, ● output, ╳ crash, ○ restart, ⊠ failure.
-The run ends at the failure, even if the situation has more steps. Unimportant steps may be left out.
+const diagramNote = `The run ends at the failure, even if the situation has more steps. Unimportant steps may be left out.
 `
 
 function row(label: string, text: string): string {
@@ -60,7 +59,7 @@ export function failedText(heading: string, failure: CaseFailure, exercise: Exer
     ...run.finalStates.map((state, index) => row(index === 0 ? 'at the end' : '', state)),
   ]
   const title = `${styledAs('violated', '×')} ${styleText('bold', heading)}`
-  return `${title}\n\n${lines.join('\n')}\n\n${diagramText(run.diagram)}\n${legend}`
+  return `${title}\n\n${lines.join('\n')}\n\n${diagramText(run.diagram)}\n${diagramNote}`
 }
 
 function ruleText(rule: string, { protocol }: Exercise): string {

@@ -12,6 +12,9 @@ import { relevantRows } from './relevant-rows.ts'
 import { isEssential, rankedRows } from './row-ranking.ts'
 import { type RowWords, rowWords } from './row-words.ts'
 
+/** Why a step is marked in the margin: it violates the property, or an explanation's evidence comes from it. */
+export type Highlight = 'violatingStep' | 'evidenceStep'
+
 /** A step of a run in words, with what a picture of it needs. Alike steps of several nodes are one step. */
 export interface DescribedStep {
   /** The number of the step or event, as in `quorate replay`. */
@@ -32,6 +35,8 @@ export interface DescribedStep {
   readonly down: readonly number[]
   /** Whether it is hidden at first, because it is routine or says little about the violation. */
   readonly isFolded: boolean
+  /** Its mark in the margin, if it has one. */
+  readonly highlight?: Highlight
 }
 
 /** How many lines the steps that are not folded may take. */

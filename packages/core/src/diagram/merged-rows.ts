@@ -1,5 +1,6 @@
 import type { Row } from './diagram-rows.ts'
-import type { Arrow, FieldChange, MessageDiagram } from './message-diagram.ts'
+import type { Arrow, MessageDiagram } from './message-diagram.ts'
+import { netChanges } from './net-changes.ts'
 
 /** Keeps a row short in a large cluster. */
 const maxMerged = 8
@@ -161,34 +162,4 @@ export function commonDetail(arrows: readonly Arrow[]): string | undefined {
     return all.every((one, k) => one === String(arrows[k]?.fromLane)) ? all.join('/') : undefined
   })
   return merged.includes(undefined) ? undefined : merged.join('')
-}
-
-/** Joins successive changes of one field. A tally that is filled and then emptied again has no net change. */
-function netChanges(changes: readonly FieldChange[]): FieldChange[] {
-  const net = new Map<string, FieldChange>()
-  const keyOf = (field: string, gains: boolean, loses: boolean) => `${gains} ${loses} ${field}`
-  for (const change of changes) {
-    const { field, before, after } = change
-    const key = keyOf(field, before === undefined, after === undefined)
-    const earlier = net.get(key)
-    const gained = net.get(keyOf(field, true, false))?.after
-    if (after === undefined && gained !== undefined && isSameList(before, gained))
-      net.delete(keyOf(field, true, false))
-    else if (!earlier) net.set(key, change)
-    else if (before === undefined) net.set(key, { ...change, after: `${earlier.after}, ${after}` })
-    else if (after === undefined)
-      net.set(key, { ...change, before: `${earlier.before}, ${before}` })
-    else net.set(key, { ...earlier, after })
-  }
-  return [...net.values()].sort((left, right) => Number(!left.durable) - Number(!right.durable))
-}
-
-function isSameList(left: string | undefined, right: string): boolean {
-  const sorted = (text = '') =>
-    text
-      .replace(/^\[(.*)\]$/, '$1')
-      .split(', ')
-      .sort()
-      .join()
-  return sorted(left) === sorted(right)
 }

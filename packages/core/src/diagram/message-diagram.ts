@@ -88,6 +88,7 @@ export type MarkKind =
   | 'reply'
   | 'durable'
   | 'mined'
+  | 'lie'
   | 'crash'
   | 'restart'
   | 'output'

@@ -254,6 +254,6 @@ function addEvent(
     case 'restart':
       return builder.mark(lane, 'restart', `restarts${drawn}`)
     case 'lie':
-      return builder.mark(lane, 'command', `lies: ${step.change}`)
+      return builder.mark(lane, 'lie', `lies: ${step.change}`)
   }
 }

@@ -11,6 +11,7 @@ const markScores: { readonly [K in MarkKind]: number } = {
   crash: 8,
   restart: 8,
   command: 7,
+  lie: 7,
   reply: 6,
   output: 6,
   mined: 6,

@@ -149,6 +149,7 @@ function inPlural(text: string): string {
   return text
     .replace(/^(restart|exit)s/, '$1')
     .replace(/^is /, 'are ')
+    .replace(/^loses power/, 'lose power')
     .replace(/^crashes(, and loses)?/, (_, loses) => (loses ? 'crash, and lose' : 'crash'))
     .replace(/\bits\b/, 'their')
     .replace(/\bit has\b/, 'they have')

@@ -2,7 +2,8 @@ import { secondsText } from '../base/quantity.ts'
 import { maxOf } from '../model/index.ts'
 import { type DescribedStep, stepParagraphs } from './described-steps.ts'
 import type { Lane } from './message-diagram.ts'
-import type { Glyphs } from './text-glyphs.ts'
+import { keyEntries, symbolTexts } from './symbol-key.ts'
+import { boxGlyphs, type Glyphs } from './text-glyphs.ts'
 import { wrappedText } from './text-layout.ts'
 import { drawArrow, drawMarks, type LaneColumns, laneRow } from './text-row.ts'
 
@@ -11,7 +12,7 @@ const minTextColumns = 44
 const laneWidth = 3
 const gap = '  '
 
-/** Draws steps as text: their numbers and times, a narrow lane for each participant, and their words. */
+/** Draws steps as text: their numbers and times, a narrow lane for each participant, and their words. A key follows. */
 export function stepsText(
   lanes: readonly Lane[],
   steps: readonly DescribedStep[],
@@ -27,24 +28,62 @@ export function stepsText(
     )
   const numberWidth = widthOf(steps.map(({ number }) => String(number)))
   const timeWidth = widthOf(steps.map(timeOf))
-  const margin = (number = '', time = '') =>
+  const highlightWidth = steps.some(({ highlight }) => highlight) ? 2 : 0
+  const margin = (number = '', time = '', highlight = '') =>
     gap +
+    highlight.padEnd(highlightWidth) +
     number.padStart(numberWidth) +
     (timeWidth === 0 ? '' : gap + time.padStart(timeWidth)) +
     gap
   const head = headOf(lanes, glyphs)
   const hasLanes = columns - margin().length - head.columns.width - 1 >= minTextColumns
   const textColumns = columns - margin().length - (hasLanes ? head.columns.width + 1 : 0)
-  const rows = steps.flatMap((step) => {
-    const [first, rest] = hasLanes ? laneTexts(step, head.columns, glyphs) : ['', '']
-    const texts = stepParagraphs(step).flatMap((text) =>
+  const textsOf = (step: DescribedStep) =>
+    stepParagraphs(step).flatMap((text) =>
       wrappedText(glyphs.words(text), Math.max(1, textColumns)),
     )
-    return texts.map((text, i) =>
-      i === 0 ? margin(String(step.number), timeOf(step)) + first + text : margin() + rest + text,
-    )
+  // Some ASCII characters have two meanings, so the key is made from the same lanes in box characters.
+  const boxed = (hasLanes ? steps : []).flatMap((step) =>
+    laneTexts(step, head.columns, boxGlyphs).slice(0, textsOf(step).length),
+  )
+  const rows = steps.flatMap((step) => {
+    const [first, rest] = hasLanes ? laneTexts(step, head.columns, glyphs) : ['', '']
+    const highlight = step.highlight && glyphs.highlights[step.highlight]
+    const start = margin(String(step.number), timeOf(step), highlight)
+    return textsOf(step).map((text, i) => (i === 0 ? start + first + text : margin() + rest + text))
   })
-  return [...(hasLanes ? head.lines.map((line) => margin() + line) : []), ...rows]
+  return [
+    ...(hasLanes ? head.lines.map((line) => margin() + line) : []),
+    ...rows,
+    ...keyLines(steps, boxed, columns, glyphs),
+  ]
+}
+
+const keyLabel = `${gap}Key: `
+
+/**
+ * Explains the symbols that the drawing of these steps uses, and no others.
+ * @param lanes the lanes of each line, in box characters
+ */
+function keyLines(
+  steps: readonly DescribedStep[],
+  lanes: readonly string[],
+  columns: number,
+  glyphs: Glyphs,
+): string[] {
+  const drawn = [...lanes, ...steps.map(({ effects }) => effects && '⇒')].join('\n')
+  const [sought, shown] = [symbolTexts(boxGlyphs), symbolTexts(glyphs)]
+  const entries = keyEntries((kind) =>
+    shown[kind].filter((_, i) =>
+      kind in glyphs.highlights
+        ? steps.some(({ highlight }) => highlight === kind)
+        : drawn.includes(sought[kind][i] as string),
+    ),
+  ).map(({ forms, meaning }) => [...forms, meaning].join(' ').replaceAll(' ', '\u00a0'))
+  if (entries.length === 0) return []
+  return wrappedText(entries.join('\u00a0\u00a0 '), Math.max(1, columns - keyLabel.length)).map(
+    (line, i) => ((i === 0 ? keyLabel : ' '.repeat(keyLabel.length)) + line).trimEnd(),
+  )
 }
 
 /** The lanes in a step's first line, and in its further lines. */

@@ -24,6 +24,8 @@ export function markShape(kind: MarkKind, { x, y }: Point): string {
         height: 11,
         rx: 3,
       })
+    case 'lie':
+      return path('open fault', `M${x} ${y - 7}l7 7l-7 7l-7 -7z`)
     case 'output':
       return element('rect', { class: 'solid', x: x - 5, y: y - 5, width: 10, height: 10 })
     case 'crash':

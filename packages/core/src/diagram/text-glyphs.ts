@@ -1,4 +1,5 @@
 import { visibleText } from '../base/visible-text.ts'
+import type { Highlight } from './described-steps.ts'
 import type { MarkKind } from './message-diagram.ts'
 
 /** The characters of a text diagram. Each is one column wide. */
@@ -18,6 +19,8 @@ export interface Glyphs {
   /** Converts text to this character set. */
   words(text: string): string
   readonly marks: { readonly [K in MarkKind]: string }
+  /** In the margin. */
+  readonly highlights: { readonly [K in Highlight]: string }
 }
 
 export const boxGlyphs: Glyphs = {
@@ -41,11 +44,13 @@ export const boxGlyphs: Glyphs = {
     reply: '▲',
     durable: '▪',
     mined: '■',
+    lie: '≠',
     crash: '╳',
     restart: '○',
     output: '●',
     violation: '⊠',
   },
+  highlights: { violatingStep: '×', evidenceStep: '»' },
 }
 
 export const asciiGlyphs: Glyphs = {
@@ -76,9 +81,11 @@ export const asciiGlyphs: Glyphs = {
     reply: 'A',
     durable: 'd',
     mined: '#',
+    lie: 'L',
     crash: 'X',
     restart: 'o',
     output: '*',
     violation: '!',
   },
+  highlights: { violatingStep: 'x', evidenceStep: '~' },
 }

@@ -4,6 +4,7 @@ import type { DiagramMoment, MessageDiagram } from '../diagram/message-diagram.t
 import { stateWords } from '../diagram/state-words.ts'
 import type { NodeId } from '../model/index.ts'
 import type { ExplainedEvent, Explanation } from './explanation.ts'
+import { withHighlights } from './highlights.ts'
 import { waitsAtEnd } from './waits.ts'
 
 /** What an engine knows about a violation. */
@@ -16,8 +17,10 @@ export interface Findings
   readonly because: string
   /** The steps that may matter. Those that show the violation are marked as witnesses. */
   readonly diagram: MessageDiagram
-  /** The assumptions of the protocol that the run breaks. */
-  readonly outside?: readonly string[]
+  /** The protocol's assumptions that the violation needs broken, each as the rest of "it assumes that". */
+  readonly neededAssumptions?: readonly string[]
+  /** Whether the diagram's last step is known to violate the property. A stall has no such step. */
+  readonly isLastStepWrong: boolean
   /** The number of steps of the whole run. */
   readonly length: number
   /** Whether the run lists its deliveries, so that it may delay or drop a message without a fault. */
@@ -39,8 +42,8 @@ const maxFoldedAround = 20
 const maxFieldLength = 80
 
 export function explanationOf(findings: Findings): Explanation {
-  const { subject, property, because, faults, length, waits } = findings
-  const { operations = [], states = [], drawnStates = [], remarks = [], outside = [] } = findings
+  const { subject, property, because, faults, length, waits, isLastStepWrong } = findings
+  const { operations = [], states = [], drawnStates = [], remarks = [] } = findings
   const { diagram, events } = withoutStillClocks(findings)
   const isRun = diagram.moments[0]?.timeMicros !== undefined
   const ofRun = waits ? budgets.stall : budgets.run
@@ -58,23 +61,30 @@ export function explanationOf(findings: Findings): Explanation {
     const shown = steps.find(({ merged }) => merged?.includes(event.step ?? -1))
     return shown ? { ...event, step: shown.number } : event
   }
+  const hasEvidence = !waits && operations.length + events.length + states.length > 0
   const undrawn = Math.max(0, length - diagram.moments.length)
   return withPlainSpaces({
     property,
-    summary: `${subject} breaks the property ‘${property}’${outside.length > 0 ? ', outside its assumptions' : ''}: ${because}${/[.?!]$/.test(because) ? '' : '.'}`,
+    summary: `${subject} breaks the property ‘${property}’${outsideClause(findings)}: ${because}${/[.?!]$/.test(because) ? '' : '.'}`,
     operations,
     events: events.map(atShownStep),
     states,
     faults: faults.map(atShownStep),
-    hasLateMessages: Boolean(findings.choosesDeliveries) && hasLateMessage(diagram),
+    ...(findings.choosesDeliveries ? lateMessagesIn(diagram) : { hasLateMessages: false }),
     ...(drawnStates.length > 0 && { drawnStates }),
     lanes: diagram.lanes,
-    steps,
+    steps: withHighlights(steps, diagram, { isLastStepWrong, hasEvidence }),
     omittedSteps: undrawn + all.length - steps.length,
     waits: waits ? waitsAtEnd(diagram, waits) : [],
     finalStates: stateWords(withoutIdleTimers(diagram), maxFieldLength),
-    remarks: [...outside.map((what) => `Outside the assumptions: ${what}.`), ...remarks],
+    remarks,
   })
+}
+
+function outsideClause({ neededAssumptions = [] }: Findings): string {
+  if (neededAssumptions.length === 0) return ''
+  const noun = neededAssumptions.length === 1 ? 'assumption' : 'assumptions'
+  return `, outside its ${noun} that ${neededAssumptions.join(', and that ')}`
 }
 
 /** A world may have clocks that its counterexample never advances. */
@@ -90,7 +100,9 @@ function withoutStillClocks({ diagram, events = [] }: Findings) {
   }
 }
 
-function hasLateMessage(diagram: MessageDiagram): boolean {
+function lateMessagesIn(
+  diagram: MessageDiagram,
+): Pick<Explanation, 'hasLateMessages' | 'hasUndeliveredMessages'> {
   const rows = singleRowsOf(diagram).slice(0, -1)
   const count = (lengthOf: (row: Row) => number) =>
     rows.reduce((sum, row) => sum + lengthOf(row), 0)
@@ -101,9 +113,9 @@ function hasLateMessage(diagram: MessageDiagram): boolean {
   const ended = diagram.arrows.filter(
     ({ sent, ended, copy }) => ended !== undefined && sent !== ended && !copy,
   )
-  return (
-    rows.some(({ isLate }) => isLate) || count(({ sent }) => sent.length) + replies > ended.length
-  )
+  return count(({ sent }) => sent.length) + replies > ended.length
+    ? { hasLateMessages: true, hasUndeliveredMessages: true }
+    : { hasLateMessages: rows.some(({ isLate }) => isLate) }
 }
 
 /** The waits already say which nodes have no timer. */

@@ -22,6 +22,7 @@ import { drawnInWorld } from './drawn-states.ts'
 import type { ExplainedEvent, Explanation } from './explanation.ts'
 import { goalStates, invariantStates, withBlamed } from './invariant-states.ts'
 import { MonitorEvents, monitorOf } from './monitor-events.ts'
+import { assumptionsNeededByPath } from './needed-assumptions.ts'
 import { lossRemarksOnSteps } from './needed-loss.ts'
 import { subjectOf, withRoleNames } from './protocol-names.ts'
 
@@ -83,7 +84,9 @@ export function explainCounterexample(
       ...faultySteps(found, diagram, redeliveriesIn(options, steps)),
     ],
     diagram: states ? withReadFields(marked, states.fields) : marked,
+    neededAssumptions: assumptionsNeededByPath(found, replay),
     remarks: lossRemarksOnSteps(protocol, found.steps),
+    isLastStepWrong: !isStall,
     choosesDeliveries: true,
     length: diagram.moments.length,
     waits: isStall ? waitingClients([...observed, ...(continuation?.steps ?? [])]) : undefined,

@@ -19,6 +19,7 @@ import type { DelayPattern } from '../simulator/network/extreme-delays.ts'
 import { defaultDelayBound, delayPatternOf } from '../simulator/network/synchrony.ts'
 import type { Answers } from '../simulator/workload/answers.ts'
 import type { World } from '../simulator/world.ts'
+import { brokenByDuplicate } from '../system-model/assumptions.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { explanationOf, withReadFields } from './assembly.ts'
 import { chainStates } from './chain-states.ts'
@@ -31,6 +32,7 @@ import {
 import type { ExplainedEvent, Explanation } from './explanation.ts'
 import { goalStates, invariantStates, withBlamed } from './invariant-states.ts'
 import { MonitorEvents, monitorOf } from './monitor-events.ts'
+import { assumptionsNeededByRun } from './needed-assumptions.ts'
 import { lossRemarksOnRun } from './needed-loss.ts'
 import { subjectOf, withRoleNames } from './protocol-names.ts'
 import { timeText } from './sections.ts'
@@ -68,6 +70,8 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
       : goalStates(protocol, name, correct, roles)
   const hasEvidence = history !== undefined || monitored.length > 0 || states !== undefined
   const last = diagram.moments.at(-1)?.number ?? 0
+  const duplicates = plan.steps ? duplicatesIn(diagram) : []
+  const { neededAssumptions, remarks } = outsideOf(experiment, name, duplicates.length > 0)
   return explanationOf({
     subject: subjectOf(protocol, plan.scenario.protocol),
     property: name,
@@ -78,20 +82,41 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
     events: hasEvidence ? monitored : witnessEvents(diagram, witness.events),
     states: states?.texts ?? ofChain ?? [],
     drawnStates: drawnInRun(plan, roles),
-    faults: [
-      ...faultsOf(experiment, world.trace.at(last).timeMicros),
-      ...(plan.steps ? duplicatesIn(diagram) : []),
-    ].sort((left, right) => (left.timeMicros ?? -1) - (right.timeMicros ?? -1)),
+    faults: [...faultsOf(experiment, world.trace.at(last).timeMicros), ...duplicates].sort(
+      (left, right) => (left.timeMicros ?? -1) - (right.timeMicros ?? -1),
+    ),
     diagram: states ? withReadFields(diagram, states.fields) : diagram,
-    outside: isStateProperty(protocol, name)
-      ? []
-      : brokenAssumptionsOf(plan, experiment.faults.injected),
-    remarks: [...lossRemarksOnRun(experiment, name), ...(plan.chaos ? [notShrunk] : [])],
+    neededAssumptions,
+    remarks: [
+      ...remarks,
+      ...lossRemarksOnRun(experiment, name),
+      ...(plan.chaos ? [notShrunk] : []),
+    ],
+    isLastStepWrong: kind === 'safety' && steps.includes(last),
     choosesDeliveries: plan.steps !== undefined,
     // The starts of all nodes are one step.
     length: last + 2 - plan.nodes,
     waits: kind === 'liveness' && witness.events.length === 0 ? waitingClient(witness) : undefined,
   })
+}
+
+/**
+ * The assumptions for the headline, and remarks on all that the run breaks. A chain's state needs no assumption.
+ * @param listsDuplicate whether a listed step among the causes delivers a message again
+ */
+function outsideOf(experiment: Experiment, property: string, listsDuplicate: boolean) {
+  const { plan, faults } = experiment
+  if (isStateProperty(plan.protocol, property)) return { neededAssumptions: [], remarks: [] }
+  const ofSteps = listsDuplicate ? (brokenByDuplicate(plan.protocol) ?? []) : []
+  const neededAssumptions = [
+    ...new Set(assumptionsNeededByRun(experiment, property).concat(ofSteps)),
+  ]
+  const remarks = brokenAssumptionsOf(plan, faults.injected).map(
+    (what) => `Outside the assumptions: ${what}.`,
+  )
+  if (remarks.length > 0 && neededAssumptions.length === 0)
+    remarks.push('The property is also violated in a run that stays within the assumptions.')
+  return { neededAssumptions, remarks }
 }
 
 function waitingClient({ stalled }: NonNullable<PropertyReport['witness']>): string[] {

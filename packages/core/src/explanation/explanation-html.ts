@@ -2,6 +2,8 @@ import { pluralize } from '../base/quantity.ts'
 import type { DescribedStep } from '../diagram/described-steps.ts'
 import { type Content, type Html, html } from '../diagram/html.ts'
 import type { Lane } from '../diagram/message-diagram.ts'
+import { keyEntries, type SymbolKind } from '../diagram/symbol-key.ts'
+import { boxGlyphs } from '../diagram/text-glyphs.ts'
 import { maxOf } from '../model/index.ts'
 import type { ExplainedEvent, ExplainedOperation, Explanation } from './explanation.ts'
 import {
@@ -40,10 +42,12 @@ export const explanationStyle = `
 .explanation .arrow::before{content:"";position:absolute;top:-3px;left:-2px;width:5px;height:5px;border-radius:50%;background:var(--ink)}.explanation .arrow.left::before{left:auto;right:-3px}
 .explanation .lanes .arrow.lost{border-top:1.5px dotted var(--fault)}.explanation .arrow.lost::after{content:"×";border:0;top:-12px;color:var(--fault);font-weight:700}
 .explanation .lanes .mark{top:3px;transform:translateX(-50%);line-height:21px}
-.explanation .mark.crash,.explanation .mark.restart{color:var(--fault);font-weight:700}
+.explanation .mark.lie,.explanation .mark.crash,.explanation .mark.restart{color:var(--fault);font-weight:700}
 .explanation .lanes .mark.violation{top:5px;width:17px;height:17px;border:2px solid var(--wrong);border-radius:50%}
 .explanation .head .lanes{height:calc(var(--longest)*.85ch + 14px)}.explanation .head .when{visibility:hidden}
 .explanation .head .lanes>*{bottom:0;white-space:nowrap;transform-origin:0 100%;transform:translateX(6px) rotate(-55deg);font-size:12px;line-height:14px;color:var(--ink-2)}
+.explanation .step .when>.highlight{min-width:1.2ch;margin:0;color:var(--wrong);font-weight:700}.explanation .violatingStep{background:var(--wrong-sheet)}
+.explanation .key{display:flex;flex-wrap:wrap;gap:0 16px;margin-top:8px;color:var(--ink-2)}
 .explanation summary{cursor:pointer;color:var(--ink-2);width:fit-content}
 .explanation .causes:not(:has(details[open])) .folded{display:none}.explanation .folded .words{color:var(--ink-3)}.explanation .folded .arrow{opacity:.45}
 .explanation pre{margin:0;padding:8px 12px;background:var(--sheet);white-space:pre-wrap;font:12px/18px ui-monospace,SFMono-Regular,Menlo,Consolas,monospace}
@@ -58,6 +62,7 @@ const markSymbols: { readonly [kind in DescribedStep['marks'][number]['kind']]?:
   command: '▼',
   durable: '▪',
   mined: '■',
+  lie: '≠',
   crash: '✕',
   restart: '○',
   violation: '',
@@ -124,14 +129,14 @@ function causes({ lanes, steps, omittedSteps }: Explanation): Html {
   const drawn = lanes.length <= maxLanes ? lanes : []
   const hasTime = steps.some(({ timeMicros }) => timeMicros !== undefined)
   const row = (
-    when: Pick<DescribedStep, 'timeMicros'> & { number?: number },
+    when: Pick<DescribedStep, 'timeMicros' | 'highlight'> & { number?: number },
     picture: Content,
     words: Content,
   ) =>
-    html`<span class="when"><span>${when.number}</span>${hasTime && html`<span class="time">${timeText(when.timeMicros)}</span>`}</span><span class="lanes" aria-hidden="true">${picture}</span><span class="words">${words}</span>`
+    html`<span class="when"><span class="highlight">${when.highlight && boxGlyphs.highlights[when.highlight]}</span><span>${when.number}</span>${hasTime && html`<span class="time">${timeText(when.timeMicros)}</span>`}</span><span class="lanes" aria-hidden="true">${picture}</span><span class="words">${words}</span>`
   const rows = steps.map(
     (step) =>
-      html`<div class="step ${step.isFolded && 'folded'}"${stepAttribute(step.number)}>${row(step, pictureOf(drawn, step), wordsOf(step))}</div>`,
+      html`<div class="step ${step.isFolded ? 'folded' : step.highlight}"${stepAttribute(step.number)}>${row(step, pictureOf(drawn, step), wordsOf(step))}</div>`,
   )
   const { length: folded } = steps.filter(({ isFolded }) => isFolded)
   const omitted =
@@ -144,7 +149,34 @@ function causes({ lanes, steps, omittedSteps }: Explanation): Html {
     drawn.map(({ name }) => name.length),
     0,
   )
-  return html`<div class="causes" style="--lanes:${drawn.length};--longest:${longest}">${toggle}${drawn.length > 0 && html`<div class="step head">${row({}, names, '')}</div>`}${rows}</div>`
+  return html`<div class="causes" style="--lanes:${drawn.length};--longest:${longest}">${toggle}${drawn.length > 0 && html`<div class="step head">${row({}, names, '')}</div>`}${rows}${keyOf(drawn, steps)}</div>`
+}
+
+/** Explains the characters among the steps. The arrows are drawn as lines, and need no key. */
+function keyOf(lanes: readonly Lane[], steps: readonly DescribedStep[]): Content {
+  const used = new Map<SymbolKind, string | undefined>()
+  for (const step of steps) {
+    const { highlight, effects, arrows } = step
+    if (highlight) used.set(highlight, boxGlyphs.highlights[highlight])
+    if (effects !== '') used.set('effects', '⇒')
+    if (lanes.length === 0) continue
+    if (arrows.some(({ fromLane, toLane }) => fromLane === toLane))
+      used.set('toItself', boxGlyphs.toItself)
+    // A violation is drawn as a ring around its lane.
+    for (const { kind } of drawnMarks(step)) used.set(kind, markSymbols[kind] || '◯')
+  }
+  const entries = keyEntries((kind) => (used.has(kind) ? [used.get(kind)] : []))
+  return html`<ul class="key">${entries.map(({ forms, meaning }) => html`<li>${forms} ${meaning}</li>`)}</ul>`
+}
+
+/** A mark would hide the head of an arrow that reaches its lane. */
+function drawnMarks({ arrows, marks }: DescribedStep): DescribedStep['marks'] {
+  const isReached = (lane: number) =>
+    arrows.some(({ fromLane, toLane }) => lane === toLane && lane !== fromLane)
+  return marks.filter(
+    ({ lane, kind }) =>
+      markSymbols[kind] !== undefined && (kind === 'violation' || !isReached(lane)),
+  )
 }
 
 function wordsOf({ event, effects, notes }: DescribedStep): Content {
@@ -155,10 +187,9 @@ function wordsOf({ event, effects, notes }: DescribedStep): Content {
   ]
 }
 
-function pictureOf(lanes: readonly Lane[], { arrows, marks, down }: DescribedStep): Content {
+function pictureOf(lanes: readonly Lane[], step: DescribedStep): Content {
   if (lanes.length === 0) return false
-  const isReached = (lane: number) =>
-    arrows.some(({ fromLane, toLane }) => lane === toLane && lane !== fromLane)
+  const { arrows, down } = step
   return [
     lanes.map(
       (_, lane) => html`<i class="line ${down.includes(lane) && 'down'}" style="--at:${lane}"></i>`,
@@ -168,10 +199,9 @@ function pictureOf(lanes: readonly Lane[], { arrows, marks, down }: DescribedSte
       const classes = `${toLane < fromLane ? 'left' : ''} ${fate === 'lost' ? 'lost' : ''} ${copy ? 'copy' : ''}`
       return html`<i class="arrow ${classes}" style="--at:${Math.min(fromLane, toLane)};--span:${Math.abs(toLane - fromLane)}"></i>`
     }),
-    marks.map(({ lane, kind }) => {
-      const symbol = markSymbols[kind]
-      const isDrawn = symbol !== undefined && (kind === 'violation' || !isReached(lane))
-      return isDrawn && html`<span class="mark ${kind}" style="--at:${lane}">${symbol}</span>`
-    }),
+    drawnMarks(step).map(
+      ({ lane, kind }) =>
+        html`<span class="mark ${kind}" style="--at:${lane}">${markSymbols[kind]}</span>`,
+    ),
   ]
 }

@@ -11,6 +11,7 @@ import { explainRun } from './explain-run.ts'
 import type { Explanation } from './explanation.ts'
 import { explanationHtml } from './explanation-html.ts'
 import { explanationLines } from './explanation-text.ts'
+import { noFaultsText } from './sections.ts'
 
 const schema = {
   state: { coin: bool, ticks: natural },
@@ -164,4 +165,32 @@ test("the faults include a synchronous network's delays, and clocks that only a 
     expect.stringMatching(/^every message takes Δ, which is \d/),
     expect.stringContaining('set inexactClocks: false'),
   ])
+})
+
+describe('the drawing of a counterexample', () => {
+  const drawn = (ascii: boolean) => {
+    const { explanation } = replayed([tick(0), { kind: 'crash', node: 3, survivors: 0 }, tick(1)])
+    return { explanation, text: explanationLines(explanation, { columns: 400, ascii }).join('\n') }
+  }
+  const keyOf = (text: string) =>
+    (/Key: (.*)/.exec(text)?.[1] ?? '').split('   ').map((entry) => entry.split(' ')[0])
+
+  test('marks the violating step and the other step of the evidence', () => {
+    const { explanation, text } = drawn(false)
+    expect(text.match(/^ {2}[×» ] \d /gm)?.slice(-3)).toEqual(['  » 1 ', '    2 ', '  × 3 '])
+    expect(explanationHtml(explanation)).toMatch(
+      /violatingStep" data-step="3".*<li>× the property/s,
+    )
+  })
+
+  test('has a key with exactly its symbols', () => {
+    expect(keyOf(drawn(false).text)).toEqual(['×', '»', '●', '◇', '╳', '┊', '⊠', '⇒'])
+    expect(keyOf(drawn(true).text)).toEqual(['x', '~', '*', 'T', 'X', ':', '!', '=>'])
+  })
+
+  test('says that a message has not arrived only if one is left', () => {
+    const faultsOf = (steps: Step[]) => noFaultsText(replayed(steps).explanation)
+    expect(faultsOf([tick(1), tick(0)])).toContain('or not before the run ends')
+    expect(faultsOf([tick(1), say, tick(0)])).toBe('none')
+  })
 })

@@ -20,6 +20,8 @@ export interface Explanation {
   readonly faults: readonly ExplainedEvent[]
   /** Whether the run delays or withholds a message without a fault. A counterexample or a list of steps can. */
   readonly hasLateMessages: boolean
+  /** Set if one of those messages has still not arrived when the run ends. */
+  readonly hasUndeliveredMessages?: true
   /** The fields that depend on what the correct nodes drew as they started, with their values then. Absent if none do. */
   readonly drawnStates?: readonly string[]
   /** The participants, to which the steps refer by index. */

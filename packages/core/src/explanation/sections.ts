@@ -15,8 +15,9 @@ export const headings = {
   command: 'Repeat it',
 } as const satisfies Partial<Record<keyof Explanation, string>>
 
-export function noFaultsText({ hasLateMessages }: Explanation): string {
-  return hasLateMessages ? 'none, but some messages arrive late or never' : 'none'
+export function noFaultsText({ hasLateMessages, hasUndeliveredMessages }: Explanation): string {
+  if (!hasLateMessages) return 'none'
+  return `none, but some messages arrive late${hasUndeliveredMessages ? ', or not before the run ends' : ''}`
 }
 
 export function timeText(micros: number | undefined): string {

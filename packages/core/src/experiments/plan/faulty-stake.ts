@@ -1,11 +1,7 @@
 import { percentText } from '../../base/quantity.ts'
-import { type NodeId, type Protocol, stakeShare } from '../../model/index.ts'
+import { type NodeId, stakeShare } from '../../model/index.ts'
+import { faultyStakeBound } from '../../system-model/assumptions.ts'
 import type { Plan } from './plan.ts'
-
-/** The share of the stake that faulty nodes must stay below. */
-export function faultyStakeBound({ resilience }: Protocol): number {
-  return resilience.faultyStakeBelow ?? 1 / 3
-}
 
 /**
  * If these faulty nodes hold more stake than the protocol tolerates, their share as text. Undefined if they

@@ -1,9 +1,9 @@
 import { Random } from '../../base/random.ts'
 import { type Attack, type NodeId, type Protocol, stakeShare } from '../../model/index.ts'
 import type { ByzantineStrategy } from '../../simulator/adversary.ts'
+import { faultyStakeBound } from '../../system-model/assumptions.ts'
 import { toleratedAmong } from '../../system-model/node-faults.ts'
 import { clientsTolerateLies } from '../plan/clients-tolerate-lies.ts'
-import { faultyStakeBound } from '../plan/faulty-stake.ts'
 
 /**
  * Draws the Byzantine nodes of a chaos run: any number that the protocol tolerates, with the same or

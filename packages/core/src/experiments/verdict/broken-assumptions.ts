@@ -6,13 +6,31 @@ import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { definitionOf } from '../../simulator/faults/fault-table.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
+import {
+  assumptions,
+  brokenByCrash,
+  brokenByDrift,
+  brokenByFaultyNodes,
+  brokenByJump,
+  brokenByRestart,
+  stakeAssumption,
+} from '../../system-model/assumptions.ts'
 import { hasDelayBound } from '../../system-model/delay-bound.ts'
 import { assumptionBrokenBy, crashModelsOf, exceededRole } from '../../system-model/node-faults.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
 import { formatStrategy } from '../scenario/format-strategy.ts'
 import { misledClients } from './misled-clients.ts'
+
+/** A way in which a run breaks an assumption of its protocol. */
+interface Breach {
+  /** Says what has happened, and what the protocol assumes. */
+  readonly sentence: string
+  /** The rest of "the protocol assumes that". */
+  readonly assumption: string
+  /** The injected fault, if a single one is the cause. */
+  readonly action?: FaultAction
+}
 
 /**
  * One sentence for each assumption of the protocol that the run has broken so far. A property that breaks
@@ -21,24 +39,30 @@ import { misledClients } from './misled-clients.ts'
  * @param injected the faults that have been injected
  */
 export function brokenAssumptionsOf(plan: Plan, injected: readonly InjectedFault[]): string[] {
-  const { title } = plan.protocol
-  const sentences = injected.flatMap((injection) => {
+  return [...new Set(breachesOf(plan, injected).map(({ sentence }) => sentence))]
+}
+
+export function breachesOf(plan: Plan, injected: readonly InjectedFault[]): Breach[] {
+  const ofFaults = injected.flatMap((injection) => {
+    const { action } = injection
     const assumption =
-      'message' in injection.action
-        ? brokenByMessage(injection, injection.action, plan)
+      'message' in action
+        ? brokenByMessage(injection, action, plan)
         : brokenAssumption(injection, plan)
-    return assumption === undefined
-      ? []
-      : [`${formatFault(injection)}: ${title} assumes that ${assumption}`]
+    if (assumption === undefined) return []
+    return { ...breachOf(formatFault(injection), assumption, plan.protocol), action }
   })
+  const misled = plan.byzantine.size > 0 ? misledClients(plan) : undefined
   return [
-    ...new Set([
-      ...excessFaultyNodes(plan, injected),
-      ...(plan.byzantine.size > 0 ? misledClients(plan) : []),
-      ...missingDelayBound(plan),
-      ...sentences,
-    ]),
+    ...excessFaultyNodes(plan, injected),
+    ...(misled ? [breachOf('a lying node', misled, plan.protocol)] : []),
+    ...missingDelayBound(plan),
+    ...ofFaults,
   ]
+}
+
+function breachOf(cause: string, assumption: string, { title }: Plan['protocol']): Breach {
+  return { sentence: `${cause}: ${title} assumes that ${assumption}`, assumption }
 }
 
 /**
@@ -55,16 +79,11 @@ export function brokenAssumption(
   const ofChannels = brokenChannelAssumption(action, protocol)
   if (ofChannels) return ofChannels
   const { keeps, causes } = definitionOf(action)
-  const roles = hit.length > 0 && nodes > 0 ? rolesOfNodes(protocol, nodes) : undefined
-  const crashModels = roles ? crashModelsOf(protocol, nodes) : []
-  const roleThat = (crashes: string) =>
-    roles?.[hit.find((one) => crashModels[one] === crashes) ?? -1]
-  if (keeps === 'down' && roleThat('never'))
-    return `nodes with the role ${roleThat('never')} do not crash`
-  const recovers = roles ? !roleThat('stop') : protocol.crashes === 'recover'
-  const staysDown = `crashed nodes ${roles ? `with the role ${roleThat('stop')} ` : ''}do not restart`
-  const lost = channelFaultsOf(protocol).lose ? undefined : 'every message arrives'
-  const late = hasDelayBound(protocol) ? 'nodes and messages are never late' : undefined
+  const ofCrash = keeps === 'down' ? brokenByCrash(protocol, nodes, hit) : undefined
+  if (ofCrash) return ofCrash
+  const staysDown = brokenByRestart(protocol, nodes, hit)
+  const lost = channelFaultsOf(protocol).lose ? undefined : assumptions.noLoss
+  const late = hasDelayBound(protocol) ? assumptions.neverLate : undefined
   switch (causes) {
     case 'nothing':
       return undefined
@@ -77,14 +96,14 @@ export function brokenAssumption(
     case 'late message':
       return late
     case 'restart':
-      return recovers ? undefined : staysDown
+      return staysDown
     case 'crash':
       if (forMicros === undefined) return undefined
-      return recovers ? brokenOfflineAssumption(forMicros, protocol, parameters) : staysDown
+      return staysDown ?? brokenOfflineAssumption(forMicros, protocol, parameters)
     case 'data loss':
-      return recovers ? 'a disk keeps what it has acknowledged' : undefined
+      return staysDown ? undefined : 'a disk keeps what it has acknowledged'
     case 'clock error':
-      return brokenClockAssumption(action, protocol.clocks)
+      return brokenClockAssumption(action, protocol)
     case 'outage':
       return lost ?? brokenOutageAssumption(forMicros, protocol.longestOutageMicros?.(parameters))
     case 'slowdown':
@@ -98,8 +117,8 @@ function brokenChannelAssumption(
 ): string | undefined {
   const allowed = channelFaultsOf(protocol)
   const excess = definitionOf(action).channelFaults?.find((fault) => !allowed[fault])
-  if (excess === 'duplicate') return 'no message arrives twice'
-  return excess && 'messages arrive in the order in which they were sent'
+  if (excess === 'duplicate') return assumptions.noDuplicate
+  return excess && assumptions.inOrder
 }
 
 /**
@@ -123,18 +142,10 @@ function brokenByMessage(
 
 function brokenClockAssumption(
   action: FaultAction,
-  { largestJumpMicros, largestDriftPpm, maxOffsetMicros }: Plan['protocol']['clocks'],
+  protocol: Plan['protocol'],
 ): string | undefined {
-  if ('ppm' in action) {
-    const bound = `clocks drift by ${largestDriftPpm} ppm at most`
-    return Math.abs(action.ppm) > largestDriftPpm ? bound : undefined
-  }
-  if ('jumpMicros' in action && Math.abs(action.jumpMicros) <= largestJumpMicros) return undefined
-  if (maxOffsetMicros)
-    return `clocks are within ${timeSpan(maxOffsetMicros)} of true time, and do not jump`
-  return largestJumpMicros === 0
-    ? 'clocks do not jump'
-    : `clocks jump by ${timeSpan(largestJumpMicros)} at most`
+  if ('ppm' in action) return brokenByDrift(protocol, action.ppm)
+  return brokenByJump(protocol, 'jumpMicros' in action ? action.jumpMicros : Infinity)
 }
 
 /** With stake, a node that has been away for long cannot tell the true chain from one that old keys signed. */
@@ -160,47 +171,48 @@ function brokenOutageAssumption(
 }
 
 /** Checks for more Byzantine or permanently failed nodes than the protocol tolerates. */
-function excessFaultyNodes(
-  { protocol, nodes, byzantine, hashShares, stakes, parameters }: Plan,
-  injected: readonly InjectedFault[],
-): string[] {
+function excessFaultyNodes(plan: Plan, injected: readonly InjectedFault[]): Breach[] {
+  const { protocol, nodes, byzantine, parameters } = plan
   const { title, family, resilience } = protocol
-  if (family === 'proof-of-work') {
-    const power = [...byzantine.keys()].reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
-    const share = `${percentText(power, { maxDecimals: 0 })} of the hash power`
-    return power >= 0.5
-      ? [`Byzantine nodes have ${share}: ${title} assumes ${resilience.bound}`]
-      : []
-  }
-  if (family === 'proof-of-stake') {
-    const share = excessStakeOf({ protocol, ...(stakes && { stakes }) }, byzantine.keys())
-    return share ? [`Byzantine nodes have ${share}: ${title} assumes ${resilience.bound}`] : []
-  }
+  if (family === 'proof-of-work' || family === 'proof-of-stake') return excessWeight(plan)
   const stopped = stoppedNodes(protocol, nodes, injected)
   const faulty = new Set<NodeId>([...(family === 'byzantine' ? byzantine.keys() : []), ...stopped])
   const which = [...faulty].sort((left, right) => left - right)
   const among = `${pluralize(faulty.size, 'faulty node')} (${which.join(', ')}) among ${nodes}`
-  const ofRole = exceededRole(protocol, nodes, which)
-  if (ofRole) return [`${among}: ${title} assumes that ${ofRole}`]
-  const assumption = assumptionBrokenBy(protocol, nodes, which, parameters)
-  if (assumption !== undefined) return [`${among}: ${title} assumes that ${assumption}`]
+  const declared =
+    exceededRole(protocol, nodes, which) ?? assumptionBrokenBy(protocol, nodes, which, parameters)
+  if (declared !== undefined) return [breachOf(among, declared, protocol)]
   if (family !== 'byzantine') {
     // A silent or late node does nothing that a crashed or slow one does not do.
     const byzantineNodes = [...byzantine].filter(
       ([, { kind }]) => kind !== 'silent' && kind !== 'delayed',
     )
-    return byzantineNodes.map(
-      ([node, strategy]) =>
-        `${node}=${formatStrategy(strategy)}: ${title} assumes that no node is Byzantine`,
+    return byzantineNodes.map(([node, strategy]) =>
+      breachOf(`${node}=${formatStrategy(strategy)}`, assumptions.noByzantineNode, protocol),
     )
   }
-  const maxFaulty = resilience.maximumFaulty(nodes)
-  if (faulty.size === 0 || faulty.size <= maxFaulty) return []
-  return [`${among}: ${title} (${resilience.bound}) tolerates ${maxFaulty}`]
+  const assumption = brokenByFaultyNodes(protocol, nodes, which, parameters)
+  const sentence = `${among}: ${title} (${resilience.bound}) tolerates ${resilience.maximumFaulty(nodes)}`
+  return assumption === undefined ? [] : [{ sentence, assumption }]
+}
+
+/** Checks for more Byzantine hash power or stake than a chain tolerates. */
+function excessWeight({ protocol, byzantine, hashShares, stakes }: Plan): Breach[] {
+  const breach = (share: string, assumption: string) => ({
+    sentence: `Byzantine nodes have ${share}: ${protocol.title} assumes ${protocol.resilience.bound}`,
+    assumption,
+  })
+  if (protocol.family === 'proof-of-stake') {
+    const share = excessStakeOf({ protocol, ...(stakes && { stakes }) }, byzantine.keys())
+    return share ? [breach(share, stakeAssumption(protocol))] : []
+  }
+  const power = [...byzantine.keys()].reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
+  const share = `${percentText(power, { maxDecimals: 0 })} of the hash power`
+  return power >= 0.5 ? [breach(share, assumptions.honestHashPower)] : []
 }
 
 /** The nodes that have crashed, and that by the declaration never restart. */
-function stoppedNodes(
+export function stoppedNodes(
   protocol: Plan['protocol'],
   nodes: number,
   injected: readonly InjectedFault[],
@@ -212,7 +224,8 @@ function stoppedNodes(
 }
 
 /** Checks for an asynchronous network under a protocol that needs a delay bound. */
-function missingDelayBound({ protocol, synchrony }: Plan): string[] {
+function missingDelayBound({ protocol, synchrony }: Plan): Breach[] {
   if (!hasDelayBound(protocol) || synchrony.kind === 'synchronous') return []
-  return [`a network without a bound on delays: ${protocol.title} assumes one`]
+  const sentence = `a network without a bound on delays: ${protocol.title} assumes one`
+  return [{ sentence, assumption: assumptions.neverLate }]
 }

@@ -1,9 +1,11 @@
 import type { Random } from '../../base/random.ts'
 import type { AnyNode, NodeId, Type } from '../../model/index.ts'
+import type { Lie } from '../../simulator/lies/changes.ts'
 import { echoOf, type LyingSender, lieAbout } from '../../simulator/lies/lie.ts'
 import { type Part, partsOf } from '../../simulator/lies/parts.ts'
 import { rehearse } from '../../simulator/lies/rehearsal.ts'
 import { argumentOf } from '../node/local-event.ts'
+import { lieText } from './lie-text.ts'
 import type { MadeMove, Run } from './run.ts'
 import type { Runner } from './runner.ts'
 
@@ -94,7 +96,7 @@ export class Lies<N extends AnyNode> {
     for (let attempt = 0; attempt < attempts * (this.hasCertificate(truth) ? 3 : 1); attempt += 1) {
       runner.countRun(receiver)
       const lie = lieAbout(envelopes.message(truth), this.#sender(twin, receiver, seen))
-      if (lie) return { envelope: envelopes.intern(twin, to, lie.message), change: lie.change }
+      if (lie) return this.#prepared(lie, twin, to)
     }
     return undefined
   }
@@ -111,9 +113,18 @@ export class Lies<N extends AnyNode> {
     if (!receiver || known >= attempts) return undefined
     const message = envelopes.message(original)
     const lie = echoOf(message, envelopes.from(original), this.#sender(twin, receiver, []))
-    const sealed = lie && { envelope: envelopes.intern(twin, to, lie.message), change: lie.change }
+    const sealed = lie && this.#prepared(lie, twin, to)
     this.#echoes.set(key, sealed ?? known + 1)
     return sealed
+  }
+
+  #prepared(lie: Lie, twin: NodeId, to: NodeId): PreparedLie {
+    const { world, byzantine } = this.#runner.setting
+    const change = lieText(lie, this.#type, (bytes) => {
+      const signer = world.signatures.signerOf(bytes) ?? -1
+      return world.nodes.includes(signer) && !byzantine.includes(signer) ? signer : undefined
+    })
+    return { envelope: world.envelopes.intern(twin, to, lie.message), change }
   }
 
   #sender(twin: NodeId, receiver: N, seen: readonly Part[]): LyingSender {

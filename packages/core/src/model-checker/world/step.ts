@@ -66,7 +66,7 @@ type StepEvent =
       readonly message: View
       /** The message in its wire format, in hexadecimal. */
       readonly encoded: string
-      /** How it differs from a message that was really sent, such as `changes vote.view`. */
+      /** How it differs from a message that was really sent, such as `changes vote.view (1 → 2)`. */
       readonly change: string
     }
 

@@ -5,8 +5,19 @@ import { type Part, partsOf, withPart } from './parts.ts'
 /** A message that a Byzantine node makes up. */
 export interface Lie {
   readonly message: unknown
-  /** How it differs from the true message: `changes vote.view`. */
-  readonly change: string
+  /** How it differs from the true message. Empty if the sender passes off another node's message as its own. */
+  readonly changes: readonly PartChange[]
+  /** Whether the receiver has reacted to it, although one of its signatures failed the receiver's check. */
+  readonly hasRejectedSignature?: boolean
+}
+
+/** A new value for a part of a message, and for any copies of that part. */
+export interface PartChange {
+  /** Such as `replaces`. */
+  readonly verb: string
+  /** The parts with their old value. */
+  readonly parts: readonly Part[]
+  readonly value: unknown
 }
 
 /** What a Byzantine node can make its lies from. */
@@ -47,7 +58,7 @@ export function changeOnePart(
   const changed = copies.length > 1 ? copies : [part]
   return {
     message: changed.reduce((lie, { path }) => withPart(type, lie, path, value), message),
-    change: `${verb} ${name || 'the kind'}${changed.length > 1 ? ' and its copies' : ''}`,
+    changes: [{ verb, parts: changed, value }],
   }
 }
 

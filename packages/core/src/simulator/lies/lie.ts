@@ -42,7 +42,7 @@ export function lieAbout(truth: unknown, sender: LyingSender): Lie | undefined {
     const both =
       second &&
       accepted(
-        { message: second.message, change: `${first.change}, and ${second.change}` },
+        { message: second.message, changes: [...first.changes, ...second.changes] },
         truth,
         sender,
       )
@@ -53,10 +53,8 @@ export function lieAbout(truth: unknown, sender: LyingSender): Lie | undefined {
 
 function accepted(lie: Lie, truth: unknown, sender: LyingSender): Lie | undefined {
   if (!isWellFormed(sender.type, lie.message)) return undefined
-  const message = repaired(lie.message, truth, sender)
-  return message === undefined || sender.type.equal(message, truth)
-    ? undefined
-    : { ...lie, message }
+  const result = repaired(lie, truth, sender)
+  return result && !sender.type.equal(result.message, truth) ? result : undefined
 }
 
 /**
@@ -70,14 +68,11 @@ export function echoOf(original: unknown, author: NodeId, sender: LyingSender): 
       ({ type, value, name }) => type.name === 'nodeId' && value === author && !name.includes('[]'),
     )
     .reduce((message, { path }) => withPart(sender.type, message, path, sender.self), original)
-  const message = repaired(own, original, sender)
-  return message === undefined
-    ? undefined
-    : { message, change: 'sends the message of another node as its own' }
+  return repaired({ message: own, changes: [] }, original, sender)
 }
 
-function repaired(changed: unknown, truth: unknown, sender: LyingSender): unknown {
-  let message = changed
+function repaired(lie: Lie, truth: unknown, sender: LyingSender): Lie | undefined {
+  let { message } = lie
   let known: readonly Uint8Array[] | undefined
   for (let repairs = 0; repairs <= maxRepairs; repairs += 1) {
     const { hasReacted, digests, rejected } = sender.rehearse(message)
@@ -88,7 +83,8 @@ function repaired(changed: unknown, truth: unknown, sender: LyingSender): unknow
     ]
     if (digests.length > 0) known = before.map((digest, i) => digests[i] ?? digest)
     const next = withBytesReplaced(sender.type, message, fixes)
-    if (next === message) return hasReacted ? message : undefined
+    if (next === message)
+      return hasReacted ? { ...lie, message, hasRejectedSignature: rejected.length > 0 } : undefined
     message = next
   }
   return undefined

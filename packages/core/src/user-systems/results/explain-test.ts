@@ -64,16 +64,21 @@ export function explainTest(
   const hasJustLogged = run.trace.events[causal.failure ?? -1]?.log !== undefined
   const error = log && hasJustLogged && run.failure?.kind === 'exit' ? errorIn(log.log) : undefined
   const shrunk = 'needs' in checked ? checked : undefined
+  const operations =
+    found?.operations ??
+    (ofHolders && holderOperations(run, ofHolders, names)) ??
+    positioned(evidence.map(worded), -1)
+  const diagram = builder.build(name)
+  const last = diagram.moments.at(-1)
+  const endsWithWrongResult = last?.witness === true && operations.some(({ isWrong }) => isWrong)
   return explanationOf({
     subject,
     property: name,
     because: found?.because ?? names.inDetail(detail, name) + (error ? `, after ${error}` : ''),
-    operations:
-      found?.operations ??
-      (ofHolders && holderOperations(run, ofHolders, names)) ??
-      positioned(evidence.map(worded), -1),
+    operations,
     faults: [...faultsOf(run, names, causal.end), ...(shrunk ? delaysOf(shrunk, names) : [])],
-    diagram: builder.build(name),
+    diagram,
+    isLastStepWrong: waits.length === 0 && (last?.number === causal.failure || endsWithWrongResult),
     length: causal.end + 1,
     waits: waits.length > 0 ? waits.map((text) => names.within(text)) : undefined,
     remarks: [
@@ -138,7 +143,9 @@ function faultsOf(run: TestRun, names: HostNames, end: number): ExplainedEvent[]
     timeMicros: atMicros,
     text: `${names.of(node)} ${what}`,
   }))
-  return [...fullHourOf(run), ...struck, ...lost, ...killed, ...restarts]
+  // Two triggers may inject the same fault at the same moment, which is one event to a reader.
+  const distinct = new Map(struck.map((one) => [`${one.timeMicros} ${one.text}`, one])).values()
+  return [...fullHourOf(run), ...distinct, ...lost, ...killed, ...restarts]
     .filter(({ timeMicros }) => timeMicros <= endMicros)
     .sort((left, right) => left.timeMicros - right.timeMicros)
 }

@@ -3,6 +3,7 @@ import { plainValueWords } from '../../checkers/specification/request-text.ts'
 import { DiagramBuilder } from '../../diagram/diagram-builder.ts'
 import type { Lane, MessageDiagram } from '../../diagram/message-diagram.ts'
 import { isClient } from '../harness/message.ts'
+import { faultNodes, type TestFault } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { FileUse, TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
@@ -65,6 +66,8 @@ class TestDrawing {
   readonly builder: DiagramBuilder
   readonly #events: readonly TraceEvent[]
   readonly #isSystem: boolean
+  readonly #nodeIds: readonly string[]
+  readonly #powerLosses: readonly TestFault[]
   readonly #services: readonly string[]
   /** The last words of a failed node's last step: `exits`, or none. */
   readonly #failure: string
@@ -87,6 +90,8 @@ class TestDrawing {
     const events = numbers.map((number) => this.#events[number] as TraceEvent)
     const ids = new Set(events.flatMap(({ who, message }) => [who, message?.from ?? '']))
     const { nodeIds } = run.plan.settings
+    this.#nodeIds = nodeIds
+    this.#powerLosses = run.injector.struck.filter(({ losesPower }) => losesPower)
     const services = [...ids].filter((id) => id !== '' && !isClient(id) && !nodeIds.includes(id))
     this.#ids = [...nodeIds.filter((id) => ids.has(id)), ...services.sort()]
     const lanes: Lane[] = this.#ids.map((id) => this.#names.laneOf(id))
@@ -113,7 +118,7 @@ class TestDrawing {
     if (note) builder.note('fault', this.#names.within(note))
     if (kind === 'timeout')
       builder.mark(lane, 'timeout', workWords(event) ?? 'runs an expired timer')
-    if (kind === 'crash') builder.mark(lane, 'crash', description ?? 'crashes')
+    if (kind === 'crash') builder.mark(lane, 'crash', description ?? this.#crashWords(event))
     if (kind === 'start')
       builder.mark(lane, 'restart', description ?? (atMicros > 0 ? 'restarts' : 'starts'))
     if (message) this.#addMessage(event, message)
@@ -124,6 +129,13 @@ class TestDrawing {
     const replied = this.#events[reply ?? -1]?.message
     if (replied) this.#addCall(replied)
     this.#classify(event, reply === undefined ? [number] : [number, reply])
+  }
+
+  #crashWords({ atMicros, who }: TraceEvent): string {
+    const node = this.#nodeIds.indexOf(who)
+    const isCause = (fault: TestFault) =>
+      fault.atMicros === atMicros && faultNodes(fault).includes(node)
+    return this.#powerLosses.some(isCause) ? 'loses power' : 'crashes'
   }
 
   #addEffects(
