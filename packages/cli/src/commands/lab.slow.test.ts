@@ -132,7 +132,7 @@ describe("the lab's URL encodes its input", () => {
 
   test('a recorded run or a counterexample, also with --open', async () => {
     const folder = temporaryFolder()
-    const run = ['run', 'paxos', '--trace', 'paxos run.trace']
+    const run = ['run', 'paxos', '--trace', 'paxos run.trace', '--details']
     expect((await quorateIn(folder, ...run)).stderr).toBe('See it in the lab: quorate lab paxos\n')
     await withLab(
       ['paxos run.trace'],

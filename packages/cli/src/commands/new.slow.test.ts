@@ -56,7 +56,7 @@ test.for(['register', 'broadcast'])(
   async (example) => {
     const folder = temporaryFolder()
     await quorateIn(folder, 'new', 'mine', '--example', example)
-    expect((await quorateIn(folder, 'run', './mine.ts')).stdout).toContain('\n✓ held')
+    expect((await quorateIn(folder, 'run', './mine.ts')).stdout).toMatch(/^✓ held/)
   },
 )
 

@@ -59,6 +59,7 @@ test('a sweep over network files names each file, and the regions of its nodes',
     '3',
     '--runs',
     '1',
+    '--details',
     ...oneThread,
   ]
   const { stdout } = await quorateIn(folder, 'sweep', 'raft', ...vary, ...short, '--html', 'p.html')

@@ -14,7 +14,7 @@ function written(name: string, content: string): string {
 
 describe('quorate run', () => {
   test('prints the verdict, the properties, the figures and the command that repeats the run', async () => {
-    const { exitCode, stdout, stderr } = await quorate(...short)
+    const { exitCode, stdout, stderr } = await quorate(...short, '--details')
     expect(exitCode).toBe(0)
     expect(stderr).toMatch(/^See it in the lab: quorate lab raft .* --think-time 5ms\n$/)
     expect(stdout).toMatch(/^raft {2}3 nodes on lan, seed 1\n✓ held\n\n/)
@@ -29,12 +29,12 @@ describe('quorate run', () => {
   })
 
   test('reports the decided value, how many nodes decided it, and the Byzantine nodes', async () => {
-    const { exitCode, stdout } = await quorate('run', 'paxos')
+    const { exitCode, stdout } = await quorate('run', 'paxos', '--details')
     expect(exitCode).toBe(0)
     expect(stdout).toMatch(/\n {2}decided {6}'value \d' by 5 of 5 nodes\n/)
     expect(stdout).toMatch(/\n {2}ran {10}[\d.]+ ms of virtual time\n/)
     expect(stdout).toMatch(/\n {2}latency {6}p50 [\d.]+ ms/)
-    const traitor = ['run', 'byzantine-generals', '--byzantine', '3=silent']
+    const traitor = ['run', 'byzantine-generals', '--byzantine', '3=silent', '--details']
     const [text, json] = [await quorate(...traitor), await quorateJson(...traitor)]
     expect(text.stdout).toMatch(
       /^byzantine-generals {2}7 nodes on lan, Byzantine 3=silent, seed 1\n/,
@@ -64,13 +64,13 @@ describe('quorate run', () => {
 
   test('reports how long it ran if the protocol decides nothing', async () => {
     const { stdout } = await quorate('run', 'lamport-clocks', '--for', '1s', '--synchrony', 'async')
-    expect(stdout).toMatch(/^lamport-clocks {2}4 nodes on lan, asynchronous, seed 1\n/)
-    expect(stdout).toMatch(/\n {2}ran {10}1 s of virtual time\n/)
-    expect(stdout).not.toContain('decisions')
+    expect(stdout).toMatch(/^✓ held: lamport-clocks .* \(4 nodes on lan, asynchronous, seed 1\)\n/)
+    expect(stdout).toMatch(/\n {2}Ran: +1 s of virtual time\n/)
+    expect(stdout).not.toMatch(/decisions/i)
   })
 
   test('prints commands with npx if it was started by npm', async () => {
-    const { result } = start(short, { npm_command: 'exec' })
+    const { result } = start([...short, '--details'], { npm_command: 'exec' })
     expect((await result).stdout).toMatch(/\n {2}replay {7}npx quorate run raft /)
   })
 
@@ -194,7 +194,7 @@ describe('a scenario file', () => {
       await quorateJson('run', yaml),
       await quorateJson('run', json),
       await quorateJson('run', 'raft', ...flags),
-      await quorate('run', yaml),
+      await quorate('run', yaml, '--details'),
       await quorateJson('run', yaml, '--fault', 'loss:1%@0s', '--seed', '5', '--clients', '1'),
     ]
     expect(fromYaml.traceHash).toBe(fromFlags.traceHash)
@@ -297,7 +297,7 @@ function shell(line: string): Promise<string> {
 describe('a chaos run', () => {
   test('randomizes and reports the missing settings, and the printed command reproduces it', async () => {
     const words = ['run', 'paxos', '--chaos', '--seed', '3', '--clients', '2']
-    const { stdout } = await quorate(...words)
+    const { stdout } = await quorate(...words, '--details')
     const report = await quorateJson(...words)
     const { seed, clients, nodes, disk, parameters } = report.scenario
     expect([seed, clients]).toEqual([3, 2])
@@ -365,12 +365,19 @@ test('exits quietly if the reader closes the pipe', async () => {
 })
 
 test('a block that crosses a LAN in under a millisecond does not take 0 s', async () => {
-  const { stdout } = await quorate('run', 'nakamoto', '--nodes=3', '--network=lan', '--until=5')
+  const { stdout } = await quorate(
+    'run',
+    'nakamoto',
+    '--nodes=3',
+    '--network=lan',
+    '--until=5',
+    '--details',
+  )
   expect(stdout).toMatch(/50% of nodes in 0\.000\d+ s, 90% in 0\.000\d+ s, all in 0\.000\d+ s/)
 })
 
 test('a run with an attacker that mines shows its share of the chain', async () => {
   const words = '--nodes 4 --network lan --byzantine 0=selfish-mining --hash-power 40,20,20,20'
   const { stdout } = await quorate('run', 'nakamoto', ...words.split(' '), '--until', '20')
-  expect(stdout).toMatch(/\n {2}attacker +[\d.]+% of the chain, with 40% of the hash power\n/)
+  expect(stdout).toMatch(/\n {2}Attacker: +[\d.]+% of the chain, with 40% of the hash power\n/)
 })

@@ -1,7 +1,8 @@
 import { type Experiment, planOf, type Scenario, traceFilePieces } from '@quorate/core/experiments'
 import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
 import { OutputFile } from '@quorate/engines/output/output-file'
-import { labelled } from '@quorate/engines/output/text-layout'
+import { summaryText } from '@quorate/engines/output/summary-text'
+import { columnsOf, labelled } from '@quorate/engines/output/text-layout'
 import { type RunResult, runPlan } from '@quorate/engines/run/run'
 import { scenarioBytes } from '@quorate/engines/run/scenario-file'
 import { UsageError } from '@quorate/engines/usage-error'
@@ -21,6 +22,7 @@ import {
   isName,
   type RunFlags,
 } from '../run/run-flags.ts'
+import { runSummary } from '../run/run-summary.ts'
 import { libraryText, runText, violatedRunText } from '../run/run-text.ts'
 import { scenarioGroups } from '../run/scenario-groups.ts'
 import { quotedPath, shrunkText } from '../run/shrunk-text.ts'
@@ -51,7 +53,7 @@ quorate run flp --protocol paxos --steps 200`,
   ],
   groups: {
     ...scenarioGroups,
-    'Output:': ['--trace', '--shrunk', '--no-shrink', '--json'],
+    'Output:': ['--details', '--trace', '--shrunk', '--no-shrink', '--json'],
     'The FLP demonstration:': ['--protocol', '--steps'],
   },
 }
@@ -67,6 +69,7 @@ export function addRun(program: Command): void {
     .option('--trace <file>', 'record every event for quorate replay')
     .option('--shrunk <file>', 'save the shrunk failing run as a scenario file')
     .option('--no-shrink', 'do not shrink a failing run')
+    .option('--details', 'after a pass, print every property, figure and setting')
     .option(...openFlag)
     .option('--json', 'print the result as JSON')
   layOutHelp(command, helpLayout)
@@ -135,10 +138,13 @@ async function run(
     const report = { ...result, replay }
     const isViolated = result.verdict === 'violated'
     const library = isViolated && isName(subject) ? libraryText(libraryCall(given, true)) : ''
+    const isBrief = result.verdict === 'held' && !flags.details
     process.stdout.write(
       flags.json
         ? `${JSON.stringify(report, null, 2)}\n`
-        : reportText(report, experiment as Experiment) +
+        : isBrief
+          ? summaryText(runSummary(report, experiment as Experiment), columnsOf(process.stdout))
+          : reportText(report, experiment as Experiment) +
             drawnText(given, scenario) +
             library +
             (shrunk ? shrunkText(shrunk, flags.shrunk, explanation?.command) : ''),
@@ -147,7 +153,8 @@ async function run(
       process.stderr.write(`quorate: ${unexpected(scenario)}\n`)
     if (shrunk && flags.shrunk !== undefined)
       shrunkFile?.write(scenarioBytes(shrunk.scenario, flags.shrunk))
-    if (interrupted !== 'simulation')
+    // The summary already mentions --open.
+    if (interrupted !== 'simulation' && (flags.open || !isBrief))
       await showFound(foundRun(replay, given, isName(subject)), flags)
     return interrupted ? exitCodes.interrupted : exitCodeOf(result)
   } finally {
@@ -178,6 +185,7 @@ interface ShrinkFlags {
   readonly shrink: boolean
   readonly shrunk?: string
   readonly open?: boolean
+  readonly details?: boolean
 }
 
 /** Undefined if no flag says, so that it depends on whether the scenario expects its violation. */

@@ -31,7 +31,7 @@ async function until(condition: () => boolean, { process }: Running): Promise<vo
 describe('quorate sweep', () => {
   test('shows one line per point, with intervals, and saves each result to a file', async () => {
     const file = join(temporaryFolder(), 'results.jsonl')
-    const { exitCode, stdout, stderr } = await quorate(...small, '--results', file)
+    const { exitCode, stdout, stderr } = await quorate(...small, '--results', file, '--details')
     expect(exitCode).toBe(0)
     expect(stderr).toBe(`Results are kept in ${file}\n`)
     expect(stdout).toMatch(

@@ -15,6 +15,7 @@ import { addScenarioFlags, collect, integerFlag } from '../run/run-flags.ts'
 import { scenarioGroups } from '../run/scenario-groups.ts'
 import { checkEngine, type EngineFlags, engineFlags } from '../sweep/engine-flags.ts'
 import { type SweepFlags, sweepOf } from '../sweep/sweep-flags.ts'
+import { sweepSummaryText } from '../sweep/sweep-summary.ts'
 import { sweepText } from '../sweep/sweep-text.ts'
 
 interface Flags extends SweepFlags, EngineFlags {
@@ -22,6 +23,7 @@ interface Flags extends SweepFlags, EngineFlags {
   readonly html?: string
   readonly csv?: boolean
   readonly open?: boolean
+  readonly details?: boolean
 }
 
 const helpLayout = {
@@ -46,7 +48,7 @@ quorate sweep raft --runs 10000 --engine bullmq --redis redis://10.0.0.5`,
   groups: {
     ...scenarioGroups,
     'Threads and workers:': ['--threads', '--engine', '--redis'],
-    'Output:': ['--results', '--json', '--csv'],
+    'Output:': ['--details', '--results', '--json', '--csv'],
   },
 }
 
@@ -73,6 +75,7 @@ export function addSweep(program: Command): void {
     )
     .option('--html <file>', 'also write an HTML report with plots')
     .option('--open', 'open the first failure in the lab')
+    .option('--details', 'after a pass, print every property, figure and setting')
     .option('--json', 'print the result as JSON')
     .addOption(csvOption())
   addFlags(command, engineFlags).option(
@@ -146,9 +149,11 @@ function firstFailure(plan: SweepPlan, { failures: [first] }: SweepReport): Foun
   )
 }
 
-function resultOf(report: SweepReport, { json, csv }: Flags): string {
+function resultOf(report: SweepReport, { json, csv, details }: Flags): string {
   if (json) return `${JSON.stringify(report, null, 2)}\n`
-  return csv ? sweepCsv(report) : sweepText(report, columnsOf(process.stdout))
+  if (csv) return sweepCsv(report)
+  const isBrief = report.verdict === 'held' && report.crashed.length === 0 && !details
+  return (isBrief ? sweepSummaryText : sweepText)(report, columnsOf(process.stdout))
 }
 
 /** The default file for results: in the current folder, named after the protocol and the sweep. */

@@ -33,7 +33,7 @@ test('the coin holds with applied payments, and its invariant catches the mistak
   const mistaken = coin.replace(/( {4}state\.set.*\n)+/, mistake)
   const printed = await runInShell(`${saving(coin)}${run}${saving(mistaken)}! ${run}`)
 
-  expect(printed[1]).toBe('✓ held')
+  expect(printed[0]).toMatch(/^✓ held: .* passed one run \([^)]*\)$/)
   for (const line of linesOf(making)) expect(printed).toContain(line)
 })
 

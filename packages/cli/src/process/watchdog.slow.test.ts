@@ -53,7 +53,7 @@ describe.runIf(process.platform === 'linux')('the watchdog (needs Linux)', () =>
     process.kill(group, 'SIGSTOP')
     await sleep(3000)
     process.kill(group, 'SIGCONT')
-    expect((await ended()).output).toContain('trace hash')
+    expect((await ended()).output).toContain('✓ held')
   })
 
   for (const [name, calls, notice] of [

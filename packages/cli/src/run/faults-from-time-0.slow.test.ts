@@ -44,7 +44,7 @@ test('the library call of a scenario that expects a violation keeps its version'
 
 test('the report on a file without a version says that the faults applied to start()', async () => {
   const scenario = { protocol: 'failure-detector', faults: ['loss:100%@0s+1s'], for: '2s' }
-  const note = /^ {2}note +the faults from 0s also applied to start\(\)/m
+  const note = /^ {2}Note: +the faults from 0s also applied to start\(\)/m
   expect((await quorate('run', fileOf(scenario))).stdout).toMatch(note)
   expect(
     reportOf('#protocol=failure-detector&fault=loss:5%25@0s&for=1s&version=2').note,

@@ -19,7 +19,7 @@ describe.for(catalogue)('$name', (protocol) => {
     ]
     const words = ['run', protocol.name, ...settings.flatMap(([name, text]) => [`--${name}`, text])]
     const { properties } = await quorateJson(...words)
-    const { stdout } = await quorate(...words)
+    const { stdout } = await quorate(...words, '--details')
     const names = namesOf(properties)
     expect(namesIn(stdout, /^ {2}\S (?:safety|liveness) +([^:\n]+)/gm)).toEqual(names)
     expect(names.map((name) => displayName(protocol, name))).toEqual(names)

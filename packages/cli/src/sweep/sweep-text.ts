@@ -39,7 +39,7 @@ import { maxCommandLength } from '../run/shrunk-text.ts'
 const widest = 120
 const labelWidth = 9
 
-/** A sweep for a person to read: a line for each point, then the failures. */
+/** A sweep in full: a line for each point, then the failures. */
 export function sweepText(report: SweepResult, columns: number): string {
   const width = Math.min(columns, widest)
   const drawn = drawnRanges(report.sweep)
@@ -50,6 +50,9 @@ export function sweepText(report: SweepResult, columns: number): string {
     ...evidenceBlocks(report),
     ...coverageBlocks(report, width),
     ...(drawn === '' ? [] : [wrapped(`Each seed draws: ${drawn}.`, width).join('\n')]),
+    ...(report.faultKinds
+      ? [wrapped(`Injected faults: ${report.faultKinds.join(', ')}.`, width).join('\n')]
+      : []),
     pointLines(report, columns).join('\n'),
     ...missedRateBlocks(report, width),
     ...placementBlocks(report, width),

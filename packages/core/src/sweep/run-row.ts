@@ -7,6 +7,7 @@ import { needsDecision } from '../experiments/scenario/request-spec.ts'
 import type { Scenario } from '../experiments/scenario/scenario.ts'
 import { checkData } from '../experiments/scenario/scenario.ts'
 import { mainViolation } from '../experiments/verdict/verdict.ts'
+import { faultCounts } from '../simulator/faults/fault-counts.ts'
 import { count, record, text } from './row-shape.ts'
 
 /**
@@ -32,6 +33,8 @@ export interface RunRow {
   readonly note?: string
   /** How many cases each property examined. */
   readonly examined?: { readonly [property: string]: number }
+  /** The properties whose cases could hardly have violated them; absent if there are none. */
+  readonly weaklyExercised?: readonly string[]
   readonly virtualSeconds: number
   readonly decisions: number
   readonly messages: number
@@ -45,6 +48,8 @@ export interface RunRow {
   /** The longest outage; absent if there were no operations. */
   readonly longestOutageMs?: number
   readonly faults: number
+  /** The kinds of the injected faults; absent if there are none. */
+  readonly faultKinds?: readonly string[]
   readonly events: number
   readonly chain?: {
     readonly height: number
@@ -65,8 +70,10 @@ export interface RunRow {
 export function sweepRun(run: number, scenario: Scenario): RunRow {
   const experiment = new Experiment(planOf(scenario), { collectEvidence: true }).complete()
   const evidence = experiment.evidence?.report() ?? []
+  const faultKinds = faultCounts(experiment.faults.injected).map(([kind]) => kind)
   return {
     ...rowOf(run, experiment.report(0)),
+    ...(faultKinds.length > 0 && { faultKinds }),
     evidence: Object.fromEntries(evidence.map(({ name, reached }) => [name, reached])),
     ...(asksForDecision(experiment.plan) && { hasRequests: true }),
   }
@@ -84,6 +91,7 @@ function rowOf(run: number, report: RunReport): RunRow {
   const others = properties.filter((property) => property.witness && property !== main)
   const violated = main ? [main, ...others].map(({ name }) => name) : []
   const undecided = properties.filter((property) => property.undecided).map(({ name }) => name)
+  const weak = properties.filter(({ examined }) => examined?.isWeak).map(({ name }) => name)
   return {
     run,
     seed: report.seed,
@@ -97,6 +105,7 @@ function rowOf(run: number, report: RunReport): RunRow {
     examined: Object.fromEntries(
       properties.flatMap(({ name, examined }) => (examined ? [[name, examined.count]] : [])),
     ),
+    ...(weak.length > 0 && { weaklyExercised: weak }),
     virtualSeconds: report.virtualSeconds,
     decisions: metrics.decisions,
     messages: metrics.messages,
@@ -145,6 +154,8 @@ const rowShape: JsonShape = record(
     violated: names,
     undecided: names,
     unexercised: names,
+    weaklyExercised: names,
+    faultKinds: names,
     examined: { type: 'object', additionalProperties: count },
     latencyMs: record({ p50: measure, p99: measure, max: measure }),
     givenUp: count,

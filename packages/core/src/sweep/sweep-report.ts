@@ -9,7 +9,7 @@ import type { RunRow } from './run-row.ts'
 import type { ShrunkRow } from './shrunk-row.ts'
 import type { Sweep, SweepPlan, SweepPoint } from './sweep.ts'
 import { commonPlacement, placementAt } from './sweep-placement.ts'
-import { evidenceOf, sweepVerdictOf, unexercisedOf } from './sweep-verdict.ts'
+import { evidenceOf, sweepVerdictOf, unexercisedOf, weaklyExercisedOf } from './sweep-verdict.ts'
 
 /** One metric, over the runs of a point that report it. */
 interface Measure {
@@ -97,6 +97,13 @@ export interface SweepReport {
    * were exercised.
    */
   readonly unexercised?: readonly string[]
+  /**
+   * The properties that no run could easily have violated, such as linearizability in runs without reads. Absent if
+   * there are none.
+   */
+  readonly weaklyExercised?: readonly string[]
+  /** The kinds of fault that were injected in at least one run. Absent if no run had a fault. */
+  readonly faultKinds?: readonly string[]
   /** The first `note` of a run, which says whether the faults from time 0 applied to `start()`. */
   readonly note?: string
   readonly verdicts: { readonly [verdict in Verdict]: number }
@@ -214,6 +221,7 @@ export function sweepReport(
   const placement = commonPlacement(points.map((point) => point.placement))
   const failed = failuresOf(plan, rows).length
   const evidence = evidenceOf(done, 'evidence')
+  const faultKinds = [...new Set(done.flatMap((row) => row.faultKinds ?? []))]
   const note = done.find((row) => row.note)?.note
   return {
     schema: 'quorate.sweep/2',
@@ -227,6 +235,8 @@ export function sweepReport(
     evidence,
     exercised: evidenceOf(done, 'examined'),
     ...unexercisedOf(done),
+    ...weaklyExercisedOf(done),
+    ...(faultKinds.length > 0 && { faultKinds }),
     ...(note && { note }),
     verdicts: {
       held: countOf(done, 'held'),

@@ -26,6 +26,16 @@ export function unexercisedOf(rows: readonly RunRow[]): {
   return unexercised?.length ? { unexercised } : {}
 }
 
+/** The properties that some runs have exercised, but all of them only weakly. */
+export function weaklyExercisedOf(rows: readonly RunRow[]): {
+  readonly weaklyExercised?: readonly string[]
+} {
+  const names = [...new Set(rows.flatMap((row) => row.weaklyExercised ?? []))].filter((name) =>
+    rows.every((row) => !row.examined?.[name] || row.weaklyExercised?.includes(name)),
+  )
+  return names.length > 0 ? { weaklyExercised: names } : {}
+}
+
 /**
  * The verdict on a whole sweep, and why it is inconclusive if it is.
  * @param rows the runs that are done

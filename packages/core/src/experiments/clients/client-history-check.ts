@@ -104,12 +104,12 @@ function* decideByModel(
   return { ...linearizability, held: false, witness, ...evidence }
 }
 
-/** A write returns a result too. Without any write, every order gives the same results. */
+/** A write returns a result too. Without any write, every order gives the same results, and without a read most do. */
 function examinedIn({ history }: ClientObservations): Examined {
   const commands = history.returned()
   const reads = examined(commands.filter(({ kind }) => kind === 'get').length, 'read')
   const writes = examined(commands.length - reads.count, 'write')
-  return writes.count === 0
-    ? writes
-    : { count: commands.length, text: `${reads.text} and ${writes.text}` }
+  if (writes.count === 0) return writes
+  const text = `${reads.text} and ${writes.text}`
+  return { count: commands.length, text, ...(reads.count === 0 && { isWeak: true }) }
 }
