@@ -10,7 +10,7 @@ import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
 import { examined, statusOf } from '@quorate/core/model/verdict'
 import { type SummaryItem, type SummaryOf, shortList } from '@quorate/engines/output/summary'
 import { shortened } from '@quorate/engines/output/text-layout'
-import { transactionNotes } from '../output/transaction-notes.ts'
+import { transactionNotes } from '@quorate/engines/output/transaction-notes'
 import { notTriedRows } from './not-tried.ts'
 import {
   answerOf,
