@@ -74,6 +74,7 @@ export class ProofOfWork extends machine({
       initial: 6,
       minimum: 1,
       maximum: 100,
+      valuesToTry: [],
     },
     intervalMs: {
       what: 'mean time between blocks',

@@ -99,6 +99,7 @@ export class SnapshotLog extends machine({
       initial: 10_000,
       minimum: 1,
       maximum: 1_000_000,
+      valuesToTry: [1, 2, 3, 5],
     },
     maxBatchEntries: {
       what: 'the most entries in one message',
@@ -106,6 +107,7 @@ export class SnapshotLog extends machine({
       initial: 64,
       minimum: 1,
       maximum: 10_000,
+      valuesToTry: [1, 2, 3, 5],
     },
     maxInFlight: {
       what: 'the most unacknowledged batches for each follower',
@@ -113,6 +115,7 @@ export class SnapshotLog extends machine({
       initial: 8,
       minimum: 1,
       maximum: 1_000,
+      valuesToTry: [1, 2, 3, 5],
     },
   },
 }) {

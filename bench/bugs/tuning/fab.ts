@@ -77,6 +77,7 @@ export class FaB extends machine({
       initial: 1_000_000,
       minimum: 0,
       maximum: 1_000_000,
+      valuesToTry: [],
     },
   },
 }) {

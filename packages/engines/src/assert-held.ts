@@ -47,7 +47,7 @@ function failureLines(result: Parameters<typeof assertHeld>[0]): string[] {
 
 function checkLines({ subject, verdict, because, explanation }: CheckReport): string[] {
   if (verdict === 'held') return []
-  return explained(explanation) ?? [`${subject}: ${verdict}: ${because}`]
+  return explained(explanation, verdict) ?? [`${subject}: ${verdict}: ${because}`]
 }
 
 function runLines(result: RunResult): string[] {
@@ -91,6 +91,11 @@ function testLines(result: TestResult): string[] {
   ]
 }
 
-function explained(explanation: Explanation | undefined): string[] | undefined {
-  return explanation && explanationReport(explanation, { columns: Number.POSITIVE_INFINITY })
+function explained(
+  explanation: Explanation | undefined,
+  verdict?: CheckReport['verdict'],
+): string[] | undefined {
+  return (
+    explanation && explanationReport(explanation, { columns: Number.POSITIVE_INFINITY, verdict })
+  )
 }

@@ -12,6 +12,7 @@ export default defineChain({
       initial: 2016,
       minimum: 2,
       maximum: 1e5,
+      valuesToTry: [],
     },
   },
 

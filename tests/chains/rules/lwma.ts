@@ -12,6 +12,7 @@ export default defineChain({
       initial: 60,
       minimum: 2,
       maximum: 2_000,
+      valuesToTry: [],
     },
   },
 

@@ -36,11 +36,11 @@ export const commandCases: readonly CommandCase[] = [
     exitCode: 3,
   },
   {
-    // Its parameter declares no values, so the name of the parameter must stay.
+    // Its bug needs a value that the check has to guess.
     files: [input('rotating-log.mjs')],
-    ownNames: ['base', 'total', 'added'],
+    ownNames: ['base', 'total', 'added', 'compactEvery'],
     command: 'check FILE --steps 50000 --threads 1',
-    exitCode: 1,
+    exitCode: 3,
     isCheap: true,
   },
   { files: [input('deadlock.system.mjs')], command: oneRun, exitCode: 1 },

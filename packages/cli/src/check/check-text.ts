@@ -40,7 +40,7 @@ export function checkText(
   )
   // After a violation, what the other searches had seen until then is of no interest.
   const paragraphs = [
-    [explanationText(found.explanation, { columns }).trimEnd()],
+    [explanationText(found.explanation, { columns, verdict: report.verdict }).trimEnd()],
     [
       ...wrapped(foundText(report, subject), columns),
       ...(isStall && found.replay.kind === 'counterexample' ? wrapped(fairRunText, columns) : []),

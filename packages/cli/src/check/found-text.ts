@@ -1,11 +1,13 @@
 import { formatInteger, pluralize, sizeText } from '@quorate/core/experiments'
 import type { CheckWorld } from '@quorate/core/model-checker'
+import { violatingSearches } from '@quorate/engines/check/check-counterexample'
 import type { CheckReport } from '@quorate/engines/check/check-report'
 import type { CheckSubject } from '@quorate/engines/check/check-subject'
 import { worldText } from '@quorate/engines/check/world-text'
 
 /** One sentence that says which search found a violation, and with what settings. */
-export function foundText({ worlds, simulations }: CheckReport, subject: CheckSubject): string {
+export function foundText(report: CheckReport, subject: CheckSubject): string {
+  const { worlds, simulations } = violatingSearches(report)
   const { protocol } = subject
   const failure = simulations?.failure
   if (failure) {

@@ -11,5 +11,11 @@ export function isBuiltIn(part: object): boolean {
 
 /** Whether a class is that of a built-in protocol, or extends one. */
 export function extendsBuiltIn(node: object | null): boolean {
-  return node !== null && (isBuiltIn(node) || extendsBuiltIn(Object.getPrototypeOf(node)))
+  return builtInBaseOf(node) !== undefined
+}
+
+/** The class of the built-in protocol that this class is, or extends. */
+export function builtInBaseOf<Class extends object>(node: Class | null): Class | undefined {
+  if (node === null) return undefined
+  return isBuiltIn(node) ? node : builtInBaseOf<Class>(Object.getPrototypeOf(node))
 }

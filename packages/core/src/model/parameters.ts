@@ -11,7 +11,7 @@ export interface ParameterDeclaration {
   readonly maximum: number
   /**
    * The values that `quorate check` tries besides the default. With an empty list, it keeps the default. If this is
-   * left out, the check guesses from the name and the unit whether the parameter is a count that it may lower.
+   * left out for a count, the check guesses small values, and a violation that needs one of them is `inconclusive`.
    */
   readonly valuesToTry?: readonly number[]
 }
@@ -34,6 +34,8 @@ const divisibleUnits: ReadonlySet<string> = new Set([
   'block intervals',
   'parts in a million',
 ])
+
+export const isDivisible = (unit: string): boolean => divisibleUnits.has(unit)
 
 /**
  * The declared initial values, overridden by `given`.
@@ -87,7 +89,7 @@ function unmetRequirement(
   value: number,
 ): string | undefined {
   if (!(value >= minimum && value <= maximum)) return `${minimum} to ${maximum} ${unit}`
-  if (!Number.isInteger(value) && !divisibleUnits.has(unit)) return `a whole number (${unit})`
+  if (!Number.isInteger(value) && !isDivisible(unit)) return `a whole number (${unit})`
   return undefined
 }
 

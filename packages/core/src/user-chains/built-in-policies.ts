@@ -15,6 +15,7 @@ const choice = (what: string, initial: number, maximum: number, unit = 'choice')
   initial,
   minimum: 0,
   maximum,
+  valuesToTry: [],
 })
 
 /**

@@ -1,16 +1,57 @@
 import { expect, test } from 'vitest'
 import { Random } from '../base/random.ts'
-import type { Protocol } from '../model/index.ts'
-import { parameterValues } from '../model/parameters.ts'
+import type { ParameterDeclaration, Protocol } from '../model/index.ts'
 import { catalogue, variantNamed } from '../protocols/index.ts'
-import { smallCounts } from './small-counts.ts'
+import { defineChain } from '../user-chains/define-chain.ts'
+import { guessedParameters, guessedValues, smallCounts } from './small-counts.ts'
+import { drawValuesToTry } from './values-to-try.ts'
+
+const count = { what: '', unit: 'items', initial: 100, minimum: 1, maximum: 1_000 }
 
 const drawsFor = (protocol: Protocol, given = {}) =>
   Array.from({ length: 40 }, (_, seed) =>
-    smallCounts(protocol, protocol.defaultNodes ?? 4, given, new Random(seed)),
+    drawValuesToTry(protocol, protocol.defaultNodes ?? 4, given, new Random(seed)),
   )
 
 const namesIn = (draws: readonly object[]) => [...new Set(draws.flatMap(Object.keys))].sort()
+
+test.each<[Partial<ParameterDeclaration>, number[]]>([
+  [{}, [1, 2, 3, 5]],
+  [{ unit: '' }, [1, 2, 3, 5]],
+  [{ unit: 'requests per second' }, [1, 2, 3, 5]],
+  [{ minimum: 0, initial: 3 }, [0, 1, 2]],
+  [{ minimum: 10 }, [10]],
+  [{ minimum: -5, initial: -1 }, [-5]],
+  [{ initial: 1, maximum: 4 }, [2, 3]],
+  [{ unit: 'bytes' }, [24, 64]],
+  [{ unit: 'bytes', initial: 3 }, [1, 2]],
+  [{ initial: 3, maximum: 3 }, []],
+  [{ initial: 2.5 }, []],
+  [{ valuesToTry: [] }, []],
+])('a parameter with %j gets the guesses %j', (declaration, values) => {
+  expect(guessedValues({ ...count, ...declaration })).toEqual(values)
+})
+
+test.each(
+  'ms,s,µs,us,ns,sec,Seconds,milliseconds,minutes,ticks,block intervals,time in ms,%,per cent,percent,probability,ppm'.split(
+    ',',
+  ),
+)('nothing is guessed for the unit %s', (unit) => {
+  expect(guessedValues({ ...count, unit })).toEqual([])
+})
+
+test('a search without guesses takes the same random numbers', () => {
+  const protocol = { node: { schema: { parameters: { size: count } } } } as unknown as Protocol
+  const [guessing, plain] = [new Random(1), new Random(1)]
+  expect(smallCounts({ protocol }, 3, {}, guessing)).toHaveProperty('size')
+  expect(smallCounts({ protocol, withoutGuesses: true }, 3, {}, plain)).toEqual({})
+  expect(plain.nextUint32()).toBe(guessing.nextUint32())
+})
+
+test('every count of a built-in protocol, and every count that a chain inherits, declares its values', () => {
+  const chain = defineChain({ name: 'without-parameters' }) as unknown as Protocol
+  expect([...catalogue, chain].flatMap((protocol) => guessedParameters(protocol, {}))).toEqual([])
+})
 
 test('only thresholds, batch sizes and windows of the built-in protocols are lowered', () => {
   const lowered = catalogue
@@ -31,17 +72,8 @@ test('only thresholds, batch sizes and windows of the built-in protocols are low
   ])
 })
 
-test('each protocol accepts the values', () => {
-  for (const protocol of catalogue)
-    for (const drawn of drawsFor(protocol)) {
-      const values = parameterValues(protocol.node.schema.parameters, drawn)
-      const nodes = protocol.defaultNodes ?? 4
-      expect(() => protocol.checkParameters?.(values, nodes, false)).not.toThrow()
-    }
-})
-
-test('a given parameter stays, and a window still spans two checkpoints', () => {
+test('a given parameter stays, and a window still spans a checkpoint', () => {
   const draws = drawsFor(variantNamed('pbft').protocol, { checkpointInterval: 7 })
   expect(namesIn(draws)).not.toContain('checkpointInterval')
-  expect(new Set(draws.flatMap(({ logWindow }) => logWindow ?? []))).toEqual(new Set([14]))
+  expect(new Set(draws.flatMap(({ logWindow }) => logWindow ?? []))).toEqual(new Set([10]))
 })

@@ -47,7 +47,7 @@ test('a given value stays, and restricts the others', () => {
 })
 
 test('nothing is guessed for a parameter that declares its values, even if it declares none', () => {
-  expect(drawn(smallCounts)).toEqual([''])
+  expect(drawn((protocol, ...rest) => smallCounts({ protocol }, ...rest))).toEqual([''])
 })
 
 test.each([

@@ -20,18 +20,24 @@ export function drawValuesToTry(
   given: Values,
   random: Random,
 ): Values {
-  const free = Object.entries<ParameterDeclaration>(protocol.node.schema.parameters).filter(
-    ([name, { valuesToTry }]) => valuesToTry?.length && !Object.hasOwn(given, name),
-  )
+  const free = Object.entries<ParameterDeclaration>(protocol.node.schema.parameters)
+    .map(([name, { valuesToTry = [] }]) => [name, valuesToTry] as const)
+    .filter(([name, values]) => values.length > 0 && !Object.hasOwn(given, name))
   if (free.length === 0) return {}
-  return firstAccepted(protocol, nodes, given, () => {
-    const changed = random.pick(free)
-    return Object.fromEntries(
-      free
-        .filter((one) => one === changed || !random.bernoulli(keptShare))
-        .map(([name, { valuesToTry = [] }]) => [name, random.pick(valuesToTry)]),
-    )
-  })
+  return firstAccepted(protocol, nodes, given, () => someValuesOf(free, random))
+}
+
+/** A value for at least one of these parameters, and for most of the others. */
+export function someValuesOf(
+  parameters: readonly (readonly [name: string, values: readonly number[]])[],
+  random: Random,
+): Values {
+  const changed = random.pick(parameters)
+  return Object.fromEntries(
+    parameters
+      .filter((one) => one === changed || !random.bernoulli(keptShare))
+      .map(([name, values]) => [name, random.pick(values)]),
+  )
 }
 
 /** The first draw that the protocol's `checkParameters` accepts beside the given values, or else no values. */

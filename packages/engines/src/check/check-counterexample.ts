@@ -21,7 +21,7 @@ import { DiagramFiles, type DiagramFlags } from '../pictures/diagram-files.ts'
 import type { DiagramPage } from '../pictures/diagram-page.ts'
 import { version } from '../version.ts'
 import type { CheckReport } from './check-report.ts'
-import { neededGuessesText } from './needed-guesses.ts'
+import { neededGuessesText } from './guessed-finding.ts'
 import type { SimulationFailure } from './simulations/simulations-report.ts'
 
 /** What repeats a violation: the model checker's file for `quorate replay`, or a simulation. */
@@ -47,8 +47,9 @@ export function foundCounterexample(
   report: CheckReport,
   commands: { readonly check?: string | undefined; readonly replay?: string | undefined } = {},
 ): FoundCounterexample | undefined {
-  const failure = report.simulations?.failure
-  const found = failure && !failure.shorter ? ofSimulation(report, failure) : ofWorld(report)
+  const searches = violatingSearches(report)
+  const failure = searches.simulations?.failure
+  const found = failure && !failure.shorter ? ofSimulation(searches, failure) : ofWorld(searches)
   if (!found?.explanation) return found
   const ofRun = found.replay.kind === 'run' ? replayCommand(found.replay.scenario) : undefined
   const [first, ...others] = [commands.replay, ofRun, commands.check].filter(
@@ -63,7 +64,12 @@ export function foundCounterexample(
     }),
     ...command,
   }
-  return { ...found, explanation, page: { ...found.page, explanation } }
+  return { ...found, explanation, page: { ...found.page, explanation, verdict: report.verdict } }
+}
+
+/** The report, with the worlds and simulations that have its counterexample even if that needs guessed values. */
+export function violatingSearches(report: CheckReport): CheckReport {
+  return { ...report, ...report.guessedViolation }
 }
 
 /** The report with the explanation of its violation, if it has one. */

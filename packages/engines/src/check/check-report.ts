@@ -14,7 +14,7 @@ import { evidenceOf, mergedProperties, unexercisedBy, vacuity } from './check-ev
 import type { CheckSubject } from './check-subject.ts'
 import type { Claim } from './claim.ts'
 import { type DeepSearchReport, deepSearchReport, searchedWorlds } from './deep-report.ts'
-import { neededGuesses } from './needed-guesses.ts'
+import type { GuessedFinding, GuessedViolation } from './guessed-finding.ts'
 import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
 import { claimsOf, withLimits } from './proved-claims.ts'
 import type { DeepOutcome } from './random-searches.ts'
@@ -99,13 +99,15 @@ export interface CheckReport
   /** The protocol's parameters, with the values that the searches gave them. Absent if it has none. */
   readonly parameters?: readonly CheckedParameter[]
   /**
-   * If the verdict is `violated`: the values that were guessed from the names of parameters, and without which the
-   * runs that were found do not show the violation. Absent if there are none.
+   * If the check has found a violation only with values that it guessed: those values. The verdict is then
+   * `inconclusive`.
    */
   readonly neededGuesses?: { readonly [parameter: string]: number }
+  /** The violation that needs `neededGuesses`. The other members describe the searches without guesses. */
+  readonly guessedViolation?: GuessedViolation
   /** For each file of the user's protocol, the lines that never ran in the simulations and the deep search. */
   readonly linesNeverRun?: LinesNeverRun
-  /** If the verdict is `violated`: why, as the terminal and the lab show it. */
+  /** If the verdict is `violated`, or there is a `guessedViolation`: why, as the terminal and the lab show it. */
   readonly explanation?: Explanation
   /** If the verdict is `held`: descriptions of what the check did not cover. */
   readonly leftOut?: readonly string[]
@@ -124,6 +126,7 @@ export interface CheckOutcome {
   readonly simulations?: SimulationsOutcome | undefined
   readonly deep?: DeepOutcome | undefined
   readonly linesNeverRun?: LinesNeverRun | undefined
+  readonly guessed?: GuessedFinding | undefined
 }
 
 export function checkReport(
@@ -157,7 +160,7 @@ export function checkReport(
   const verdict = verdictOf(
     subject,
     { worlds, deciding, properties, evidence, idle, openGoal: undecidedGoal(subject, outcome) },
-    findingsOfSimulations(simulated, storm),
+    [doubt(outcome.guessed?.because), ...findingsOfSimulations(simulated, storm)],
     interrupted ? `interrupted${phase}; no violation so far` : undefined,
   )
   const isExplored = worlds.every(
@@ -188,7 +191,7 @@ export function checkReport(
     ...(mayHold && propertiesLeftOut(subject, outcome, properties)),
     ...(simulated && { simulations: simulated }),
     ...(deep && { deepSearch: deepSearchReport(deep) }),
-    ...parametersOf(subject, outcome, worlds, simulated),
+    ...parametersOf(subject, outcome),
     ...(linesNeverRun && { linesNeverRun }),
     ...(hasProof && { leftOut: notCoveredBy(subject, exploredWorlds(searched)) }),
   }
@@ -258,14 +261,11 @@ function faultsNeverTried(
 
 function parametersOf(
   subject: CheckSubject,
-  { searched, simulations, deep }: CheckOutcome,
-  worlds: CheckReport['worlds'],
-  simulated: SimulationsReport | undefined,
-): Pick<CheckReport, 'parameters' | 'neededGuesses'> {
-  const parameters = checkedParameters(subject, searched, simulations, deep)
-  if (parameters.length === 0) return {}
-  const needed = neededGuesses(subject, worlds, simulated?.failure)
-  return { parameters, ...(Object.keys(needed).length > 0 && { neededGuesses: needed }) }
+  outcome: CheckOutcome,
+): Pick<CheckReport, 'parameters' | 'neededGuesses' | 'guessedViolation'> {
+  const { searched, guessed } = outcome
+  const parameters = checkedParameters(subject, searched, [outcome, guessed ?? {}])
+  return parameters.length === 0 ? {} : { parameters, ...guessed?.violation }
 }
 
 /** If a property was not exercised, the report says so already, and its lines need no remark. */

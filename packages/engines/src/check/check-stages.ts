@@ -4,9 +4,12 @@ import { defaultDeepSteps, userSettingsOf } from '@quorate/core/model-checker/de
 import type { Job } from '../job.ts'
 import { optionalPart, stoppable } from '../process/watchdog/watchdog.ts'
 import { UsageError } from '../usage-error.ts'
-import { type CheckReport, checkReport } from './check-report.ts'
+import { type CheckOutcome, type CheckReport, checkReport } from './check-report.ts'
 import type { CheckSubject, DeepSubject } from './check-subject.ts'
 import { ExhaustiveSearches, hasLimit } from './exhaustive-searches.ts'
+import { guessedFinding } from './guessed-finding.ts'
+import { GuessingSearches } from './guessing-searches.ts'
+import { neededGuesses } from './needed-guesses.ts'
 import { RandomSearches } from './random-searches.ts'
 import type { SearchChoice } from './search-choice.ts'
 import { shorterRun } from './shorter-run.ts'
@@ -28,45 +31,60 @@ export async function checkWorlds(
   if (choice.redis !== undefined) await checkRedis(subject, choice.redis, job)
   const steps = deepStepsOf(subject, choice)
   const worlds = new ExhaustiveSearches(subject, choice, job)
+  const deep = () => withoutSkipped(subject.deep as DeepSubject, worlds)
   const random =
     steps > 0
-      ? new RandomSearches(
-          () => withoutSkipped(subject.deep as DeepSubject, worlds),
-          steps,
-          choice,
-          job,
-        )
+      ? new GuessingSearches(subject, new RandomSearches(deep, steps, choice, job), job)
       : undefined
-  const isOver = () => job.signal.aborted || worlds.hasFailed || random?.hasFailed
+  const isOver = () => job.signal.aborted || worlds.hasFailed || random?.current.hasFailed
   const search = async () => {
     if (random && choice.isDefault && !subject.deep?.plan.onlyOwnWorlds) {
-      await random.runFirstSimulations()
+      await random.run('runFirstSimulations')
       // Even after a failed simulation, since a shortest counterexample is easier to read than a shrunk run.
-      if (!random.hasFailed) await worlds.exploreBriefly(false)
+      if (!random.current.hasFailed) await worlds.exploreBriefly(false)
       else await optionalPart(noShorterRun, job.notify, () => worlds.exploreBriefly(true))
-      if (!isOver()) await random.runShortTrials()
+      if (!isOver()) await random.run('runShortTrials')
     }
     if (!isOver() && !(random && choice.name === 'deep')) await worlds.explore()
-    if (!isOver()) await random?.runTrials()
+    if (!isOver()) await random?.run('runTrials')
   }
   try {
     await stoppable(search)
   } finally {
-    await random?.close()
+    await random?.current.close()
   }
-  const shrunk =
-    random &&
-    (await withShrunkFailure(random.simulated, !worlds.hasFailed, keptSettings(subject), job))
-  const simulations = shrunk && (await withShorterRun(shrunk, subject, choice, job))
-  const { searched, skipped } = worlds
-  const outcome = {
-    searched,
-    skipped,
-    simulations,
-    deep: random?.deep,
-    linesNeverRun: random?.linesNeverRun,
-  }
+  const ofRandom = random && (await randomOutcome(random, worlds.hasFailed, subject, choice, job))
+  const outcome = { searched: worlds.searched, skipped: worlds.skipped, ...ofRandom }
   return checkReport(subject, choice.name, outcome, job.signal.aborted)
+}
+
+/**
+ * The results of the random searches, with a failed simulation shrunk. A violation without guesses wins over whatever
+ * the searches with guesses have found.
+ */
+async function randomOutcome(
+  { current, setAside }: GuessingSearches,
+  hasWorldFailed: boolean,
+  subject: CheckSubject,
+  choice: SearchChoice,
+  job: Job,
+): Promise<Omit<CheckOutcome, 'searched' | 'skipped'>> {
+  const outcomeOf = async ({ simulated, deep, linesNeverRun }: RandomSearches, needed = {}) => {
+    const keep = keptSettings(subject, needed)
+    const shrunk = await withShrunkFailure(simulated, !hasWorldFailed, keep, job)
+    const simulations = shrunk && (await withShorterRun(shrunk, subject, choice, job))
+    return { simulations, deep, linesNeverRun }
+  }
+  const outcome = await outcomeOf(current)
+  if (!setAside || hasWorldFailed || current.hasFailed) return outcome
+  const { searches, error } = setAside
+  // The guesses are not to blame for a storm that also happens without them.
+  const hasStorm = current.simulated.some(({ storm }) => storm)
+  if (hasStorm && !searches.hasFailed && error === undefined) return outcome
+  const needed = await neededGuesses(subject, searches)
+  const withGuesses = await outcomeOf(searches, needed)
+  if (searches.hasFailed && Object.keys(needed).length === 0) return withGuesses
+  return { ...outcome, guessed: guessedFinding(subject, { ...withGuesses, error }, needed) }
 }
 
 async function withShorterRun(
@@ -84,8 +102,17 @@ async function withShorterRun(
   return { ...outcome, failure: { ...failure, shorter } }
 }
 
-function keptSettings({ deep }: CheckSubject): ShrinkOptions['keep'] {
-  return deep && { nodes: deep.plan.nodes, parameters: userSettingsOf(deep.plan).parameters }
+/** The report names the needed guesses, so the shrunk run must still have them. */
+function keptSettings(
+  { deep }: CheckSubject,
+  needed: CheckReport['neededGuesses'],
+): ShrinkOptions['keep'] {
+  return (
+    deep && {
+      nodes: deep.plan.nodes,
+      parameters: { ...needed, ...userSettingsOf(deep.plan).parameters },
+    }
+  )
 }
 
 function withoutSkipped(deep: DeepSubject, { skipped }: ExhaustiveSearches): DeepSubject {

@@ -1,137 +1,110 @@
-import { listText } from '@quorate/core/captions/caption-text'
-import { Experiment, planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
-import type { CheckWorld } from '@quorate/core/model'
-import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
+import { Experiment, planOf, type Scenario } from '@quorate/core/experiments'
+import type { Protocol } from '@quorate/core/model'
+import type { ExploredViolation } from '@quorate/core/model-checker'
 import {
   optionsOfSubject,
   replayViolation,
 } from '@quorate/core/model-checker/counterexample/counterexample-replay'
-import { variantNamed } from '@quorate/core/protocols'
-import { worldDefaults } from '@quorate/core/worlds/world-parameters'
+import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
+import { guessedParameters } from '@quorate/core/worlds/small-counts'
+import { withWorldDefaults } from '@quorate/core/worlds/world-parameters'
+import { stoppable } from '../process/watchdog/watchdog.ts'
 import type { CheckSubject } from './check-subject.ts'
-import type { SimulationFailure } from './simulations/simulations-report.ts'
-import { mayBeGuess } from './varied-parameters.ts'
-import type { CheckedWorldReport, CounterexampleReport } from './world-report.ts'
+import type { RandomSearches } from './random-searches.ts'
+import type { FailedRun } from './simulations/simulation-batch.ts'
+import type { TrialTask } from './trial-task.ts'
 
 type Values = { readonly [name: string]: number }
-
-/** A run that shows the violation. */
-interface ViolatingRun {
-  readonly parameters: Values
-  violatesWith(parameters: Values): boolean
-}
 
 /** No simulation of a check is longer. */
 const maxEvents = 150_000
 
-/**
- * The guessed values that a violation needs. A value is needed if no run that shows the violation still shows it
- * without that value. The original run counts too, since a small count may only have helped to shrink it.
- */
-export function neededGuesses(
+/** The parameters for which the random searches of this subject guess, each with the values that they try. */
+export function possibleGuesses({ protocol, deep }: CheckSubject): Map<string, number[]> {
+  if (!protocol || !deep || deep.plan.onlyOwnWorlds) return new Map()
+  return new Map(guessedParameters(protocol, userSettingsOf(deep.plan).parameters ?? {}))
+}
+
+/** The values of a run that the check may have guessed. The protocol may also have chosen such a value itself. */
+export function guessesIn(
   subject: CheckSubject,
-  worlds: readonly CheckedWorldReport[],
-  failure: SimulationFailure | undefined,
+  { parameters = {} }: Pick<Scenario, 'parameters'>,
 ): Values {
-  // The guesses for the built-in protocols are known to be allowed, and a user cannot declare their parameters.
-  if (!subject.protocol || extendsBuiltIn(subject.protocol.node)) return {}
-  const runs = violatingRuns(subject.name, worlds, failure)
-  const found = violatedWorld(worlds, failure)?.world as CheckWorld | undefined
-  const chosen = {
-    ...(found && worldDefaults(subject.protocol, found.nodes)),
-    ...(failure && chosenByProtocol(failure.scenario)),
-  }
-  let needed = Object.entries(runs[0]?.parameters ?? {}).filter(
-    ([name, value]) => mayBeGuess(subject, name, value) && chosen[name] !== value,
+  const possible = possibleGuesses(subject)
+  return only(parameters, (name, value) => possible.get(name)?.includes(value))
+}
+
+/**
+ * The guessed values without which the run that these searches have found does not show its violation. Empty if they
+ * have found none. It uses the original run, because a shrunk run also fixes the defaults that follow from a guess.
+ */
+export async function neededGuesses(
+  subject: CheckSubject,
+  { simulated, deep }: RandomSearches,
+): Promise<Values> {
+  const failure = simulated.at(-1)?.failure
+  if (failure) return neededInSimulation(subject, failure)
+  const { task, result } = deep?.trials.at(-1) ?? {}
+  return task && result?.violation ? neededInTrial(subject, task, result.violation) : {}
+}
+
+async function neededInSimulation(
+  subject: CheckSubject,
+  { scenario, property }: FailedRun,
+): Promise<Values> {
+  const guesses = guessesIn(subject, scenario)
+  const needed = await fewestOf(guesses, (kept) => {
+    const others = only(scenario.parameters ?? {}, (name) => !Object.hasOwn(guesses, name))
+    const experiment = new Experiment(planOf({ ...scenario, parameters: { ...others, ...kept } }))
+    if (!experiment.advance(maxEvents)) experiment.world.finish()
+    const { properties, outside } = experiment.report(0)
+    return !outside && properties.some(({ name, witness }) => name === property.name && witness)
+  })
+  // Only a batch can tell whether a stall is excused, or whether a property fails more often than its bound allows.
+  const isProof =
+    property.kind === 'safety' &&
+    !subject.protocol?.rateBounds?.some((bound) => bound.property === property.name)
+  return isProof || Object.keys(needed).length > 0 ? needed : guesses
+}
+
+function neededInTrial(
+  subject: CheckSubject,
+  { protocol: name, world }: TrialTask,
+  { property, path: steps }: ExploredViolation,
+): Promise<Values> {
+  const protocol = subject.protocol as Protocol
+  const given = subject.deep && userSettingsOf(subject.deep.plan).parameters
+  const declared = only(world.parameters ?? {}, (parameter, value) =>
+    protocol.node.schema.parameters[parameter]?.valuesToTry?.includes(value),
   )
-  if (needed.length === 0) return {}
-  const violatesWithOnly = (kept: typeof needed) =>
-    runs.some((run) => {
-      const parameters = Object.entries(run.parameters).filter(
-        ([name, value]) =>
-          kept.some(([other]) => other === name) ||
-          !mayBeGuess(subject, name, value) ||
-          chosen[name] === value,
-      )
-      try {
-        return run.violatesWith(Object.fromEntries(parameters))
-      } catch {
-        // The protocol refuses these values, or a step of the run is impossible with them.
-        return false
-      }
-    })
-  if (violatesWithOnly([])) return {}
-  for (const guess of needed) {
-    const others = needed.filter((one) => one !== guess)
-    if (others.length > 0 && violatesWithOnly(others)) needed = others
+  return fewestOf(guessesIn(subject, world), (kept) => {
+    // The world's defaults may follow from a guess, so they are computed again.
+    const parameters = { ...declared, ...kept, ...given }
+    const changed = withWorldDefaults(protocol, { ...world, parameters })
+    const options = optionsOfSubject({ protocol: name, world: changed as never })
+    return replayViolation(options, { property, steps }).broken !== undefined
+  })
+}
+
+/** Leaves out one guess after another, for as long as the run still shows the violation. */
+async function fewestOf(guesses: Values, violatesWith: (kept: Values) => boolean): Promise<Values> {
+  const violates = async (kept: Values) => {
+    try {
+      return await stoppable(() => violatesWith(kept))
+    } catch {
+      // The protocol refuses these values, or a step of the run is impossible with them.
+      return false
+    }
   }
-  return Object.fromEntries(needed)
-}
-
-/** The sentences that follow the headline of a violation that needs these guessed values. */
-export function neededGuessesText(needed: Values): string {
-  const settings = Object.entries(needed).map((pair) => pair.join('='))
-  const [names, values, itsName] =
-    settings.length === 1
-      ? ['that parameter', 'value', "the parameter's name"]
-      : ['those parameters', 'values', "the parameters' names"]
-  return `This run needs ${listText(settings)}, which the check guessed from ${itsName}. If the protocol does not allow the guessed ${values}, declare valuesToTry for ${names}: a list of allowed values, or [] to keep the default.`
-}
-
-function violatedWorld(
-  worlds: readonly CheckedWorldReport[],
-  failure: SimulationFailure | undefined,
-) {
-  return failure ? failure.shorter : worlds.find(({ counterexample }) => counterexample)
-}
-
-/** The run that the report shows comes first. */
-function violatingRuns(
-  protocol: string,
-  worlds: readonly CheckedWorldReport[],
-  failure: SimulationFailure | undefined,
-): ViolatingRun[] {
-  const found = violatedWorld(worlds, failure)
-  const ofWorld = found?.counterexample
-    ? [runInWorld(protocol, found.world as CheckWorld, found.counterexample)]
-    : []
-  if (!failure) return ofWorld
-  const scenarios = [...(failure.shrunk ? [failure.shrunk.scenario] : []), failure.scenario]
-  return [...ofWorld, ...scenarios.map((one) => simulatedRun(one, failure.property))]
-}
-
-function runInWorld(
-  protocol: string,
-  world: CheckWorld,
-  { property, steps, cycle = [] }: CounterexampleReport,
-): ViolatingRun {
-  const path = {
-    property,
-    steps: [...steps, ...cycle],
-    ...(cycle.length > 0 && { lasso: steps.length }),
+  if (Object.keys(guesses).length === 0 || (await violates({}))) return {}
+  let needed = guesses
+  for (const left of Object.keys(guesses)) {
+    const others = only(needed, (name) => name !== left)
+    if (Object.keys(others).length > 0 && (await violates(others))) needed = others
   }
-  return {
-    parameters: world.parameters ?? {},
-    violatesWith(parameters) {
-      const options = optionsOfSubject({ protocol, world: { ...world, parameters } as never })
-      return replayViolation(options, path).broken !== undefined
-    },
-  }
+  return needed
 }
 
-function simulatedRun(scenario: Scenario, property: string): ViolatingRun {
-  return {
-    parameters: scenario.parameters ?? {},
-    violatesWith(parameters) {
-      const experiment = new Experiment(planOf({ ...scenario, parameters }))
-      if (!experiment.advance(maxEvents)) experiment.world.finish()
-      return experiment.properties().some(({ name, witness }) => name === property && witness)
-    },
-  }
-}
-
-/** The values that a planted bug or the protocol's `swarmSettings` gave to a simulation. */
-function chosenByProtocol({ parameters: _, ...scenario }: Scenario): Values {
-  const { mutant } = variantNamed(scenario.protocol)
-  return { ...withDrawnSettings(scenario).parameters, ...mutant?.parameters }
+function only(values: Values, isKept: (name: string, value: number) => unknown): Values {
+  return Object.fromEntries(Object.entries(values).filter(([name, value]) => isKept(name, value)))
 }

@@ -80,6 +80,17 @@ export class RandomSearches {
     return Boolean(failure ?? this.simulated[0]?.storm)
   }
 
+  /** The same searches from the start, without guessed values. They get what is left of a time budget. */
+  withoutGuesses(): RandomSearches {
+    const subject = () => ({
+      ...this.#subject,
+      plan: { ...this.#subject.plan, withoutGuesses: true },
+    })
+    const { budgetSeconds: total } = this.#choice
+    const choice = { ...this.#choice, budgetSeconds: total && total - this.#seconds }
+    return new RandomSearches(subject, this.#steps, choice, this.#job)
+  }
+
   /** The first batch of simulations. It runs here, since most mistakes show before a thread has started. */
   runFirstSimulations(): Promise<void> {
     const tasks = [this.#batch(0)]
@@ -121,8 +132,11 @@ export class RandomSearches {
       finished: (task: Task, result: TaskResult) => this.#note(task, result),
       progress: (current: Task | undefined) => this.#progressLine(current, seconds()),
     }
-    await runInOrder(stream, runner ?? (await this.#sharedRunner()), job)
-    this.#seconds = seconds()
+    try {
+      await runInOrder(stream, runner ?? (await this.#sharedRunner()), job)
+    } finally {
+      this.#seconds = seconds()
+    }
   }
 
   async #sharedRunner(): Promise<TrialRunner> {
@@ -142,8 +156,9 @@ export class RandomSearches {
     const { name: protocol, plan } = this.#subject
     const { parameters = {}, properties } = userSettingsOf(plan)
     const { seed } = this.#choice
+    const { nodes, withoutGuesses } = plan
     const first = batch * runsPerBatch
-    return { protocol, nodes: plan.nodes, parameters, properties, seed, first, work: batchWork }
+    return { protocol, nodes, parameters, properties, withoutGuesses, seed, first, work: batchWork }
   }
 
   /** The next trial, within the steps and the time that are left. It stays the next until it is taken. */

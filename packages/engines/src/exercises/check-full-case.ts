@@ -18,7 +18,7 @@ export async function checkFullCase(
   })
   const report = await checkWorlds(subject, searchChoice(check), job)
   const { verdict, because = '', worlds, simulations, deepSearch, uniqueStates } = report
-  const found = foundCounterexample(report)
+  const found = verdict === 'violated' && foundCounterexample(report)
   if (found) {
     const failure = simulations?.failure
     const { property, message } = failure

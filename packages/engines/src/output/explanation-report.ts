@@ -18,22 +18,24 @@ interface ReportStyle {
   readonly ascii?: boolean | undefined
   /** Whether the verdict and the headings get a terminal's styles. */
   readonly isStyled?: boolean
+  /** The verdict in the headline (default: `violated`). */
+  readonly verdict?: keyof typeof verdictWords | undefined
   /** Makes a command ready to be typed. */
   readonly typed?: (command: string) => string
 }
 
 /** An explanation as the beginning of a report: the verdict, the parts, and the command that repeats the run. */
 export function explanationReport(explanation: Explanation, style: ReportStyle): string[] {
-  const { columns, ascii = false, isStyled = false, typed = String } = style
+  const { columns, ascii = false, isStyled = false, typed = String, verdict = 'violated' } = style
   const { summary, command } = explanation
-  const word = verdictWords.violated
+  const word = verdictWords[verdict]
   const emphasize = (heading: string) => (isStyled ? styleText('bold', heading) : heading)
   const [first = '', ...more] = wrapped(`${word}: ${summary}`, columns - 2)
   const width = Number.isFinite(columns) ? columns : columnsOfFiles
   const repeat = (line: string) => emphasize(headings.command) + line.slice(headings.command.length)
   const label = `${headings.command}:`
   return [
-    (isStyled ? styledAs('violated', word) : word) + first.slice(word.length),
+    (isStyled ? styledAs(verdict, word) : word) + first.slice(word.length),
     ...more.map((line) => `  ${line}`),
     '',
     ...explanationLines(explanation, { columns: width, ascii, emphasize }),

@@ -1,6 +1,7 @@
 import { type MessageDiagram, svgDiagram } from '@quorate/core/diagram'
 import { momentWords } from '@quorate/core/diagram/message-diagram'
 import type { Explanation } from '@quorate/core/explanation/explanation'
+import type { Verdict } from '@quorate/core/model/verdict'
 import { explanationPage } from './explanation-page.ts'
 import { page, type Section, table } from './page.ts'
 
@@ -18,14 +19,16 @@ export interface DiagramPage {
   readonly foot: string
   /** If given, the page begins with it instead of the title and the summary. */
   readonly explanation?: Explanation | undefined
+  /** The verdict above the explanation (default: `violated`). */
+  readonly verdict?: Verdict
 }
 
 /** A page with a diagram, and every moment of it in words. */
 export function diagramPage(
   diagram: MessageDiagram,
-  { title, lead, counts, foot, explanation }: DiagramPage,
+  { title, lead, counts, foot, explanation, verdict }: DiagramPage,
 ): string {
-  if (explanation) return explanationPage(explanation, [diagramSection(diagram)], foot)
+  if (explanation) return explanationPage(explanation, [diagramSection(diagram)], foot, verdict)
   const rows = diagram.moments.map((moment, index) => [
     String(moment.number),
     momentWords(diagram, index).join('; '),

@@ -8,8 +8,9 @@ export function explanationPage(
   explanation: Explanation,
   sections: readonly Section[],
   foot: string,
+  verdict: keyof typeof verdictWords = 'violated',
 ): string {
-  const title = `${verdictWords.violated}: ${explanation.property}`
+  const title = `${verdictWords[verdict]}: ${explanation.property}`
   return page(title, explanation.summary, sections, foot, explanationMarkup(explanation))
 }
 

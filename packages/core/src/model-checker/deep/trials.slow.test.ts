@@ -36,7 +36,7 @@ test('a crash-tolerant log gets three sizes, reads, unsynced writes and membersh
   expect(distinct(worlds, ({ nodes }) => nodes)).toEqual(['3', '4', '5'])
   expect(distinct(worlds, ({ name }) => name)).toEqual(
     expect.arrayContaining([
-      '3 nodes, several requests per client, reads, crashes, small counts',
+      '3 nodes, several requests per client, reads, crashes, varied parameters',
       '3 nodes, crashes that lose unsynced writes',
       '5 nodes, membership changes, crashes',
     ]),

@@ -36,7 +36,9 @@ abstract class LongestChain extends machine({
   record: union({}),
   command: Command,
   timers: ['slot'],
-  parameters: { depth: { what: '', unit: 'blocks', initial: 2, minimum: 1, maximum: 1000 } },
+  parameters: {
+    depth: { what: '', unit: 'blocks', initial: 2, minimum: 1, maximum: 1000, valuesToTry: [] },
+  },
 }) {
   apply(): void {}
 

@@ -31,6 +31,7 @@ export const logParameters = {
     initial: 256,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxPendingRequests: {
     what: 'a node ignores requests once it has this many pending',
@@ -38,6 +39,7 @@ export const logParameters = {
     initial: 65_536,
     minimum: 1,
     maximum: 100_000_000,
+    valuesToTry: [],
   },
   maxSessions: {
     what: 'maximum number of client sessions; the least recently used expire first',
@@ -45,6 +47,7 @@ export const logParameters = {
     initial: 10_000,
     minimum: 1,
     maximum: 100_000_000,
+    valuesToTry: [],
   },
 } as const
 

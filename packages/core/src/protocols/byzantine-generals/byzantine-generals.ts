@@ -93,6 +93,7 @@ const parameters = {
     initial: 1,
     minimum: 0,
     maximum: 1_000,
+    valuesToTry: [],
   },
   roundMs: {
     what: 'length of a round; must exceed the time to deliver and handle any message',

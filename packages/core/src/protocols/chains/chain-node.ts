@@ -63,6 +63,7 @@ export const chainParameters = {
     initial: 256,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxMempoolTransactions: {
     what: 'a node refuses transactions once it has this many that are in no block',
@@ -70,6 +71,7 @@ export const chainParameters = {
     initial: 65_536,
     minimum: 1,
     maximum: 100_000_000,
+    valuesToTry: [],
   },
 } as const
 

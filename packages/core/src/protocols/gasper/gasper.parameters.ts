@@ -9,6 +9,7 @@ export const gasperParameters = {
     initial: 64,
     minimum: 1,
     maximum: 16_384,
+    valuesToTry: [],
   },
   slotMs: {
     what: 'length of a slot; attestations are due after a third of it',
@@ -23,6 +24,7 @@ export const gasperParameters = {
     initial: 8,
     minimum: 1,
     maximum: 1_024,
+    valuesToTry: [],
   },
   proposerScoreBoost: {
     what: 'extra weight of a timely block during its slot, relative to one slot’s committee',
@@ -37,6 +39,7 @@ export const gasperParameters = {
     initial: 2 ** 24,
     minimum: 1,
     maximum: 2 ** 24,
+    valuesToTry: [],
   },
   exitChurnEth: {
     what: 'maximum stake that may exit in one epoch',
@@ -44,6 +47,7 @@ export const gasperParameters = {
     initial: 128,
     minimum: 32,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   shuffleSeed: {
     what: 'public seed from which committees and proposers are drawn; with 0 they take turns in order',
@@ -51,6 +55,7 @@ export const gasperParameters = {
     initial: 1,
     minimum: 0,
     maximum: 2 ** 32 - 1,
+    valuesToTry: [],
   },
   maxBlocksPerReply: {
     what: 'maximum number of blocks in one catch-up response',
@@ -58,6 +63,7 @@ export const gasperParameters = {
     initial: 128,
     minimum: 1,
     maximum: 1_024,
+    valuesToTry: [1, 2, 3, 5],
   },
   ...chainParameters,
 } as const

@@ -25,6 +25,7 @@ export const hotStuffParameters = {
     initial: 64,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   checkpointBlocks: {
     what: 'number of blocks between checkpoints; the signatures for one must be collected before the next is due',
@@ -32,6 +33,7 @@ export const hotStuffParameters = {
     initial: 256,
     minimum: 4,
     maximum: 1_000_000_000,
+    valuesToTry: [4, 5],
   },
   maxSessions: logParameters.maxSessions,
 } as const

@@ -79,6 +79,7 @@ const schema = {
       initial: 8,
       minimum: 2,
       maximum: 1_000,
+      valuesToTry: [],
     },
   },
 } as const

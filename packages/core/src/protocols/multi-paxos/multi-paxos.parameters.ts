@@ -38,6 +38,7 @@ export const multiPaxosParameters = {
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxSlotsPerAccept: {
     what: 'maximum number of slots in one phase 2 message',
@@ -45,6 +46,7 @@ export const multiPaxosParameters = {
     initial: 256,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxBytesPerAccept: {
     what: 'no further value is added to a phase 2 message once it holds this many bytes',
@@ -52,6 +54,7 @@ export const multiPaxosParameters = {
     initial: 131_072,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [24, 64, 200],
   },
   maxAcceptsInFlight: {
     what: 'maximum number of phase 2 messages in flight; further values are batched',
@@ -59,6 +62,7 @@ export const multiPaxosParameters = {
     initial: 16,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxSlotsAsked: {
     what: 'maximum number of slots in one catch-up request',
@@ -66,6 +70,7 @@ export const multiPaxosParameters = {
     initial: 4_096,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxPendingReads: {
     what: 'a leader refuses reads once it has this many pending',
@@ -73,6 +78,7 @@ export const multiPaxosParameters = {
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [],
   },
   snapshotSlots: {
     what: 'number of executed slots between snapshots',
@@ -80,6 +86,7 @@ export const multiPaxosParameters = {
     initial: 10_000,
     minimum: 1,
     maximum: 1_000_000_000,
+    valuesToTry: [1, 2, 3, 5],
   },
   snapshotMs,
   trailingSlots: {
@@ -88,6 +95,7 @@ export const multiPaxosParameters = {
     initial: 1_000,
     minimum: 0,
     maximum: 1_000_000_000,
+    valuesToTry: [0, 1, 2, 3, 5],
   },
   snapshotPieceBytes: {
     what: 'size of a snapshot chunk',
@@ -95,6 +103,7 @@ export const multiPaxosParameters = {
     initial: 65_536,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [24, 64, 200],
   },
   maxSnapshotBytesAsked: {
     what: 'number of snapshot bytes requested at once',
@@ -102,6 +111,7 @@ export const multiPaxosParameters = {
     initial: 1_048_576,
     minimum: 1,
     maximum: 1_073_741_824,
+    valuesToTry: [24, 64, 200],
   },
   maxSessions: {
     what: 'maximum number of client sessions; must exceed the number of clients active during any one request',
@@ -109,6 +119,7 @@ export const multiPaxosParameters = {
     initial: 10_000,
     minimum: 1,
     maximum: 100_000_000,
+    valuesToTry: [],
   },
 } as const
 

@@ -23,6 +23,7 @@ export const mysticetiParameters = {
     initial: 50,
     minimum: 2,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   checkpointRounds: {
     what: 'number of rounds between checkpoints; must be the same on all nodes',
@@ -30,6 +31,7 @@ export const mysticetiParameters = {
     initial: 256,
     minimum: 4,
     maximum: 1_000_000_000,
+    valuesToTry: [4, 5],
   },
   maxRoundsPerReply: {
     what: 'maximum number of rounds in one catch-up response',
@@ -37,6 +39,7 @@ export const mysticetiParameters = {
     initial: 32,
     minimum: 4,
     maximum: 1_024,
+    valuesToTry: [4, 5],
   },
   ...logParameters,
 } as const

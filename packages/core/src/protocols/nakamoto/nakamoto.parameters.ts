@@ -30,6 +30,7 @@ const attackParameters = {
     initial: 40,
     minimum: 2,
     maximum: 120,
+    valuesToTry: [],
   },
   attackConfirmations: {
     what: 'the merchant hands over the goods after this many confirmations of the payment',
@@ -37,6 +38,7 @@ const attackParameters = {
     initial: 6,
     minimum: 1,
     maximum: 10_000,
+    valuesToTry: [],
   },
   attackPremined: {
     what: 'the secret blocks that a double-spender mines before sending the payment; 1 in Rosenfeld',
@@ -44,6 +46,7 @@ const attackParameters = {
     initial: 1,
     minimum: 0,
     maximum: 100,
+    valuesToTry: [],
   },
   attackGiveUp: {
     what: 'a double spend is abandoned when its branch is this many blocks behind',
@@ -51,6 +54,7 @@ const attackParameters = {
     initial: 20,
     minimum: 1,
     maximum: 10_000,
+    valuesToTry: [],
   },
   attackVictim: {
     what: 'the node that is eclipsed; -1: the last one',
@@ -58,6 +62,7 @@ const attackParameters = {
     initial: -1,
     minimum: -1,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
 } as const
 
@@ -93,6 +98,7 @@ export const nakamotoParameters = {
     initial: 6,
     minimum: 1,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   miners: {
     what: 'how many nodes mine, from node 0 on',
@@ -100,6 +106,7 @@ export const nakamotoParameters = {
     initial: 1_000_000,
     minimum: 0,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   blockBytes: {
     what: 'simulated bytes of transactions in a block, in addition to those it carries',
@@ -107,6 +114,7 @@ export const nakamotoParameters = {
     initial: 0,
     minimum: 0,
     maximum: 4_000_000,
+    valuesToTry: [],
   },
   compactBlockBytes: {
     what: 'simulated bytes in a compact block, in addition to those it carries',
@@ -114,6 +122,7 @@ export const nakamotoParameters = {
     initial: 0,
     minimum: 0,
     maximum: 4_000_000,
+    valuesToTry: [],
   },
   compactBlockUsage: {
     what: 'the probability that the mempool has all simulated transactions of a compact block',
@@ -128,6 +137,7 @@ export const nakamotoParameters = {
     initial: 0,
     minimum: 0,
     maximum: 3,
+    valuesToTry: [],
   },
   requestTimeoutMs: {
     what: 'how long a peer may take to answer before another is asked',
@@ -142,6 +152,7 @@ export const nakamotoParameters = {
     initial: 20_000,
     minimum: 2_000,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   staleTipSpacings: {
     what: 'after this many block intervals without a new tip, a node announces the old one again',
@@ -163,6 +174,7 @@ export const nakamotoParameters = {
     initial: 5_000_000,
     minimum: 0,
     maximum: 300_000_000,
+    valuesToTry: [],
   },
   timewarpGraceSeconds: {
     what: "a period's first block may be this much earlier than the block before it, and no more (BIP94: 600); -1: the chain’s own rule",

@@ -103,6 +103,7 @@ const parameters = {
     initial: 0,
     minimum: 0,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   backoffMs: {
     what: 'maximum random backoff of a preempted proposer, doubled each time; 0 to retry at once',

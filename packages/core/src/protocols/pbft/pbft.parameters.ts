@@ -30,6 +30,7 @@ export const pbftParameters = {
     initial: 256,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxInFlight: {
     what: 'maximum number of batches proposed but not executed; further requests form larger batches',
@@ -37,6 +38,7 @@ export const pbftParameters = {
     initial: 2,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1],
   },
   checkpointInterval: {
     what: 'number of sequence numbers between checkpoints (§4.3)',
@@ -44,6 +46,7 @@ export const pbftParameters = {
     initial: 128,
     minimum: 1,
     maximum: 1_000_000,
+    valuesToTry: [1, 2, 3, 5],
   },
   logWindow: {
     what: 'H - h: how far sequence numbers may run ahead of the stable checkpoint; at least two checkpoint intervals avoid stalls (§4.3)',
@@ -51,6 +54,7 @@ export const pbftParameters = {
     initial: 256,
     minimum: 1,
     maximum: 4_000_000,
+    valuesToTry: [2, 4, 6, 10],
   },
   maxWaiting: {
     what: 'a replica refuses requests once it has this many pending',
@@ -58,6 +62,7 @@ export const pbftParameters = {
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [],
   },
   statePartBytes: {
     what: 'size of a state transfer part, each of which has its own digest',
@@ -65,6 +70,7 @@ export const pbftParameters = {
     initial: 65_536,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [24, 64, 200],
   },
   maxSessions: {
     what: 'maximum number of client sessions; the least recently used expire first',
@@ -72,6 +78,7 @@ export const pbftParameters = {
     initial: 10_000,
     minimum: 1,
     maximum: 100_000_000,
+    valuesToTry: [],
   },
 } as const
 

@@ -17,6 +17,7 @@ export const praosParameters = {
     initial: 2_160,
     minimum: 1,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   epochSlots: {
     what: 'length of an epoch, which has one nonce (default: 10k/f)',
@@ -24,6 +25,7 @@ export const praosParameters = {
     initial: 432_000,
     minimum: 1,
     maximum: 10_000_000_000,
+    valuesToTry: [],
   },
   keyPeriodSlots: {
     what: 'a node erases its signing key after this many slots, and uses the next',
@@ -31,6 +33,7 @@ export const praosParameters = {
     initial: 129_600,
     minimum: 1,
     maximum: 1_000_000_000,
+    valuesToTry: [],
   },
   attackDepth: {
     what: 'the attack private-chain publishes its chain once that undoes this many blocks',
@@ -38,6 +41,7 @@ export const praosParameters = {
     initial: 6,
     minimum: 1,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   ...chainParameters,
 } as const

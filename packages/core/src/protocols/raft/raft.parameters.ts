@@ -35,6 +35,7 @@ export const raftParameters = {
     initial: 256,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxBytesPerAppend: {
     what: 'no further entry is added to an AppendEntries once it holds this many bytes',
@@ -42,6 +43,7 @@ export const raftParameters = {
     initial: 131_072,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [24, 64, 200],
   },
   maxAppendsInFlight: {
     what: 'inflight window: maximum unacknowledged AppendEntries per follower; further entries are batched',
@@ -49,6 +51,7 @@ export const raftParameters = {
     initial: 16,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   batchWrites: {
     what: '1: send writes that arrive together in one AppendEntries (§10.2.2); 0: send each write at once',
@@ -63,6 +66,7 @@ export const raftParameters = {
     initial: 1_048_576,
     minimum: 1,
     maximum: 1_073_741_824,
+    valuesToTry: [24, 64, 200],
   },
   maxUncommittedEntries: {
     what: 'a leader refuses writes once it has this many uncommitted entries',
@@ -70,6 +74,7 @@ export const raftParameters = {
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [],
   },
   maxAppliedAtOnce: {
     what: 'maximum number of entries that a server applies before it handles messages and timers again',
@@ -77,6 +82,7 @@ export const raftParameters = {
     initial: 1_000_000_000,
     minimum: 1,
     maximum: 1_000_000_000,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxPendingReads: {
     what: 'a server refuses reads once it has this many pending',
@@ -84,6 +90,7 @@ export const raftParameters = {
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [],
   },
   snapshotEntries: {
     what: 'number of applied entries between snapshots',
@@ -91,6 +98,7 @@ export const raftParameters = {
     initial: 10_000,
     minimum: 1,
     maximum: 1_000_000_000,
+    valuesToTry: [1, 2, 3, 5],
   },
   snapshotMs,
   trailingEntries: {
@@ -99,6 +107,7 @@ export const raftParameters = {
     initial: 1_000,
     minimum: 0,
     maximum: 1_000_000_000,
+    valuesToTry: [0, 1, 2, 3, 5],
   },
   snapshotChunkBytes: {
     what: 'size of an InstallSnapshot chunk',
@@ -106,6 +115,7 @@ export const raftParameters = {
     initial: 65_536,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [24, 64, 200],
   },
   maxSessions: {
     what: 'maximum number of client sessions; must exceed the number of clients active during any one request (§6.3)',
@@ -113,6 +123,7 @@ export const raftParameters = {
     initial: 10_000,
     minimum: 1,
     maximum: 100_000_000,
+    valuesToTry: [],
   },
   clockDriftPpm: {
     what: 'maximum clock drift, which lease reads depend on (§6.4.1)',
@@ -127,6 +138,7 @@ export const raftParameters = {
     initial: 0,
     minimum: 0,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   initialLearners: {
     what: 'number of initial learners, which follow the voters; the remaining nodes start as non-members',
@@ -134,6 +146,7 @@ export const raftParameters = {
     initial: 0,
     minimum: 0,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
 } as const
 

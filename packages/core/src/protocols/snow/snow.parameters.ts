@@ -3,13 +3,21 @@ import { chainParameters } from '../chains/chain-node.ts'
 
 /** The defaults are those of avalanchego. */
 const pollParameters = {
-  k: { what: 'sample size of a poll', unit: 'votes', initial: 20, minimum: 1, maximum: 1_000 },
+  k: {
+    what: 'sample size of a poll',
+    unit: 'votes',
+    initial: 20,
+    minimum: 1,
+    maximum: 1_000,
+    valuesToTry: [],
+  },
   alphaPreference: {
     what: 'a choice with this many votes becomes the preference',
     unit: 'votes',
     initial: 15,
     minimum: 1,
     maximum: 1_000,
+    valuesToTry: [],
   },
   alphaConfidence: {
     what: 'a choice with this many votes gains confidence',
@@ -17,6 +25,7 @@ const pollParameters = {
     initial: 15,
     minimum: 1,
     maximum: 1_000,
+    valuesToTry: [],
   },
   beta: {
     what: 'a node decides after this many such polls in a row',
@@ -24,6 +33,7 @@ const pollParameters = {
     initial: 20,
     minimum: 1,
     maximum: 1_000_000,
+    valuesToTry: [],
   },
   pollTimeoutMs: {
     what: 'a node that has not answered a poll in this time casts no vote',

@@ -62,6 +62,7 @@ export const tendermintParameters = {
     initial: 256,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   maxPendingRequests: {
     what: 'a validator refuses requests once it has this many uncommitted',
@@ -69,6 +70,7 @@ export const tendermintParameters = {
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
+    valuesToTry: [],
   },
   snapshotBlocks: {
     what: 'number of blocks between snapshots; the next block carries the snapshot’s hash',
@@ -76,6 +78,7 @@ export const tendermintParameters = {
     initial: 1_000,
     minimum: 1,
     maximum: 1_000_000_000,
+    valuesToTry: [1, 2, 3, 5],
   },
   trailingBlocks: {
     what: 'number of blocks kept before a snapshot, for validators that are slightly behind',
@@ -83,6 +86,7 @@ export const tendermintParameters = {
     initial: 100,
     minimum: 0,
     maximum: 1_000_000_000,
+    valuesToTry: [0, 1, 2, 3, 5],
   },
   maxSessions: {
     what: 'maximum number of client sessions; the least recently used expire first',
@@ -90,6 +94,7 @@ export const tendermintParameters = {
     initial: 10_000,
     minimum: 1,
     maximum: 100_000_000,
+    valuesToTry: [],
   },
   heaviestWeight: {
     what: 'voting power of node 0, where every other node has 1; less than a third of the total may be faulty',
@@ -97,6 +102,7 @@ export const tendermintParameters = {
     initial: 1,
     minimum: 1,
     maximum: 1_000,
+    valuesToTry: [],
   },
 } as const
 

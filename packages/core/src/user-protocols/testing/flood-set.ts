@@ -11,7 +11,14 @@ class FloodSet extends machine({
   command: union({}),
   timers: ['round'],
   parameters: {
-    rounds: { what: 'number of rounds', unit: '', initial: 2, minimum: 1, maximum: 9 },
+    rounds: {
+      what: 'number of rounds',
+      unit: '',
+      initial: 2,
+      minimum: 1,
+      maximum: 9,
+      valuesToTry: [],
+    },
     roundMicros: { what: 'length of a round', unit: 'µs', initial: 1, minimum: 1, maximum: 1e9 },
   },
 }) {

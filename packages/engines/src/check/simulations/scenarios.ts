@@ -30,6 +30,8 @@ export interface SimulationSubject {
   readonly nodes?: number | undefined
   /** The only properties to check, if the user has named some. */
   readonly properties?: readonly string[] | undefined
+  /** If set, a count without `valuesToTry` keeps its default. */
+  readonly withoutGuesses?: boolean | undefined
   readonly seed: number
 }
 
@@ -64,7 +66,9 @@ export function withOtherValues<Drawn extends Scenario>(
   const fixed = { ...mutant?.parameters, ...subject.parameters }
   const size = planOf(scenario).nodes
   const declared = drawValuesToTry(protocol, size, fixed, random)
-  const counts = { ...declared, ...smallCounts(protocol, size, { ...declared, ...fixed }, random) }
+  const { withoutGuesses } = subject
+  const guessed = smallCounts({ protocol, withoutGuesses }, size, { ...declared, ...fixed }, random)
+  const counts = { ...declared, ...guessed }
   return Object.keys(counts).length === 0
     ? scenario
     : { ...scenario, parameters: { ...scenario.parameters, ...counts } }

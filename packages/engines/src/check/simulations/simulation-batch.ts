@@ -22,6 +22,7 @@ import {
 import { atLeast } from '@quorate/core/sweep/rates'
 import type { DeclaredFault } from '@quorate/core/system-model/declared-faults'
 import type { NeededNodes } from '@quorate/core/system-model/needed-nodes'
+import { guessedParameters } from '@quorate/core/worlds/small-counts'
 import { type PropertyBehaviour, SpecificationProbe } from '../remarks/specification-probe.ts'
 import { AimedRuns } from './aimed-runs.ts'
 import { PromisedProgress } from './promised-progress.ts'
@@ -106,8 +107,8 @@ export class SimulationBatch {
   readonly #evidence = new Map<string, boolean>()
   readonly #commandKinds = new Set<string>()
   readonly #parameters: { [name: string]: number[] } = {}
-  /** The violations so far of each property that may fail by chance. */
-  readonly #violations = new Map<string, number>()
+  /** The violations so far of the properties that may fail by chance. */
+  readonly #violations: { readonly name: string; readonly isGuessed: boolean }[] = []
   readonly #aimed: AimedRuns
   readonly #aimedScenarios: Iterator<Scenario, undefined>
   /** The work at which the aimed runs began. Undefined before that. */
@@ -254,7 +255,7 @@ export class SimulationBatch {
       this.#undecided += 1
     this.#judge(experiment, report)
     if (this.#failure) return
-    if (isCutShort) this.#noteStorm(experiment)
+    if (isCutShort) this.#storm = this.#stormIn(experiment)
     else if (!mainViolation(report.properties) && !this.#decidePace(experiment, report))
       this.#extendIfStalled(experiment, report)
   }
@@ -296,10 +297,10 @@ export class SimulationBatch {
       this.#progress = { decisions, events: world.trace.length }
   }
 
-  #noteStorm(experiment: Experiment): void {
+  #stormIn(experiment: Experiment): MessageStorm | undefined {
     const { plan, world, isOver } = experiment
     // Where messages take no time, a protocol that never rests has a huge number of events between two requests.
-    if (delayPatternOf(plan.synchrony)) return
+    if (delayPatternOf(plan.synchrony)) return undefined
     const { shape, requests } = plan.protocol
     const events = world.trace.length - this.#progress.events
     const backlog = world.backlog.storm ?? world.backlog.summary()
@@ -308,17 +309,27 @@ export class SimulationBatch {
     const mustDecide = shape === 'decision' || (shape === 'log' && requests.write)
     // Such a run would take too long to reach the time bound of liveness.
     const isStalled = mustDecide && events >= stormEventsPerNode * plan.nodes
-    if (isOver || backlog.messages >= stormMessages) this.#storm = { scenario, events, backlog }
-    else if (isStalled && this.#promised.isDue(experiment)) this.#storm = { scenario, events }
+    if (isOver || backlog.messages >= stormMessages) return { scenario, events, backlog }
+    return isStalled && this.#promised.isDue(experiment) ? { scenario, events } : undefined
   }
 
   #isBug({ name, kind }: PropertyReport, { outside }: RunReport, experiment: Experiment): boolean {
     if (outside) return false
     const bound = experiment.plan.protocol.rateBounds?.find(({ property }) => property === name)
     if (!bound) return kind === 'safety' || this.#promised.isDue(experiment, name)
-    const count = (this.#violations.get(name) ?? 0) + 1
-    this.#violations.set(name, count)
-    return atLeast(count, this.#judged, bound.maxRate) < significance
+    const isGuessed = this.#hasGuess(experiment.plan)
+    this.#violations.push({ name, isGuessed })
+    // Violations that a wrong guess has caused must not make one without guesses significant.
+    const counted = this.#violations.filter(
+      (one) => one.name === name && (isGuessed || !one.isGuessed),
+    )
+    return atLeast(counted.length, this.#judged, bound.maxRate) < significance
+  }
+
+  #hasGuess({ protocol, scenario }: Plan): boolean {
+    const { parameters, withoutGuesses } = this.#task
+    const guessed = withoutGuesses ? [] : guessedParameters(protocol, parameters)
+    return guessed.some(([name, values]) => values.includes(scenario.parameters?.[name] ?? NaN))
   }
 
   /** Only a chaos run goes on by itself until a stall is decided. */

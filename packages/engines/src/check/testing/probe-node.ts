@@ -39,7 +39,14 @@ export class Probe extends machine({
   timers: ['tick'],
   parameters: {
     // The probe only reports this value, so a shrinker that may drop the parameter will drop it.
-    batchSize: { what: 'size of a batch', unit: 'entries', initial: 64, minimum: 1, maximum: 100 },
+    batchSize: {
+      what: 'size of a batch',
+      unit: 'entries',
+      initial: 64,
+      minimum: 1,
+      maximum: 100,
+      valuesToTry: [1, 2, 3, 5],
+    },
     delayBoundMicros: {
       what: 'bound on message delay',
       unit: 'µs',

@@ -16,6 +16,7 @@ export const replicaParameters = {
     initial: 64,
     minimum: 1,
     maximum: 65_536,
+    valuesToTry: [1, 2, 3, 5],
   },
   checkpointBlocks: {
     what: 'number of blocks between checkpoints',
@@ -23,6 +24,7 @@ export const replicaParameters = {
     initial: 256,
     minimum: 4,
     maximum: 1_000_000_000,
+    valuesToTry: [4, 5],
   },
   ...logParameters,
 } as const
