@@ -134,7 +134,7 @@ for (const [name, from, to, cause] of [
   ],
 ] as const) {
   test(
-    `${name} make the check inconclusive at once`,
+    `${name} make the check inconclusive, and the other searches still run`,
     longUnless(name.startsWith('messages')),
     async () => {
       const folder = folderWithLog(from, to)
@@ -144,9 +144,11 @@ for (const [name, from, to, cause] of [
         './log.ts',
         '--json',
         '--threads=1',
+        '--steps=20000',
+        '--states=2000',
       )
       const { because, deepSearch } = JSON.parse(stdout)
-      expect([exitCode, deepSearch]).toEqual([3, undefined])
+      expect([exitCode, deepSearch]).toEqual([3, expect.objectContaining({ healedStates: 0 })])
       expect(because).toMatch(
         new RegExp(`^a simulation was given up, since ${cause}.*quorate run ./log.ts`),
       )

@@ -75,9 +75,7 @@ export class RandomSearches {
   }
 
   get hasFailed(): boolean {
-    const failure = this.simulated.at(-1)?.failure ?? this.#trials.at(-1)?.result.violation
-    // A storm in the very first runs would only slow down all further searches.
-    return Boolean(failure ?? this.simulated[0]?.storm)
+    return Boolean(this.simulated.at(-1)?.failure ?? this.#trials.at(-1)?.result.violation)
   }
 
   /** The same searches from the start, without guessed values. They get what is left of a time budget. */
@@ -168,7 +166,9 @@ export class RandomSearches {
     // The steps of a pass are rounded, so a few may be left after it.
     const isUsedUp = this.#stepsLeft <= Math.min(this.#steps / 1000, 1000)
     if (isUsedUp || (maxMs !== undefined && maxMs <= 0)) return undefined
-    this.#planned ??= trialsOf({ ...this.#subject.plan, seed: this.#choice.seed })
+    // A healed network would storm too, and its fair runs would fill the memory.
+    const withoutHealing = this.simulated[0]?.storm !== undefined
+    this.#planned ??= trialsOf({ ...this.#subject.plan, withoutHealing, seed: this.#choice.seed })
     this.#upcoming ??= this.#planned.next().value
     if (!this.#upcoming) return undefined
     const steps = Math.min(this.#upcoming.steps, this.#stepsLeft)
