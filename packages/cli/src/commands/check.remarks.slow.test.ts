@@ -49,13 +49,10 @@ test('each mistaken property gets a remark, and the verdict stays', async () => 
       state.isUsed = true
       if (result.plates < 0) state.isHigh = true
     } },
-    { property: 'false', replied(_, { result }) { if (result.plates < 0) return false } },
-    { property: 'helper', replied: (_, { result }) => [false][result.plates] },
-    { property: 'result', replied: (_, { result }) => result.plate < 0 && 'it is negative' },
+    { property: 'result', replied: (_, { result }) => result.plate < 0 ? 'it is negative' : undefined },
     { property: 'output', output: (_, { output }) => output.value.plate < 0 ? 'it is negative' : undefined },
-    { property: 'event', replied: (_, { time }) => time < 0 && 'it is early' },
-    { property: 'correct', replied: (_, { result }) => result.pieces > 0 && 'it is broken' },
-    { property: 'choice', replied: (_, { result }) => result.plates > 0 ? void 0 : (result.plates < 0 ? false : undefined) },
+    { property: 'event', replied: (_, { time }) => time < 0 ? 'it is early' : undefined },
+    { property: 'correct', replied: (_, { result }) => result.pieces > 0 ? 'it is broken' : undefined },
   ],
   goals: [
     { property: 'true', eventually: ({ nodes }) => [...nodes.values()].every(({ plates }) => plates >= 0) },
@@ -70,26 +67,30 @@ test('each mistaken property gets a remark, and the verdict stays', async () => 
   expect(remarks).toEqual({
     guard: saying("the invariant 'guard' never ran (stack.mjs: 19)"),
     branch: saying("the monitor 'branch' never ran (stack.mjs: 24)"),
-    false: saying("replied() of the monitor 'false' returns false"),
-    helper: saying('returns false'),
-    choice: saying('returns false'),
     result: saying('reads result.plate,'),
     output: saying('reads output.value.plate,'),
     event: saying('reads time,'),
     true: saying("The goal 'true' was never false"),
     implied: saying("every simulated state that satisfied 'whenever'"),
-    linearizability: saying('the model never ran (stack.mjs: 39)'),
+    linearizability: saying('the model never ran (stack.mjs: 36)'),
   })
+})
+
+test('a monitor that returns false ends the check with exit code 2', async () => {
+  const { exitCode, stderr } = await check(
+    `monitors: [{ property: 'height', replied: (_, { result }) => result.plates < 0 && 'it is negative' }],`,
+  )
+  expect(stderr).toContain("replied() of the monitor 'height' failed: it returned false")
+  expect(exitCode).toBe(2)
 })
 
 test('specifications that work get no remark', { tags: 'long' }, async () => {
   const remarks = await remarksOn(`monitors: [
-    { property: 'and', replied: (_, { result }) => result.plates < 0 && 'it is negative' },
-    { property: 'conditional', replied: (_, { result }) => (result.plates < 0 ? 'it is negative' : false) },
-    { property: 'another kind', replied: (_, { result }) => result.pieces > 0 && 'it is broken' },
-    { property: 'optional', output: (_, { output: { value } }) => value.isEmpty && value.plates > 0 && 'it is not empty' },
+    { property: 'conditional', replied: (_, { result }) => result.plates < 0 ? 'it is negative' : undefined },
+    { property: 'another kind', replied: (_, { result }) => result.pieces > 0 ? 'it is broken' : undefined },
+    { property: 'optional', output: (_, { output: { value } }) => value.isEmpty && value.plates > 0 ? 'it is not empty' : undefined },
     { property: 'computed key', output: (_, { node, output }) => output.value.byName['n' + node] },
-    { property: 'clone', output: (_, { output }) => structuredClone(output.value).plates < 0 && 'it is negative' },
+    { property: 'clone', output: (_, { output }) => structuredClone(output.value).plates < 0 ? 'it is negative' : undefined },
     { property: 'long report', output(_, { node, output }) {
       if (output.kind !== 'custom') return
       if (output.value.plates >= 0) return
@@ -102,7 +103,7 @@ test('specifications that work get no remark', { tags: 'long' }, async () => {
 
 test('the text qualifies the verdict and the property', { tags: 'long' }, async () => {
   const { exitCode, stdout } = await check(`result: undefined,
-    monitors: [{ property: 'height', replied: (_, { result: { plates } }) => plates < 0 && 'it is negative' }],`)
+    monitors: [{ property: 'height', replied: (_, { result: { plates } }) => plates < 0 ? 'it is negative' : undefined }],`)
   const text = stdout.replace(/\s+/g, ' ')
   expect(exitCode).toBe(0)
   expect(text).toContain('held, but the specification may be mistaken: ')

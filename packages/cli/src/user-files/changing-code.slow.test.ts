@@ -162,9 +162,11 @@ for (const job of [
     `an edit before a thread starts is refused: ${job}`,
     longUnless(!job.startsWith('check')),
     async () => {
-      // The warning about the unknown key comes just after the file is loaded.
+      // The warning about the broken tsconfig.json comes just after the file is loaded.
       const files = {
-        'p.mjs': correct.replace('make(isBroken', "$&, { author: 'me' }"),
+        'p.mjs': `import './typed.ts'\n${correct}`,
+        'typed.ts': 'export enum Kind { one }',
+        'tsconfig.json': '{ "extends": "./missing.json" }',
         'make.mjs': make.replace('paxos', 'raft').replace('propose:', 'write:'),
       }
       expect(
@@ -226,11 +228,9 @@ test('a sweep resumes only while the packages that its protocol imports are the 
   })
 })
 
-test('a command warns once of an unknown key', { tags: 'long' }, async () => {
+test('an unknown key ends a command with exit code 2', async () => {
   const folder = projectWith({ 'p.mjs': correct.replace('make(isBroken', "$&, { titel: 'Mine' }") })
   const { exitCode, stderr } = await quorateIn(folder, 'sweep', './p.mjs', '--runs', '2')
-  expect(stderr.match(/.*unknown key.*/g)).toEqual([
-    "./p.mjs: the unknown key 'titel' is ignored (Did you mean title?)",
-  ])
-  expect(exitCode).toBe(0)
+  expect(stderr).toContain("unknown key 'titel': rename or remove it (Did you mean title?)")
+  expect(exitCode).toBe(2)
 })

@@ -88,6 +88,10 @@ for await (const line of createInterface({ input: process.stdin })) {
 test.for([
   ['export default {}', /must export by default/],
   [
+    'export default { requests: () => () => 1, finalRequest: [], properties: { a() {} } }',
+    /unknown key 'finalRequest': .*Did you mean finalRequests/,
+  ],
+  [
     'export default { requests: () => () => 1, properties: { a() {} } }',
     /requests: a request must be an object/,
   ],

@@ -1,4 +1,5 @@
 import { didYouMean } from './nearest-name.ts'
+import { isOwnMember } from './own-members.ts'
 import { fitted } from './shortened-text.ts'
 
 /** The part of JSON Schema that `checkShape` understands. */
@@ -16,18 +17,10 @@ export interface JsonShape {
   readonly description?: string
 }
 
-/** A field that a schema does not have, and the names of those that it has. */
-export interface UnknownField {
-  readonly path: string
-  readonly name: string
-  readonly value: unknown
-  readonly known: readonly string[]
-}
-
 interface Root {
   readonly name: string
-  /** Present if the value comes from a program, and not from JSON. */
-  readonly unknown?: UnknownField[]
+  /** Set if the value comes from a program, and not from JSON. */
+  readonly isDeclared?: true
 }
 
 /**
@@ -41,12 +34,11 @@ export function checkShape(data: unknown, schema: JsonShape, root: string): void
 
 /**
  * Like `checkShape`, for an object in a user's program: fields may be inherited or undefined, and numbers infinite.
- * @returns the unknown fields, instead of refusing them
+ * An object may also have members that its own methods use.
+ * @throws RangeError for a wrong value, or an unknown key. A misspelt member would otherwise silently get its default.
  */
-export function checkDeclared(value: object, schema: JsonShape, root: string): UnknownField[] {
-  const unknown: UnknownField[] = []
-  check(value, schema, root, { name: root, unknown })
-  return unknown
+export function checkDeclared(value: object, schema: JsonShape, root: string): void {
+  check(value, schema, root, { name: root, isDeclared: true })
 }
 
 function check(value: unknown, schema: JsonShape, path: string, root: Root): void {
@@ -61,7 +53,7 @@ function check(value: unknown, schema: JsonShape, path: string, root: Root): voi
     return
   }
   const types = typeof schema.type === 'string' ? [schema.type] : (schema.type ?? [])
-  const finite = root.unknown && value === Number.POSITIVE_INFINITY ? 0 : value
+  const finite = root.isDeclared && value === Number.POSITIVE_INFINITY ? 0 : value
   if (types.length > 0 && !types.some((type) => isOfType(finite, type)))
     fail(path, `must be ${types.map(article).join(' or ')}`, value)
   if (typeof value === 'number') {
@@ -79,25 +71,34 @@ function check(value: unknown, schema: JsonShape, path: string, root: Root): voi
 function checkObject(value: object, schema: JsonShape, path: string, root: Root): void {
   const inside = (name: string) => (path === root.name ? name : `${path}.${name}`)
   for (const name of schema.required ?? []) {
-    if (root.unknown ? Reflect.get(value, name) === undefined : !Object.hasOwn(value, name))
+    if (root.isDeclared ? Reflect.get(value, name) === undefined : !Object.hasOwn(value, name))
       throw new RangeError(`${path} has no '${name}', which is required`)
   }
   const properties = schema.properties ?? {}
   for (const [name, content] of Object.entries(value)) {
-    if (root.unknown && content === undefined) continue
+    if (root.isDeclared && content === undefined) continue
     const property = Object.hasOwn(properties, name) ? properties[name] : undefined
     if (property) check(content, property, inside(name), root)
     else if (typeof schema.additionalProperties === 'object') {
       check(content, schema.additionalProperties, inside(name), root)
     } else if (schema.additionalProperties === false) {
       const known = Object.keys(properties)
-      if (root.unknown) root.unknown.push({ path: inside(name), name, value: content, known })
-      else
+      if (!root.isDeclared)
         throw new RangeError(
           `${path} has the unknown field '${name}': its fields are ${known.join(', ')}${didYouMean(name, known)}`,
         )
+      if (!isOwnMember(value, name, known)) throw unknownKey(inside(name), name, known)
     }
   }
+}
+
+/** A longer list of keys would hide the rest of the message. */
+const maxListedKeys = 16
+
+function unknownKey(path: string, name: string, known: readonly string[]): RangeError {
+  const advice =
+    known.length > maxListedKeys ? 'rename or remove it' : `the keys are ${known.join(', ')}`
+  return new RangeError(`unknown key '${path}': ${advice}${didYouMean(name, known)}`)
 }
 
 function isOfType(value: unknown, type: string): boolean {

@@ -1,3 +1,4 @@
+import { checkDeclared, type JsonShape } from '../base/json-shape.ts'
 import type { Host } from './host.ts'
 import type { LogPosition } from './identity.ts'
 import {
@@ -121,6 +122,7 @@ export function machine<
   const T extends string,
   const P extends ParameterDeclarations,
 >(schema: MachineSchema<S, M, R, C, T, P>): MachineClass<S, M, R, C, T, P> {
+  checkDeclared(schema, schemaShape, 'the schema')
   checkNames(schema)
   // A JavaScript file may leave the parameters out, and gets a better message for that later.
   checkValuesToTry(schema.parameters ?? {})
@@ -214,6 +216,11 @@ const members = new Set<string>([
   'template',
   'mined',
 ] satisfies (keyof AnyNode)[])
+
+const schemaShape: JsonShape = {
+  properties: { state: {}, message: {}, record: {}, command: {}, timers: {}, parameters: {} },
+  additionalProperties: false,
+}
 
 function checkNames({ state, timers }: Pick<MachineSchema, 'state' | 'timers'>): void {
   for (const name of Object.keys(state)) {

@@ -62,16 +62,18 @@ export function parameterValues<P extends ParameterDeclarations>(
   return values as ParameterValues<P>
 }
 
-/** @throws RangeError if `valuesToTry` is not a list of values that its parameter can have */
+const declarationKeys = ['what', 'unit', 'initial', 'minimum', 'maximum', 'valuesToTry']
+
+/** @throws RangeError for an unknown key, or if `valuesToTry` is not a list of values that its parameter can have */
 export function checkValuesToTry(declarations: ParameterDeclarations): void {
   for (const [name, declaration] of Object.entries(declarations)) {
     const { valuesToTry = [] } = declaration
-    // Other keys are the author's own business, but this one would silently leave the parameter unvaried.
-    const misspelt = Object.keys(declaration).find(
-      (key) => key !== 'valuesToTry' && nearestName(key, ['valuesToTry']),
-    )
-    if (misspelt)
-      throw new RangeError(`parameter ${name} has the key ${misspelt}: write valuesToTry`)
+    const unknown = Object.keys(declaration).find((key) => !declarationKeys.includes(key))
+    if (unknown !== undefined) {
+      const meant = nearestName(unknown, declarationKeys)
+      const advice = meant ? `write ${meant}` : `the keys are ${declarationKeys.join(', ')}`
+      throw new RangeError(`parameter ${name} has the key ${unknown}: ${advice}`)
+    }
     if (!Array.isArray(valuesToTry) || valuesToTry.some((value) => typeof value !== 'number'))
       throw new RangeError(`parameter ${name}: valuesToTry must be a list of numbers`)
     for (const value of valuesToTry) {

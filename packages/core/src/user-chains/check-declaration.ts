@@ -1,5 +1,4 @@
 import { checkDeclared, type JsonShape } from '../base/json-shape.ts'
-import { didYouMean } from '../base/nearest-name.ts'
 import { checkValuesToTry } from '../model/parameters.ts'
 import { type ChainDeclaration, protocolMembers } from './declaration.ts'
 import { checkStateRules } from './state/check-state-rules.ts'
@@ -51,16 +50,8 @@ const declarationShape = objectOf(
 
 const builtInAttack = /^(cheating|selfish-mining|silent|delayed|twins|corrupting|lying)$/
 
-/** A misspelt rule would silently get its default, so an unknown key is an error. */
 export function checkDeclaration(chain: ChainDeclaration): void {
-  const [unknown] = checkDeclared(chain, declarationShape, 'the chain')
-  if (unknown) {
-    const { name, known } = unknown
-    const keys = known.filter((key) => !protocolMembers.some((member) => member === key))
-    throw new RangeError(
-      `unknown key '${unknown.path}': the keys are ${keys.join(', ')}, and some members of defineProtocol${didYouMean(name, known)}`,
-    )
-  }
+  checkDeclared(chain, declarationShape, 'the chain')
   checkValuesToTry(chain.parameters ?? {})
   checkStateRules(chain)
   const policies = Object.keys(chain.policies ?? {})

@@ -34,7 +34,7 @@ const citesStaleBlocks: Declared = {
 
 describe('a declaration', () => {
   test.each<[object, string]>([
-    [{ valdi: () => true }, "unknown key 'valdi': the keys are name"],
+    [{ valdi: () => true }, "unknown key 'valdi': rename or remove it (Did you mean valid?)"],
     [{ interval: 10 }, 'Did you mean intervalMs?'],
     [{ final: 6 }, 'final must be a function'],
     [{ intervalMs: 0 }, 'intervalMs must be'],

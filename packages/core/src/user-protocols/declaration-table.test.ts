@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest'
-import { catalogue, variantNamed } from '../protocols/catalogue.ts'
+import { machine } from '../model/index.ts'
+import { catalogue } from '../protocols/catalogue.ts'
 import { defineProtocol } from './define-protocol.ts'
-import { droppedProperties } from './dropped-properties.ts'
-import { registerProtocolFile } from './protocol-file.ts'
 import { ChoosesAgain, FirstCome } from './testing/first-come.ts'
-import { declarationWarnings } from './unknown-keys.ts'
 
 const define = (members: object) =>
   defineProtocol({ name: 'p', family: 'crash', shape: 'decision', node: FirstCome, ...members })
@@ -32,49 +30,114 @@ test.each<[string, object]>([
   expect(() => define(members)).toThrow(message)
 })
 
+const monitor = { property: 'watched', output: () => undefined }
+const goal = { property: 'reached', eventually: () => true }
+
+test.each<[string, string, object]>([
+  ['synchony', 'rename or remove it (Did you mean synchrony?)', { synchony: 'synchronous' }],
+  ['author', 'rename or remove it', { author: 'me' }],
+  ['invariant', '(Did you mean invariants?)', { invariant }],
+  ['rules', 'rename or remove it', { rules: [invariant] }],
+  ['retry', 'rename or remove it', { retry: true }],
+  ['worlds[0].bounds.loses', '(Did you mean losses?)', inWorld({ bounds: { loses: 1 } })],
+  [
+    'invariants[0].inner',
+    'the keys are property, broken, stable',
+    { invariants: [{ ...invariant, inner: invariant }] },
+  ],
+  ['monitors[0].onCrash', 'the keys are property,', { monitors: [{ ...monitor, onCrash() {} }] }],
+  ['goals[0].when', 'whenever', { goals: [{ ...goal, when: () => true }] }],
+  ['clocks.maxOffset', 'maxOffsetMicros', { clocks: { largestDriftPpm: 0, maxOffset: 1 } }],
+  [
+    'roles.node.maxFault',
+    '(Did you mean maxFaulty?)',
+    { roles: { node: { count: 3, maxFault: 1 } } },
+  ],
+  ['presentation.captoin', '(Did you mean caption?)', { presentation: { captoin() {} } }],
+  ['requests.propse', '(Did you mean propose?)', { requests: { propse() {} } }],
+])('the unknown key %s is refused', (path, advice, members) => {
+  expect(() => define(members)).toThrow(`p: unknown key '${path}': `)
+  expect(() => define(members)).toThrow(advice)
+})
+
+test('a schema and its parameters have no unknown keys', () => {
+  const withKeys = (keys: object) => () => machine({ ...FirstCome.schema, ...keys })
+  const size = { what: 'a size', unit: 'entries', initial: 1, minimum: 1, maximum: 2, step: 1 }
+  expect(withKeys({ timer: [] })).toThrow(/^unknown key 'timer': .*Did you mean timers/)
+  expect(withKeys({ parameters: { size } })).toThrow('size has the key step: the keys are what,')
+})
+
+class Limit {
+  readonly property = 'limited'
+  readonly note = 'nothing reads this'
+  readonly isOver = () => false
+  output() {
+    return this.report()
+  }
+  report() {
+    return this.isOver() ? 'too many' : undefined
+  }
+}
+
 test.each<[string, object]>([
-  ["'synchony' is ignored (Did you mean synchrony?)", { synchony: 'synchronous' }],
-  ["'author' is ignored", { author: 'me' }],
-  ["'worlds[0].bounds.loses' is ignored (Did you mean losses?)", inWorld({ bounds: { loses: 1 } })],
-  ["'invariants[0].inner' is ignored", { invariants: [{ ...invariant, inner: invariant }] }],
-])('an unknown key is only a warning: %s', (warning, members) => {
-  const protocol = define(members)
-  expect(declarationWarnings(protocol)).toEqual([`p: the unknown key ${warning}`])
-  expect(droppedProperties(protocol)).toBeUndefined()
+  [
+    'a helper',
+    {
+      monitors: [
+        {
+          ...monitor,
+          helper() {},
+          output() {
+            return this.helper()
+          },
+        },
+      ],
+    },
+  ],
+  [
+    'a constant',
+    {
+      invariants: [
+        {
+          ...invariant,
+          max: 3,
+          broken() {
+            const { max } = this
+            return max > 3 ? { nodes: [], message: 'too many' } : undefined
+          },
+        },
+      ],
+    },
+  ],
+  [
+    'a member of the declaration',
+    {
+      label: 'node',
+      roleOf() {
+        return (this as { label: string }).label
+      },
+    },
+  ],
+  ['the fields of a class', { monitors: [new Limit()] }],
+  [
+    'firstChaosSeed',
+    { attacks: [{ ...mutant, what: 'chooses again', inChaos: true, firstChaosSeed: 12 }] },
+  ],
+])('%s is accepted, also in a spread of the protocol', (_, members) => {
+  const renamed = { displayNames: { mine: 'ours', watched: 'seen' } }
+  expect(define({ ...define({ ...members, ...renamed }), name: 'q' }).name).toBe('q')
 })
 
-test.each([
-  'invariant',
-  'invarients',
-  'properties',
-  'checker',
-  'always',
-  'liveness',
-  'saftey',
-  'eventual',
-])('the key %s is a dropped property', (key) =>
-  expect(droppedProperties(define({ [key]: () => [] }))).toContain(`'${key}'`),
-)
-
-test('an invariant under any unknown key is a dropped property', () => {
-  for (const rules of [invariant, [invariant], { first: [invariant] }])
-    expect(droppedProperties(define({ rules }))).toContain("'rules'")
-  expect(droppedProperties(define(inWorld({ rules: [invariant] })))).toContain('worlds[0].rules')
-})
-
-test('a dropped property survives a spread, a file and a planted bug, until it is removed', () => {
-  const protocol = define({ invariant, mutants: [mutant] })
-  registerProtocolFile('./dropped.ts', { default: protocol })
-  for (const copy of [{ ...protocol }, variantNamed('./dropped.ts+again').protocol])
-    expect(droppedProperties(copy)).toContain("'invariant'")
-  expect(droppedProperties(define({ ...protocol, invariant: undefined }))).toBeUndefined()
+test.each([{ initail: {} }, { onCrash() {} }])('an instance cannot have the field %o', (field) => {
+  const monitors = [Object.assign(new Limit(), field)]
+  expect(() => define({ monitors })).toThrow(`unknown key 'monitors[0].${Object.keys(field)[0]}'`)
 })
 
 test.each(catalogue)('a spread of $name is a valid declaration', (protocol) => {
-  expect(declarationWarnings(define({ ...protocol, name: 'p' }))).toEqual([])
+  expect(define({ ...define({ ...protocol, name: 'p' }), name: 'q' }).node).toBe(protocol.node)
 })
 
 test('null, undefined and infinite bounds are accepted', () => {
   const world = inWorld({ disk: undefined, bounds: { crashes: Infinity, depth: Infinity } })
-  expect(declarationWarnings(define({ leader: null, ...world }))).toEqual([])
+  expect(define({ leader: null, author: undefined, ...world }).worlds).toHaveLength(1)
 })

@@ -23,7 +23,7 @@ const fields = <M extends Member>(
   ...required: string[]
 ): JsonShape => ({ ...object, properties, required, additionalProperties: false })
 const count = { type: 'integer', minimum: 1 }
-const role = {
+const role: JsonShape = {
   ...object,
   properties: {
     count: { ...count, type: ['integer', 'array'], items: count },
@@ -31,6 +31,7 @@ const role = {
     maxFaulty: { type: ['integer', 'function'], minimum: 0 },
     commands: list(text),
   },
+  additionalProperties: false,
 }
 const observer = {
   property: text,
@@ -43,6 +44,7 @@ const observer = {
   crashed: callback,
   restarted: callback,
 }
+const attack = { name: text, node: callback, what: text, inChaos: flag, firstChaosSeed: amount }
 const axes = Object.fromEntries(
   Object.entries(designAxes).map(([axis, { answers }]) => [axis, { enum: answers }]),
 )
@@ -94,7 +96,7 @@ export const declarationTable: Record<Member, Row> = {
   triggers: [list(fields<'triggers'>({ name: text, what: text, level: callback })), '[moments that faults can wait for](faults.md#triggers). A trigger fires when its `level(node)` rises', 'crashes, restarts, changes of role, and each kind of message and record'],
   triggerSwarmSettings: [callback, 'a function that draws settings for a chaos run whose faults wait for triggers. These settings override the settings from `swarmSettings`'],
   mutants: [list(fields<'mutants'>({ name: text, node: callback, bug: text, breaks: { type: ['array', 'string'], items: text }, parameters: record({ type: 'number' }), scenario: object, world: worldShape, foundBy: oneOf('check') })), 'planted bugs, which you run as `./fixed-leader.ts+NAME`. `node` is a subclass that has the bug, `bug` describes the bug, and `breaks` lists the properties that should catch it'],
-  attacks: [list(fields<'attacks'>({ name: text, node: callback, what: text, inChaos: flag })), 'Byzantine behaviours, which you run with `--byzantine 0=NAME`. `node` is a subclass that implements the attack', 'only the generic behaviours: silent, delayed, twins, corrupting and lying'],
+  attacks: [list(fields<'attacks'>(attack)), 'Byzantine behaviours, which you run with `--byzantine 0=NAME`. `node` is a subclass that implements the attack. `firstChaosSeed` affects only the replay of runs that 0.8 or an earlier release recorded', 'only the generic behaviours: silent, delayed, twins, corrupting and lying'],
   brokenAssumptions: [list(fields<'brokenAssumptions'>({ name: text, what: text, scenario: object, seeds: amount })), "runs that break one of the protocol's assumptions, and the guarantee that is lost in each"],
   tuning: [callback, 'for a log protocol: a function that returns the batch size and the limits that suit a load. The load is given as `{ clients, pipelined, perSecond, requestBytes, nodes, roundTripMs, queueingMs }`. [`compare`](../design/compare.md#what-the-figures-mean) calls this function', "the parameters' defaults"],
   blockIntervalMicros: [callback, 'for a chain protocol: the mean time between blocks', 'one second'],
@@ -118,7 +120,7 @@ export const declarationTable: Record<Member, Row> = {
   paper: [fields<'paper'>({ authors: text, title: text, year: { type: ['integer', 'string'] } }), 'where the protocol was published'],
   axes: [{ ...object, properties: axes, additionalProperties: false }, "the protocol's place on [the map](map.md), which `compare` and `list` print"],
   displayNames: [record(text), "texts to replace, in order, wherever they occur in the names of your properties, worlds, planted bugs and attacks: `{ 'old text': 'new text' }`. All output has the new name. Flags and stored files may still use the former name", 'names are shown as given'],
-  presentation: [object, 'how [the lab](api.md "api:quorate.presentation#presentation") draws nodes, logs and messages, and which caption it shows. The field `picture` replaces the standard drawing with one of four special drawings: `views`, `dag`, `population` or `slots`', "the lab shows each node's fields, each message in full, the clients and the monitors"],
+  presentation: [fields<'presentation'>({ summary: callback, log: callback, votes: callback, ballot: callback, relayedOrders: callback, chain: callback, reversal: callback, picture: {}, blockName: callback, message: callback, caption: callback }), 'how [the lab](api.md "api:quorate.presentation#presentation") draws nodes, logs and messages, and which caption it shows. The field `picture` replaces the standard drawing with one of four special drawings: `views`, `dag`, `population` or `slots`', "the lab shows each node's fields, each message in full, the clients and the monitors"],
   narrate: [callback, 'a function that describes the state of the live nodes in one sentence, for diagrams', "the title of the caption from `presentation`, or else the number of nodes that are up"],
 }
 

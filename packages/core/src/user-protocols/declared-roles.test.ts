@@ -42,7 +42,7 @@ test('the size and the resilience follow from the roles', () => {
 test.for<[Partial<ProtocolDeclaration<Idle>>, string]>([
   [{ roles: {} }, 'roles is empty'],
   [{ roles: { all: {} } }, 'roles.all: choose a name'],
-  [{ roles: { a: { cuont: 3 } as never } }, "unknown field 'cuont'"],
+  [{ roles: { a: { cuont: 3 } as never } }, "unknown key 'roles.a.cuont'"],
   [{ roles: { a: { count: 0 } } }, 'roles.a.count must be at least 1'],
   [{ roles: { a: { count: [] } } }, 'a list of different numbers'],
   [{ roles: { a: { count: 2, maxFaulty: 3 } } }, 'must be from 0 to 2'],

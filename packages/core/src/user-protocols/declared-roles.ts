@@ -66,12 +66,6 @@ function checkRole(name: string, role: Role, declaration: Declaration): void {
   const wrong = (what: string) => new RangeError(`roles.${name}: ${what}`)
   if (!/^[a-zA-Z][\w-]*$/.test(name) || reservedNames.includes(name))
     throw wrong(`choose a name such as store, and none of ${reservedNames.join(', ')}`)
-  const fields = ['count', 'crashes', 'maxFaulty', 'commands']
-  const unknown = Object.keys(role).find((field) => !fields.includes(field))
-  if (unknown !== undefined)
-    throw wrong(
-      `unknown field '${unknown}': a role has ${fields.join(', ')}${didYouMean(unknown, fields)}`,
-    )
   const counts = countsOf(role)
   if (counts.length === 0 || new Set(counts).size < counts.length)
     throw wrong('count is a number, or a list of different numbers')

@@ -86,7 +86,7 @@ describe('a missing or invalid member gets a one-line error', () => {
     command: union({}),
     timers: [],
     // @ts-expect-error: JavaScript does not see it.
-    parameters: { againMs: { what: 'a time', unit: 'ms', default: 5, minimum: 1, maximum: 9 } },
+    parameters: { againMs: { what: 'a time', unit: 'ms', minimum: 1, maximum: 9 } },
   }) {
     start(): void {}
     receive(): void {}

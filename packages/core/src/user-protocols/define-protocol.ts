@@ -1,4 +1,4 @@
-import { checkDeclared, type UnknownField } from '../base/json-shape.ts'
+import { checkDeclared } from '../base/json-shape.ts'
 import { didYouMean } from '../base/nearest-name.ts'
 import { refuseRemovedMembers, refuseRemovedMethods } from '../base/removed-members.ts'
 import { longestOutageSpacings } from '../checkers/chain/longest-outage.ts'
@@ -38,7 +38,6 @@ import { guardedCallbacks } from './guarded-callbacks.ts'
 import { guardedSpecification } from './guarded-specification.ts'
 import { InvariantChecker } from './invariant-checker.ts'
 import { registerProtocol } from './registry.ts'
-import { unknownKeys } from './unknown-keys.ts'
 
 /**
  * The argument of `defineProtocol`. The name, fault model, shape and class are required. Every other
@@ -90,7 +89,7 @@ export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelStat
     isDerived(declared, member),
   )
   for (const member of outdated) Reflect.deleteProperty(members, member)
-  Object.assign(members, { [unknownKeys]: checkMembers(members) })
+  checkMembers(members, Object.getPrototypeOf(declaration))
   const ofRoles = roles && namingErrors(members, () => membersFromRoles(roles, members as never))
   checkTriggers(members)
   checkSometimes(members)
@@ -220,14 +219,21 @@ function checkRequired(declaration: Partial<ProtocolDeclaration>): void {
   }
 }
 
-/** Checks the members against the declaration table, and returns the keys that it does not have. */
-function checkMembers(members: Partial<ProtocolDeclaration>): UnknownField[] {
+/**
+ * Checks the members against the declaration table.
+ * @param prototype that of the declaration, which may be an instance of a class with fields of its own
+ */
+function checkMembers(members: Partial<ProtocolDeclaration>, prototype: object | null): void {
   const { name, worlds = [], mutants = [], attacks = [] } = members
   let where = name
   try {
     refuseRemovedMembers('protocol', members)
     refuseRemovedMembers('presentation', members.presentation)
-    const unknown = checkDeclared(members, declarationShape, 'the declaration')
+    checkDeclared(
+      Object.setPrototypeOf({ ...members }, prototype),
+      declarationShape,
+      'the declaration',
+    )
     if (typeof members.channels === 'string' && !Object.hasOwn(namedChannels, members.channels))
       throw new RangeError(
         `channels must be lossy, reliable, fifo or { lose, duplicate, reorder }, not "${members.channels}"${didYouMean(members.channels, Object.keys(namedChannels))}`,
@@ -241,7 +247,6 @@ function checkMembers(members: Partial<ProtocolDeclaration>): UnknownField[] {
       where = `${name}, world '${world.name}'`
       checkWorldValues(world)
     }
-    return unknown
   } catch (error) {
     throw new RangeError(`${where}: ${(error as Error).message}`)
   }

@@ -1,3 +1,4 @@
+import { declaredBy } from '../base/own-members.ts'
 import { ProtocolError, thrownText } from '../model/protocol-error.ts'
 import { describeValue } from '../model/schema/mismatch.ts'
 
@@ -29,7 +30,7 @@ export class Guard {
       }
     }
     // Coverage finds a callback in its file by its source.
-    return Object.assign(guarded, { toString: () => String(method) })
+    return Object.assign(guarded, { toString: () => String(method), [declaredBy]: owner })
   }
 
   failure(what: string, cause: string): ProtocolError {

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from '../experiments.ts'
 import { ProtocolError } from '../model/protocol-error.ts'
-import { droppedProperties } from './dropped-properties.ts'
-import { type OfficeDeclaration, TicketOffice, ticketOffice } from './testing/ticket-office.ts'
+import { TicketOffice, ticketOffice } from './testing/ticket-office.ts'
 
 const replied = () => undefined
 const reached = () => true
@@ -66,6 +65,22 @@ test.for<[string, object, string]>([
     "replied() of the monitor 'p' failed",
   ],
   [
+    'a monitor returns false',
+    { monitors: [{ property: 'p', replied: () => false }] },
+    "it returned false, but must return a sentence for a violation, or nothing: write return isWrong ? 'what is wrong' : undefined",
+  ],
+  ['a monitor returns 0', { monitors: [{ property: 'p', replied: () => 0 }] }, 'it returned 0'],
+  [
+    'an invariant returns false',
+    { invariants: [{ property: 'p', broken: () => false }] },
+    'write return isWrong ? { nodes, message } : undefined',
+  ],
+  [
+    'reached returns a list',
+    { eventually: { property: 'p', reached: () => [] } },
+    'must return a boolean',
+  ],
+  [
     'a monitor reads a field that its state lacks',
     { monitors: [{ property: 'p', initial: { count: 0 }, replied: ({ cout }: Count) => cout }] },
     "its state has no field 'cout': initial has count (Did you mean count?)",
@@ -106,15 +121,4 @@ test.for<[string, () => [number, number] | undefined, string]>([
   const { properties } = new Experiment(planOf({ protocol: name, for: '70s' })).complete().report(0)
   const progress = properties.find((one) => one.name === 'progress')
   expect(progress?.held ? 'held' : 'violated').toBe(verdict)
-})
-
-test.for<[OfficeDeclaration | object, string]>([
-  [{ monitors: [{ property: 'p', replied, onCrash: replied }] }, 'monitors[0].onCrash'],
-  [{ goals: [{ property: 'p', when: reached, eventually: reached }] }, 'goals[0].when'],
-  [{ command: [{ kind: 'take' }] }, 'command'],
-  [{ retry: true }, 'retry'],
-  [{ sequentialModel: { initial: 0, step: replied } }, 'sequentialModel'],
-  [{ monitor: { property: 'p', replied } }, 'monitor'],
-])('the misspelt key in %j prevents held', ([members, path]) => {
-  expect(droppedProperties(ticketOffice(members))).toContain(`'${path}'`)
 })

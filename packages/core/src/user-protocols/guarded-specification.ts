@@ -129,9 +129,14 @@ function guardedModel(model: CommandModel, type: Type<unknown> | undefined, guar
 function guardedMonitor(monitor: Monitor, guard: Guard): object {
   return withGuardedMethods(monitor, `the monitor '${monitor.property}'`, guard, (verdict) => {
     const { message, nodes } = Object(verdict)
-    if (!verdict || typeof verdict === 'string') return
+    if (verdict === undefined || verdict === null || typeof verdict === 'string') return
     if (typeof message === 'string' && Array.isArray(nodes)) return
-    throw wrongResult(verdict, 'a sentence for a violation, or nothing: change the state in place')
+    throw wrongResult(
+      verdict,
+      typeof verdict === 'boolean'
+        ? "a sentence for a violation, or nothing: write return isWrong ? 'what is wrong' : undefined"
+        : 'a sentence for a violation, or nothing: change the state in place',
+    )
   })
 }
 
@@ -160,7 +165,7 @@ function withGuardedMethods(
     .map((name) => {
       const method = guard.method(owner, name, `${name}() of ${what}`, check)
       const call = (state: object, event: unknown) => method(strict(state) as never, event as never)
-      return [name, Object.assign(call, { toString: method.toString })]
+      return [name, Object.assign(call, method)]
     })
   return { ...owner, ...Object.fromEntries(methods) }
 }

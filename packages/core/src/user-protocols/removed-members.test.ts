@@ -40,7 +40,8 @@ test.for([
   }
   const message = `old: ${method} has been removed: use ${replacement}`
   const variant = { ...raft.mutants[0], node: Overriding }
-  for (const members of [{ node: Overriding }, { mutants: [variant] }, { attacks: [variant] }])
+  const attack = { name: 'overriding', node: Overriding }
+  for (const members of [{ node: Overriding }, { mutants: [variant] }, { attacks: [attack] }])
     expect(() => defineProtocol({ ...raft, name: 'old', ...members } as never)).toThrow(message)
   expect(() => explore(worldOptions(raft, smallWorld, Overriding))).toThrow(`use ${replacement}`)
   // Another class may use the name for a method of its own.

@@ -8,7 +8,6 @@ import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
 import { propertyNamesOf } from '@quorate/core/model-checker/setup/world-options'
 import { ClusterSizes, maxSearchedNodes } from '@quorate/core/system-model/cluster-sizes'
 import { faultWords } from '@quorate/core/system-model/declared-faults'
-import { droppedProperties } from '@quorate/core/user-protocols/dropped-properties'
 import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
 import { evidenceOf, mergedProperties, unexercisedBy, vacuity } from './check-evidence.ts'
 import type { CheckSubject } from './check-subject.ts'
@@ -363,7 +362,7 @@ function verdictOf(
       ...ofSimulations,
       ...findings,
       doubt(interruption),
-      doubt((protocol && droppedProperties(protocol)) ?? vacuity(subject, evidence)),
+      doubt(vacuity(subject, evidence)),
       doubt(idle && `${idle.what} was not exercised: ${idle.advice}`),
       doubt(unproved(subject, worlds, properties)),
       doubt(openGoal),

@@ -76,7 +76,7 @@ export async function prepareCheck<N extends AnyNode>(
     (choice.name === 'depth-first' && choice.threads > 1) || choice.redis !== undefined
   if (usesThreads) await loadForThreads([name], notify)
   else if (typeof protocol === 'string') await loadProtocols([name], notify)
-  else await pinProtocol(name, notify)
+  else await pinProtocol(name)
   // An exhaustive search that is named has no cap, and would not end in all the worlds of a size.
   const derivesWorlds =
     choice.isDefault || (choice.name === 'deep' && (nodes ?? 0) <= maxSearchedNodes)

@@ -64,7 +64,7 @@ export async function run(
     const plan = planOf(
       options.drawSettings ? withDrawnSettings({ ...given, protocol: name() }) : given,
     )
-    if (typeof protocol !== 'string') await pinProtocol(plan.protocol.name, job.notify)
+    if (typeof protocol !== 'string') await pinProtocol(plan.protocol.name)
     const { result } = await runPlan(plan, {
       shrink: options.shrink,
       keep: given,

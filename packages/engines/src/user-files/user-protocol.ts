@@ -3,7 +3,6 @@ import { existsSync, realpathSync } from 'node:fs'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
 import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
 import { userProtocols } from '@quorate/core/user-protocols/registry'
-import { declarationWarnings } from '@quorate/core/user-protocols/unknown-keys'
 import { jobCode } from '../job-code.ts'
 import { isCodeStopped } from '../process/watchdog/code-stopped.ts'
 import { expectUsersCode } from '../process/watchdog/watchdog.ts'
@@ -39,16 +38,15 @@ export async function loadProtocols(names: readonly string[], notify?: Notify): 
       const exported = await exportsOf(name, { notify })
       withUsageErrors(() => registerProtocolFile(name, exported))
     }
-    await pinProtocol(name, notify)
+    await pinProtocol(name)
   }
   const withoutBugs = names.map((name) => protocolFile(name) ?? name.replace(/\+.*/, ''))
   await Promise.all([...new Set(withoutBugs)].map(load))
 }
 
-/** Gives the current job the protocol that has this name now, and warns of its unknown keys. */
-export async function pinProtocol(name: string, notify?: Notify): Promise<void> {
+/** Gives the current job the protocol that has this name now. */
+export async function pinProtocol(name: string): Promise<void> {
   userProtocols.pin(name)
-  for (const warning of declarationWarnings(userProtocols.get(name) ?? { name })) notify?.(warning)
   if (userProtocols.get(name)) await expectUsersCode()
 }
 

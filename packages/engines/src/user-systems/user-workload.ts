@@ -1,4 +1,5 @@
 import { basename, extname } from 'node:path'
+import { checkDeclared, type JsonShape } from '@quorate/core/base/json-shape'
 import { type Random, thrownText } from '@quorate/core/model'
 import { examined } from '@quorate/core/model/verdict'
 import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
@@ -47,6 +48,11 @@ export interface UserWorkload {
   }
 }
 
+const workloadShape: JsonShape = {
+  properties: { requests: {}, finalRequests: {}, properties: {} },
+  additionalProperties: false,
+}
+
 /**
  * Registers the workload of a file, if the name is that of a file.
  * @throws UsageError if the file defines none
@@ -69,6 +75,7 @@ export async function loadWorkload(file: string): Promise<void> {
     throw new UsageError(
       `${file} must export by default an object with a function requests, and at least one function in properties`,
     )
+  guardOf(file)('its default export', () => checkDeclared(given, workloadShape, 'the workload'))
   registerWorkload(file, workloadOf(file, given as UserWorkload))
 }
 

@@ -3,8 +3,6 @@ import { ifUnexercised, standardPropertiesOf } from '../../checkers/standard-pro
 import type { Checker, Micros, Protocol, Violation } from '../../model/index.ts'
 import { doubt, type Finding, type Judgement, judge, statusOf } from '../../model/verdict.ts'
 import { formatDuration, formatShare } from '../../simulator/faults/units.ts'
-import { droppedProperties } from '../../user-protocols/dropped-properties.ts'
-import { type Declared, unknownKeys } from '../../user-protocols/unknown-keys.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { PropertyReport, Verdict } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -87,16 +85,11 @@ export function verdictOf(
     }
   })
   return judge(
-    [doubt(interrupted), ...findings, doubt(shortfall), doubt(droppedOf(protocol))],
+    [doubt(interrupted), ...findings, doubt(shortfall)],
     isSelection
       ? 'the run exercised none of the chosen properties: make it longer, or choose others'
       : ifUnexercised[protocol.shape],
   )
-}
-
-/** Only a user's protocol has unknown keys, so the lab need not load this check for ours. */
-function droppedOf(protocol: Declared): string | undefined {
-  return protocol[unknownKeys]?.length ? droppedProperties(protocol) : undefined
 }
 
 /** Why a violation need not show a bug, as the end of a sentence. */

@@ -13,8 +13,6 @@ export interface PropertyBehaviour {
   readonly property: string
   /** The paths of the fields that it has read from events, each with whether the field ever existed. */
   readonly reads: readonly (readonly [string, boolean])[]
-  /** The methods that have returned `false`. */
-  readonly returnedFalse: readonly string[]
   /** Whether a state has satisfied the goal's `whenever`, and whether such a state has lacked its `eventually`. */
   readonly wasDemanded: boolean
   readonly wasUnmet: boolean
@@ -49,7 +47,6 @@ export class SpecificationProbe {
 class PropertyProbe {
   readonly #declared: Monitor | LivenessGoal
   readonly #reads: FieldReads
-  readonly #returnedFalse = new Set<string>()
   readonly #flags = { wasDemanded: false, wasUnmet: false, hasThrown: false }
 
   constructor(declared: Monitor | LivenessGoal) {
@@ -78,15 +75,13 @@ class PropertyProbe {
     return {
       property: this.#declared.property,
       reads: [...this.#reads.exists],
-      returnedFalse: [...this.#returnedFalse],
       ...this.#flags,
     }
   }
 
   #call(name: (typeof observerMethods)[number], state: unknown, event: object): void {
     try {
-      const returned: unknown = this.#declared[name]?.(state, this.#reads.watch(event) as never)
-      if (returned === false) this.#returnedFalse.add(name)
+      this.#declared[name]?.(state, this.#reads.watch(event) as never)
     } catch {
       // If the proxies are not the cause, the first instance throws too, and that is reported.
       this.#flags.hasThrown = true

@@ -5,8 +5,7 @@
 
 import { listText } from '@quorate/core/captions/caption-text'
 import { goalsOf } from '@quorate/core/checkers/specification/goals'
-import type { Monitor, Protocol, Type } from '@quorate/core/model'
-import { observerMethods } from '@quorate/core/model/specification'
+import type { Protocol, Type } from '@quorate/core/model'
 import { compiledCode } from '../../user-files/job-files.ts'
 import { type LinesNeverRun, linesNeverRunText } from '../../user-files/lines-never-run.ts'
 import { specificationFunctionsOf } from '../../user-files/specification-functions.ts'
@@ -17,7 +16,7 @@ import type { PropertyBehaviour } from './specification-probe.ts'
 export interface SpecificationRemark {
   /** The name of the property. It is `linearizability` for the model. */
   readonly property: string
-  readonly kind: 'returns false' | 'unknown field' | 'never false' | 'never ran'
+  readonly kind: 'unknown field' | 'never false' | 'never ran'
   /** What was noticed, and what to do about it. */
   readonly message: string
 }
@@ -38,10 +37,7 @@ export function specificationRemarks(
   const of = ({ property }: { readonly property: string }) =>
     behaviours.filter((one) => one.property === property)
   return [
-    ...monitors.flatMap((one) => [
-      ...falseReturns(one, of(one)),
-      ...unknownFields(protocol, 'monitor', of(one), isSpelt),
-    ]),
+    ...monitors.flatMap((one) => unknownFields(protocol, 'monitor', of(one), isSpelt)),
     ...goals.flatMap((one) => [
       ...unknownFields(protocol, 'goal', of(one), isSpelt),
       ...neverFalse(one.property, one.whenever !== undefined, of(one)),
@@ -57,23 +53,6 @@ function codeIfReadable(file: string): string {
   } catch {
     return ''
   }
-}
-
-/** In `return isWrong && 'a sentence'`, and in `isWrong ? 'a sentence' : false`, `false` does mean that all is well. */
-function falseReturns(
-  monitor: Monitor,
-  behaviours: readonly PropertyBehaviour[],
-): SpecificationRemark[] {
-  const { property } = monitor
-  return observerMethods.flatMap((method) => {
-    const source = String(monitor[method] ?? '')
-    const wasSeen = behaviours.some(({ returnedFalse }) => returnedFalse.includes(method))
-    const facts = wasSeen || source.includes('false') ? factsOfFunction(source) : undefined
-    const isSuspect = facts?.returnsFalse || (wasSeen && !facts?.hasFalseAsAlternative)
-    if (!isSuspect) return []
-    const message = `${method}() of the monitor '${property}' returns false, which does not report a violation. Return a sentence for a violation, and nothing otherwise.`
-    return { property, kind: 'returns false', message }
-  })
 }
 
 /**

@@ -19,10 +19,6 @@ export interface FunctionFacts {
   readonly span: Span
   /** What need not run, if the function is part of a specification. */
   readonly optional: Readonly<Record<Purpose, readonly Span[]>>
-  /** Whether it returns `false` as a verdict, as in `return false` or `return isRight ? undefined : false`. */
-  readonly returnsFalse: boolean
-  /** Whether it has a form such as `isWrong && report` or `isWrong ? report : false`. */
-  readonly hasFalseAsAlternative: boolean
   readonly properties: readonly string[]
   /** The chains of properties that it reads, such as `output.value.term`. */
   readonly paths: readonly string[]
@@ -49,14 +45,7 @@ function functionFactsOf(
   tree: SyntaxTree,
   declared: TypeScript.FunctionLikeDeclaration,
 ): FunctionFacts {
-  const { ts } = tree
   const nodes = tree.nodesIn(declared)
-  const isFalse = (node: Node | undefined) => node?.kind === ts.SyntaxKind.FalseKeyword
-  const isReport = (node: Node) =>
-    ts.isStringLiteralLike(node) ||
-    ts.isTemplateExpression(node) ||
-    ts.isBinaryExpression(node) ||
-    ts.isObjectLiteralExpression(node)
   return {
     span: spanOf(declared),
     optional: {
@@ -64,38 +53,9 @@ function functionFactsOf(
       tests: optionalCode(tree, declared, 'tests'),
       answers: optionalCode(tree, declared, 'answers'),
     },
-    returnsFalse: returnedBy(tree, declared).some((node) => isFalseVerdict(tree, node)),
-    hasFalseAsAlternative: nodes.some(
-      (node) =>
-        tree.isConjunction(node) ||
-        (ts.isConditionalExpression(node) && isReport(node.whenTrue) && isFalse(node.whenFalse)),
-    ),
     properties: distinct(nodes.map((node) => tree.propertyOf(node))),
     paths: distinct(nodes.map((node) => tree.propertyOf(node) && tree.pathOf(node))),
   }
-}
-
-/** The expressions that a function returns, without those of its inner functions. */
-function returnedBy(tree: SyntaxTree, declared: TypeScript.FunctionLikeDeclaration): Node[] {
-  const { ts } = tree
-  if (declared.body && !ts.isBlock(declared.body)) return [declared.body]
-  return tree
-    .nodesIn(declared, ts.isFunctionLike)
-    .flatMap((node) => (ts.isReturnStatement(node) && node.expression) || [])
-}
-
-/** Whether this is `false`, or a choice between `false` and values that report nothing either. */
-function isFalseVerdict(tree: SyntaxTree, node: Node): boolean {
-  const values = alternativesOf(tree, node).map((one) => one.getText())
-  const isSilent = (text: string) => ['false', 'true', 'undefined', 'void 0', 'null'].includes(text)
-  return values.includes('false') && values.every(isSilent)
-}
-
-function alternativesOf(tree: SyntaxTree, node: Node): Node[] {
-  const { ts } = tree
-  if (ts.isParenthesizedExpression(node)) return alternativesOf(tree, node.expression)
-  if (!ts.isConditionalExpression(node)) return [node]
-  return [node.whenTrue, node.whenFalse].flatMap((branch) => alternativesOf(tree, branch))
 }
 
 /** TypeScript declares a helper as `var __name = (this && this.__name) || ...`. */

@@ -1,6 +1,5 @@
 import { dirname, resolve } from 'node:path'
 import { checkDeclared, type JsonShape } from '@quorate/core/base/json-shape'
-import { didYouMean } from '@quorate/core/base/nearest-name'
 import { refuseRemovedMembers } from '@quorate/core/base/removed-members'
 import { catalogue } from '@quorate/core/protocols'
 import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
@@ -225,11 +224,7 @@ function checkSystem(file: string, system: SystemDefinition): void {
   }
   try {
     refuseRemovedMembers('system', system)
-    const [unknown] = checkDeclared(system, systemShape, 'the system')
-    if (unknown)
-      throw new Error(
-        `there is no member ${unknown.path}${didYouMean(unknown.name, unknown.known) || `: the members there are ${unknown.known.join(', ')}`}`,
-      )
+    checkDeclared(system, systemShape, 'the system')
   } catch (error) {
     refuse((error as Error).message)
   }
