@@ -25,6 +25,7 @@ describe('quorate check', () => {
       name: 'agreement',
       kind: 'safety',
       held: true,
+      status: 'held',
       bounds: expect.stringMatching(/^3 nodes, with up to \d proposals/),
       examined: { count: expect.any(Number), text: expect.stringMatching(/\d states$/) },
     })
@@ -263,7 +264,13 @@ describe('quorate check', () => {
     expect(stdout).toMatch(/✓ agreement +in all visited states/)
     const document = await quorateJson(...asked, '--states', '2000')
     const name = 'termination'
-    const undecided = { name, kind: 'liveness', held: false, undecided: true }
+    const undecided = {
+      name,
+      kind: 'liveness',
+      held: false,
+      undecided: true,
+      status: 'inconclusive',
+    }
     expect(document.properties).toContainEqual(undecided)
   })
 

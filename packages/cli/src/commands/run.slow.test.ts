@@ -93,6 +93,7 @@ describe('quorate run', () => {
       name: 'progress',
       kind: 'liveness',
       held: true,
+      status: 'held',
       examined: { count: expect.any(Number), text: expect.stringMatching(/\d answers$/) },
     })
     const figure = expect.any(Number)

@@ -58,6 +58,7 @@ test('a pass says what struck each role and what was not tried, on one screen', 
     longestOutageMs: 2000,
     maxOutageMs: 2000,
   })
+  expect(json.properties.map(({ status }: { status: string }) => status)).toContain('held')
   expect(json.notTried.faults).toContain('partition')
   expect(json.notTried.runKinds).toContain('short faults of each role')
 })

@@ -56,6 +56,7 @@ import {
   isAsExpected,
   mainViolation,
   merged,
+  outcomeOf,
   reportOf,
   verdictOf,
 } from './verdict/verdict.ts'
@@ -445,7 +446,7 @@ export class Experiment {
       ...this.unexercised(properties, chain),
       ...(this.requests ? { requests: this.requests.report() } : {}),
       ...(expect && { asExpected }),
-      properties,
+      properties: properties.map((one) => ({ ...one, status: outcomeOf(one).status })),
       metrics: {
         decisions,
         messages: world.transmission.messages,

@@ -1,5 +1,5 @@
 import type { NodeId, Violation } from '../model/index.ts'
-import type { Examined, Verdict } from '../model/verdict.ts'
+import type { Examined, PropertyStatus, Verdict } from '../model/verdict.ts'
 import type { DrawnTransactionsReport } from '../simulator/workload/drawn-transactions.ts'
 import type { Scenario } from './scenario/scenario.ts'
 
@@ -133,7 +133,7 @@ export interface RunReport {
   readonly unexercised?: readonly string[]
   /** The outcome of each scripted request, one line each. */
   readonly requests?: readonly string[]
-  readonly properties: readonly PropertyReport[]
+  readonly properties: readonly (PropertyReport & { readonly status: PropertyStatus })[]
   readonly metrics: {
     readonly decisions: number
     readonly messages: number

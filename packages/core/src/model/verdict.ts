@@ -10,6 +10,9 @@ import { formatInteger } from '../base/quantity.ts'
  */
 export type Verdict = 'held' | 'violated' | 'inconclusive'
 
+/** The result for one property. `not exercised` means that no case came up that could have violated it. */
+export type PropertyStatus = Verdict | 'not exercised'
+
 /** What the check of a property examined. */
 export interface Examined {
   /** The number of cases that could have violated the property. 0 means that nothing exercised it. */
@@ -75,7 +78,7 @@ export function findingOf({ verdict, because = '' }: Judgement): Finding {
 }
 
 /** How one property is shown. Only `held` gets a tick. */
-export function statusOf(finding: Finding): Verdict | 'not exercised' {
+export function statusOf(finding: Finding): PropertyStatus {
   const { verdict } = judge([finding])
   return verdict === 'inconclusive' && finding.undecided === undefined ? 'not exercised' : verdict
 }

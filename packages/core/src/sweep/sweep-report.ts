@@ -3,6 +3,7 @@ import type { Verdict } from '../experiments/report.ts'
 import { fingerprint } from '../experiments/scenario/fingerprint.ts'
 import { replayCommand } from '../experiments/scenario/replay-command.ts'
 import type { Evidence } from '../model/evidence.ts'
+import { type PropertyStatus, statusOf } from '../model/verdict.ts'
 import { variantNamed } from '../protocols/catalogue.ts'
 import { isWithinRates, type RateReport, ratesOf } from './rates.ts'
 import type { RunRow } from './run-row.ts'
@@ -38,6 +39,7 @@ export interface PointReport {
     readonly name: string
     readonly violated: number
     readonly undecided: number
+    readonly status: PropertyStatus
   }[]
   /** The properties that are judged by their rate. Absent if the protocol has none. */
   readonly rates?: readonly RateReport[]
@@ -90,8 +92,11 @@ export interface SweepReport {
   readonly because?: string
   /** For each situation that Quorate tracks and each `sometimes` condition, the number of runs that reached it. */
   readonly evidence: readonly Evidence[]
-  /** For each property, the number of runs that exercised it. */
-  readonly exercised: readonly Evidence[]
+  /**
+   * For each property, the number of runs that exercised it, and its status over all runs. A property that is judged by
+   * its rate counts as violated only if it exceeds that rate.
+   */
+  readonly exercised: readonly (Evidence & { readonly status: PropertyStatus })[]
   /**
    * The parts of the protocol's declaration that no run exercised, such as `the goal 'totality'`. Absent if all of them
    * were exercised.
@@ -233,7 +238,7 @@ export function sweepReport(
     confidence,
     ...sweepVerdictOf(plan, done, failed, evidence),
     evidence,
-    exercised: evidenceOf(done, 'examined'),
+    exercised: exercisedOf(done, points),
     ...unexercisedOf(done),
     ...weaklyExercisedOf(done),
     ...(faultKinds.length > 0 && { faultKinds }),
@@ -298,7 +303,7 @@ function pointReport(plan: SweepPlan, point: number, rows: readonly RunRow[]): P
             inconclusive: share('inconclusive'),
           },
         }),
-    properties: propertiesOf(rows),
+    properties: propertiesOf(rows, rates),
     ...(rates.length > 0 && { rates }),
     ...missedRateOf(plan, rows),
     measures,
@@ -335,7 +340,28 @@ function measured(ascending: readonly number[]): Measure {
   }
 }
 
-function propertiesOf(rows: readonly RunRow[]): PointReport['properties'] {
+function exercisedOf(
+  rows: readonly RunRow[],
+  points: readonly PointReport[],
+): SweepReport['exercised'] {
+  const ofPoints = points.flatMap(({ properties }) => properties)
+  return evidenceOf(rows, 'examined').map((evidence) => {
+    const nameIf = (wanted: PropertyStatus) =>
+      ofPoints.find(({ name, status }) => name === evidence.name && status === wanted)?.name
+    const examined = { count: evidence.runs ?? 0 }
+    const status = statusOf({
+      violation: nameIf('violated'),
+      undecided: nameIf('inconclusive'),
+      examined,
+    })
+    return { ...evidence, status }
+  })
+}
+
+function propertiesOf(
+  rows: readonly RunRow[],
+  rates: readonly RateReport[],
+): PointReport['properties'] {
   const counts = new Map<string, { violated: number; undecided: number }>()
   const count = (name: string, how: 'violated' | 'undecided') => {
     const of = counts.get(name) ?? { violated: 0, undecided: 0 }
@@ -348,7 +374,15 @@ function propertiesOf(rows: readonly RunRow[]): PointReport['properties'] {
   }
   return [...counts]
     .sort(([left], [right]) => (left < right ? -1 : 1))
-    .map(([name, counted]) => ({ name, ...counted }))
+    .map(([name, { violated, undecided }]) => {
+      const isViolated = rates.find(({ property }) => property === name)?.exceeded ?? violated > 0
+      const status = statusOf({
+        violation: isViolated ? name : undefined,
+        undecided: undecided > 0 ? name : undefined,
+        examined: { count: rows.length },
+      })
+      return { name, violated, undecided, status }
+    })
 }
 
 function countOf(rows: readonly RunRow[], verdict: Verdict): number {

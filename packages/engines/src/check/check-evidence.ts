@@ -21,7 +21,12 @@ import { commandKindsIn } from './not-covered.ts'
 import type { DeepOutcome } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'
 import { type SimulationsOutcome, simulatedProperties } from './simulations/simulations-report.ts'
-import type { CheckedProperty, CheckedWorldReport } from './world-report.ts'
+import {
+  type CheckedProperty,
+  type CheckedWorldReport,
+  type ReportedProperty,
+  withStatus,
+} from './world-report.ts'
 
 /** The evidence that a check of a chain with a state needs. */
 const appliedTransaction = 'an applied transaction'
@@ -36,7 +41,7 @@ export function mergedProperties(
   worlds: readonly CheckedWorldReport[],
   deep: DeepOutcome | undefined,
   simulations: SimulationsOutcome | undefined,
-): CheckedProperty[] {
+): ReportedProperty[] {
   const results = deep?.trials.map(({ result }) => result) ?? []
   const goals = protocol ? livenessPropertiesOf(protocol) : []
   const ofTrials = maxExamined(results.flatMap((result) => Object.entries(result.examined ?? {})))
@@ -99,7 +104,7 @@ export function mergedProperties(
     const lead = byName.get(property)
     if (lead) byName.set(property, withOtherEngines(lead, all))
   }
-  return [...byName.values()]
+  return [...byName.values()].map(withStatus)
 }
 
 /** Each engine checks such a property with other clients and faults, so the report names what each has examined. */

@@ -4,7 +4,7 @@ import { minimalSets, type NeededNodes } from '@quorate/core/system-model/needed
 import { canProve } from './certainty-text.ts'
 import type { Claim } from './claim.ts'
 import type { SearchedWorld } from './search-world.ts'
-import { type CheckedProperty, worldReport } from './world-report.ts'
+import { type CheckedProperty, type ReportedProperty, worldReport } from './world-report.ts'
 import { scopeOf } from './world-scope.ts'
 import { scopeText } from './world-text.ts'
 
@@ -47,12 +47,12 @@ export function largestClaim(claims: readonly Claim[]): Claim | undefined {
  * @param neededNodes the sets of nodes without which the random searches demanded no progress
  */
 export function withLimits(
-  property: CheckedProperty,
+  property: ReportedProperty,
   protocol: Protocol,
   claims: readonly Claim[],
   searched: readonly SearchedWorld[],
   neededNodes: NeededNodes,
-): CheckedProperty {
+): ReportedProperty {
   const { name, kind, held } = property
   if (!held) return property
   const claim = largestClaim(claims.filter((one) => provedBy(one).includes(name)))

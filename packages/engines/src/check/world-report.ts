@@ -1,5 +1,13 @@
 import { pluralize } from '@quorate/core/experiments'
-import { doubt, type Examined, examined, type Finding, judge } from '@quorate/core/model/verdict'
+import {
+  doubt,
+  type Examined,
+  examined,
+  type Finding,
+  judge,
+  type PropertyStatus,
+  statusOf,
+} from '@quorate/core/model/verdict'
 import type {
   ExplorationResult,
   ExploredViolation,
@@ -45,6 +53,9 @@ export interface CheckedProperty {
   readonly message?: string
 }
 
+/** A property as a report lists it. */
+export type ReportedProperty = CheckedProperty & { readonly status: PropertyStatus }
+
 export interface CheckedWorldReport {
   readonly name: string
   readonly world: object
@@ -60,7 +71,7 @@ export interface CheckedWorldReport {
   readonly certainty: Certainty
   /** The number of states that others have published for the same model. */
   readonly expectedStates?: number
-  readonly properties: readonly CheckedProperty[]
+  readonly properties: readonly ReportedProperty[]
   readonly seconds: number
   readonly statesPerSecond: number
   readonly liveness?: LivenessResult
@@ -120,7 +131,7 @@ export function worldReport(world: CheckedWorld, searched: Searched): CheckedWor
     ...(world.sampled ? { sampled: true } : {}),
     certainty: result.certainty,
     ...(world.expectedStates === undefined ? {} : { expectedStates: world.expectedStates }),
-    properties,
+    properties: properties.map(withStatus),
     seconds,
     statesPerSecond: perSecond(result.uniqueStates, seconds),
     ...(liveness ? { liveness } : {}),
@@ -128,6 +139,17 @@ export function worldReport(world: CheckedWorld, searched: Searched): CheckedWor
     ...(result.reduction ? { reduction: result.reduction } : {}),
     ...(counterexample ? { counterexample } : {}),
   }
+}
+
+/** A `sometimes` condition that no state has satisfied is not exercised. */
+export function withStatus(property: CheckedProperty): ReportedProperty {
+  const { name, kind, held, undecided } = property
+  const status = statusOf({
+    violation: held || undecided || kind === 'sometimes' ? undefined : name,
+    undecided: undecided && name,
+    examined: property.examined ?? { count: Number(held) },
+  })
+  return { ...property, status }
 }
 
 export const nothingExercised = 'no property was exercised'

@@ -1,4 +1,6 @@
 import type { Explanation } from '@quorate/core/explanation/explanation'
+import { type PropertyStatus, statusOf } from '@quorate/core/model/verdict'
+import { propertyFinding } from '@quorate/core/user-systems/history/properties'
 import {
   firstViolation,
   type Json,
@@ -20,6 +22,7 @@ import {
   exitsOf,
   type Finding,
   faultsOf,
+  propertiesOf,
   untriedFaultsOf,
 } from './test-finding.ts'
 
@@ -30,6 +33,10 @@ import {
 export interface TestResult extends TestReport {
   readonly schema: 'quorate.test/2'
   readonly workload: string
+  /** A property's `status` covers all seeds. Its other members describe this run, if this run has the property. */
+  readonly properties: readonly (TestReport['properties'][number] & {
+    readonly status: PropertyStatus
+  })[]
   readonly time: 'virtual' | 'real'
   /** Why the program cannot run in virtual time. */
   readonly realTimeReason?: string | undefined
@@ -114,9 +121,10 @@ export function testResult(finding: Finding): TestResult {
     realTimeReason: finding.realTimeReason,
     services: finding.services.length > 0 ? finding.services : undefined,
     ...report,
-    properties: properties.map(
-      ({ isNotShrinkable: _, needsOneSeed: _one, ...property }) => property,
-    ),
+    properties: propertiesOf(finding).map((ofAllSeeds, i) => {
+      const { isNotShrinkable: _, needsOneSeed: _one, ...property } = properties[i] ?? ofAllSeeds
+      return { ...property, status: statusOf(propertyFinding(ofAllSeeds)) }
+    }),
     traceHash: isVirtual ? shown.run.trace.hash : undefined,
     replayable: isVirtual && finding.isReplayable,
     replay: finding.replay,
