@@ -13,27 +13,24 @@ describe('quorate list', () => {
     ])
   })
 
-  test('lists the protocols by family in catalogue order, and the networks', async () => {
+  test('lists each protocol on one line of at most 80 columns, by family, and the networks', async () => {
     const { exitCode, stdout, stderr } = await quorate('list')
     expect([exitCode, stderr]).toEqual([0, ''])
     const lines = stdout.split('\n')
-    const indexes = catalogue.map(({ name, summary, resilience }) =>
-      lines.findIndex(
-        (line) =>
-          line.startsWith(`  ${name} `) &&
-          line.includes(`  ${resilience.note ?? resilience.bound} `) &&
-          line.endsWith(`  ${summary}`),
-      ),
-    )
-    expect(indexes.every((index) => index > 0)).toBe(true)
-    expect(indexes).toEqual(indexes.toSorted((left, right) => left - right))
+    expect(lines[0]).toContain('Start with raft')
+    expect(lines.filter(({ length }) => length > 80)).toEqual([])
+    for (const { name, resilience } of catalogue) {
+      const index = lines.findIndex((line) => line.startsWith(`  ${name} `))
+      expect(lines[index], name).toContain(`  ${resilience.note ?? resilience.bound}  `)
+      expect(lines[index + 1], name).not.toMatch(/^ {3}/)
+    }
     const headings = lines.filter((line) => /^[a-zB][a-zA-Z -]+: /.test(line))
     expect(headings.map((heading) => heading.split(':')[0])).toEqual([
-      'the system model',
       'crash faults',
       'Byzantine faults',
       'proof of work',
       'proof of stake',
+      'building blocks',
     ])
     for (const network of ['lan', 'zones', 'wan', 'bitcoin']) {
       expect(stdout).toMatch(new RegExp(`\\n  ${network} +[a-z]`))

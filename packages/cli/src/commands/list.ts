@@ -13,12 +13,13 @@ import {
   labelled,
   labelledCommand,
   noBreakSpace,
-  shortened,
+  proseColumnsOf,
   wrapped,
 } from '@quorate/engines/output/text-layout'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
+import { boundText, overviewText } from '../output/protocol-overview.ts'
 import { systemModelRows } from '../output/system-model-rows.ts'
 import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
@@ -36,8 +37,7 @@ export function addList(program: Command): void {
     )
     .action(async (name: string | undefined, flags: { json?: boolean }) => {
       if (name !== undefined) await loadNamedProtocols([name])
-      const columns = columnsOf(process.stdout)
-      process.stdout.write(flags.json ? json(listed(name)) : text(name, columns))
+      process.stdout.write(flags.json ? json(listed(name)) : text(name))
       process.exitCode = exitCodes.held
     })
 }
@@ -51,13 +51,11 @@ function listed(name: string | undefined) {
   return listDocument(name === undefined ? catalogue : [protocolNamed(name)])
 }
 
-function text(name: string | undefined, columns: number): string {
+function text(name: string | undefined): string {
+  if (name === undefined) return overviewText(proseColumnsOf(process.stdout))
+  const columns = columnsOf(process.stdout)
   if (name === 'faults') return faultsText(columns)
-  return listText(
-    name === undefined ? catalogue : [protocolNamed(name)],
-    name !== undefined,
-    columns,
-  )
+  return `${protocolLines(protocolNamed(name), columns).join('\n')}\n`
 }
 
 const faultDocument = Object.entries(faultKinds).map(([kind, about]) => ({ kind, ...about }))
@@ -119,18 +117,6 @@ function listDocument(protocols: readonly DefinedProtocol[]) {
   }
 }
 
-/** One protocol in full, or several as a table with a line for each. */
-function listText(
-  protocols: readonly DefinedProtocol[],
-  details: boolean,
-  columns: number,
-): string {
-  const blocks = details
-    ? protocols.map((protocol) => protocolLines(protocol, columns))
-    : [...overview(columns), networks(columns), closing(columns)]
-  return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`
-}
-
 function protocolLines(protocol: DefinedProtocol, columns: number): string[] {
   return [
     ...guarantees(protocol, columns),
@@ -140,37 +126,6 @@ function protocolLines(protocol: DefinedProtocol, columns: number): string[] {
     ...brokenAssumptions(protocol, columns),
     ...plantedBugs(protocol, columns),
   ]
-}
-
-/** The families in the order of the catalogue: each assumes less than the previous one. */
-const families: { readonly [family in DefinedProtocol['family']]: string } = {
-  model: 'the system model: logical clocks and failure detectors',
-  crash: 'crash faults: nodes may stop, but follow the protocol',
-  byzantine: 'Byzantine faults: some nodes may behave arbitrarily',
-  'proof-of-work': 'proof of work: anyone may join, and the membership is unknown',
-  'proof-of-stake': 'proof of stake: anyone may buy in, and nodes count by their stake',
-}
-
-/** A heading for each family, and under it a line for each protocol. */
-function overview(columns: number): string[][] {
-  const width = widest(catalogue.map(({ name }) => name))
-  const heads = `${catalogue.length} protocols, from logical clocks to permissionless consensus. In n > 2f, f of the n nodes may be faulty.`
-  const blocks = Object.entries(families).map(([family, heading]) => {
-    const members = catalogue.filter((protocol) => protocol.family === family)
-    const bounds = widest(members.map(boundText))
-    const lines = members.map((protocol) => {
-      const before = `  ${protocol.name.padEnd(width)}  ${boundText(protocol).padEnd(bounds)}  `
-      return before + shortened(protocol.summary, Math.max(1, columns - before.length))
-    })
-    return [...wrapped(heading, columns).map((line) => styleText('bold', line)), ...lines]
-  })
-  return [wrapped(heads, columns), ...blocks]
-}
-
-function closing(columns: number): string[] {
-  const more =
-    'For a protocol’s guarantees, paper, parameters, attacks and planted bugs, run quorate list PROTOCOL. For the kinds of fault, run quorate list faults.'
-  return wrapped(more, columns)
 }
 
 const answers: { readonly [shape in DefinedProtocol['shape']]: string } = {
@@ -192,10 +147,6 @@ function providedText(protocol: DefinedProtocol): string {
 function axesText(axes: DesignAxes): string {
   const names = Object.keys(designAxes) as (keyof DesignAxes)[]
   return names.map((axis) => `${designAxes[axis].question}: ${axes[axis]}`).join('; ')
-}
-
-function boundText({ resilience }: DefinedProtocol): string {
-  return resilience.note ?? resilience.bound
 }
 
 function guarantees(protocol: DefinedProtocol, columns: number): string[] {
@@ -272,14 +223,6 @@ function brokenAssumptions(protocol: DefinedProtocol, columns: number): string[]
     ),
   ])
   return ['', '  what is lost when an assumption is broken (not every seed shows it)', ...rows]
-}
-
-function networks(columns: number): string[] {
-  const width = widest(networkProfiles.map(({ name }) => name))
-  const rows = networkProfiles.map(({ name, summary }) =>
-    labelled(`  ${name}`, width + 4, summary, columns),
-  )
-  return [styleText('bold', 'networks'), ...rows]
 }
 
 function widest(names: readonly string[]): number {

@@ -362,7 +362,7 @@ describe('a failing run', () => {
 
 test('exits quietly if the reader closes the pipe', async () => {
   const output = await shell('quorate list --json | head -c 10; quorate list | head -1')
-  expect(output).toMatch(/^\{\n {2}"schem\d+ protocols/)
+  expect(output).toMatch(/^\{\n {2}"schemQuorate has \d+ protocols/)
 })
 
 test('a block that crosses a LAN in under a millisecond does not take 0 s', async () => {

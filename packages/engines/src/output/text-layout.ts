@@ -9,6 +9,11 @@ export function columnsOf(stream: NodeJS.WriteStream): number {
   return stream.isTTY ? Math.max(40, stream.columns) : Number.POSITIVE_INFINITY
 }
 
+/** The width to which a report wraps its prose: the terminal's, or 80 columns in a file or a pipe. */
+export function proseColumnsOf(stream: NodeJS.WriteStream): number {
+  return stream.isTTY ? columnsOf(stream) : 80
+}
+
 /** Breaks a text into lines of at most `width` characters, but not at a no-break space or before a number's unit. */
 export function wrapped(text: string, width: number): string[] {
   return broken(wordsOf(visibleText(text)), width).map((line) => line.replaceAll(noBreakSpace, ' '))
