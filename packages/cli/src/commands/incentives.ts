@@ -1,6 +1,6 @@
 import { shareIn } from '@quorate/core/simulator'
 import { OutputFile } from '@quorate/engines/output/output-file'
-import { columnsOf } from '@quorate/engines/output/text-layout'
+import { proseColumnsOf } from '@quorate/engines/output/text-layout'
 import { UsageError } from '@quorate/engines/usage-error'
 import { budgetFactors, searchIncentives } from '@quorate/engines/user-chains/incentives'
 import { incentivesPage } from '@quorate/engines/user-chains/incentives-page'
@@ -10,7 +10,8 @@ import { exitCodes } from '../exit-codes.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, printResult, withProgress } from '../process/terminal-job.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
-import { answerText, detailsText } from '../user-chains/incentives-text.ts'
+import { answerText, limitsText } from '../user-chains/incentives-summary.ts'
+import { detailsText } from '../user-chains/incentives-text.ts'
 
 interface IncentivesFlags {
   readonly gamma?: number
@@ -77,7 +78,7 @@ export function addIncentives(program: Command): void {
       'number of threads (default: one per core)',
       integerFlag('threads', 1, 1_024),
     )
-    .option('--details', 'also print the attacker’s revenue for each share of the hash power')
+    .option('--details', 'also print each attack, the command that runs it, and all figures')
     .option('--html <file>', 'also write an HTML report with plots')
     .option('--json', 'print the result as JSON')
     .addHelpText('after', help)
@@ -92,16 +93,15 @@ async function incentives(
 ): Promise<number> {
   const options = { ...flags, parameters: numbersOf('param', param) }
   const file = html === undefined ? undefined : new OutputFile(html)
-  const columns = columnsOf(process.stdout)
+  const columns = proseColumnsOf(process.stdout)
   try {
     const report = await withProgress((job) =>
       searchIncentives(name, options, withLoggedProgress(job, printNotice), (answer) => {
         if (!json) printResult(answerText(answer, columns))
       }),
     )
-    process.stdout.write(
-      json ? `${JSON.stringify(report, null, 2)}\n` : detailsText(report, columns, details),
-    )
+    const textOf = details ? detailsText : limitsText
+    process.stdout.write(json ? `${JSON.stringify(report, null, 2)}\n` : textOf(report, columns))
     file?.write(Buffer.from(incentivesPage(report)))
     if (file && !json) process.stderr.write(`The page is in ${html}\n`)
     if (report.violation) return exitCodes.violated

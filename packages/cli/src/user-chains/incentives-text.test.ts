@@ -9,7 +9,8 @@ import { incentivesPage } from '@quorate/engines/user-chains/incentives-page'
 import type { IncentivesReport } from '@quorate/engines/user-chains/incentives-report'
 import type { ChainViolation } from '@quorate/engines/user-chains/violations'
 import { expect, test } from 'vitest'
-import { answerText, detailsText } from './incentives-text.ts'
+import { answerText, limitsText } from './incentives-summary.ts'
+import { detailsText } from './incentives-text.ts'
 
 const attack = {
   explanation: 'The attacker withholds blocks.',
@@ -57,10 +58,10 @@ const violationOf = (
   fromHashShare: 0.2,
 })
 
-function textOf(change: Partial<IncentivesReport>, columns = 400, hasTable = true): string {
+function textOf(change: Partial<IncentivesReport>, columns = 400, rest = detailsText): string {
   const report = { ...nothingFound, ...change }
   const answers = answersOf(report).map((answer) => `${answerText(answer, columns)}\n`)
-  return stripVTControlCharacters(answers.join('') + detailsText(report, columns, hasTable))
+  return stripVTControlCharacters(answers.join('') + rest(report, columns))
 }
 const linesOf = (text: string) => (text.split('\n\n')[0] as string).split('\n')
 
@@ -148,10 +149,38 @@ test('the report fits 80 columns, and its page keeps a message as text', () => {
 })
 
 test('the table of revenues is only in the details', () => {
-  expect([true, false].map((hasTable) => /^ +5% +5% /m.test(textOf({}, 400, hasTable)))).toEqual([
-    true,
-    false,
-  ])
+  const hasTable = (rest: typeof detailsText) => /^ +5% +5% /m.test(textOf({}, 400, rest))
+  expect([detailsText, limitsText].map(hasTable)).toEqual([true, false])
+})
+
+const longCommand = `quorate run ./chain.ts${' --param attackTrail=1'.repeat(5)}`
+
+test.each<[string, Partial<IncentivesReport>, string]>([
+  ['no finding', {}, 'Add --details for each attack'],
+  [
+    'two violations',
+    {
+      violations: [
+        { ...violationOf('slow'), command: longCommand },
+        violationOf('split', 'payments'),
+      ],
+    },
+    `withholds blocks. To see it: ${longCommand}`,
+  ],
+  ['a small budget', { cutShort: ['pace', 'payments'] }, 'The budget limited the answers'],
+  [
+    'a lax rule',
+    { accepted: [{ kind: 'cited', what: 'a cited uncle', isHarmless: false }] },
+    'It does not reject a cited uncle.',
+  ],
+])('with %s, the default report fits on one screen', (_, change, expected) => {
+  const notTried = Array.from({ length: 8 }, (_, i) => `attack ${i} with several attackers at once`)
+  const text = textOf({ ...change, notTried }, 80, limitsText).replace('npx ', '')
+  const lines = text.trimEnd().split('\n')
+  expect(lines.length).toBeLessThanOrEqual(16)
+  expect(lines.filter((line) => line.length > 80 && line.trim() !== longCommand)).toEqual([])
+  expect(text.replace(/\s+/g, ' ')).toContain(expected)
+  expect(text).toContain('Not tried: attack 0')
 })
 
 test('no answer calls anything safe, and one that the budget prevented is inconclusive', () => {

@@ -1,9 +1,7 @@
 import { styleText } from 'node:util'
 import { percentText, secondsText } from '@quorate/core/base/quantity'
 import { metrics } from '@quorate/core/user-chains/incentives/revenue'
-import { inColumns, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
-import { styledAs } from '@quorate/engines/output/verdict-style'
-import type { Answer } from '@quorate/engines/user-chains/answers'
+import { inColumns, labelled } from '@quorate/engines/output/text-layout'
 import { type Finding, findingsOf, harmlessText } from '@quorate/engines/user-chains/findings'
 import type { IncentivesReport } from '@quorate/engines/user-chains/incentives-report'
 import {
@@ -22,14 +20,12 @@ import {
   paymentsRows,
   paymentsTable,
 } from '@quorate/engines/user-chains/payments-report'
-import { withNpx } from '../output/with-npx.ts'
+import { commandLine } from './incentives-summary.ts'
 
-const questionWidth = 26
 const labelWidth = 24
-const marks = { violated: '×', inconclusive: '…' } as const
 
-/** The report after its three answers. */
-export function detailsText(report: IncentivesReport, columns: number, hasTable: boolean): string {
+/** What `--details` prints after the three answers. */
+export function detailsText(report: IncentivesReport, columns: number): string {
   const { protocol, seed, pace, payments, curve, blocks, wallSeconds } = report
   const searched = blocks > 0 ? `${(blocks / 1e6).toFixed(1)} million blocks in ` : ''
   const cutShort = cutShortText(report)
@@ -37,7 +33,7 @@ export function detailsText(report: IncentivesReport, columns: number, hasTable:
     ...(cutShort ? [[labelled('', 0, cutShort, columns)]] : []),
     ...findingsOf(report).map((finding) => findingLines(finding, columns)),
     [heading('The pace'), ...paceRows(pace).map(([label, text]) => row(label, text, columns))],
-    ...(curve.length > 0 ? [cheatingLines(report, columns, hasTable)] : []),
+    ...(curve.length > 0 ? [cheatingLines(report, columns)] : []),
     ...(payments ? [paymentLines(payments, report, columns), notTriedLines(report, columns)] : []),
     [`${protocol}, seed ${seed}: ${searched}${secondsText(wallSeconds * 1e6, { decimals: 1 })}`],
   ]
@@ -50,23 +46,15 @@ const row = (label: string, text: string, columns: number) =>
 const indented = (text: string, columns: number) => labelled('', 2, text, columns)
 const tableOf = (rows: readonly string[][]) => inColumns(rows.map((cells) => ['', ...cells]))
 
-export function answerText({ question, answer, verdict }: Answer, columns: number): string {
-  if (!verdict) return heading(labelled(question, questionWidth, answer, columns))
-  return styledAs(
-    verdict,
-    labelled(question, questionWidth, `${marks[verdict]} ${answer}`, columns),
-  )
-}
-
 function findingLines({ title, sentences, commands }: Finding, columns: number): string[] {
   return [
     heading(labelled('', 0, title, columns)),
     ...sentences.map((sentence) => indented(sentence, columns)),
-    ...commands.map((command) => labelledCommand('', 2, withNpx(command), columns)),
+    ...commands.map((command) => commandLine(command, 2)),
   ]
 }
 
-function cheatingLines(report: IncentivesReport, columns: number, hasTable: boolean): string[] {
+function cheatingLines(report: IncentivesReport, columns: number): string[] {
   const { attacks } = report
   const thresholdRows = metrics.flatMap((metric) => {
     const attack = attacks[metric]
@@ -83,7 +71,7 @@ function cheatingLines(report: IncentivesReport, columns: number, hasTable: bool
         `To see it with ${percentText(attack.hashShare, { maxDecimals: 2 })} (--open shows it in the lab):`,
         columns,
       ),
-      labelledCommand('', labelWidth, withNpx(attack.command), columns),
+      commandLine(attack.command, labelWidth),
     ]
   })
   const harmless = harmlessText(report)
@@ -92,9 +80,9 @@ function cheatingLines(report: IncentivesReport, columns: number, hasTable: bool
     ...thresholdRows,
     row('ties', gammaText(report), columns),
     ...(harmless ? [row('timestamps', harmless, columns)] : []),
-    ...(hasTable
-      ? ['', indented(curveCaption, columns), tableOf(curveRows(report))]
-      : [row('revenues', '--details shows them for each share of the hash power.', columns)]),
+    '',
+    indented(curveCaption, columns),
+    tableOf(curveRows(report)),
   ]
 }
 
@@ -114,7 +102,7 @@ function paymentLines(
             `To see it undo a final block with ${percentText(doubleSpend.hashShare)}:`,
             columns,
           ),
-          labelledCommand('', labelWidth, withNpx(doubleSpend.command), columns),
+          commandLine(doubleSpend.command, labelWidth),
         ]
       : []),
     '',

@@ -53,7 +53,7 @@ function hoppingSentence(hopping: Hopping | null, unfinished: PaceReport['unfini
     factor === '1'
       ? 'hardly moves the difficulty'
       : `swings the difficulty by a factor of ${factor}`
-  return ` A hopping miner ${swings}, and costs the steady miners ${loss}.`
+  return ` A hopping miner, who mines only in easy periods, ${swings}, and costs the steady miners ${loss}.`
 }
 
 const swingText = ({ swing }: Hopping) =>
