@@ -41,6 +41,29 @@ describe('quorate', () => {
     }
   })
 
+  test('check begins with a plain example, after it has defined a world', async () => {
+    const { stdout } = await quorate('check', '--help')
+    expect(stdout).toContain('\nExamples:\n  quorate check ./my-protocol.ts\n')
+    expect(stdout.indexOf('world')).toBe(stdout.indexOf('world is a small configuration'))
+  })
+
+  test('test gives the defaults of a system first, and one default for each flag', async () => {
+    const { stdout } = await quorate('test', '--help')
+    const flags = stdout.split(/\n {2}(?=-)/).map((text) => text.replace(/\s+/g, ' '))
+    const helpOf = (flag: string) => flags.find((text) => text.startsWith(`${flag} `))
+    expect(flags[1]).toMatch(/^--budget /)
+    expect(helpOf('--for')).toContain('(default: 20s. With --bin: 60s')
+    expect(helpOf('--rate')).toContain('(default: 10. With --bin: 5')
+    expect(helpOf('--runs')).toContain('(default: 30')
+    expect(helpOf('--faults')).toContain('(default: partition, kill')
+    expect(flags.filter((text) => /default: .*default: /.test(text))).toEqual([])
+  })
+
+  test('sweep names the settings that run describes', async () => {
+    const { stdout } = await quorate('sweep', '--help')
+    expect(stdout).toMatch(/quorate run --help describes:\n {2}--.*--hash-power/s)
+  })
+
   test('groups its commands by task', async () => {
     const { stdout } = await quorate('--help')
     expect(stdout).toMatch(/\nUse a running store:\n {2}get +read a key\n/)

@@ -10,7 +10,7 @@ export const checkFlags = {
   model: {
     type: text,
     flag: '--model <name>',
-    help: 'check a reference model with a published state count, such as paxos-register',
+    help: 'check a reference model, such as paxos-register',
   },
   worlds: { type: onOrOff, flag: '--worlds', help: 'list the default worlds of the protocol' },
   stage: {
@@ -24,7 +24,7 @@ export const checkFlags = {
   details: {
     type: onOrOff,
     flag: '--details',
-    help: 'after a pass, also print each world, property and parameter',
+    help: 'also print each world, property and parameter',
   },
   ...worldFlags,
   ...checkOptions,

@@ -14,17 +14,17 @@ export const worldFlags = {
   write: {
     type: repeatedText,
     flag: '--write <value[@node]>',
-    help: 'add a client that writes this value (repeatable)',
+    help: 'add a write of this value (repeatable)',
   },
   propose: {
     type: repeatedText,
     flag: '--propose <value[@node]>',
-    help: 'add a client that proposes this value (repeatable)',
+    help: 'add a proposal of this value (repeatable)',
   },
   read: {
     type: repeatedText,
     flag: '--read <node>',
-    help: 'add a client that reads at this node, or at "any" (repeatable)',
+    help: 'add a read at this node, or at "any" (repeatable)',
   },
   command: {
     type: repeatedText,
@@ -39,7 +39,7 @@ export const worldFlags = {
   crashes: {
     type: anyText,
     flag: '--crashes <n>',
-    help: 'max crashes; a crashed node may restart at any moment',
+    help: 'max crashes; a node may restart at any moment',
   },
   losses: { type: anyText, flag: '--losses <n>', help: 'max lost messages' },
   duplications: {
@@ -56,22 +56,22 @@ export const worldFlags = {
   twin: {
     type: repeatedText,
     flag: '--twin <node:others>',
-    help: 'make a node equivocate by running it as two twins. With --nodes 4 --twin 3:1,2, nodes 1 and 2 see the second twin of node 3, and the other nodes see the first. Requests to the node alternate between its twins (repeatable)',
+    help: 'make a node Byzantine by running two copies. With 3:1,2, only nodes 1 and 2 see the second copy of node 3. Its requests alternate (repeatable)',
   },
   disk: {
     type: anyText,
     flag: '--disk <model>',
-    help: 'instant or asynchronous. With asynchronous, a node may crash before a write is durable',
+    help: 'instant, or asynchronous: a node may crash before a write is durable',
   },
   ignored: {
     type: anyText,
     flag: '--ignored <how>',
-    help: 'what happens to a message whose delivery would change nothing: it is kept in flight (kept) or removed (consumed)',
+    help: 'whether a message whose delivery would change nothing is kept in flight, or consumed',
   },
   draws: {
     type: anyText,
     flag: '--draws <values>',
-    help: 'possible results of host.random(), such as 0.25,0.75',
+    help: 'results of host.random(), such as 0.25,0.75',
   },
   property: {
     type: repeatedText,

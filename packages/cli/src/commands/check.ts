@@ -33,49 +33,26 @@ import { checkEngine } from '../sweep/engine-flags.ts'
 import { warnOfImpureState } from '../user-files/named-protocols.ts'
 
 const help = `
-Run this command after each edit. It uses three searches, and stops at the first
-violation. Each search first runs for a few seconds, and only then do the
-searches get more time. The three searches are:
-  - Simulations, with and without chaos. Half of them use other values for the
-    parameters: those in valuesToTry, or else small thresholds and batch sizes.
-  - The model checker, which tries every interleaving of deliveries, timeouts,
-    crashes, losses and duplications in small worlds. A world is a configuration
-    of nodes, requests and bounds on faults.
-  - A deep search of larger worlds, with Byzantine nodes that equivocate and
-    lie. It also heals the network, and checks that the nodes make progress.
-The result is the same on every machine. The report says what was proved, what
-was only searched, and which lines of your protocol never ran.
+The searches also try each parameter's valuesToTry, or small values for a count
+that has none. A violation that needs such a guessed value is inconclusive.
 
 If you choose one world, with --world or with flags such as --timeouts, the
 check explores that world in full, and runs no simulations.
 
---liveness checks that the protocol's goal, such as a decision, stays reachable
-from every state. That does not exclude livelock or starvation. A counterexample
-is a lasso: a path to a state, and a cycle from that state that never reaches
-the goal.
-
-If you give the folder of an exercise (see quorate new --exercise), the command
-checks the stages in order, and stops at the first stage that fails. The only
-flags that apply to an exercise are --stage and --open.
-
-Exit codes: 0 held, 1 violated, 2 usage error or bad input, 3 inconclusive (a
-limit was reached, or the search was not exhaustive), 130 interrupted by Ctrl-C
-(partial results are still printed).`
+Exit codes: 0 held, 1 violated, 2 usage error or bad input, 3 inconclusive,
+130 interrupted by Ctrl-C (partial results are still printed).`
 
 const helpLayout = {
+  introduction: `\
+A world is a small configuration: nodes, requests, and bounds on faults. The
+check runs simulations, explores every order of events in a few worlds, and
+samples runs in larger worlds, which is called the deep search.`,
   examples: `\
-quorate check raft
+quorate check ./my-protocol.ts
 quorate check ./my-protocol.ts --budget 1h
-quorate check raft --budget 1h --engine bullmq --redis redis://10.0.0.5
-quorate check raft --worlds
+quorate check raft+two-votes-in-a-term --open
 quorate check raft --timeouts election=2 --crashes 1 --at-most currentTerm=1
-quorate check raft --timeouts election=1 --write a@0 --read 0
-quorate check raft --timeouts election=1 --command '{kind: transfer, to: 1}@0'
-quorate check raft+two-votes-in-a-term --trace bug.json
-quorate check paxos --propose a@0 --propose b@1 --liveness
-quorate check paxos --world 'two proposers' --search depth-first --threads 2
-quorate check --model paxos-register --param clients=2
-quorate check ./my-raft --stage 2 --open`,
+quorate check paxos --propose a@0 --propose b@1 --liveness`,
   main: [
     '--nodes',
     '--param',
@@ -121,7 +98,7 @@ export function addCheck(program: Command): void {
     .command('check')
     .argument(
       '[protocol]',
-      'a protocol name or file (optionally with +PLANTED-BUG), or the folder of an exercise',
+      'a protocol’s file or name, or an exercise’s folder. NAME+BUG plants a bug from quorate list NAME',
     )
   layOutHelp(addFlags(command, checkFlags), helpLayout)
     .addHelpText('after', help)

@@ -32,6 +32,7 @@ const kindLines = labelled('', 2, randomFaultsOf('simulator').join(', '), 80)
 
 const helpLayout = {
   examples: `\
+quorate run raft
 quorate run raft --nodes 5 --network wan --chaos --seed 7
 quorate run raft --faults crash,partition --for 1m
 quorate run raft --fault crash:leader@5s+3s --fault 'partition:0,1|2,3@9s+5s'

@@ -4,7 +4,6 @@ import { UsageError } from '@quorate/engines/usage-error'
 import { planCommand, testProgram } from '@quorate/engines/user-systems/test'
 import { testJson } from '@quorate/engines/user-systems/test-document'
 import {
-  defaultsWithBudget,
   isSearch,
   optionsReplacedByPlan,
   optionsReplacedBySystem,
@@ -35,64 +34,53 @@ interface Output {
 const defaultStore = 'store'
 
 const helpLayout = {
+  introduction: `\
+A system is a cluster of ordinary Node.js programs, which one file describes.
+quorate new NAME --system writes an example. The test searches many seeds, each
+with its own faults, and shrinks a run that fails.`,
   examples: `\
 quorate test ./register.system.ts
-quorate test ./register.system.ts --fault isolate:n0@5s+30s
+quorate test ./register.system.ts --budget 10m
 quorate test ./register.system.ts --fault shutdown:server@5s
-quorate test ./register.system.ts --budget 10m --shard 2/8
-quorate test -w echo --bin echo.py --nodes 1 --for 10s
-quorate test -w broadcast --bin node.js --for 20s --faults partition
-quorate test -w lin-kv --bin ./raft --fault loss:5%@0s --runs 20
-quorate test --bin ./raft --nodes 3 --budget 10m --junit junit.xml
-quorate test --bin node.js --plan store/latest/shrunk.json --open`,
-  main: [
-    '--bin',
-    '--workload',
-    '--nodes',
-    '--clients',
-    '--for',
-    '--faults',
-    '--runs',
-    '--budget',
-    '--open',
-  ],
+quorate test ./register.system.ts --plan store/latest/shrunk.json --open
+quorate test -w broadcast --bin node.js --for 20s --faults partition`,
+  main: ['--budget', '--runs', '--for', '--rate', '--faults', '--fault', '--details', '--open'],
   groups: {
-    'Requests:': [
-      '--rate',
+    'Clients, the network and the disk:': [
+      '--clients',
+      '--fault-interval',
+      '--latency',
+      '--latency-dist',
+      '--file-system',
+    ],
+    'Seeds and replay:': [
+      '--seed',
+      '--seeds',
+      '--shard',
+      '--threads',
+      '--plan',
+      '--no-shrink',
+      '--shrink-seconds',
+    ],
+    'Nodes in any language, instead of a system:': [
+      '--bin',
+      '--workload',
+      '--nodes',
+      '--ordered-links',
+      '--real-time',
       '--topology',
       '--consistency-models',
       '--key-count',
       '--max-txn-length',
       '--max-writes-per-key',
     ],
-    'The network, the disk and faults:': [
-      '--fault',
-      '--fault-interval',
-      '--latency',
-      '--latency-dist',
-      '--ordered-links',
-      '--file-system',
+    'Limits that a run must meet:': [
+      '--availability',
+      '--max-msgs-per-op',
+      '--max-median-latency',
+      '--max-latency',
     ],
-    'Pass marks:': ['--availability', '--max-msgs-per-op', '--max-median-latency', '--max-latency'],
-    'Seeds and replay:': [
-      '--seed',
-      '--seeds',
-      '--shard',
-      '--threads',
-      '--real-time',
-      '--plan',
-      '--no-shrink',
-      '--shrink-seconds',
-    ],
-    'Output:': [
-      '--details',
-      '--store',
-      '--junit',
-      '--json',
-      '--log-stderr',
-      '--log-net-send',
-      '--log-net-recv',
-    ],
+    'Output:': ['--store', '--junit', '--json', '--log-stderr', '--log-net-send', '--log-net-recv'],
   },
 }
 
@@ -101,33 +89,21 @@ export function addTest(program: Command): void {
     .command('test')
     .argument(
       '[args...]',
-      'the file that describes your system. With --bin, give the arguments of the program instead. If an argument begins with a dash, put -- before the arguments',
+      'your system’s file. With --bin: the program’s arguments, after -- if one begins with a dash',
     )
   addFlags(command, { ...testOptions, store: { ...testOptions.store, default: defaultStore } })
-    .option('--log-stderr', 'print what the nodes write to standard error')
+    .option('--log-stderr', 'print the nodes’ standard error')
     .option('--log-net-send', 'print each message when it is sent')
     .option('--log-net-recv', 'print each message when it arrives')
     .option(...openFlag)
-    .option('--details', 'also print every count, and the measurements of one run')
+    .option('--details', 'also print every count and measurement')
     .option('--json', 'print the result as JSON')
   layOutHelp(command, helpLayout)
     .addHelpText(
       'after',
       `
-A system is a cluster of ordinary Node.js programs that use their own sockets.
-One file describes the system, and quorate new NAME --system writes an example.
-etcd or Redis can join it, and quorate new NAME --lock writes such a system.
-Unless you give --fault or --plan, the test of a system searches 30 seeds, with
---for 20s and --rate 10.
-
 With --bin, a node reads messages from standard input and writes them to
 standard output, as one JSON object per line. This is Maelstrom's protocol.
-
-With --budget, each seed has its own latency and mix of faults. Some seeds
-also have a long outage, whose length is added to the default of --for. The
-defaults are then --for ${defaultsWithBudget.for}, --rate ${defaultsWithBudget.rate}, --shrink-seconds ${defaultsWithBudget.shrinkSeconds}, and all kinds of
-fault except disk-loss, clock and reset. The echo workload gets no faults by
-default. A system keeps its own defaults for --for, --rate and --faults.
 
 Systems run in virtual time, and so do nodes in JavaScript, Python, Go and Rust.
 In virtual time, the same seed gives the same run, a power loss discards

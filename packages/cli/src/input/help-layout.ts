@@ -6,19 +6,25 @@ export interface FlagGroups {
 }
 
 interface HelpLayout {
+  /** Text before the examples, which defines the terms that the flags use. */
+  readonly introduction?: string
   /** Command lines, one on each line. */
   readonly examples: string
   /** The few flags that most people need. */
   readonly main: readonly string[]
   /** The other flags. A flag that is also among the main ones is shown only there. */
   readonly groups: FlagGroups
+  /** Flags that the help of `quorate run` describes. Unless they are main flags, this help only names them. */
+  readonly sharedWithRun?: readonly string[]
 }
 
 /**
  * Lays out the help of a command with many flags: the examples, the arguments, the main flags, and then the groups.
  * Call it after all flags have been added.
  */
-export function layOutHelp(command: Command, { examples, main, groups }: HelpLayout): Command {
+export function layOutHelp(command: Command, layout: HelpLayout): Command {
+  const { introduction, examples, main, groups, sharedWithRun = [] } = layout
+  const opening = `${introduction ? `${introduction}\n\n` : ''}Examples:\n${indented(examples)}\n\n`
   const sections = Object.entries({ 'Main options:': [...main, '--help'], ...groups })
   const order = sections.flatMap(([, flags]) => flags)
   const flagOf = (item: Command | Option) => `--${item.name()}`
@@ -26,16 +32,27 @@ export function layOutHelp(command: Command, { examples, main, groups }: HelpLay
     order.includes(flagOf(item)) ? order.indexOf(flagOf(item)) : order.length
   const headingOf = (item: Command | Option) =>
     sections.find(([, flags]) => flags.includes(flagOf(item)))?.[0]
+  const isOnlyNamed = (item: Command | Option) =>
+    sharedWithRun.includes(flagOf(item)) && !main.includes(flagOf(item))
   const standard = new Help()
   return command.configureHelp({
     // Commander would order the groups by when their flags were added.
     groupItems: (_all, visible, groupOf) => {
-      const sorted = visible.toSorted((left, right) => rank(left) - rank(right))
+      const sorted = visible
+        .filter((item) => !isOnlyNamed(item))
+        .sort((left, right) => rank(left) - rank(right))
       return standard.groupItems(sorted, sorted, (item) => headingOf(item) ?? groupOf(item))
     },
-    formatHelp: (shown, helper) =>
-      standard.formatHelp
+    formatHelp: (shown, helper) => {
+      const text = standard.formatHelp
         .call(helper, shown, helper)
-        .replace(/^(?=Arguments:$)/m, () => `Examples:\n${examples.replace(/^/gm, '  ')}\n\n`),
+        .replace(/^(?=Arguments:$)/m, () => opening)
+      const named = helper.visibleOptions(shown).filter(isOnlyNamed).map(flagOf)
+      if (named.length === 0) return text
+      const list = indented(helper.boxWrap(named.join(', '), (helper.helpWidth ?? 80) - 2))
+      return `${text}\nThe settings of each run, which quorate run --help describes:\n${list}\n`
+    },
   })
 }
+
+const indented = (lines: string) => lines.replace(/^/gm, '  ')

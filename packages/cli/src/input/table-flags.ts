@@ -35,7 +35,9 @@ function commanderOption(flag: string, entry: OptionEntry, table: OptionTable): 
   if (choices) option.choices(choices)
   if (parse)
     option.argParser((text, earlier) => withUsageErrors(() => parse(text, flagName(flag), earlier)))
-  if (typeof entry.default === 'string' || typeof entry.default === 'number')
+  // A default that depends on other options is in the help text.
+  const isStated = entry.help?.includes('(default: ')
+  if (!isStated && (typeof entry.default === 'string' || typeof entry.default === 'number'))
     option.default(entry.default)
   return option
 }

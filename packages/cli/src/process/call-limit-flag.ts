@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander'
 
 export function addCallLimit(command: Command): void {
   const help =
-    'processor time after which one call of your code counts as an endless loop (default: 3s for a handler of a protocol, 30s for other code). It can only raise the 10s of a node under test'
+    'processor time after which a call counts as an endless loop (default: 3s to 30s, by its kind)'
   command.addOption(
     new Option('--call-limit <time>', help)
       .argParser((time) => callLimitSeconds(time, '--call-limit'))

@@ -8,7 +8,7 @@ export const engineFlags = {
   engine: {
     type: text,
     flag: '--engine <name>',
-    help: 'where the work runs: threads on this machine, or bullmq for workers on any machine (default: threads)',
+    help: 'threads on this machine (the default), or bullmq for workers on any machine',
   },
   redis: redisOption,
 }

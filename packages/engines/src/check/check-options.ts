@@ -33,17 +33,17 @@ export const checkOptions = {
   world: {
     type: parsedByJob({ type: ['string', 'integer', 'object'] }),
     flag: '--world <name|number|file>',
-    help: 'check only this world: one of the worlds that --worlds lists, or a world in a file',
+    help: 'check only this world, from --worlds or a file',
   },
   liveness: {
     type: onOrOff,
     flag: '--liveness',
-    help: 'also check that the goal stays reachable from every state',
+    help: 'also check that the goal, such as a decision, stays reachable. That does not exclude livelock',
   },
   nodes: {
     type: wholeNumber(1, 64),
     flag: '--nodes <n>',
-    help: 'run the whole check with this many nodes. With other flags that describe a world, it is the size of that world',
+    help: 'number of nodes in every world and simulation',
   },
   parameters: {
     type: { ...repeatedText, shape: { type: ['object', 'string', 'array'], items: text.shape } },
@@ -59,12 +59,12 @@ export const checkOptions = {
   search: {
     type: parsedByJob<NonNullable<CheckOptions['search']>>(),
     flag: '--search <kind>',
-    help: 'run only one search: breadth-first, depth-first (parallel), bitstate or deep (default: simulations, breadth-first and deep)',
+    help: 'run only one search: breadth-first, depth-first (parallel), bitstate (less memory, no proof) or deep',
   },
   threads: {
     type: wholeNumber(1, 64),
     flag: '--threads <n>',
-    help: 'threads for the simulations and a depth-first or deep search (default: one per core)',
+    help: 'number of threads (default: one per core)',
   },
   memory: {
     type: text,
@@ -74,27 +74,27 @@ export const checkOptions = {
   seed: {
     type: wholeNumber(),
     flag: '--seed <s>',
-    help: 'random seed of the simulations and the deep search (default: 1)',
+    help: 'random seed (default: 1)',
   },
   steps: {
     type: wholeNumber(),
     flag: '--steps <n>',
-    help: 'number of steps of the deep search. The number of simulations grows with it, and 0 skips both (default: about a minute of work for one core)',
+    help: 'work for the deep search and the simulations; 0 skips both (default: a minute on one core)',
   },
   budget: {
     type: timeBudget,
     flag: '--budget <time>',
-    help: 'continue the deep search for this long, such as 1h',
+    help: 'continue the deep search this long, such as 1h',
   },
   redis: redisOption,
   symmetry: {
     type: parsedByJob({ type: ['boolean', 'array', 'string'], items: { type: 'integer' } }),
     flag: '--symmetry [nodes]',
-    help: 'symmetry reduction: treat all nodes, or these nodes, as interchangeable',
+    help: 'treat all nodes, or these, as interchangeable',
   },
   reduction: {
     type: parsedByJob<NonNullable<CheckOptions['reduction']>>(),
     flag: '--reduction <kind>',
-    help: 'with partial-order, the search visits fewer states. This saves memory, but the search takes up to twice as long',
+    help: 'partial-order saves memory, but is slower',
   },
 } as const satisfies TableOf<Omit<CheckOptions, keyof JobOptions>>

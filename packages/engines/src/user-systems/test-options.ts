@@ -1,6 +1,6 @@
 import { seedRangeIn } from '@quorate/core/settings/seed-range'
 import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
-import { fileSystems } from '@quorate/core/user-systems/harness/settings'
+import { defaultFaultsOfSystem, fileSystems } from '@quorate/core/user-systems/harness/settings'
 import {
   type FaultKind,
   latencyDistributions,
@@ -149,7 +149,7 @@ export interface TestOptions {
 }
 
 /** A search needs many short runs, with requests in flight when a fault strikes. */
-export const defaultsWithBudget = {
+const defaultsWithBudget = {
   for: '30s',
   rate: 30,
   shrinkSeconds: 180,
@@ -158,6 +158,16 @@ export const defaultsWithBudget = {
 
 /** A request to a system costs more, since it crosses real HTTP parsers. */
 const defaultsOfSystem = { for: '20s', rate: 10, shrinkSeconds: 120 } as const
+
+const defaultsOfProgram = { for: '60s', rate: 5, shrinkSeconds: 60 } as const
+
+function defaultsText(name: keyof typeof defaultsOfSystem): string {
+  return `(default: ${defaultsOfSystem[name]}. With --bin: ${defaultsOfProgram[name]}, or ${defaultsWithBudget[name]} with --budget)`
+}
+
+const faultsOnRequest = randomFaultsOf('harness').filter(
+  (kind) => !defaultFaultsOfSystem.some((one) => one === kind),
+)
 
 /** Any edit of a program can change its timing, so a stored plan holds only if it does under this many seeds. */
 const schedulesPerPlan = 20
@@ -181,7 +191,7 @@ export type TestEntry = OptionEntry & PlanRole
 const duration = timeWithin('1ms', '1000000s')
 const seconds = numberOf('s', 0.001, 1e6)
 const secondsIn = (time: string, flag: string) => timeMicros(time, flag) / 1e6
-const inSeconds = { type: seconds, convert: secondsAsTime, help: 'a bare number is seconds' }
+const inSeconds = { type: seconds, convert: secondsAsTime, help: 'in seconds' }
 
 const nodeCount = wholeNumber(1, maxNodes)
 const clientCount = parsedByJob({ type: ['string', 'integer'] })
@@ -211,18 +221,18 @@ export const testOptions = {
   nodes: {
     type: nodeCount,
     flag: '--nodes <n>',
-    help: 'number of nodes, which are named n0, n1 and so on (default: five nodes, named n1 to n5)',
+    help: 'number of nodes (default: 5)',
   },
   clients: {
     type: clientCount,
     flag: '--clients <n>',
-    help: 'number of clients, where 2n means two per node (default: 1n, or 2n for lin-kv)',
+    help: 'number of clients (default: as in the system. With --bin: one per node, or two for lin-kv)',
   },
   for: {
     type: duration,
     flag: '--for <time>',
-    help: 'how long clients send requests',
-    default: '60s',
+    help: `how long clients send requests ${defaultsText('for')}`,
+    default: defaultsOfProgram.for,
     setting: 'timeLimitSeconds',
     toSetting: secondsIn,
     storedType: decimal(),
@@ -230,8 +240,8 @@ export const testOptions = {
   rate: {
     type: decimal(0, 1e6),
     flag: '--rate <n>',
-    help: 'total requests per second from all clients',
-    default: 5,
+    help: `requests per second from all clients ${defaultsText('rate')}`,
+    default: defaultsOfProgram.rate,
     setting: 'rate',
     storedType: decimal(),
   },
@@ -244,8 +254,8 @@ export const testOptions = {
   },
   consistencyModels: {
     type: commaSeparated,
-    flag: '--consistency-models <models>',
-    help: 'the models that transactions must satisfy, separated by commas (default: strict-serializable)',
+    flag: '--consistency-models <list>',
+    help: 'what transactions must satisfy (default: strict-serializable)',
     default: ['strict-serializable'],
     setting: 'consistencyModels',
   },
@@ -260,7 +270,7 @@ export const testOptions = {
   maxTxnLength: {
     type: wholeNumber(1, 10_000),
     flag: '--max-txn-length <n>',
-    help: 'max reads and writes in a transaction',
+    help: 'max operations per transaction',
     default: 4,
     setting: 'maxTxnLength',
     storedType: wholeNumber(),
@@ -268,7 +278,7 @@ export const testOptions = {
   maxWritesPerKey: {
     type: wholeNumber(1),
     flag: '--max-writes-per-key <n>',
-    help: 'number of writes after which a key is no longer used',
+    help: 'max writes to one key',
     default: 16,
     setting: 'maxWritesPerKey',
     storedType: wholeNumber(),
@@ -276,7 +286,7 @@ export const testOptions = {
   latency: {
     type: numberOf('ms', 0, 1e6),
     flag: '--latency <ms>',
-    help: 'mean latency between nodes',
+    help: 'mean latency between nodes (default: each seed of a search draws it; otherwise 0)',
     default: 0,
     setting: 'latencyMs',
     storedType: decimal(),
@@ -291,21 +301,21 @@ export const testOptions = {
   orderedLinks: {
     type: onOrOff,
     flag: '--ordered-links',
-    help: 'keep the order of the messages on each link, as TCP does',
+    help: 'deliver messages in order, as TCP does',
     setting: 'orderedLinks',
     besidePlan: true,
   },
   fileSystem: {
     type: oneOf(fileSystems),
     flag: '--file-system <name>',
-    help: 'what a power loss may do to files: everything that POSIX allows, or only what ext4 does (default: posix, but ext4 on Windows)',
+    help: 'what a power loss may do to files (default: posix, but ext4 on Windows)',
     setting: 'fileSystem',
     besidePlan: true,
   },
   faults: {
     type: faultList,
     flag: '--faults <kinds>',
-    help: `kinds of random fault, separated by commas: ${randomFaultsOf('harness').join(', ')}. With all, the test draws the kinds that a search draws`,
+    help: `kinds of random fault, separated by commas (default: ${defaultFaultsOfSystem.join(', ')}. With --bin: none, unless you give --budget). The others are ${faultsOnRequest.join(', ')}. "all" means the kinds of a search`,
     default: [],
     setting: 'randomFaults',
     toSetting: (names: readonly string[], flag: string) => faultKindsNamed(names, flag) ?? [],
@@ -314,7 +324,7 @@ export const testOptions = {
   faultInterval: {
     type: duration,
     flag: '--fault-interval <time>',
-    help: 'mean time from one start or end of a random fault to the next',
+    help: 'mean time between the starts and ends of random faults',
     default: '10s',
     setting: 'faultIntervalSeconds',
     toSetting: secondsIn,
@@ -323,7 +333,7 @@ export const testOptions = {
   fault: {
     type: repeatedText,
     flag: '--fault <spec>',
-    help: "a fault as in quorate run, such as loss:5%@0s, 'cut:0>1@2s+5s' or power-loss:leader@5s,sync+3s (repeatable)",
+    help: 'a fault as in quorate run, such as isolate:n0@5s+30s or loss:5%@0s (repeatable)',
     default: [],
     setting: 'faults',
   },
@@ -343,13 +353,13 @@ export const testOptions = {
   maxMedianLatency: {
     type: numberOf('ms'),
     flag: '--max-median-latency <ms>',
-    help: 'upper limit on the median stable latency. The stable latency of a value is the time until every read includes the value',
+    help: 'max median time until all reads include a value',
     setting: 'maxMedianLatencyMs',
   },
   maxLatency: {
     type: numberOf('ms'),
     flag: '--max-latency <ms>',
-    help: 'max stable latency of any value',
+    help: 'max time until all reads include a value',
     setting: 'maxLatencyMs',
   },
   seed: {
@@ -362,42 +372,42 @@ export const testOptions = {
   runs: {
     type: wholeNumber(1),
     flag: '--runs <n>',
-    help: 'run this many seeds, from --seed on. A system searches 30 seeds, or more if it has many roles',
+    help: 'number of seeds (default: 30, or more for many roles. With --bin or --fault: 1. With --budget: no limit)',
     default: 1,
     besidePlan: true,
   },
   seeds: {
     type: parsedByJob({ type: ['string', 'integer'] }),
     flag: '--seeds <first-last>',
-    help: 'seeds to run, such as 101-200, in place of --seed and --runs',
+    help: 'a range of seeds, such as 101-200',
     besidePlan: true,
   },
   shard: {
     type: text,
     flag: '--shard <index/count>',
-    help: 'try only this share of the seeds, such as 2/8 on the second of eight machines',
+    help: 'one machine’s share of the seeds, such as 2/8',
   },
   budget: {
     type: timeBudget,
     flag: '--budget <time>',
-    help: 'search on all cores until a seed fails, and begin no seed after this long, such as 10m',
+    help: 'try new seeds for this long, such as 10m',
   },
   threads: {
     type: wholeNumber(1, 1_024),
     flag: '--threads <n>',
-    help: 'number of threads of a search (default: one per core)',
+    help: 'number of threads (default: one per core)',
     besidePlan: true,
   },
   realTime: {
     type: onOrOff,
     flag: '--real-time',
-    help: 'use the real clock, even if the program could run in virtual time',
+    help: 'use the real clock instead of virtual time',
     besidePlan: true,
   },
   plan: {
     type: text,
     flag: '--plan <file>',
-    help: `run the requests and faults of a shrunk.json. If the run violates no property, repeat it with other seeds, up to ${schedulesPerPlan} seeds in all`,
+    help: `repeat the requests and faults of a shrunk.json, with up to ${schedulesPerPlan} seeds`,
     besidePlan: true,
   },
   shrink: {
@@ -410,8 +420,8 @@ export const testOptions = {
   shrinkSeconds: {
     type: numberOf('s'),
     flag: '--shrink-seconds <n>',
-    help: 'max time for shrinking. A system gets twice the default',
-    default: 60,
+    help: `max time for shrinking ${defaultsText('shrinkSeconds')}`,
+    default: defaultsOfProgram.shrinkSeconds,
     besidePlan: true,
   },
   store: {
@@ -423,7 +433,7 @@ export const testOptions = {
   junit: {
     type: text,
     flag: '--junit <file>',
-    help: 'write a JUnit report, with one test case per seed',
+    help: 'write a JUnit report, with one case per seed',
     besidePlan: true,
   },
   nodeCount: { type: nodeCount, flag: '--node-count <n>', aliasOf: 'nodes' },
