@@ -35,7 +35,7 @@ export function claimsOf(protocol: Protocol, searched: readonly SearchedWorld[])
 export const provedBy = ({ safety, liveness }: Claim): string[] => [...safety, ...liveness]
 
 /** The claim that a report shows of several: one with competing requests if possible, and then the largest. */
-export function largestClaim(claims: readonly Claim[]): Claim | undefined {
+export function shownClaim(claims: readonly Claim[]): Claim | undefined {
   const competes = ({ requests, clients }: Claim) => Number(requests.length + clients.length > 1)
   return claims.toSorted(
     (left, right) => competes(right) - competes(left) || right.states - left.states,
@@ -55,7 +55,7 @@ export function withLimits(
 ): ReportedProperty {
   const { name, kind, held } = property
   if (!held) return property
-  const claim = largestClaim(claims.filter((one) => provedBy(one).includes(name)))
+  const claim = shownClaim(claims.filter((one) => provedBy(one).includes(name)))
   const goalsIn = (one: SearchedWorld) =>
     one.searched.liveness.filter((goal) => goal.property === name)
   const undecidedIn = searched

@@ -106,17 +106,17 @@ function nounOf({ write, propose, read, submit, command }: ClaimedRequest): stri
 
 function clientWords(protocol: Protocol, { clients, nodes: size }: WorldScope): string[] {
   const servers = nodesServingClients(protocol, size)
-  const placeOf = (nodes: readonly NodeId[]) =>
+  const whereOf = (nodes: readonly NodeId[]) =>
     nodes.length < servers.length ? `at node ${nodes[0]}` : serversText(nodes, size, 'any')
-  return [...new Set(clients.map(({ nodes }) => placeOf(nodes)))].map((place) => {
+  return [...new Set(clients.map(({ nodes }) => whereOf(nodes)))].map((where) => {
     const counts = clients.flatMap(({ nodes, requests }) =>
-      placeOf(nodes) === place ? requests : [],
+      whereOf(nodes) === where ? requests : [],
     )
     const [first = 0] = counts
     const requests = counts.every((count) => count === first)
       ? pluralize(first, 'request') + (counts.length > 1 ? ' each' : '')
       : `${listText(counts.map(String))} requests`
-    return `${pluralize(counts.length, 'client')} (${requests}, ${place})`
+    return `${pluralize(counts.length, 'client')} (${requests}, ${where})`
   })
 }
 

@@ -64,8 +64,8 @@ function victimsOf(fault: TestFault): readonly number[] | undefined {
   const sides =
     action.kind === 'cut' ? [action.from, action.to] : 'groups' in action && action.groups
   if (!sides) return undefined
-  const largest = Math.max(...sides.map(({ length }) => length))
-  const smaller = sides.filter(({ length }) => length < largest)
+  const maxSize = Math.max(...sides.map(({ length }) => length))
+  const smaller = sides.filter(({ length }) => length < maxSize)
   return (smaller.length > 0 ? smaller : sides).flat()
 }
 

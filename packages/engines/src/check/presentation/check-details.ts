@@ -1,12 +1,11 @@
 import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
-import { statusOf } from '@quorate/core/model/verdict'
 import type { DetailRow, DetailSection } from '../../output/details.ts'
 import { linesNeverRunText } from '../../user-files/lines-never-run.ts'
 import type { CheckReport } from '../check-report.ts'
 import type { CheckSubject } from '../check-subject.ts'
 import { whileDownText } from '../condition-text.ts'
 import type { CheckedParameter } from '../varied-parameters.ts'
-import type { CheckedProperty } from '../world-report.ts'
+import type { CheckedProperty, ReportedProperty } from '../world-report.ts'
 import { listedProperties } from './property-groups.ts'
 import { worldSection } from './world-details.ts'
 
@@ -62,17 +61,13 @@ function labelledRows(
 }
 
 function propertyRow(
-  property: CheckedProperty,
+  property: ReportedProperty,
   report: CheckReport,
   { protocol }: CheckSubject,
 ): DetailRow {
-  const { name, held, undecided, examined, undecidedIn, neededNodes } = property
-  const status = statusOf({
-    violation: held || undecided ? undefined : name,
-    undecided: undecided && name,
-    examined: examined ?? { count: 1 },
-  })
-  if (status === 'not exercised') return { status, name, lines: [`${status}: ${examined?.text}`] }
+  const { name, status, held, examined, undecidedIn, neededNodes } = property
+  if (status === 'not exercised' && examined)
+    return { status, name, lines: [`${status}: ${examined.text}`] }
   const text = [
     findingText(property, report) + (held && examined ? ` (${examined.text})` : ''),
     neededNodes && protocol && `; not demanded ${whileDownText(neededNodes, protocol)}`,

@@ -6,8 +6,8 @@ import type { CheckReport } from '../check-report.ts'
 import type { CheckSubject } from '../check-subject.ts'
 import type { Claim } from '../claim.ts'
 import { whileDownText } from '../condition-text.ts'
-import { largestClaim, provedBy } from '../proved-claims.ts'
-import type { CheckedProperty } from '../world-report.ts'
+import { provedBy, shownClaim } from '../proved-claims.ts'
+import type { CheckedProperty, ReportedProperty } from '../world-report.ts'
 import { hasFixedRequests, scopeText } from '../world-text.ts'
 
 /** With more different claims than this, a summary describes them as a whole. */
@@ -17,7 +17,7 @@ const maxShownClaims = 2
 export function listedProperties(
   { properties }: CheckReport,
   { protocol }: CheckSubject,
-): CheckedProperty[] {
+): ReportedProperty[] {
   return properties.filter(({ kind }) => kind !== 'sometimes' || !protocol)
 }
 
@@ -99,7 +99,7 @@ function coveringClaims(claims: readonly Claim[], proved: readonly CheckedProper
   let left = proved
   while (left.length > 0) {
     const open = left
-    const claim = largestClaim(
+    const claim = shownClaim(
       claims.filter((one) => open.some(({ name }) => provedBy(one).includes(name))),
     ) as Claim
     const properties = open.filter(({ name }) => provedBy(claim).includes(name))
