@@ -32,7 +32,7 @@ export function checkText(
       const { footer, ...rest } = checkSummary(report, subject, maxItems)
       const hasHint = !hasDetails && report.verdict !== 'violated'
       return { ...rest, footer: hasHint ? [...footer, detailsHint] : footer }
-    }, columns)
+    })
     return summary + (hasDetails ? detailsText(checkDetails(report, subject), columns) : '')
   }
   const isStall = report.properties.some(

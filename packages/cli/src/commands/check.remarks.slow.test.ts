@@ -106,9 +106,7 @@ test('the text qualifies the verdict and the property', { tags: 'long' }, async 
     monitors: [{ property: 'height', replied: (_, { result: { plates } }) => plates < 0 ? 'it is negative' : undefined }],`)
   const text = stdout.replace(/\s+/g, ' ')
   expect(exitCode).toBe(0)
-  expect(text).toContain('held, but the specification may be mistaken: ')
+  expect(text).toMatch(/^✓ held: .*, but the specification may be mistaken/)
   expect(text).toMatch(/reads result\.plates, .* declare its type as 'result'/)
-  expect(text).toMatch(
-    /height always, in worlds of at most [^(]* \([^)]*\), but see the remarks above/,
-  )
+  expect(text).toContain('✓ height, but see the remark')
 })

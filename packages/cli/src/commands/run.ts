@@ -144,7 +144,7 @@ async function run(
       flags.json
         ? `${JSON.stringify(report, null, 2)}\n`
         : isBrief
-          ? summaryText(runSummary(report, experiment as Experiment), columnsOf(process.stdout))
+          ? summaryText(runSummary(report, experiment as Experiment))
           : reportText(report, experiment as Experiment) +
             drawnText(given, scenario) +
             library +

@@ -25,7 +25,7 @@ import { notTriedRows } from '../run/not-tried.ts'
 export function sweepSummaryText(report: SweepReport, columns: number): string {
   const notTried = notTriedRows(somePlans(report), report.faultKinds !== undefined)
   const textWith = (points: number) =>
-    summaryText((maxItems) => summaryOf(report, notTried, points, maxItems), columns)
+    summaryText((maxItems) => summaryOf(report, notTried, points, maxItems))
   let points = Math.min(report.points.length, maxSummaryLines)
   while (points > 0 && textWith(points).trimEnd().split('\n').length > maxSummaryLines) points -= 1
   return textWith(points)

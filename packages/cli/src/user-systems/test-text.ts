@@ -42,7 +42,7 @@ export function testText(finding: Finding, hasDetails: boolean): string {
   const summary = summaryText((maxItems) => {
     const { footer, ...rest } = testSummary(finding, maxItems)
     return { ...rest, footer: more.length > 0 ? [...footer, more.join(', ')] : footer }
-  }, columns)
+  })
   const log = shown.report.verdict === 'held' && !hasDetails ? [] : logLines(shown, columns)
   return summary + (log.length > 0 ? `\n${log.join('\n')}\n` : '') + details
 }

@@ -48,14 +48,14 @@ test('a summary of any size fits on one screen, and never has a tick without its
   }
 })
 
-test('in a pipe, a summary is wrapped at 80 columns and keeps all that fits', () => {
+test('a summary wraps its prose, and keeps all that fits', () => {
   const items: SummaryItem[] = [
     { status: 'held', text: 'agreement' },
     { status: 'held', text: 'termination', limit: 'but not demanded while node 0 is down' },
     { status: 'held', text: 'validity' },
   ]
   const phrases = ['more nodes, requests or faults', 'duplicated messages', 'clocks that advance']
-  expect(linesOf(summaryWith('p', [items], [phrases]), Number.POSITIVE_INFINITY)).toEqual([
+  expect(linesOf(summaryWith('p', [items], [phrases]), 80)).toEqual([
     '✓ held: p passed',
     '',
     '  Proved:',

@@ -1,12 +1,9 @@
 import type { Summary, SummaryGroup, SummaryItem, SummaryOf } from './summary.ts'
-import { labelled, wrapped } from './text-layout.ts'
+import { labelled, proseColumnsOf, wrapped } from './text-layout.ts'
 import { statusMark, styledAs, verdictWords } from './verdict-style.ts'
 
 /** A summary has at most this many lines, so that the verdict at its top does not scroll away. */
-export const maxSummaryLines = 16
-
-/** The width of a summary in a file or a pipe. */
-const defaultColumns = 80
+const maxSummaryLines = 16
 
 /** From the fullest form of a summary to the shortest: the length of its lists, and whether it has blank lines. */
 const forms = [
@@ -15,8 +12,10 @@ const forms = [
 ]
 
 /** The fullest form of a summary that fits on one screen. */
-export function summaryText(summaryOf: SummaryOf, terminalColumns: number): string {
-  const columns = Number.isFinite(terminalColumns) ? terminalColumns : defaultColumns
+export function summaryText(
+  summaryOf: SummaryOf,
+  columns = proseColumnsOf(process.stdout),
+): string {
   const candidates = [
     ...forms.map(({ maxItems, gap }) => ({ summary: summaryOf(maxItems), gap })),
     ...withoutParts(summaryOf(1)).map((summary) => ({ summary, gap: '\n' })),
