@@ -2,7 +2,7 @@ import { type Experiment, planOf, type Scenario, traceFilePieces } from '@quorat
 import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
 import { OutputFile } from '@quorate/engines/output/output-file'
 import { summaryText } from '@quorate/engines/output/summary-text'
-import { columnsOf, labelled } from '@quorate/engines/output/text-layout'
+import { labelled } from '@quorate/engines/output/text-layout'
 import { type RunResult, runPlan } from '@quorate/engines/run/run'
 import { scenarioBytes } from '@quorate/engines/run/scenario-file'
 import { UsageError } from '@quorate/engines/usage-error'

@@ -14,7 +14,7 @@ import {
 import { maxOf } from '@quorate/core/model'
 import { examined, statusOf } from '@quorate/core/model/verdict'
 import { type Summary, type SummaryItem, shortList } from '@quorate/engines/output/summary'
-import { maxSummaryLines, summaryText } from '@quorate/engines/output/summary-text'
+import { fitsWhole, maxSummaryLines, summaryText } from '@quorate/engines/output/summary-text'
 import { shortened } from '@quorate/engines/output/text-layout'
 import { shortNumber } from '@quorate/engines/pictures/number-text'
 import { allColumns, rateSentences } from '@quorate/engines/sweep/sweep-columns'
@@ -22,13 +22,13 @@ import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
 import { notTriedRows } from '../run/not-tried.ts'
 
 /** A sweep that held, on one screen. It has a row for as many points as fit. */
-export function sweepSummaryText(report: SweepReport, columns: number): string {
+export function sweepSummaryText(report: SweepReport): string {
   const notTried = notTriedRows(somePlans(report), report.faultKinds !== undefined)
-  const textWith = (points: number) =>
-    summaryText((maxItems) => summaryOf(report, notTried, points, maxItems))
+  const summaryWith = (points: number) => (maxItems: number) =>
+    summaryOf(report, notTried, points, maxItems)
   let points = Math.min(report.points.length, maxSummaryLines)
-  while (points > 0 && textWith(points).trimEnd().split('\n').length > maxSummaryLines) points -= 1
-  return textWith(points)
+  while (points > 0 && !fitsWhole(summaryWith(points))) points -= 1
+  return summaryText(summaryWith(points))
 }
 
 /** A setting that the seeds draw shows within this many of them. */

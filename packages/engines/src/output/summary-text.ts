@@ -3,7 +3,7 @@ import { labelled, proseColumnsOf, wrapped } from './text-layout.ts'
 import { statusMark, styledAs, verdictWords } from './verdict-style.ts'
 
 /** A summary has at most this many lines, so that the verdict at its top does not scroll away. */
-const maxSummaryLines = 16
+export const maxSummaryLines = 16
 
 /** From the fullest form of a summary to the shortest: the length of its lists, and whether it has blank lines. */
 const forms = [
@@ -16,14 +16,22 @@ export function summaryText(
   summaryOf: SummaryOf,
   columns = proseColumnsOf(process.stdout),
 ): string {
-  const candidates = [
-    ...forms.map(({ maxItems, gap }) => ({ summary: summaryOf(maxItems), gap })),
-    ...withoutParts(summaryOf(1)).map((summary) => ({ summary, gap: '\n' })),
-  ]
-  const texts = candidates.map(({ summary, gap }) => paragraphsOf(summary, columns).join(gap))
-  const fitting = texts.find((text) => text.split('\n').length <= maxSummaryLines)
-  return `${fitting ?? texts.at(-1)}\n`
+  const cut = withoutParts(summaryOf(1)).map((summary) => paragraphsOf(summary, columns).join('\n'))
+  return `${wholeText(summaryOf, columns) ?? cut.find(fits) ?? cut.at(-1)}\n`
 }
+
+/** Whether shorter lists are enough to make a summary fit, so that it loses none of its parts. */
+export function fitsWhole(summaryOf: SummaryOf, columns = proseColumnsOf(process.stdout)): boolean {
+  return wholeText(summaryOf, columns) !== undefined
+}
+
+function wholeText(summaryOf: SummaryOf, columns: number): string | undefined {
+  return forms
+    .map(({ maxItems, gap }) => paragraphsOf(summaryOf(maxItems), columns).join(gap))
+    .find(fits)
+}
+
+const fits = (text: string) => text.split('\n').length <= maxSummaryLines
 
 /** For a narrow terminal, or a result with very many limits: ticks go before the statements that limit them. */
 function withoutParts(summary: Summary): Summary[] {
