@@ -153,7 +153,7 @@ function resultOf(report: SweepReport, { json, csv, details }: Flags): string {
   if (json) return `${JSON.stringify(report, null, 2)}\n`
   if (csv) return sweepCsv(report)
   const isBrief = report.verdict === 'held' && report.crashed.length === 0 && !details
-  return (isBrief ? sweepSummaryText : sweepText)(report, columnsOf(process.stdout))
+  return isBrief ? sweepSummaryText(report) : sweepText(report, columnsOf(process.stdout))
 }
 
 /** The default file for results: in the current folder, named after the protocol and the sweep. */
