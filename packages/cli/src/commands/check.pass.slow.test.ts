@@ -50,8 +50,13 @@ test('the model checker sends requests to the last node too', async () => {
 test('a claim names the nodes that get the requests', async () => {
   const { stdout } = await check(protocol([2]), '--world', '2', '--steps', '0')
   expect(prose(stdout)).toContain(
-    'Proved for 3 nodes, with up to 2 proposals (1 at node 0, 1 at node 1), where',
+    'Proved for all runs of 3 nodes, with up to 2 proposals (1 at node 0, 1 at node 1), where',
   )
+})
+
+test('the headline says if no proof has two requests', async () => {
+  const { stdout } = await check(protocol([2]), '--world', '1', '--steps', '0')
+  expect(prose(stdout)).toMatch(/^✓ held: .*, but no proof has more than one request/)
 })
 
 test('a pass separates what was proved from what was tested, with each limit beside its claim', async () => {
@@ -59,7 +64,7 @@ test('a pass separates what was proved from what was tested, with each limit bes
   expect(exitCode).toBe(0)
   expectOneScreen(stdout)
   expect(prose(stdout)).toContain(
-    'Proved for 3 nodes, with up to 2 proposals at any node, 1 crash and 1 lost message, where writes are durable at once: ✓ agreement ✓ validity ✓ integrity Only tested, in random runs: ✓ termination, but not demanded while node 0 is down',
+    'Proved for all runs of 3 nodes, with up to 2 proposals at any node, 1 crash and 1 lost message, where disk writes are instant: ✓ agreement ✓ validity ✓ integrity Only tested, in random runs: ✓ termination, but not demanded while node 0 is down',
   )
   expect(prose(stdout)).toMatch(/Not proved for: more nodes.*duplicated messages/)
 })
@@ -78,6 +83,9 @@ test('the bounds of different worlds are never merged', async () => {
   ])
   expect(properties[0].bounds).toMatch(/^3 nodes, .* and 1 crash/)
   expect(leftOut).toContain('runs that combine several configurations')
+  const text = prose((await check(protocol([], worlds), '--steps', '0')).stdout)
+  expect(text).toContain('Proved for all runs of 3 nodes')
+  expect(text).not.toMatch(/5 nodes|combine/)
 })
 
 test('--details and --html have each world, and a page is written for a pass', async () => {

@@ -69,7 +69,9 @@ test.for(['register', 'broadcast'])(
     await quorateIn(folder, 'new', 'mine', '--example', example)
     const flags = ['--steps', '20000', '--threads', '1']
     const { stdout } = await quorateIn(folder, 'check', './mine.ts', ...flags)
-    expect(stdout).toMatch(/^✓ held: mine broke none .*\n {2}Proved (for|in some of) [1-9]/s)
+    expect(stdout).toMatch(
+      /^✓ held: mine broke none .*\n {2}(Proved for all runs|Each proved in at least one) of [1-9]/s,
+    )
   },
 )
 

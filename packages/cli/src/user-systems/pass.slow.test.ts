@@ -77,3 +77,15 @@ test('a fault counts only for the role that it has struck, and only if it has st
   expect(prose).toMatch(/Not tried: .*pause:\S+, which did not strike in seed 1/)
   expect(prose).toMatch(/The run of seed 1 operations \d+/)
 })
+
+test('a kind of fault that has struck only another role counts as not tried for this one', async () => {
+  const { prose } = await pass(
+    '--fault',
+    'pause:spare@1s+1s',
+    '--fault',
+    'kill:api@1s+1s',
+    '--for',
+    '4s',
+  )
+  expect(prose).toMatch(/Not tried: .*; pauses of api; crashes of spare/)
+})

@@ -3,6 +3,7 @@ import { listText, nodesText } from '@quorate/core/captions/caption-text'
 import { type Protocol, parameterValues } from '@quorate/core/model'
 import { nodeName } from '@quorate/core/model/roles'
 import type { NeededNodes } from '@quorate/core/system-model/needed-nodes'
+import { crashModelsOf } from '@quorate/core/system-model/node-faults'
 import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
 import type { ClaimConditions } from './claim.ts'
 import type { WorldScope } from './world-scope.ts'
@@ -60,16 +61,26 @@ const clauses: { readonly [Name in keyof ClaimConditions]-?: Clauses<Name> } = {
   winners: () => 'the winners of the lottery are scripted',
   startChoices: () => 'the random choices at the start are scripted',
   draws: (draws, { conditions }) => {
-    const values = draws.map((draw) => String(Number(draw.toFixed(3))))
+    const values = draws.map((draw) => String(Number(draw.toFixed(6))))
     const all =
       draws.length > maxListedDraws ? `one of ${draws.length} values` : listText(values, 'or')
-    const atStart = draws.length > 1 && !conditions.startChoices ? ' (only one at the start)' : ''
+    const atStart =
+      draws.length > 1 && !conditions.startChoices ? ' (but is fixed at the start)' : ''
     return `random() returns ${all}${atStart}`
   },
   commandsPerKind: (count) => `clients try at most ${count} commands of each kind`,
   messagesSurviveSender: () => 'a crash loses no message',
-  onlyToleratedCrashes: () => 'only tolerated crashes happen',
-  instantDisk: () => 'writes are durable at once',
+  onlyToleratedCrashes: (_, { nodes }, protocol) => {
+    const models = crashModelsOf(protocol, nodes)
+    const spared = models.flatMap((model, node) => (model === 'never' ? node : []))
+    return [
+      ...(spared.length > 0
+        ? [`${nodesText(spared)} never ${spared.length > 1 ? 'crash' : 'crashes'}`]
+        : []),
+      ...(models.includes('stop') ? ['no more nodes stop than the protocol tolerates'] : []),
+    ]
+  },
+  instantDisk: () => 'disk writes are instant',
   neededNodes: (sets, _, protocol) => `progress is not demanded ${whileDownText(sets, protocol)}`,
 }
 

@@ -8,6 +8,8 @@ import { faultWords } from '@quorate/core/system-model/declared-faults'
 import type { CheckedWorld, CheckSubject } from './check-subject.ts'
 import { untriedFaults, withLossesByDelay } from './untried-faults.ts'
 
+export const combinedWorlds = 'runs that combine several configurations'
+
 /** A world whose every state was seen. */
 export interface ExploredWorld {
   readonly world: CheckedWorld
@@ -51,10 +53,8 @@ export function notCoveredBy(subject: CheckSubject, explored: readonly ExploredW
     clocksStandStill && 'clocks that advance',
     !none(({ commands }) => commands?.length) && 'other values in requests',
     ...untriedDraws(explored),
-    !none(({ opening }) => typeof opening === 'object') &&
-      'other orders of the events in an opening',
-    !worlds.some((large) => worlds.every((small) => containsWorld(large, small))) &&
-      'runs that combine several configurations',
+    !none(({ opening }) => typeof opening === 'object') && 'other orders of the scripted events',
+    !worlds.some((large) => worlds.every((small) => containsWorld(large, small))) && combinedWorlds,
   ].filter((item) => typeof item === 'string')
 }
 

@@ -34,9 +34,13 @@ export function claimsOf(protocol: Protocol, searched: readonly SearchedWorld[])
 
 export const provedBy = ({ safety, liveness }: Claim): string[] => [...safety, ...liveness]
 
+export function requestCountOf({ requests, clients }: Claim): number {
+  return clients.reduce((sum, client) => sum + client.requests, requests.length)
+}
+
 /** The claim that a report shows of several: one with competing requests if possible, and then the largest. */
 export function shownClaim(claims: readonly Claim[]): Claim | undefined {
-  const competes = ({ requests, clients }: Claim) => Number(requests.length + clients.length > 1)
+  const competes = (claim: Claim) => Number(requestCountOf(claim) > 1)
   return claims.toSorted(
     (left, right) => competes(right) - competes(left) || right.states - left.states,
   )[0]

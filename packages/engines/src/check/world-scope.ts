@@ -3,7 +3,7 @@ import { type CheckWorld, type NodeId, type Protocol, parameterValues } from '@q
 import { channelFaultsOf } from '@quorate/core/model/channels'
 import type { WorldCommand } from '@quorate/core/model/check-world'
 import { requestsOf } from '@quorate/core/model-checker/setup/world-requests'
-import { hasNodesThat } from '@quorate/core/system-model/node-faults'
+import { crashModelsOf, hasNodesThat } from '@quorate/core/system-model/node-faults'
 import { serversOf } from '@quorate/core/system-model/role-assignment'
 import type { Claim, ClaimConditions, ClaimedBounds, ClaimedRequest } from './claim.ts'
 
@@ -107,7 +107,9 @@ function conditionsOf(
   )
   const drawsCommands = Boolean(world.clients?.length) && !Array.isArray(commands)
   const hasRecords = node.schema.record.kinds.length > 0
-  const restrictsCrashes = nodeRoles ?? (hasNodesThat('stop', protocol) && brokenByFaulty)
+  const restrictsCrashes =
+    (nodeRoles ?? brokenByFaulty) &&
+    crashModelsOf(protocol, world.nodes).some((model) => model !== 'recover')
   return {
     ...Object.fromEntries(given),
     ...(idleTimers.length > 0 && { idleTimers }),

@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import { maxOf } from '@quorate/core/model'
 import type { SummaryItem } from './summary.ts'
 import { labelled, wrapped } from './text-layout.ts'
 import { statusMark } from './verdict-style.ts'
@@ -28,7 +29,10 @@ export function detailsText(sections: readonly DetailSection[], columns: number)
     .map(({ title, note, rows }) => {
       const heading = styleText('bold', title) + (note ? ` (${note})` : '')
       const lengths = rows.map(({ name }) => name.length + 2)
-      const width = Math.max(0, ...lengths.filter((length) => length <= maxNameColumns))
+      const width = maxOf(
+        lengths.filter((length) => length <= maxNameColumns),
+        0,
+      )
       return `\n${[heading, ...rows.map((row) => rowText(row, width, columns))].join('\n')}\n`
     })
     .join('')

@@ -1,3 +1,4 @@
+import { maxOf } from '@quorate/core/model'
 import type { Summary, SummaryGroup, SummaryItem, SummaryOf } from './summary.ts'
 import { labelled, proseColumnsOf, wrapped } from './text-layout.ts'
 import { statusMark, styledAs, verdictWords } from './verdict-style.ts'
@@ -47,7 +48,11 @@ function withoutParts(summary: Summary): Summary[] {
 
 function paragraphsOf(summary: Summary, columns: number): string[] {
   const { groups, rows, footer } = summary
-  const labelWidth = Math.max(0, ...rows.map(([label]) => label.length)) + 5
+  const labelWidth =
+    maxOf(
+      rows.map(([label]) => label.length),
+      0,
+    ) + 5
   return [
     headlineLines(summary, columns),
     groups.flatMap((group) => groupLines(group, columns)),

@@ -66,7 +66,7 @@ export function shortItems(items: readonly SummaryItem[], maxItems: number): Sum
   const limits = [...new Set(named.flatMap(({ limit }) => limit ?? []))]
   const limited = limits.slice(0, maxItems).map((limit) => {
     const same = named.filter((item) => item.limit === limit)
-    const texts = same.map(({ text }) => text)
+    const texts = same.map(({ text }) => (same.length > 1 ? `‘${text}’` : text))
     const { status } = same[0] as SummaryItem
     return { status, text: shortList(texts, maxItems), limit: shortText(limit, maxItems + 1) }
   })

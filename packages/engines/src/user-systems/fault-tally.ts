@@ -1,3 +1,4 @@
+import { maxOf } from '@quorate/core/model'
 import { deploymentOf } from '@quorate/core/user-systems/harness/role-faults'
 import { faultNodes, isOutage, type TestFault } from '@quorate/core/user-systems/harness/test-fault'
 import type { TestRun } from '@quorate/core/user-systems/index'
@@ -64,7 +65,10 @@ function victimsOf(fault: TestFault): readonly number[] | undefined {
   const sides =
     action.kind === 'cut' ? [action.from, action.to] : 'groups' in action && action.groups
   if (!sides) return undefined
-  const maxSize = Math.max(...sides.map(({ length }) => length))
+  const maxSize = maxOf(
+    sides.map(({ length }) => length),
+    0,
+  )
   const smaller = sides.filter(({ length }) => length < maxSize)
   return (smaller.length > 0 ? smaller : sides).flat()
 }

@@ -1,5 +1,5 @@
 import { timeSpan } from '@quorate/core/base/quantity'
-import { listText } from '@quorate/core/captions/caption-text'
+import { capitalize, listText } from '@quorate/core/captions/caption-text'
 import { pluralize, wallTime } from '@quorate/core/experiments'
 import { statusOf } from '@quorate/core/model/verdict'
 import { propertyFinding } from '@quorate/core/user-systems/history/properties'
@@ -48,16 +48,16 @@ export function testSummary(finding: Finding, maxItems: number): Summary {
   const time = finding.isVirtual ? '' : ' in real time'
   const tried = (seeds.length > 1 ? pluralize(seeds.length, 'seed') : `seed ${seed}`) + time
   const doubts = doubtsAbout(finding)
+  const isMixed = seeds.length > 1 && seeds.some((one) => one.verdict !== 'held')
   const headlines = {
-    held: `${name} passed ${tried}${doubts.length > 0 ? `, but ${doubts.join(', and ')}` : ''}`,
+    held: `${name} ${isMixed ? 'showed no violation in' : 'passed'} ${tried}${doubts.length > 0 ? `, but ${doubts.join(', and ')}` : ''}`,
     inconclusive: `the test of ${name} has no verdict after ${tried}`,
     violated: `${name} fails the test in seed ${seed}`,
   }
-  const isMixed = seeds.length > 1 && seeds.some((one) => one.verdict !== 'held')
   return {
     verdict,
     headline: headlines[verdict],
-    notes: isMixed ? [`Of these, ${seedsText(finding)}.`] : [],
+    notes: isMixed ? [`${capitalize(seedsText(finding))}.`] : [],
     groups: propertyGroups(finding, maxItems),
     rows: [...roleRows(faultsOf(finding), maxItems), ...gapRows(finding, maxItems)],
     footer: [workText(finding)],
@@ -153,7 +153,7 @@ function gapRows(finding: Finding, maxItems: number): Summary['rows'] {
     ['Warning', shortPhrases(told.slice(0, 1), maxItems + 3)],
     ...told.slice(1, maxItems).map((sentence) => ['', shortText(sentence, maxItems + 3)] as const),
     ['', told.length > maxItems ? `and ${pluralize(told.length - maxItems, 'more warning')}` : ''],
-    ['Services', shortText(finding.services.join(' '), maxItems)],
+    ['Services', finding.services.slice(0, maxItems).join(' ')],
     ['Replay', finding.isVirtual ? '' : notReplayable(finding)],
     ['Measured', measuredText(finding)],
   ] as const
@@ -174,13 +174,22 @@ function notTried(finding: Finding, maxItems: number): string[] {
     isStoredPlan &&
       'other requests and faults than the plan’s, so also run the test without --plan',
     kinds.length > 0 && listText(kinds),
-    runKinds.length > 0 && `the ${runKinds.length > 1 ? 'kinds' : 'kind'} of run ${names}`,
+    ...faultsOf(finding).map((role) => gapOfRole(role, faultsOf(finding))),
+    runKinds.length > 0 &&
+      `the ${runKinds.length > 1 ? 'kinds' : 'kind'} of run ${names} (see --runs)`,
     unstruck > 0 &&
       kindsIn(faultsOf(finding)).some((kind) => kind === 'kill' || kind === 'power-loss') &&
       `a crash at ${unstruck} of the ${pluralize(points.length, 'place')} where your code sends or writes`,
     missed.length > 0 &&
       `${shortList(missed, maxItems)}, which did not strike in seed ${finding.shown.report.seed}`,
   ].filter((text) => text !== false)
+}
+
+/** The kinds of fault that have struck only other roles. A role without any fault has its own row that says so. */
+function gapOfRole(role: RoleFaults, all: readonly RoleFaults[]): string | false {
+  const own = kindsIn([role])
+  const missing = kindsIn(all).filter((kind) => !own.includes(kind) && kind !== 'snapshot')
+  return own.length > 0 && missing.length > 0 && `${listText(wordsOf(missing))} of ${role.role}`
 }
 
 function notChecked(finding: Finding, maxItems: number): string[] {

@@ -1,12 +1,15 @@
 import { listText } from '@quorate/core/captions/caption-text'
 import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
 import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
+import { maxOf } from '@quorate/core/model'
 import { type Summary, shortList, shortPhrases, shortText } from '../../output/summary.ts'
 import { transactionNotes } from '../../output/transaction-notes.ts'
 import { linesNeverRunText } from '../../user-files/lines-never-run.ts'
 import { certaintyText } from '../certainty-text.ts'
 import { becauseInWorld, type CheckReport } from '../check-report.ts'
 import type { CheckSubject } from '../check-subject.ts'
+import { combinedWorlds } from '../not-covered.ts'
+import { requestCountOf } from '../proved-claims.ts'
 import {
   hasRoomForReasons,
   isChecked,
@@ -76,9 +79,12 @@ function doubtsAbout(report: CheckReport, maxItems: number): string[] {
   const isLeftOpen = !deepSearch && properties.some(({ undecidedIn }) => undecidedIn)
   const { runs = 0, onPurpose = 0 } = report.simulations?.refused ?? {}
   const refused = runs - onPurpose
+  // A single request cannot show a disagreement.
+  const maxRequests = maxOf(report.claims.map(requestCountOf), 0)
   return [
     unexercised && shortText(unexercisedText(unexercised), maxItems + 1),
     refused > 0 && `${pluralize(refused, 'simulation')} could not start`,
+    maxRequests === 1 && 'no proof has more than one request',
     isLeftOpen && 'a goal was decided in only some worlds',
     untriedFaults && `no search tried ${shortList(untriedFaults, maxItems + 3, 'or')}`,
     remarks
@@ -121,43 +127,35 @@ function notProvedFor(report: CheckReport): string[] {
   const sampled = worlds.filter((world) => world.sampled).length
   return [
     // The headline of a pass has the faults that no search has tried.
-    ...leftOut.filter((item) => verdict !== 'held' || !untriedFaults.includes(item)),
+    ...leftOut
+      .filter((item) => verdict !== 'held' || !untriedFaults.includes(item))
+      // Each heading of a proof already says that, and beside one world's bounds it would seem to withdraw them.
+      .filter((item) => item !== combinedWorlds),
     ...(leftOut.length > 0 && sampled > 0 ? [pluralize(sampled, 'large configuration')] : []),
     ...(skipped.length > 0 ? [pluralize(skipped.length, 'skipped configuration')] : []),
   ]
 }
 
-function workText({
-  uniqueStates,
-  seconds,
-  worlds,
-  simulations,
-  deepSearch,
-  search,
-}: CheckReport): string {
+function workText(report: CheckReport): string {
+  const { uniqueStates, seconds, worlds, simulations, deepSearch, search, untriedFaults } = report
   const { runs = 0, cutShort = 0, undecided = 0 } = simulations ?? {}
-  const gaps = [
-    ...(cutShort > 0 ? [`${formatInteger(cutShort)} cut short`] : []),
-    ...(undecided > 0 ? [`${formatInteger(undecided)} too hard to check in full`] : []),
-  ]
+  const randomRuns = runs + (deepSearch?.runs ?? 0)
   const isDeep = search === 'deep' && deepSearch
   const [only] = worlds.length === 1 && !isDeep ? worlds : []
-  const certainty = only?.certainty.kind === 'hashed' && certaintyText(only.certainty)
   const published = only?.expectedStates
   const states = [
     pluralize(uniqueStates, 'state'),
-    worlds.length > 1 && `in ${worlds.length} configurations`,
     published !== undefined &&
       `(the published count is ${formatInteger(published)}${only?.symmetry ? ', without symmetry' : ''})`,
-    certainty && `(${certainty})`,
+    only?.certainty.kind === 'hashed' && `(${certaintyText(only.certainty)})`,
   ]
+  const unfinished = cutShort + undecided
+  const gap = unfinished > 0 ? ` (${formatInteger(unfinished)} not checked in full)` : ''
   const work = [
     ...(uniqueStates > 0 && !isDeep ? [states.filter(Boolean).join(' ')] : []),
-    ...(runs > 0
-      ? [pluralize(runs, 'simulation') + (gaps.length > 0 ? ` (${gaps.join(', ')})` : '')]
-      : []),
-    ...(deepSearch ? [pluralize(deepSearch.runs, 'sampled run')] : []),
+    ...(randomRuns > 0 ? [pluralize(randomRuns, 'random run') + gap] : []),
   ]
+  const isWhole = report.verdict === 'held' && randomRuns > 0 && !untriedFaults
   const time = wallTime((isDeep ? 0 : seconds) + (deepSearch?.seconds ?? 0))
-  return `${listText(work) || 'No search ran'}, in ${time}.`
+  return `${listText(work) || 'No search ran'}${isWhole ? ', with every declared fault' : ''}, in ${time}.`
 }

@@ -67,14 +67,14 @@ export const isChecked = ({ held, examined }: CheckedProperty) => held && examin
 
 interface Proof {
   readonly heading: string
-  readonly properties: readonly CheckedProperty[]
+  readonly properties: readonly ReportedProperty[]
 }
 
 /** A claim is shown whole or not at all, since a part of its sentence would claim too much. */
 function claimGroups(
   { claims }: CheckReport,
   protocol: Protocol,
-  checked: readonly CheckedProperty[],
+  checked: readonly ReportedProperty[],
   maxItems: number,
 ): Proof[] {
   const proved = checked.filter(({ name }) => claims.some((one) => provedBy(one).includes(name)))
@@ -88,14 +88,14 @@ function claimGroups(
   if (claims.length > 1 && (shown.length > maxShownClaims || isScripted || !fits))
     return [{ heading: overviewText(claims, protocol), properties: proved }]
   return shown.map(({ text, properties }) => ({
-    heading: `Proved for ${fits ? text : 'one small configuration, which --details describes'}`,
+    heading: `Proved for all runs of ${fits ? text : 'one small configuration, which --details describes'}`,
     properties,
   }))
 }
 
 /** Few claims that together prove these properties, each with the properties that no earlier one proves. */
-function coveringClaims(claims: readonly Claim[], proved: readonly CheckedProperty[]) {
-  const cover: { readonly claim: Claim; readonly properties: CheckedProperty[] }[] = []
+function coveringClaims(claims: readonly Claim[], proved: readonly ReportedProperty[]) {
+  const cover: { readonly claim: Claim; readonly properties: ReportedProperty[] }[] = []
   let left = proved
   while (left.length > 0) {
     const open = left
@@ -113,11 +113,11 @@ function coveringClaims(claims: readonly Claim[], proved: readonly CheckedProper
 function overviewText(claims: readonly Claim[], protocol: Protocol): string {
   const countOf = (has: (claim: Claim) => unknown) => claims.filter(has).length
   const sizes = claims.map(({ nodes }) => nodes)
-  const usual = sizes.reduce((best, size) =>
+  const commonSize = sizes.reduce((best, size) =>
     countOf(({ nodes }) => nodes === size) > countOf(({ nodes }) => nodes === best) ? size : best,
   )
   const facts = [
-    [countOf(({ nodes }) => nodes === usual), 'has', 'have', pluralize(usual, 'node')],
+    [countOf(({ nodes }) => nodes === commonSize), 'has', 'have', pluralize(commonSize, 'node')],
     [countOf(({ conditions }) => conditions.opening), 'begins', 'begin', 'after scripted events'],
     [
       countOf((claim) => hasFixedRequests(protocol, claim)),
@@ -132,13 +132,13 @@ function overviewText(claims: readonly Claim[], protocol: Protocol): string {
       ? []
       : `${count === claims.length ? 'all' : count} ${count === 1 ? one : many} ${what}`,
   )
-  return `Proved in some of ${claims.length} small configurations, each on its own (${texts.join(', ')})`
+  return `Each proved in at least one of ${claims.length} small configurations, but not in their combinations (${texts.join(', ')})`
 }
 
 function modelGroups(
   { worlds: [world] }: CheckReport,
   { worlds }: CheckSubject,
-  checked: readonly CheckedProperty[],
+  checked: readonly ReportedProperty[],
 ): Proof[] {
   const isProof = world?.complete && canProve(world.certainty)
   const heading = `Proved for this model: ${worlds[0]?.what.replace(/\.$/, '')}`
@@ -146,7 +146,7 @@ function modelGroups(
 }
 
 function heldItem(
-  { name, kind, neededNodes }: CheckedProperty,
+  { name, kind, status, neededNodes }: ReportedProperty,
   { remarks = [] }: CheckReport,
   { protocol }: CheckSubject,
   isProved: boolean,
@@ -157,7 +157,7 @@ function heldItem(
     remarks.some(({ property }) => property === name) && 'see the remark',
   ].filter(Boolean)
   return {
-    status: 'held',
+    status,
     text: kind === 'sometimes' ? `possible: ${name}` : name,
     limit: limits.length > 0 ? `but ${limits.join(', and ')}` : undefined,
   }
