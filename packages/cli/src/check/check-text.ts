@@ -4,7 +4,7 @@ import type { CheckSubject } from '@quorate/engines/check/check-subject'
 import { checkDetails } from '@quorate/engines/check/presentation/check-details'
 import { checkSummary } from '@quorate/engines/check/presentation/check-summary'
 import { detailsText } from '@quorate/engines/output/details'
-import { summaryText } from '@quorate/engines/output/summary-text'
+import { fullSummaryText, summaryText } from '@quorate/engines/output/summary-text'
 import { columnsOf, wrapped } from '@quorate/engines/output/text-layout'
 import { explanationText } from '../run/explanation-text.ts'
 import { foundText } from './found-text.ts'
@@ -28,7 +28,7 @@ export function checkText(
 ): string {
   const columns = columnsOf(process.stdout)
   if (!found?.explanation) {
-    const summary = summaryText((maxItems) => {
+    const summary = (hasDetails ? fullSummaryText : summaryText)((maxItems) => {
       const { footer, ...rest } = checkSummary(report, subject, maxItems)
       const hasHint = !hasDetails && report.verdict !== 'violated'
       return { ...rest, footer: hasHint ? [...footer, detailsHint] : footer }

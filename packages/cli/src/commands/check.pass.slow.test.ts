@@ -138,3 +138,29 @@ for (const words of [...quick, ...slow])
     expectOneScreen(stdout)
     expect(stdout).not.toContain('Only --details has room')
   })
+
+const withWindow = protocol([]).replace(
+  'parameters: {}',
+  "parameters: { window: { what: 'w', unit: 'items', initial: 100, minimum: 1, maximum: 100, valuesToTry: [1, 2] } }",
+)
+
+test('a proof names the value of a parameter that only the random runs vary', async () => {
+  const { stdout } = await check(withWindow, '--steps', '20000')
+  expect(prose(stdout)).toContain('where disk writes are instant and window=100: ✓ agreement')
+})
+
+test('a sweep says that it has not tried the declared values', async () => {
+  const flags = ['--runs', '3', '--threads', '1']
+  const { stdout } = await quorateIn(
+    folderWith({ 'p.mjs': withWindow }),
+    'sweep',
+    './p.mjs',
+    ...flags,
+  )
+  expect(prose(stdout)).toContain('Not varied: window (--vary param.window=…)')
+})
+
+test('a property that needs random runs says so', async () => {
+  const { stdout } = await check(protocol([]), '--steps', '0', '--details')
+  expect(prose(stdout)).toContain('termination, since it needs the random runs')
+})

@@ -61,7 +61,7 @@ test('a sweep with many points shows those that fit, and counts the others', asy
   const vary = '--vary nodes=3,4,5,6,7,8,9 --vary network=lan,wan'
   const text = await screenOf(`sweep paxos ${vary} --runs 1 --threads 1`)
   const hidden = Number(/(\d+) more points/.exec(text)?.[1])
-  expect(text.match(/^ {2}nodes \d, network \w+: +p50/gm)).toHaveLength(14 - hidden)
+  expect(text.match(/^ {2}nodes \d, network \w+: +latency p50/gm)).toHaveLength(14 - hidden)
 })
 
 test('--details has every property, the drawn settings and the replay command', async () => {

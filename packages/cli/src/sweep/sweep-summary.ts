@@ -11,7 +11,9 @@ import {
   type SweepReport,
   seedsText,
 } from '@quorate/core/experiments'
+import type { ParameterDeclaration } from '@quorate/core/model'
 import { maxOf } from '@quorate/core/model'
+import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
 import { examined, statusOf } from '@quorate/core/model/verdict'
 import { type Summary, type SummaryItem, shortList } from '@quorate/engines/output/summary'
 import { fitsWhole, maxSummaryLines, summaryText } from '@quorate/engines/output/summary-text'
@@ -23,7 +25,11 @@ import { notTriedRows } from '../run/not-tried.ts'
 
 /** A sweep that held, on one screen. It has a row for as many points as fit. */
 export function sweepSummaryText(report: SweepReport): string {
-  const notTried = notTriedRows(somePlans(report), report.faultKinds !== undefined)
+  const plans = somePlans(report)
+  const notTried = [
+    ...notTriedRows(plans, report.faultKinds !== undefined),
+    ...notVariedRows(plans),
+  ]
   const summaryWith = (points: number) => (maxItems: number) =>
     summaryOf(report, notTried, points, maxItems)
   let points = Math.min(report.points.length, maxSummaryLines)
@@ -46,6 +52,21 @@ function somePlans({ sweep }: SweepReport): Plan[] {
     if (planned[point] <= seeds) plans.push(planOf(plan.scenarioOf(run)))
   }
   return plans
+}
+
+/** Only `check` draws from `valuesToTry`, so a reader who has declared some must learn that this sweep has not. */
+function notVariedRows(plans: readonly Plan[]): Summary['rows'] {
+  const [first] = plans
+  if (!first || extendsBuiltIn(first.protocol.node)) return []
+  const fixed = Object.entries<ParameterDeclaration>(first.protocol.node.schema.parameters)
+    .filter(([, { valuesToTry }]) => valuesToTry?.length)
+    .filter(([name]) =>
+      plans.every(({ parameters }) => parameters[name] === first.parameters[name]),
+    )
+    .map(([name]) => name)
+  return fixed.length > 0
+    ? [['Not varied', `${shortList(fixed, 3)} (--vary param.${fixed[0]}=…)`]]
+    : []
 }
 
 function summaryOf(
@@ -150,7 +171,9 @@ const maxLabelLength = 28
 function pointRow({ label, measures, missedRate, runs }: PointReport, index: number) {
   const figures = allColumns.flatMap(({ name, title, by }) => {
     const [measure, text] = [measures[name], figureTexts[name]]
-    return measure && text ? `${title} ${text(measure[by].value)}` : []
+    return measure && text
+      ? `${title === 'p50' ? 'latency p50' : title} ${text(measure[by].value)}`
+      : []
   })
   const missed = missedRate ? [`rate not reached in ${pluralize(missedRate.runs, 'run')}`] : []
   const text = [...figures, ...missed].join(', ') || pluralize(runs, 'run')

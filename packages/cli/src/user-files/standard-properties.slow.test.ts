@@ -265,15 +265,11 @@ describe('a protocol’s own properties add to the standard ones', () => {
     )
   })
 
-  test('a misspelt one prevents held', async () => {
-    const protocol = smallProtocol('crash', 'decision', '', {
-      invariant: [{ property: 'p', broken: () => undefined }],
-    } as never)
-    for (const report of [await simulate(protocol), await modelCheck(protocol)])
-      expect(report).toMatchObject({
-        verdict: 'inconclusive',
-        because: expect.stringContaining('invariants'),
-      })
+  test('a misspelt one is refused', () => {
+    const misspelt = { invariant: [{ property: 'p', broken: () => undefined }] } as never
+    expect(() => smallProtocol('crash', 'decision', '', misspelt)).toThrow(
+      /unknown key 'invariant'.*invariants/,
+    )
   })
 })
 
@@ -324,7 +320,7 @@ test('mistakes in callbacks get no tick', async () => {
   await expect(chain({ blockIntervalMicros: () => Number.NaN })).rejects.toThrow(
     /blockIntervalMicros/,
   )
-  expect((await chain({ requests: { sumbit: () => ({}) } })).because).toMatch(/requests.sumbit/)
+  expect(() => chain({ requests: { sumbit: () => ({}) } })).toThrow(/sumbit/)
 })
 
 test('a run looks inside the block of a receipt if the chain says how', async () => {

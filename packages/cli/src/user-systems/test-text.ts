@@ -5,7 +5,7 @@ import { type CheckedRun, firstViolation } from '@quorate/core/user-systems/inde
 import { HostNames } from '@quorate/core/user-systems/results/host-names'
 import { logExcerpt } from '@quorate/core/user-systems/results/log-excerpt'
 import { detailsText } from '@quorate/engines/output/details'
-import { summaryText } from '@quorate/engines/output/summary-text'
+import { fullSummaryText, summaryText } from '@quorate/engines/output/summary-text'
 import { columnsOf, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
 import { exitRows } from '@quorate/engines/user-systems/exit-tally'
 import { testDetails } from '@quorate/engines/user-systems/test-details'
@@ -39,7 +39,7 @@ export function testText(finding: Finding, hasDetails: boolean): string {
     page && `Report: ${page}`,
     !hasDetails && `${page ? 'or add' : 'Add'} --details`,
   ].filter(Boolean)
-  const summary = summaryText((maxItems) => {
+  const summary = (hasDetails ? fullSummaryText : summaryText)((maxItems) => {
     const { footer, ...rest } = testSummary(finding, maxItems)
     return { ...rest, footer: more.length > 0 ? [...footer, more.join(', ')] : footer }
   })

@@ -368,7 +368,7 @@ function verdictOf(
       doubt(openGoal),
       doubt(
         open &&
-          `${open.name} was not checked: it needs the deep search, in a world that makes progress from its initial state; try quorate run`,
+          `${open.name} was not checked: it needs the deep search, which --steps 0 turns off, in a world that makes progress from its initial state; try quorate run`,
       ),
       ...properties.map(evidenceFor),
     ],

@@ -15,6 +15,7 @@ type Clauses<Name extends keyof ClaimConditions> = (
 ) => string | readonly string[]
 
 const maxListedDraws = 3
+const maxListedDefaults = 2
 
 const atOnce = (hears: string | undefined) => (hears === 'at once' ? ' and hears at once' : '')
 
@@ -86,17 +87,26 @@ const clauses: { readonly [Name in keyof ClaimConditions]-?: Clauses<Name> } = {
 
 /** What narrows a world besides its bounds, as clauses such as `no timeout fires`. */
 export function conditionClauses(protocol: Protocol, scope: WorldScope): string[] {
-  const initial = parameterValues(protocol.node.schema.parameters)
   const names = Object.keys(clauses) as (keyof ClaimConditions)[]
   return [
     ...names.flatMap((name) => {
       const value = scope.conditions[name]
       return value === undefined ? [] : clauses[name](value as never, scope, protocol)
     }),
-    ...Object.entries(scope.parameters)
-      .filter(([name, value]) => value !== initial[name])
-      .map((pair) => pair.join('=')),
+    ...parameterClauses(protocol, scope),
   ]
+}
+
+/** A proof holds only for its values of the parameters, so it names even the defaults, unless there are many. */
+function parameterClauses({ node }: Protocol, { parameters }: WorldScope): string[] {
+  const initial = parameterValues(node.schema.parameters)
+  const all = Object.entries(parameters)
+  const changed = all.filter(([name, value]) => value !== initial[name])
+  const hasFewDefaults = all.length - changed.length <= maxListedDefaults
+  const named = (hasFewDefaults ? all : changed).map((pair) => pair.join('='))
+  return hasFewDefaults
+    ? named
+    : [...named, `${changed.length > 0 ? 'the other ' : ''}parameters have their defaults`]
 }
 
 /** `while node 0 is down`, or `while node 0 is down, or nodes 1 and 2 are down`. */

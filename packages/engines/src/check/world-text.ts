@@ -7,7 +7,7 @@ import type { ClaimedRequest } from './claim.ts'
 import { conditionClauses } from './condition-text.ts'
 import { nodesServing, nodesServingClients, scopeOf, type WorldScope } from './world-scope.ts'
 
-/** A world in words, with the limits of its search. It leaves out how the disk works, unless that is a fault. */
+/** A world in words, with the limits of its search. It leaves out the defaults of the disk and of the parameters. */
 export function worldText(protocol: Protocol, world: CheckWorld): string {
   const scope = scopeOf(protocol, world)
   const { instantDisk: _, commandsPerKind: __, ...conditions } = scope.conditions
@@ -18,7 +18,10 @@ export function worldText(protocol: Protocol, world: CheckWorld): string {
     ...boundText(states, 'state'),
   ]
   const disks = world.disk === 'asynchronous' ? ', on asynchronous disks' : ''
-  return scopeText(protocol, { ...scope, conditions }, limits) + disks
+  return (
+    scopeText(protocol, { ...scope, conditions, parameters: world.parameters ?? {} }, limits) +
+    disks
+  )
 }
 
 /** Such as `3 nodes, with up to 2 writes at node 0 and 1 crash, after 2 scripted events, where no timeout fires`. */

@@ -21,6 +21,11 @@ export function summaryText(
   return `${wholeText(summaryOf, columns) ?? cut.find(fits) ?? cut.at(-1)}\n`
 }
 
+/** A summary with all of its lists, however many lines that takes. */
+export function fullSummaryText(summaryOf: SummaryOf): string {
+  return `${paragraphsOf(summaryOf(Number.POSITIVE_INFINITY), proseColumnsOf(process.stdout)).join('\n\n')}\n`
+}
+
 /** Whether shorter lists are enough to make a summary fit, so that it loses none of its parts. */
 export function fitsWhole(summaryOf: SummaryOf, columns = proseColumnsOf(process.stdout)): boolean {
   return wholeText(summaryOf, columns) !== undefined

@@ -125,14 +125,17 @@ function gapRows(report: CheckReport, subject: CheckSubject, maxItems: number): 
 function notProvedFor(report: CheckReport): string[] {
   const { verdict, leftOut = [], untriedFaults = [], worlds, skipped } = report
   const sampled = worlds.filter((world) => world.sampled).length
+  // The headline of a pass has the faults that no search has tried. Each heading of a proof already rules out
+  // combinations, and beside one world's bounds that item would seem to withdraw them.
+  const toldElsewhere = [...(verdict === 'held' ? untriedFaults : []), combinedWorlds]
+  const items = leftOut.filter((item) => !toldElsewhere.includes(item))
   return [
-    // The headline of a pass has the faults that no search has tried.
-    ...leftOut
-      .filter((item) => verdict !== 'held' || !untriedFaults.includes(item))
-      // Each heading of a proof already says that, and beside one world's bounds it would seem to withdraw them.
-      .filter((item) => item !== combinedWorlds),
-    ...(leftOut.length > 0 && sampled > 0 ? [pluralize(sampled, 'large configuration')] : []),
+    ...items.slice(0, 1),
+    ...(items.length > 0 && sampled > 0
+      ? [`${pluralize(sampled, 'configuration')} too large to explore`]
+      : []),
     ...(skipped.length > 0 ? [pluralize(skipped.length, 'skipped configuration')] : []),
+    ...items.slice(1),
   ]
 }
 

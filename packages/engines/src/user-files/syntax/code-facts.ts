@@ -1,6 +1,7 @@
 import type TypeScript from 'typescript'
 import { type ImpureCall, impureCallsIn } from './impure-calls.ts'
 import { optionalCode, type Purpose } from './optional-code.ts'
+import { outerChangesIn } from './outer-changes.ts'
 import { covers, type Node, type Span, type SyntaxTree, spanOf } from './syntax-tree.ts'
 
 /** What remarks, warnings and coverage need to know about a JavaScript text. No verdict depends on it. */
@@ -22,6 +23,8 @@ export interface FunctionFacts {
   readonly properties: readonly string[]
   /** The chains of properties that it reads, such as `output.value.term`. */
   readonly paths: readonly string[]
+  /** The variables outside the function that it changes. */
+  readonly outerChanges: readonly string[]
 }
 
 export function codeFactsOf(tree: SyntaxTree): CodeFacts {
@@ -55,6 +58,7 @@ function functionFactsOf(
     },
     properties: distinct(nodes.map((node) => tree.propertyOf(node))),
     paths: distinct(nodes.map((node) => tree.propertyOf(node) && tree.pathOf(node))),
+    outerChanges: outerChangesIn(tree, declared),
   }
 }
 
