@@ -59,3 +59,12 @@ test('a violation that needs a guess is shown as inconclusive, whatever the name
   const replayed = await quorateIn(folder, 'replay', 'bug.trace')
   expect([replayed.exitCode, replayed.stdout]).toEqual([1, expect.stringContaining('overflow')])
 })
+
+test('in JSON, the property that a guess has broken is inconclusive', async () => {
+  const folder = temporaryFolder()
+  writeFileSync(join(folder, 'counter.mjs'), counterWith('window'))
+  const { stdout } = await quorateIn(folder, 'check', './counter.mjs', '--steps', '20000', '--json')
+  expect(JSON.parse(stdout).properties).toContainEqual(
+    expect.objectContaining({ name: 'the table never overflows', status: 'inconclusive' }),
+  )
+})

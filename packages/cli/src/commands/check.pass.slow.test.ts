@@ -56,7 +56,7 @@ test('a claim names the nodes that get the requests', async () => {
 
 test('the headline says if no proof has two requests', async () => {
   const { stdout } = await check(protocol([2]), '--world', '1', '--steps', '0')
-  expect(prose(stdout)).toMatch(/^✓ held: .*, but no proof has more than one request/)
+  expect(prose(stdout)).toMatch(/^✓ held: .*, but no proof has two different requests/)
 })
 
 test('a pass separates what was proved from what was tested, with each limit beside its claim', async () => {
@@ -163,4 +163,18 @@ test('a sweep says that it has not tried the declared values', async () => {
 test('a property that needs random runs says so', async () => {
   const { stdout } = await check(protocol([]), '--steps', '0', '--details')
   expect(prose(stdout)).toContain('termination, since it needs the random runs')
+})
+
+test('a claim says if its proposals are equal', async () => {
+  const { stdout } = await check(protocol([2]), '--propose', 'a', '--propose', 'a', '--steps', '0')
+  expect(prose(stdout)).toMatch(
+    /no proof has two different requests.* 2 equal proposals at any node/,
+  )
+})
+
+test('a world that its author has capped keeps the nodes of its requests', async () => {
+  const commands = "[{ propose: 'a', node: 0 }, { propose: 'b', node: 1 }]"
+  const world = `{ name: 'own', nodes: 3, capped: true, commands: ${commands}, opening: [{ put: 0 }] }`
+  const { stdout } = await check(protocol([2], `worlds: [${world}]`), '--steps', '0', '--json')
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: 'held', claims: [{ world: 'own' }] })
 })

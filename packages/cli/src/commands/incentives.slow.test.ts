@@ -46,7 +46,7 @@ test('the run and the page of a report show the attack', async () => {
   const shown = await runPrinted(folder, report.attacks.share?.command)
   expect(shown.exitCode).toBe(0)
   expect(shown.stdout).toMatch(
-    /attacker +(4[4-9]|5[0-2])[.\d]*% of the rewards.* 40% of the hash power/,
+    /Attacker: +(4[4-9]|5[0-2])[.\d]*% of the rewards.*\s40%\s+of\s+the\s+hash\s+power/s,
   )
 })
 

@@ -89,3 +89,9 @@ test('a kind of fault that has struck only another role counts as not tried for 
   )
   expect(prose).toMatch(/Not tried: .*; pauses of api; crashes of spare/)
 })
+
+test('a fault that finds its host down, or that has the probability 0, does not count', async () => {
+  const faults = ['kill:api@1s+3s', 'pause:api@2s+1s', 'reset:api@2s', 'loss:0%@0s']
+  const { json } = await pass(...faults.flatMap((fault) => ['--fault', fault]), '--for', '6s')
+  expect(json.faultsByRole[0].struck).toEqual({ kill: 1 })
+})

@@ -1,5 +1,5 @@
 import { didYouMean } from './nearest-name.ts'
-import { isOwnMember } from './own-members.ts'
+import { isOwnMember, suspectMethodsOf } from './own-members.ts'
 import { fitted } from './shortened-text.ts'
 
 /** The part of JSON Schema that `checkShape` understands. */
@@ -90,6 +90,10 @@ function checkObject(value: object, schema: JsonShape, path: string, root: Root)
       if (!isOwnMember(value, name, known)) throw unknownKey(inside(name), name, known)
     }
   }
+  if (!root.isDeclared || schema.additionalProperties !== false) return
+  const keys = Object.keys(properties)
+  const misspelt = suspectMethodsOf(value, keys).find((name) => !isOwnMember(value, name, keys))
+  if (misspelt !== undefined) throw unknownKey(inside(misspelt), misspelt, keys)
 }
 
 /** A longer list of keys would hide the rest of the message. */

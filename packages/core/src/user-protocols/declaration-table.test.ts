@@ -118,6 +118,20 @@ test.each<[string, object]>([
       },
     },
   ],
+  [
+    'a member that is read through an alias',
+    {
+      monitors: [
+        {
+          ...monitor,
+          limit: 3,
+          output() {
+            return this.limit > 3 ? 'too many' : undefined
+          },
+        },
+      ],
+    },
+  ],
   ['the fields of a class', { monitors: [new Limit()] }],
   [
     'firstChaosSeed',
@@ -131,6 +145,22 @@ test.each<[string, object]>([
 test.each([{ initail: {} }, { onCrash() {} }])('an instance cannot have the field %o', (field) => {
   const monitors = [Object.assign(new Limit(), field)]
   expect(() => define({ monitors })).toThrow(`unknown key 'monitors[0].${Object.keys(field)[0]}'`)
+})
+
+test('a misspelt method of a class is refused', () => {
+  class Misspelt extends Limit {
+    replid() {}
+  }
+  expect(() => define({ monitors: [new Misspelt()] })).toThrow("unknown key 'monitors[0].replid'")
+})
+
+test('the members of a nested class excuse no misspelt key', () => {
+  const output = () =>
+    void new (class {
+      initail = 0
+      read = () => this.initail
+    })()
+  expect(() => define({ monitors: [{ ...monitor, output, initail: {} }] })).toThrow('initail')
 })
 
 test.each(catalogue)('a spread of $name is a valid declaration', (protocol) => {

@@ -75,7 +75,7 @@ export function guardedCallbacks<N extends AnyNode>(
   if (declaration.brokenByFaulty)
     guarded.brokenByFaulty = guard.method(declaration, 'brokenByFaulty', 'brokenByFaulty')
   if (eventually && !isBuiltIn(eventually)) {
-    const reached = guard.method(eventually, 'reached', 'eventually.reached', isOfType('boolean'))
+    const reached = guard.method(eventually, 'reached', 'eventually.reached')
     guarded.eventually = { ...eventually, property: eventually.property, reached }
   }
   if (resilience) {
@@ -114,12 +114,8 @@ function guardedInvariant<N extends AnyNode>(invariant: Invariant<N>, guard: Gua
   const what = `the invariant '${invariant?.property}'`
   const broken = guard.method(invariant, 'broken', `broken() of ${what}`, (result) => {
     const { nodes, message } = (result ?? {}) as { [field: string]: unknown }
-    if (result === undefined || result === null) return
-    if (Array.isArray(nodes) && typeof message === 'string') return
-    throw wrongResult(
-      result,
-      '{ nodes, message }, or undefined if the invariant holds: write return isWrong ? { nodes, message } : undefined',
-    )
+    if (!result || (Array.isArray(nodes) && typeof message === 'string')) return
+    throw wrongResult(result, '{ nodes, message }, or undefined if the invariant holds')
   })
   return { ...invariant, property: invariant.property, broken }
 }

@@ -69,17 +69,6 @@ test.for<[string, object, string]>([
     { monitors: [{ property: 'p', replied: () => false }] },
     "it returned false, but must return a sentence for a violation, or nothing: write return isWrong ? 'what is wrong' : undefined",
   ],
-  ['a monitor returns 0', { monitors: [{ property: 'p', replied: () => 0 }] }, 'it returned 0'],
-  [
-    'an invariant returns false',
-    { invariants: [{ property: 'p', broken: () => false }] },
-    'write return isWrong ? { nodes, message } : undefined',
-  ],
-  [
-    'reached returns a list',
-    { eventually: { property: 'p', reached: () => [] } },
-    'must return a boolean',
-  ],
   [
     'a monitor reads a field that its state lacks',
     { monitors: [{ property: 'p', initial: { count: 0 }, replied: ({ cout }: Count) => cout }] },

@@ -129,7 +129,8 @@ function guardedModel(model: CommandModel, type: Type<unknown> | undefined, guar
 function guardedMonitor(monitor: Monitor, guard: Guard): object {
   return withGuardedMethods(monitor, `the monitor '${monitor.property}'`, guard, (verdict) => {
     const { message, nodes } = Object(verdict)
-    if (verdict === undefined || verdict === null || typeof verdict === 'string') return
+    // An arrow function such as `(state) => (state.count = 0)` returns what it assigns.
+    if ((!verdict && verdict !== false) || typeof verdict === 'string') return
     if (typeof message === 'string' && Array.isArray(nodes)) return
     throw wrongResult(
       verdict,

@@ -19,6 +19,9 @@ test.each<[Partial<ParameterDeclaration>, number[]]>([
   [{}, [1, 2, 3, 5]],
   [{ unit: '' }, [1, 2, 3, 5]],
   [{ unit: 'requests per second' }, [1, 2, 3, 5]],
+  [{ unit: 'requests at a time' }, [1, 2, 3, 5]],
+  [{ unit: 'request(s)' }, [1, 2, 3, 5]],
+  [{ unit: 'entries in a checkpoint interval' }, [1, 2, 3, 5]],
   [{ minimum: 0, initial: 3 }, [0, 1, 2]],
   [{ minimum: 10 }, [10]],
   [{ minimum: -5, initial: -1 }, [-5]],
@@ -33,7 +36,7 @@ test.each<[Partial<ParameterDeclaration>, number[]]>([
 })
 
 test.each(
-  'ms,s,µs,us,ns,sec,Seconds,milliseconds,minutes,ticks,block intervals,time in ms,%,per cent,percent,probability,ppm'.split(
+  'ms,s,µs,us,ns,sec,Seconds,milliseconds,minutes,ticks,block intervals,time in ms,ms per attempt,second(s),% of the stake,parts in a million,%,per cent,percent,probability,ppm'.split(
     ',',
   ),
 )('nothing is guessed for the unit %s', (unit) => {

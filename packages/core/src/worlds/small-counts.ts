@@ -7,8 +7,10 @@ type Values = { readonly [name: string]: number }
 
 const durationWord =
   /^([nµμum]?s|(nano|micro|milli|[nµμum])?sec(ond)?s?|(nano|micro|milli)s|min(ute)?s?|h|hrs?|hours?|days?|weeks?|years?|ticks?|intervals?|time|duration|Δ)$/i
-const probability = /%|‰|probabilit|chance|per[ -]?(cent|mille)|\bppm\b|\bparts (in|per)\b/i
-const rate = /\bper\b|\//i
+const probabilityWord = /^(.*[%‰]|probabilit(y|ies)|chances?|percent(age)?|permille|ppm)$/i
+const share = /^(per[ -]?(cent|mille)|parts (in|per))\b/i
+/** The words after which a unit only qualifies its main noun. */
+const qualifier = /\s(?:per|in|at|of|between|before|after|for|within|until|to)\s|[/,(]/i
 
 const smallNumbers = [0, 1, 2, 3, 5]
 /** Smaller pieces would only multiply the messages. */
@@ -58,10 +60,15 @@ export function smallCounts(
 function isCount({ unit, initial, minimum, maximum }: ParameterDeclaration): boolean {
   const isInteger = Number.isInteger(initial) && !isDivisible(unit)
   const hasManyValues = Math.floor(maximum) - Math.ceil(minimum) >= 3
-  return isInteger && hasManyValues && !isDuration(unit) && !probability.test(unit)
+  return isInteger && hasManyValues && !isDurationOrProbability(unit)
 }
 
-/** `network ticks` is a duration, and `requests per second` is not. A JavaScript program may have left out the unit. */
-function isDuration(unit = ''): boolean {
-  return !rate.test(unit) && unit.split(/[\s,()]+/).some((word) => durationWord.test(word))
+/**
+ * The main noun decides: `network ticks` and `ms per attempt` are durations, and `requests at a time` is not. A
+ * JavaScript program may have left out the unit.
+ */
+function isDurationOrProbability(unit = ''): boolean {
+  const [phrase = ''] = unit.split(qualifier)
+  const noun = phrase.trim().split(/\s+/).at(-1) ?? ''
+  return share.test(unit) || durationWord.test(noun) || probabilityWord.test(noun)
 }

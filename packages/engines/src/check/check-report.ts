@@ -13,7 +13,11 @@ import { evidenceOf, mergedProperties, unexercisedBy, vacuity } from './check-ev
 import type { CheckSubject } from './check-subject.ts'
 import type { Claim } from './claim.ts'
 import { type DeepSearchReport, deepSearchReport, searchedWorlds } from './deep-report.ts'
-import type { GuessedFinding, GuessedViolation } from './guessed-finding.ts'
+import {
+  type GuessedFinding,
+  type GuessedViolation,
+  violatedPropertyOf,
+} from './guessed-finding.ts'
 import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
 import { claimsOf, withLimits } from './proved-claims.ts'
 import type { DeepOutcome } from './random-searches.ts'
@@ -216,18 +220,21 @@ function propertiesLeftOut(
 
 function provedParts(
   { protocol }: CheckSubject,
-  { searched, simulations, deep }: CheckOutcome,
+  { searched, simulations, deep, guessed }: CheckOutcome,
   properties: CheckReport['properties'],
 ): Pick<CheckReport, 'properties' | 'claims'> {
   if (!protocol) return { properties, claims: [] }
   const claims = claimsOf(protocol, searched)
+  const doubted = guessed && violatedPropertyOf(guessed, protocol)
   const sampled = [
     ...(deep?.trials ?? []).map(({ result }) => result),
     ...(simulations?.batches ?? []),
   ]
   const needed = sampled.flatMap(({ neededNodes }) => neededNodes)
   return {
-    properties: properties.map((one) => withLimits(one, protocol, claims, searched, needed)),
+    properties: properties
+      .map((one) => withLimits(one, protocol, claims, searched, needed))
+      .map((one) => (one.name === doubted ? { ...one, status: 'inconclusive' } : one)),
     claims,
   }
 }

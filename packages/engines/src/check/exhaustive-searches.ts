@@ -10,6 +10,7 @@ import {
   withRequestsAtAnyNode,
 } from '@quorate/core/model-checker/setup/world-sizes'
 import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
+import { isDerived } from '@quorate/core/system-model/derived-members'
 import { worldsWithAllProposals } from '@quorate/core/user-protocols/default-worlds'
 import type { Job } from '../job.ts'
 import { UsageError } from '../usage-error.ts'
@@ -99,14 +100,16 @@ export class ExhaustiveSearches {
     if (!hasDecided && !this.searched.some(isProof)) await this.#exploreWithAllProposals(protocol)
     if (tooLarge[0] && !this.searched.some(isProof))
       await this.#exploreSmaller(protocol, tooLarge[0])
-    await this.#exploreAtAnyNode()
+    // A world that its author has capped says where its requests go.
+    if (isDerived(protocol, 'worlds') || !protocol.worlds?.some(({ capped }) => capped))
+      await this.#exploreAtAnyNode()
   }
 
   /** A derived world sends its requests to fixed nodes, to stay small. Where the work allows it, any node gets them. */
   async #exploreAtAnyNode(): Promise<void> {
-    const isDerived = ({ world }: SearchedWorld) => world.capped || world.number === undefined
+    const isCapped = ({ world }: SearchedWorld) => world.capped || world.number === undefined
     const narrow = this.searched
-      .filter((one) => isDerived(one) && one.searched.result.complete && !hasLimit(one.world))
+      .filter((one) => isCapped(one) && one.searched.result.complete && !hasLimit(one.world))
       .sort((left, right) => right.searched.result.uniqueStates - left.searched.result.uniqueStates)
     for (const { world, searched } of narrow) {
       const data = world.data as CheckWorld

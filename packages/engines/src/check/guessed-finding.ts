@@ -1,4 +1,6 @@
 import { listText } from '@quorate/core/captions/caption-text'
+import type { Protocol } from '@quorate/core/model'
+import { checkedName } from '@quorate/core/model/checked-name'
 import type { CheckSubject } from './check-subject.ts'
 import { searchedWorlds } from './deep-report.ts'
 import { guessesIn, possibleGuesses } from './needed-guesses.ts'
@@ -54,6 +56,16 @@ export function guessedFinding(
   }
 }
 
+/** The property that the guessed values have broken, under its name in the report. */
+export function violatedPropertyOf(
+  { violation }: GuessedFinding,
+  protocol: Protocol,
+): string | undefined {
+  const { simulations, worlds = [] } = violation?.guessedViolation ?? {}
+  const { failure } = simulations ?? {}
+  return failure ? checkedName(protocol, failure.property) : worlds[0]?.counterexample?.property
+}
+
 /** The sentences that follow the headline of a violation that needs these guessed values. */
 export function neededGuessesText(needed: Values): string {
   const names = Object.keys(needed)
@@ -81,7 +93,7 @@ function stormOrErrorText(subject: CheckSubject, { simulations, error }: Guessed
       return `with ${settingsText(guesses)}, which the check guessed, ${stormText({ batches: [batch] })}. ${advice(names)}`
   }
   const names = [...possibleGuesses(subject).keys()]
-  return `a search failed only while the check guessed values for ${listText(names)}: ${error?.replace(/\.$/, '')}. ${advice(names)}`
+  return `a search failed only while the check guessed small values for ${listText(names)}. ${advice(names)} The failure: ${error}`
 }
 
 function advice(names: readonly string[]): string {

@@ -34,8 +34,10 @@ export function claimsOf(protocol: Protocol, searched: readonly SearchedWorld[])
 
 export const provedBy = ({ safety, liveness }: Claim): string[] => [...safety, ...liveness]
 
+/** Equal proposals count once. */
 export function requestCountOf({ requests, clients }: Claim): number {
-  return clients.reduce((sum, client) => sum + client.requests, requests.length)
+  const { size } = new Set(requests.map((request) => request.propose ?? request))
+  return clients.reduce((sum, client) => sum + client.requests, size)
 }
 
 /** The claim that a report shows of several: one with competing requests if possible, and then the largest. */

@@ -151,7 +151,7 @@ test('an error that needs a guessed value is inconclusive, and any other error i
   }
   expect(await checked({ name: 'size', isBroken: throwingBelow(10) })).toMatchObject({
     verdict: 'inconclusive',
-    because: expect.stringMatching(/guessed values for size: .*too small.*Add valuesToTry/),
+    because: expect.stringMatching(/guessed small values for size. Add valuesToTry.*too small/),
   })
   await expect(checked({ name: 'size', isBroken: throwingBelow(50) })).rejects.toThrow('too small')
 })

@@ -78,7 +78,10 @@ function requestWords(protocol: Protocol, scope: WorldScope): string[] {
     const where = isFixed
       ? fixedNodesText(group.flatMap((request) => request.nodes))
       : serversText(nodes, scope.nodes, toAll ? 'every' : 'any')
-    return `${pluralize(group.length, noun)} ${where}`
+    const areEqual =
+      group.length > 1 &&
+      group.every(({ propose }) => propose !== undefined && propose === group[0]?.propose)
+    return `${pluralize(group.length, areEqual ? `equal ${noun}` : noun)} ${where}`
   })
 }
 

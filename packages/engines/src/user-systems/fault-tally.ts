@@ -1,5 +1,6 @@
 import { maxOf } from '@quorate/core/model'
-import { deploymentOf } from '@quorate/core/user-systems/harness/role-faults'
+import { deploymentOf, endsProcess } from '@quorate/core/user-systems/harness/role-faults'
+import { numberOf } from '@quorate/core/user-systems/harness/settings'
 import { faultNodes, isOutage, type TestFault } from '@quorate/core/user-systems/harness/test-fault'
 import type { TestRun } from '@quorate/core/user-systems/index'
 
@@ -40,8 +41,8 @@ export function faultsOfRun({ injector, workload, plan: { settings } }: TestRun)
   const roleOf = (host: string) => workload.system?.roles.get(host) ?? 'node'
   return [...new Set(settings.nodeIds.map(roleOf))].map((role) => {
     const hosts = settings.nodeIds.filter((host) => roleOf(host) === role)
-    const faults = injector.struck.filter(
-      (fault) => victimsOf(fault)?.some((node) => hosts.includes(`n${node}`)) ?? true,
+    const faults = injector.struck.filter((fault) =>
+      hosts.some((host) => hasReached(fault, numberOf(host), injector)),
     )
     const struck: { [Kind in StruckKind]?: number } = {}
     for (const kind of faults.flatMap((fault) => kindOf(fault) ?? []))
@@ -56,6 +57,28 @@ export function faultsOfRun({ injector, workload, plan: { settings } }: TestRun)
       maxOutageMs: maxOutageMicros && maxOutageMicros / 1_000,
     }
   })
+}
+
+/** A pause, a reset or a partition does nothing to a host that a crash keeps down for all of that time. */
+function hasReached(fault: TestFault, node: number, injector: TestRun['injector']): boolean {
+  const { action, atMicros } = fault
+  if (!(victimsOf(fault)?.includes(node) ?? !('probability' in action && action.probability === 0)))
+    return false
+  if (endsProcess(fault) || fault.isBeforeTest) return true
+  const endMicros = atMicros + injector.lastedMicrosOf(fault)
+  const outlasts = (crash: TestFault) => {
+    const lasted = injector.lastedMicrosOf(crash)
+    return (crash.forMicros === undefined && lasted === 0) || crash.atMicros + lasted > endMicros
+  }
+  return !injector.struck
+    .slice(0, injector.struck.indexOf(fault))
+    .some(
+      (one) =>
+        one.action.kind === 'crash' &&
+        !one.isBeforeTest &&
+        faultNodes(one).includes(node) &&
+        outlasts(one),
+    )
 }
 
 /** Undefined for a fault of the whole network. */

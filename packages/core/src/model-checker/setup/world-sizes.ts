@@ -36,15 +36,18 @@ function atAnyNode<Request extends WorldCommand | WorldClient>(request: Request)
 
 /**
  * The same world, in which each request may go to any node. Undefined if each already does. A request to a Byzantine
- * node stays there, since it gives that node something to equivocate about.
+ * node stays there, since it gives that node something to equivocate about. So does a request that the opening sends.
  */
 export function withRequestsAtAnyNode(world: CheckWorld): CheckWorld | undefined {
-  const { commands, clients, twins = [] } = world
+  const { commands, clients, twins = [], opening } = world
+  const events = typeof opening === 'object' ? opening : []
+  const isScripted = (index: number) =>
+    events.some((event) => 'put' in event && event.put === index)
   const freed = <Request extends WorldCommand | WorldClient>(request: Request) =>
     twins.some(({ node }) => node === request.node) ? request : atAnyNode(request)
   const wide = {
     ...world,
-    ...(commands && { commands: commands.map(freed) }),
+    ...(commands && { commands: commands.map((one, i) => (isScripted(i) ? one : freed(one))) }),
     ...(clients && { clients: clients.map(freed) }),
   }
   return same(wide, world) ? undefined : { ...wide, name: `${world.name}, at any node` }

@@ -79,12 +79,12 @@ function doubtsAbout(report: CheckReport, maxItems: number): string[] {
   const isLeftOpen = !deepSearch && properties.some(({ undecidedIn }) => undecidedIn)
   const { runs = 0, onPurpose = 0 } = report.simulations?.refused ?? {}
   const refused = runs - onPurpose
-  // A single request cannot show a disagreement.
+  // Equal proposals, or a single request, cannot show a disagreement.
   const maxRequests = maxOf(report.claims.map(requestCountOf), 0)
   return [
     unexercised && shortText(unexercisedText(unexercised), maxItems + 1),
     refused > 0 && `${pluralize(refused, 'simulation')} could not start`,
-    maxRequests === 1 && 'no proof has more than one request',
+    maxRequests === 1 && 'no proof has two different requests',
     isLeftOpen && 'a goal was decided in only some worlds',
     untriedFaults && `no search tried ${shortList(untriedFaults, maxItems + 3, 'or')}`,
     remarks
@@ -95,7 +95,10 @@ function doubtsAbout(report: CheckReport, maxItems: number): string[] {
 
 function gapRows(report: CheckReport, subject: CheckSubject, maxItems: number): Summary['rows'] {
   const { remarks = [], linesNeverRun = {}, parameters = [] } = report
-  const fixed = parameters.filter(({ varied }) => !varied).map(({ name }) => name)
+  // A search that a guessed value has ended reports none of its values.
+  const fixed = parameters
+    .filter(({ varied }) => !varied && report.verdict === 'held')
+    .map(({ name }) => name)
   const unchecked = hasRoomForReasons(maxItems) ? [] : uncheckedItems(report, subject)
   const rows = [
     [
