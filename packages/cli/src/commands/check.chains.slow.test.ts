@@ -2,7 +2,7 @@ import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { longUnless } from '@quorate/core/testing/long-tier'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { prose, quorateIn, temporaryFolder } from '../testing/command.ts'
 
 const chains = join(import.meta.dirname, '../../../../bench/bugs/chains')
 
@@ -70,10 +70,15 @@ test('the headlines say that a chain has refused every transaction, and why', as
       })`,
   )
   const run = await quorateIn(folder, 'run', './seats.mjs', '--until', '10')
-  expect(run.stdout).toContain('held, but the rule apply was not exercised: no transaction')
+  expect(prose(run.stdout)).toMatch(
+    /^✓ held: .*, but the rule apply was not exercised: no transaction/,
+  )
   expect(run.stdout).toContain('always refused "ann buys a seat" (which seat?)')
   const flags = ['--property', 'few', '--world', '1', '--steps', '0']
   const { exitCode, stdout, stderr } = await quorateIn(folder, 'check', './seats.mjs', ...flags)
-  expect([exitCode, stdout]).toEqual([3, expect.stringContaining('no transaction was applied')])
+  expect([exitCode, prose(stdout)]).toEqual([
+    3,
+    expect.stringContaining('no transaction was applied'),
+  ])
   expect(stderr).toContain('calls Date.now(), so the nodes may get different states')
 })

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { longUnless } from '@quorate/core/testing/long-tier'
 import { folderWith } from '@quorate/engines/testing/folder-with'
 import { expect, test } from 'vitest'
-import { quorate, quorateIn } from '../testing/command.ts'
+import { prose, quorate, quorateIn } from '../testing/command.ts'
 
 /** Node 0 chooses the first value that it gets, and the others ask it. The nodes in `alone` choose by themselves. */
 const protocol = (alone: number[], more = '') => `
@@ -32,8 +32,6 @@ export default defineProtocol({ name: 'leader', family: 'crash', shape: 'decisio
 
 const check = (source: string, ...flags: string[]) =>
   quorateIn(folderWith({ 'p.mjs': source }), 'check', './p.mjs', '--threads', '1', ...flags)
-
-const prose = (stdout: string) => stdout.replace(/\s+/g, ' ')
 
 function expectOneScreen(stdout: string) {
   const lines = stdout.trimEnd().split('\n')

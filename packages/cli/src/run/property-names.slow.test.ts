@@ -38,11 +38,11 @@ describe.for(catalogue)('$name', (protocol) => {
   test('has the same properties in the text and the JSON of a check', async () => {
     const words = ['check', protocol.name, '--world', '1', '--states', '100', '--threads', '1']
     const { properties } = await quorateJson(...words)
-    const { stdout } = await quorate(...words)
+    const { stdout } = await quorate(...words, '--details')
     const names = namesOf(properties)
     expect(names).not.toEqual([])
-    const paragraph = stdout.split('\n\n').find((one) => one.slice(2).startsWith(`${names[0]} `))
-    const rows = namesIn(paragraph ?? '', /^\S (.+)/gm)
+    const paragraph = stdout.split('\n\n').find((one) => one.startsWith('Properties\n'))
+    const rows = namesIn(paragraph ?? '', /^[^\s-] (.+)/gm)
     expect(rows.map((row, i) => row?.slice(0, `${names[i]} `.length).trimEnd())).toEqual(names)
     expect(names.map((name) => displayName(protocol, name))).toEqual(names)
   })

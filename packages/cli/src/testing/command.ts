@@ -86,3 +86,6 @@ export function withoutProgress(stderr: string): string {
     '',
   )
 }
+
+/** A report on one line, so that a test does not depend on where its prose is wrapped. */
+export const prose = (report: string) => report.replace(/\s+/g, ' ')
