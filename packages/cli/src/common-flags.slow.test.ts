@@ -83,7 +83,7 @@ test('a test that is given aliases prints the primary names', async () => {
   })
 })
 
-test('the command that repeats a search with --nemesis partition names its resets', {
+test('the command that repeats a search has the primary names of its flags', {
   tags: 'long',
 }, async () => {
   const system = join(temporaryFolder(), 'idle.system.mjs')
@@ -99,7 +99,7 @@ test('the command that repeats a search with --nemesis partition names its reset
   )
   const aliases = '--nemesis partition --nemesis pause --time-limit 2 --test-count 1'
   const typed = await resultOf(`test ${system} ${aliases}`)
-  const flags = '--faults partition,pause,reset --for 2s --seed 1 --runs 1'
+  const flags = '--faults partition,pause --for 2s --seed 1 --runs 1'
   expect(typed.replay).toBe(`quorate test --json ${system} ${flags}`)
   expect((await resultOf(`test ${system} ${flags}`)).traceHash).toBe(typed.traceHash)
   const options = { nemesis: ['partition', 'pause'], timeLimit: 2, testCount: 1 } as const

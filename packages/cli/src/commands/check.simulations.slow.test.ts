@@ -67,7 +67,7 @@ test("the user's --param stays, and the verdict says that lines never ran", {
   const { exitCode, stdout } = await quorateIn(folder, 'check', './log.ts', ...flags)
   expect([exitCode, stdout]).toEqual([
     0,
-    expect.stringMatching(/^✓ held: .*, but \d+ lines never ran/),
+    expect.stringMatching(/^✓ held: [^✓]* \d+ lines never ran/),
   ])
   expect(stdout).toMatch(/^Simulations/m)
 })

@@ -2,7 +2,14 @@ import { once } from 'node:events'
 import { readdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateIn, quorateJson, start, temporaryFolder } from '../testing/command.ts'
+import {
+  prose,
+  quorate,
+  quorateIn,
+  quorateJson,
+  start,
+  temporaryFolder,
+} from '../testing/command.ts'
 
 describe('quorate check', () => {
   test('explores the worlds of a protocol, and reports their sizes', async () => {
@@ -124,9 +131,9 @@ describe('quorate check', () => {
       { name: 'big', nodes: 3, commands: [{ propose: 'a' }], large: true },
     ],`
     writeFileSync(file, readFileSync(file, 'utf8').replace('defineProtocol({', `$& ${worlds}`))
-    const { exitCode, stdout } = await quorate('check', file, '--steps', '0')
+    const { exitCode, stdout } = await quorate('check', file, '--steps', '0', '--details')
     expect(exitCode).toBe(0)
-    expect(stdout).toContain('in 1 small world, sampled 1 large world and skipped 1 world.')
+    expect(prose(stdout)).toContain('1 configuration too large to explore; 1 skipped configuration')
     expect(stdout).toContain('- the skipped world ‘stale’')
     expect(await quorateJson('check', file, '--steps', '0')).toMatchObject({
       complete: false,

@@ -97,7 +97,7 @@ test('a fair run that hits its step limit is inconclusive', { tags: 'long' }, as
   )
   expect([exitCode, stdout]).toEqual([
     3,
-    expect.stringMatching(/nor repeated itself in [\d,]+ steps.*\n– termination/s),
+    expect.stringMatching(/nor repeated itself in [\d,]+ steps.*Not checked:.*termination/s),
   ])
 })
 

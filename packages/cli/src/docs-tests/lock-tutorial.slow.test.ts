@@ -61,7 +61,9 @@ test('that seed holds with the fencing token, and the starter overwrites no file
 }, async () => {
   const { run, fence } = await starter()
   fence()
-  expect((await run(testCommand, '--runs', '1')).stdout).toMatch(/^✓ held.*[1-9] refused/s)
+  expect((await run(testCommand, '--runs', '1', '--details')).stdout).toMatch(
+    /^✓ held.*[1-9]\s+refused/s,
+  )
   expect(await run(newCommand)).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining('already'),
