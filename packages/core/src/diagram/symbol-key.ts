@@ -3,7 +3,7 @@ import type { MarkKind } from './message-diagram.ts'
 import type { Glyphs } from './text-glyphs.ts'
 
 /** What each symbol of a drawing means, in the order of its key. */
-export const symbolMeanings = {
+const symbolMeanings = {
   violatingStep: 'the property is violated in this step',
   evidenceStep: 'the evidence above comes from this step',
   arrival: 'a message arrives',

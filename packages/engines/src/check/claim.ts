@@ -33,7 +33,7 @@ export interface ClaimedRequest extends Omit<WorldCommand, 'node'> {
   readonly toAll?: true
 }
 
-export interface ClaimedClient {
+interface ClaimedClient {
   /** The maximum number of its requests, including retries. */
   readonly requests: number
   /** The nodes that may receive each request. */
