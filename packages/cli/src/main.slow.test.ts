@@ -59,11 +59,6 @@ describe('quorate', () => {
     expect(flags.filter((text) => /default: .*default: /.test(text))).toEqual([])
   })
 
-  test('sweep names the settings that run describes', async () => {
-    const { stdout } = await quorate('sweep', '--help')
-    expect(stdout).toMatch(/quorate run --help describes:\n {2}--.*--hash-power/s)
-  })
-
   test('groups its commands by task', async () => {
     const { stdout } = await quorate('--help')
     expect(stdout).toMatch(/\nUse a running store:\n {2}get +read a key\n/)

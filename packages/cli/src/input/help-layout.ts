@@ -14,8 +14,6 @@ interface HelpLayout {
   readonly main: readonly string[]
   /** The other flags. A flag that is also among the main ones is shown only there. */
   readonly groups: FlagGroups
-  /** Flags that the help of `quorate run` describes. Unless they are main flags, this help only names them. */
-  readonly sharedWithRun?: readonly string[]
 }
 
 /**
@@ -23,8 +21,8 @@ interface HelpLayout {
  * Call it after all flags have been added.
  */
 export function layOutHelp(command: Command, layout: HelpLayout): Command {
-  const { introduction, examples, main, groups, sharedWithRun = [] } = layout
-  const opening = `${introduction ? `${introduction}\n\n` : ''}Examples:\n${indented(examples)}\n\n`
+  const { introduction, examples, main, groups } = layout
+  const opening = `${introduction ? `${introduction}\n\n` : ''}Examples:\n${examples.replace(/^/gm, '  ')}\n\n`
   const sections = Object.entries({ 'Main options:': [...main, '--help'], ...groups })
   const order = sections.flatMap(([, flags]) => flags)
   const flagOf = (item: Command | Option) => `--${item.name()}`
@@ -32,27 +30,14 @@ export function layOutHelp(command: Command, layout: HelpLayout): Command {
     order.includes(flagOf(item)) ? order.indexOf(flagOf(item)) : order.length
   const headingOf = (item: Command | Option) =>
     sections.find(([, flags]) => flags.includes(flagOf(item)))?.[0]
-  const isOnlyNamed = (item: Command | Option) =>
-    sharedWithRun.includes(flagOf(item)) && !main.includes(flagOf(item))
   const standard = new Help()
   return command.configureHelp({
     // Commander would order the groups by when their flags were added.
     groupItems: (_all, visible, groupOf) => {
-      const sorted = visible
-        .filter((item) => !isOnlyNamed(item))
-        .sort((left, right) => rank(left) - rank(right))
+      const sorted = visible.toSorted((left, right) => rank(left) - rank(right))
       return standard.groupItems(sorted, sorted, (item) => headingOf(item) ?? groupOf(item))
     },
-    formatHelp: (shown, helper) => {
-      const text = standard.formatHelp
-        .call(helper, shown, helper)
-        .replace(/^(?=Arguments:$)/m, () => opening)
-      const named = helper.visibleOptions(shown).filter(isOnlyNamed).map(flagOf)
-      if (named.length === 0) return text
-      const list = indented(helper.boxWrap(named.join(', '), (helper.helpWidth ?? 80) - 2))
-      return `${text}\nThe settings of each run, which quorate run --help describes:\n${list}\n`
-    },
+    formatHelp: (shown, helper) =>
+      standard.formatHelp.call(helper, shown, helper).replace(/^(?=Arguments:$)/m, () => opening),
   })
 }
-
-const indented = (lines: string) => lines.replace(/^/gm, '  ')
