@@ -17,8 +17,7 @@ export function summaryText(
   summaryOf: SummaryOf,
   columns = proseColumnsOf(process.stdout),
 ): string {
-  const cut = withoutParts(summaryOf(1)).map((summary) => paragraphsOf(summary, columns).join('\n'))
-  return `${wholeText(summaryOf, columns) ?? cut.find(fits) ?? cut.at(-1)}\n`
+  return `${wholeText(summaryOf, columns) ?? partialText(summaryOf(1), columns)}\n`
 }
 
 /** A summary with all of its lists, however many lines that takes. */
@@ -32,14 +31,21 @@ export function fitsWhole(summaryOf: SummaryOf, columns = proseColumnsOf(process
 }
 
 function wholeText(summaryOf: SummaryOf, columns: number): string | undefined {
-  return forms
-    .map(({ maxItems, gap }) => paragraphsOf(summaryOf(maxItems), columns).join(gap))
-    .find(fits)
+  for (const { maxItems, gap } of forms) {
+    const text = paragraphsOf(summaryOf(maxItems), columns).join(gap)
+    if (fits(text)) return text
+  }
+  return undefined
+}
+
+function partialText(summary: Summary, columns: number): string | undefined {
+  const texts = withoutParts(summary).map((cut) => paragraphsOf(cut, columns).join('\n'))
+  return texts.find(fits) ?? texts.at(-1)
 }
 
 const fits = (text: string) => text.split('\n').length <= maxSummaryLines
 
-/** For a narrow terminal, or a result with very many limits: ticks go before the statements that limit them. */
+/** Ever shorter forms of a summary. The ticks are dropped before the rows, since the rows limit what the ticks claim. */
 function withoutParts(summary: Summary): Summary[] {
   const { groups, rows, notes } = summary
   const isTicked = ({ items }: SummaryGroup) => items.every(({ status }) => status === 'held')

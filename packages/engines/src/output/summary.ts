@@ -1,5 +1,5 @@
 import { listText } from '@quorate/core/captions/caption-text'
-import type { Verdict } from '@quorate/core/model/verdict'
+import type { PropertyStatus, Verdict } from '@quorate/core/model/verdict'
 import { shortened } from './text-layout.ts'
 
 /** A result that has no violation to explain, as the terminal and the HTML report show it. */
@@ -25,7 +25,7 @@ export interface SummaryGroup {
 }
 
 export interface SummaryItem {
-  readonly status: Verdict | 'not exercised'
+  readonly status: PropertyStatus
   readonly text: string
   /** What narrows this item alone. It follows the text on the same line. */
   readonly limit?: string | undefined
@@ -44,7 +44,7 @@ export function shortList(
   return listText([...items.slice(0, maxItems), `${items.length - maxItems} more`], conjunction)
 }
 
-/** The same for phrases that have commas of their own: `a; b; 5 more`. */
+/** The same for phrases that have commas of their own: `a; b; and 5 more`. */
 export function shortPhrases(phrases: readonly string[], maxItems: number): string {
   const shown = phrases.slice(0, maxItems).map((phrase) => shortText(phrase, maxItems))
   const more = phrases.length - shown.length
@@ -58,7 +58,7 @@ export function shortText(text: string, maxItems: number): string {
 
 /**
  * Joins the items that have the same limit, and counts those for which there is no room. A property is never shown
- * without its limit. Plain ticks go first, since a reader needs them least.
+ * without its limit. Items without a limit are cut first, since a reader needs them least.
  */
 export function shortItems(items: readonly SummaryItem[], maxItems: number): SummaryItem[] {
   const named = items.map((item) => ({ ...item, text: shortText(item.text, maxItems) }))

@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import type { PropertyStatus } from '@quorate/core/model/verdict'
 
 /** The verdicts in words. The mark distinguishes them without colour. */
 export const verdictWords = {
@@ -18,10 +19,10 @@ export function styledAs(verdict: keyof typeof colours, text: string): string {
 }
 
 /** The mark of one property, without a style. A property that nothing exercised gets a dash. */
-export function plainMark(status: keyof typeof colours | 'not exercised'): string {
+export function plainMark(status: PropertyStatus): string {
   return status === 'not exercised' ? '–' : verdictWords[status].slice(0, 1)
 }
 
-export function statusMark(status: Parameters<typeof plainMark>[0]): string {
+export function statusMark(status: PropertyStatus): string {
   return status === 'not exercised' ? plainMark(status) : styledAs(status, plainMark(status))
 }

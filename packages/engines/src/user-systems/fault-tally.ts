@@ -52,7 +52,7 @@ export function faultsOfRun({ injector, workload, plan: { settings } }: TestRun)
     return {
       role,
       struck,
-      longestOutageMs: outages.reduce((max, micros) => Math.max(max, micros), 0) / 1_000,
+      longestOutageMs: maxOf(outages, 0) / 1_000,
       stayedDown: hosts.some((host) => injector.stayingDown.has(host)),
       maxOutageMs: maxOutageMicros && maxOutageMicros / 1_000,
     }
@@ -62,8 +62,9 @@ export function faultsOfRun({ injector, workload, plan: { settings } }: TestRun)
 /** A pause, a reset or a partition does nothing to a host that a crash keeps down for all of that time. */
 function hasReached(fault: TestFault, node: number, injector: TestRun['injector']): boolean {
   const { action, atMicros } = fault
-  if (!(victimsOf(fault)?.includes(node) ?? !('probability' in action && action.probability === 0)))
-    return false
+  const isVoid = 'probability' in action && action.probability === 0
+  const isVictim = victimsOf(fault)?.includes(node) ?? !isVoid
+  if (!isVictim) return false
   if (endsProcess(fault) || fault.isBeforeTest) return true
   const endMicros = atMicros + injector.lastedMicrosOf(fault)
   const outlasts = (crash: TestFault) => {

@@ -93,7 +93,7 @@ function itemsOf(finding: Finding): (SummaryItem & { readonly why: string })[] {
 function propertyGroups(finding: Finding, maxItems: number): SummaryGroup[] {
   const items = itemsOf(finding)
   const held = items.filter(({ status }) => status === 'held')
-  // The reason of an open property has the way forward, so it gets more room.
+  // The reason why a property is undecided says what to do next, so it gets more room.
   const open = items
     .filter(({ status }) => status === 'inconclusive' || status === 'violated')
     .slice(0, maxItems)
@@ -162,6 +162,7 @@ function gapRows(finding: Finding, maxItems: number): Summary['rows'] {
 
 function notTried(finding: Finding, maxItems: number): string[] {
   const { untriedRunKinds: runKinds, isStoredPlan } = finding
+  const roles = faultsOf(finding)
   const kinds = wordsOf(untriedFaultsOf(finding))
   const points = searchedCrashPoints(finding)
   const { length: unstruck } = points.filter(({ crashes }) => crashes === 0)
@@ -174,11 +175,11 @@ function notTried(finding: Finding, maxItems: number): string[] {
     isStoredPlan &&
       'other requests and faults than the plan’s, so also run the test without --plan',
     kinds.length > 0 && listText(kinds),
-    ...faultsOf(finding).map((role) => gapOfRole(role, faultsOf(finding))),
+    ...roles.map((role) => gapOfRole(role, roles)),
     runKinds.length > 0 &&
       `the ${runKinds.length > 1 ? 'kinds' : 'kind'} of run ${names} (see --runs)`,
     unstruck > 0 &&
-      kindsIn(faultsOf(finding)).some((kind) => kind === 'kill' || kind === 'power-loss') &&
+      kindsIn(roles).some((kind) => kind === 'kill' || kind === 'power-loss') &&
       `a crash at ${unstruck} of the ${pluralize(points.length, 'place')} where your code sends or writes`,
     missed.length > 0 &&
       `${shortList(missed, maxItems)}, which did not strike in seed ${finding.shown.report.seed}`,
@@ -205,7 +206,7 @@ function notChecked(finding: Finding, maxItems: number): string[] {
   ]
 }
 
-/** Maelstrom's exercises ask for these figures. Of several runs, the report would have only the first's. */
+/** Maelstrom's exercises ask for these figures. With several seeds, they would describe only one run. */
 function measuredText(finding: Finding): string {
   if (finding.seeds.length > 1 || finding.shown.run.workload.system) return ''
   const wanted = ['operations', 'messages', 'stable latency']

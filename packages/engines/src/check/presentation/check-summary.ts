@@ -37,7 +37,7 @@ export function checkSummary(
         ? `${title} broke ${propertiesText(report, subject)}${but}`
         : `no violation in ${title}, but that proves nothing yet`,
     notes: [
-      // The reason has the way forward, so it gets more room.
+      // The reason says what to do next, so it gets more room.
       ...(verdict === 'held' ? [] : [shortText(`Reason: ${reason(report)}`, maxItems + 4)]),
       ...transactionNotes(simulations?.transactions).map((note) => shortText(note, maxItems)),
     ],

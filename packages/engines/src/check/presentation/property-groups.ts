@@ -51,7 +51,7 @@ export function propertyGroups(
     .map(({ heading, items }) => ({ heading, items: shortItems(items, maxItems) }))
 }
 
-/** Otherwise the summary only names the properties that were not checked. */
+/** Whether the summary can say why a property was not checked. With less room, it only names the property. */
 export const hasRoomForReasons = (maxItems: number) => maxItems > 5
 
 export function uncheckedItems(report: CheckReport, subject: CheckSubject): SummaryItem[] {
