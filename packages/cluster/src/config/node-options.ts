@@ -50,6 +50,11 @@ export interface NodeOptions extends ClientOptions {
   readonly etcd?: EtcdOptions
   /** The state machine to replicate, in its initial state. Default: a key-value store. */
   readonly application?: StateMachine
+  /**
+   * @internal Resolves once the caller has added its own handlers of peer calls to the started node. Until then, the node
+   * answers no call as unknown, because Quorate 0.8 takes that answer to mean that its peer runs 0.4.
+   */
+  readonly allHandlersAdded?: Promise<void>
   readonly disk?: Disk
   /** The address to dial for a peer, to test it with a faulty network in between. */
   readonly proxyFor?: (peer: Address) => Address

@@ -49,6 +49,8 @@ export class PeerCallError extends Error {
 export class PeerCalls {
   /** Whether a peer runs Quorate 0.8, as it may during an upgrade. */
   readonly runsPreviousRelease: (peer: NodeId) => boolean
+  /** A call without a handler waits for this promise before it fails. */
+  allHandlersAdded: Promise<void> | undefined
   readonly #send: (to: NodeId, frame: Uint8Array) => void
   readonly #isConnected: (peer: NodeId) => boolean
   readonly #encoder = new PooledEncoder()
@@ -113,6 +115,7 @@ export class PeerCalls {
     { call, method, body }: Envelope & { kind: 'request' },
   ): Promise<void> {
     try {
+      if (!this.#handlers.has(method)) await this.allHandlersAdded
       const handler = this.#handlers.get(method)
       if (handler === undefined) throw new Error('the node does not know this call')
       const response = await handler(body, from)

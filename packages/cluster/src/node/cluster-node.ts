@@ -344,6 +344,7 @@ async function startHost(
       events.network?.(event)
     },
   })
+  transport.calls.allHandlersAdded = options.allHandlersAdded
   // The links must exist for the messages that a node sends at startup.
   transport.setPeers(peersToDial(identity, options, ({ address }) => address))
   // A node of 0.8 migrates a directory of format 2 only after every peer has answered this call.

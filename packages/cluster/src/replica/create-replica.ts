@@ -64,8 +64,10 @@ export async function createReplica<
   store.switchBackups = new SwitchBackups(member.directory, report)
   const { versions } = store.machine
   await checkDirectoryRecord(member.directory, versions)
+  let handlersWereAdded = () => {}
+  const allHandlersAdded = new Promise<void>((resolve) => (handlersWereAdded = resolve))
   const node = await ClusterNode.start(
-    { ...member, application: store },
+    { ...member, application: store, allHandlersAdded },
     {
       ...monitor.nodeEvents,
       network: (event) => {
@@ -96,6 +98,7 @@ export async function createReplica<
     timeoutMs,
     withFailure: failure.addTo,
   })
+  handlersWereAdded()
   for (const message of machine ? warningsAbout(machine) : [])
     report({ kind: 'machine', level: 'warning', message })
   const parts = { node, channel, report }
