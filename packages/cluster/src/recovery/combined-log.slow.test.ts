@@ -4,12 +4,14 @@ import { encodeCommand, Sessions } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { encode, type Protocol } from '@quorate/core/model'
 import { protocolNamed } from '@quorate/core/protocols'
+import type { Raft } from '@quorate/core/protocols/raft/raft'
 import { describe, expect, test } from 'vitest'
 import { markAsLastCopy } from '../members/last-copy.ts'
 import { seedDataDirectory } from '../node/seed-directory.ts'
 import { readLabel } from '../storage/file-label.ts'
 import { snapshotFile } from '../storage/snapshot-format.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'
+import { until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { findSurvivor } from './survivor.ts'
 
@@ -167,6 +169,24 @@ test('a directory that has stopped with the last copy still combines with a late
   markAsLastCopy(lagging)
   const survivor = await find(first, lagging)
   expect([keysOf(survivor), survivor.mayHaveLostWrites]).toEqual([60, true])
+})
+
+test('a last copy whose snapshot covers all its writes combines with a later directory too', async () => {
+  const nodes = await LocalNodes.prepare()
+  await nodes.startAll('--param snapshotEntries=1000')
+  await nodes.fill('first', 3)
+  await nodes.agree()
+  const lagging = () => nodes.at(2).host.node as Raft
+  const { commitIndex } = lagging()
+  await nodes.stopAll()
+  await nodes.startAll(`--param snapshotEntries=${commitIndex}`)
+  await until(() => (lagging().snapshot?.index ?? 0) >= commitIndex)
+  await nodes.stop(2)
+  await nodes.fill('second', 37)
+  await nodes.agree()
+  await nodes.stopAll()
+  markAsLastCopy(nodes.directory(2))
+  expect(keysOf(await find(nodes.directory(0), nodes.directory(2)))).toBe(40)
 })
 
 test('a last copy with a snapshot is taken if no client has written since the loss', async () => {

@@ -84,8 +84,13 @@ function mayHideLoss(own: SalvagedNode, other: SalvagedNode): boolean {
   const isCompacted = other.ownLog.snapshotIndex >= own.contents.commitIndex
   if (!isLastCopy(own.directory) || isLastCopy(other.directory) || !isCompacted) return false
   const last = own.contents.committed.findLast(({ write }) => write)?.write?.request
+  // If its snapshot covers all its writes, the latest write of each session stands in for the last one.
+  const latest = last ? [[last.client, last] as const] : [...own.snapshotSessions]
   return (
-    last === undefined || (other.snapshotSessions.get(last.client)?.sequence ?? 0) < last.sequence
+    latest.length === 0 ||
+    latest.some(
+      ([client, { sequence }]) => (other.snapshotSessions.get(client)?.sequence ?? 0) < sequence,
+    )
   )
 }
 
