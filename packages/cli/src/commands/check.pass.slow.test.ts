@@ -160,7 +160,8 @@ test('a sweep says that it has not tried the declared values', async () => {
 
 test('a property that needs random runs says so', async () => {
   const { stdout } = await check(protocol([]), '--steps', '0', '--details')
-  expect(prose(stdout)).toContain('termination, since it needs the random runs')
+  expect(prose(stdout)).toContain('termination, since the check saw no random run that tests it')
+  expect(stdout).not.toContain('--liveness')
 })
 
 test('a claim says if its proposals are equal', async () => {
@@ -175,4 +176,15 @@ test('a world that its author has capped keeps the nodes of its requests', async
   const world = `{ name: 'own', nodes: 3, capped: true, commands: ${commands}, opening: [{ put: 0 }] }`
   const { stdout } = await check(protocol([2], `worlds: [${world}]`), '--steps', '0', '--json')
   expect(JSON.parse(stdout)).toMatchObject({ verdict: 'held', claims: [{ world: 'own' }] })
+})
+
+test('declared values that checkParameters refuses are named', async () => {
+  const refusing = withWindow.replace(
+    'node: Leader,',
+    "node: Leader, checkParameters({ window }) { if (window < 2) throw new RangeError('too small') },",
+  )
+  const { stdout } = await check(refusing, '--steps', '20000', '--details')
+  expect(prose(stdout)).toContain(
+    'varied as declared window (2, 100) refused, or never drawn window (1)',
+  )
 })

@@ -110,18 +110,3 @@ test('the text qualifies the verdict and the property', { tags: 'long' }, async 
   expect(text).toMatch(/reads result\.plates, .* declare its type as 'result'/)
   expect(text).toContain('✓ height, but see the remark')
 })
-
-test('a monitor that keeps its state outside itself gets a remark, even without simulations', async () => {
-  const specification = `monitors: ((seen = new Set(), total = 0) => [
-    { property: 'shared', output(_, { node }) { seen.add(node); total += 1 } },
-    { property: 'own', initial: { all: [] }, output({ all }, { node }) { let n = 0; n++; all.push(node) } },
-  ])(),`
-  const { stdout } = await check(specification, '--steps', '0', '--json')
-  expect(JSON.parse(stdout).remarks).toEqual([
-    {
-      property: 'shared',
-      kind: 'outer state',
-      message: saying('changes seen and total, which all runs share'),
-    },
-  ])
-})

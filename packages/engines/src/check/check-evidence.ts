@@ -73,9 +73,10 @@ export function mergedProperties(
       .filter((name) => !isSelection || ofTrials[name])
       .map((name): CheckedProperty => {
         const kind = goals.includes(name) ? 'liveness' : 'safety'
-        const noFairRun = declared.includes(name)
-          ? 'state that demands it'
-          : `fair run with progress${isAsked(name) ? '' : ' (see --liveness)'}`
+        const ofStandard = deep
+          ? `fair run with progress${isAsked(name) ? '' : ' (see --liveness)'}`
+          : 'random run that tests it (see --steps)'
+        const noFairRun = declared.includes(name) ? 'state that demands it' : ofStandard
         const none = kind === 'safety' ? 'world that checks it' : noFairRun
         const isOpen = isAsked(name) && kind === 'liveness' && !ofTrials[name]
         const found = ofTrials[name] ?? examined(0, '', none)

@@ -12,6 +12,7 @@ import { jobOptionShapes, validOptions } from '../input/options.ts'
 import { type Job, runJob } from '../job.ts'
 import { optionalPart, stoppable } from '../process/watchdog/watchdog.ts'
 import { withUsageErrors } from '../usage-error.ts'
+import { refuseSharedState } from '../user-files/shared-state.ts'
 import { loadForThreads, loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
 import { foundCounterexample, withExplanation } from './check-counterexample.ts'
 import { type CheckOptions, checkOptions } from './check-options.ts'
@@ -77,6 +78,7 @@ export async function prepareCheck<N extends AnyNode>(
   if (usesThreads) await loadForThreads([name], notify)
   else if (typeof protocol === 'string') await loadProtocols([name], notify)
   else await pinProtocol(name)
+  refuseSharedState(withUsageErrors(() => variantNamed(name)).protocol)
   // An exhaustive search that is named has no cap, and would not end in all the worlds of a size.
   const derivesWorlds =
     choice.isDefault || (choice.name === 'deep' && (nodes ?? 0) <= maxSearchedNodes)

@@ -16,6 +16,11 @@ export interface CheckedParameter {
    * not varied.
    */
   readonly varied?: 'declared' | 'guessed' | 'protocol'
+  /**
+   * The values in its `valuesToTry` that no search has used, because `checkParameters` refused them or no run drew them.
+   * Absent if there are none, or if no simulations ran.
+   */
+  readonly untried?: readonly number[]
 }
 
 /** Reads the values from the searches that ran, since a declared value may have been refused or never drawn. */
@@ -41,11 +46,13 @@ export function checkedParameters(
       ...batches.flatMap(({ parameters }) => parameters[name] ?? []),
     ])
     const values = [...seen].sort((left, right) => left - right)
-    if (values.length < 2) return { name, values }
+    const untried = batches.length > 0 ? valuesToTry.filter((value) => !seen.has(value)) : []
+    const listed = { name, values, ...(untried.length > 0 && { untried }) }
+    if (values.length < 2) return listed
     if (valuesToTry.some((value) => value !== initial && seen.has(value)))
-      return { name, values, varied: 'declared' }
+      return { ...listed, varied: 'declared' }
     const hasGuess = values.some((value) => isGuess(subject, name, value))
-    return { name, values, varied: hasGuess ? 'guessed' : 'protocol' }
+    return { ...listed, varied: hasGuess ? 'guessed' : 'protocol' }
   })
 }
 

@@ -7,6 +7,7 @@ import {
   sweepFrom,
 } from '@quorate/core/experiments'
 import type { Explanation } from '@quorate/core/explanation/explanation'
+import { variantNamed } from '@quorate/core/protocols'
 import { parseFlagValue, parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
 import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
 import { type Job, type JobOptions, runJob } from '../job.ts'
@@ -14,6 +15,7 @@ import { buildId, currentBuild } from '../program.ts'
 import { explainShrunk } from '../run/explained-run.ts'
 import { networkNamed, withNetworkFile } from '../run/scenario-file.ts'
 import { UsageError } from '../usage-error.ts'
+import { refuseSharedState } from '../user-files/shared-state.ts'
 import { loadForThreads } from '../user-files/user-protocol.ts'
 import type { Engine } from './engine.ts'
 import { ResultsFile } from './results-file.ts'
@@ -72,12 +74,13 @@ export async function sweep(
   const scenario = withNetworkFile(parsed.scenario, options.onNotice)
   const valid = withVariedNetworkFiles({ ...parsed, vary, scenario }, [], options.onNotice)
   return runJob(options, async (job) => {
-    await loadForThreads(
-      [valid.scenario.protocol, ...((valid.vary.protocol ?? []) as string[])],
-      job.notify,
-    )
+    await loadForThreads(protocolsOf(valid), job.notify)
     return sweepAll(new SweepPlan(valid), options, job)
   })
+}
+
+function protocolsOf({ scenario, vary }: Sweep): string[] {
+  return [scenario.protocol, ...((vary.protocol ?? []) as string[])]
 }
 
 /** @throws UsageError for an invalid number of runs, or one beside a range of seeds */
@@ -109,6 +112,7 @@ export async function sweepAll(
   options: SweepOptions,
   job: Job,
 ): Promise<SweepResult> {
+  for (const name of protocolsOf(plan.sweep)) refuseSharedState(variantNamed(name).protocol)
   const path = options.results
   const file = path === undefined ? undefined : new ResultsFile(path, plan, buildId())
   const results = new SweepResults(plan, file)

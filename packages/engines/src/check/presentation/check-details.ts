@@ -148,12 +148,16 @@ const parameterLabels = [
 const maxListedValues = 6
 
 function parameterRows({ parameters = [] }: CheckReport): DetailRow[] {
-  return labelledRows(
-    parameterLabels.map(([source, label]) => [
-      label,
-      parameters.filter(({ varied }) => varied === source).map(valuesText),
-    ]),
+  const untried = parameters.flatMap(({ name, untried: values }) =>
+    values ? valuesText({ name, values }) : [],
   )
+  return labelledRows([
+    ...parameterLabels.map(
+      ([source, label]) =>
+        [label, parameters.filter(({ varied }) => varied === source).map(valuesText)] as const,
+    ),
+    ['refused, or never drawn', untried],
+  ])
 }
 
 function valuesText({ name, values }: CheckedParameter): string {

@@ -58,7 +58,7 @@ export function uncheckedItems(report: CheckReport, subject: CheckSubject): Summ
   return [
     ...listedProperties(report, subject)
       .filter((one) => !isChecked(one))
-      .map((one) => uncheckedItem(one, report)),
+      .map(uncheckedItem),
     ...(report.notChecked ?? []).map((text): SummaryItem => ({ status: 'not exercised', text })),
   ]
 }
@@ -163,16 +163,7 @@ function heldItem(
   }
 }
 
-function uncheckedItem(
-  { name: text, kind, held, searched, examined }: CheckedProperty,
-  { deepSearch }: CheckReport,
-): SummaryItem {
-  if (kind === 'liveness' && searched && !deepSearch)
-    return {
-      status: 'not exercised',
-      text,
-      limit: 'since it needs the random runs of a check with default settings',
-    }
+function uncheckedItem({ name: text, held, examined }: CheckedProperty): SummaryItem {
   return held
     ? { status: 'not exercised', text, limit: `since the check saw ${examined?.text}` }
     : { status: 'inconclusive', text, limit: 'since no search could decide it' }

@@ -16,7 +16,7 @@ import type { PropertyBehaviour } from './specification-probe.ts'
 export interface SpecificationRemark {
   /** The name of the property. It is `linearizability` for the model. */
   readonly property: string
-  readonly kind: 'outer state' | 'unknown field' | 'never false' | 'never ran'
+  readonly kind: 'unknown field' | 'never false' | 'never ran'
   /** What was noticed, and what to do about it. */
   readonly message: string
 }
@@ -37,7 +37,6 @@ export function specificationRemarks(
   const of = ({ property }: { readonly property: string }) =>
     behaviours.filter((one) => one.property === property)
   return [
-    ...outerState(protocol),
     ...monitors.flatMap((one) => unknownFields(protocol, 'monitor', of(one), isSpelt)),
     ...goals.flatMap((one) => [
       ...unknownFields(protocol, 'goal', of(one), isSpelt),
@@ -45,15 +44,6 @@ export function specificationRemarks(
     ]),
     ...unrunLines(protocol, linesNeverRun, files),
   ]
-}
-
-/** A search shares such a variable among all its runs, so the property judges no run by that run alone. */
-function outerState(protocol: Protocol): SpecificationRemark[] {
-  return specificationFunctionsOf(protocol).flatMap(({ owner, property, source }) => {
-    const names = owner === 'invariant' ? [] : (factsOfFunction(source)?.outerChanges ?? [])
-    const message = `The ${owner} '${property}' changes ${listText(names)}, which all runs share, so it may miss a violation. Keep its state in 'initial'.`
-    return names.length > 0 ? { property, kind: 'outer state', message } : []
-  })
 }
 
 /** The user may have removed or broken the file during the check, which must not cost the verdict. */

@@ -1,10 +1,10 @@
 import type TypeScript from 'typescript'
 import { type ImpureCall, impureCallsIn } from './impure-calls.ts'
 import { optionalCode, type Purpose } from './optional-code.ts'
-import { outerChangesIn } from './outer-changes.ts'
+import { type OuterVariables, outerVariablesOf } from './outer-variables.ts'
 import { covers, type Node, type Span, type SyntaxTree, spanOf } from './syntax-tree.ts'
 
-/** What remarks, warnings and coverage need to know about a JavaScript text. No verdict depends on it. */
+/** What remarks, warnings, coverage and the refusal of shared state need to know about a JavaScript text. */
 export interface CodeFacts {
   readonly impureCalls: readonly ImpureCall[]
   /** The offsets of its names, keywords and literals, except those of empty methods. */
@@ -23,8 +23,7 @@ export interface FunctionFacts {
   readonly properties: readonly string[]
   /** The chains of properties that it reads, such as `output.value.term`. */
   readonly paths: readonly string[]
-  /** The variables outside the function that it changes. */
-  readonly outerChanges: readonly string[]
+  readonly outerVariables: OuterVariables
 }
 
 export function codeFactsOf(tree: SyntaxTree): CodeFacts {
@@ -58,7 +57,7 @@ function functionFactsOf(
     },
     properties: distinct(nodes.map((node) => tree.propertyOf(node))),
     paths: distinct(nodes.map((node) => tree.propertyOf(node) && tree.pathOf(node))),
-    outerChanges: outerChangesIn(tree, declared),
+    outerVariables: outerVariablesOf(tree, declared),
   }
 }
 
