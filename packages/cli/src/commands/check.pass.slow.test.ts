@@ -54,7 +54,7 @@ test('a claim names the nodes that get the requests', async () => {
 
 test('the headline says if no proof has two requests', async () => {
   const { stdout } = await check(protocol([2]), '--world', '1', '--steps', '0')
-  expect(prose(stdout)).toMatch(/^✓ held: .*, but no proof has two different requests/)
+  expect(prose(stdout)).toMatch(/^✓ held: .*, but nothing is proved for two competing requests/)
 })
 
 test('a pass separates what was proved from what was tested, with each limit beside its claim', async () => {
@@ -167,7 +167,7 @@ test('a property that needs random runs says so', async () => {
 test('a claim says if its proposals are equal', async () => {
   const { stdout } = await check(protocol([2]), '--propose', 'a', '--propose', 'a', '--steps', '0')
   expect(prose(stdout)).toMatch(
-    /no proof has two different requests.* 2 equal proposals at any node/,
+    /nothing is proved for two competing requests.* 2 equal proposals at any node/,
   )
 })
 

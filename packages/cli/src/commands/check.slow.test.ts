@@ -102,11 +102,11 @@ describe('quorate check', () => {
       '--at-most',
       'commitIndex=0',
     )
-    expect(stdout).toContain('- commands: read, configure, transfer, addressBook\n')
+    expect(stdout).toContain('- the commands read, configure, transfer and addressBook\n')
     expect(stdout).toContain('- crashes\n')
-    expect(leftOut).toContain('commands: configure, transfer, addressBook, lease read')
+    expect(leftOut).toContain('the commands configure, transfer, addressBook and lease read')
     expect(leftOut).toContain('a crash before a write reaches the disk')
-    expect(leftOut).toContainEqual(expect.stringMatching(/^messages: .*installSnapshot/))
+    expect(leftOut).toContainEqual(expect.stringMatching(/^the messages .*installSnapshot/))
   })
 
   test('accepts any command in the protocol’s schema, and names the bad field of an invalid one', async () => {

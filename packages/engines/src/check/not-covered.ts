@@ -1,3 +1,4 @@
+import { listText } from '@quorate/core/captions/caption-text'
 import { kindOfCommand } from '@quorate/core/checkers/specification/own-commands'
 import type { Protocol } from '@quorate/core/model'
 import type { CheckWorld, ExplorationResult, LivenessResult } from '@quorate/core/model-checker'
@@ -38,12 +39,12 @@ export function notCoveredBy(subject: CheckSubject, explored: readonly ExploredW
   return [
     'more nodes, requests or faults',
     ...faults.map((fault) => faultWords[fault]),
-    ...listed('commands', unusedCommands(protocol, explored)),
+    ...listed('command', unusedCommands(protocol, explored)),
     ...listed(
-      'timers',
+      'timer',
       protocol.node.schema.timers.filter((timer) => none((world) => mayFire(world, timer))),
     ),
-    ...listed('messages', unsentMessages(protocol, explored)),
+    ...listed('message', unsentMessages(protocol, explored)),
     protocol.node.prototype.connectionLost && 'notifications of a lost connection',
     !none(({ twins, attackers }) => twins?.length || attackers?.length) &&
       'Byzantine behaviour other than these twins and attacks',
@@ -84,7 +85,7 @@ function hasTwinWithTwoRequests({ twins = [], commands = [], clients = [] }: Che
 }
 
 function listed(what: string, names: readonly string[]): string[] {
-  return names.length === 0 ? [] : [`${what}: ${names.join(', ')}`]
+  return names.length === 0 ? [] : [`the ${what}${names.length > 1 ? 's' : ''} ${listText(names)}`]
 }
 
 function kindsOf(union: unknown): readonly string[] {

@@ -68,3 +68,10 @@ test('a summary wraps its prose, and keeps all that fits', () => {
     '  Add --details.',
   ])
 })
+
+test('a summary that is a little too long loses its last row, and keeps its properties', () => {
+  const rows = Array.from({ length: 13 }, (_, i) => [`row ${i}`])
+  const text = linesOf(summaryWith('p', [[{ status: 'held', text: 'agreement' }]], rows), 80).join()
+  expect(text).toMatch(/Only --details has room.*✓ agreement.*row 10/)
+  expect(text).not.toContain('row 12')
+})

@@ -45,16 +45,17 @@ function partialText(summary: Summary, columns: number): string | undefined {
 
 const fits = (text: string) => text.split('\n').length <= maxSummaryLines
 
-/** Ever shorter forms of a summary. The ticks are dropped before the rows, since the rows limit what the ticks claim. */
+/** Ever shorter forms of a summary. It first loses its last rows, then its ticks, and only then the other rows. */
 function withoutParts(summary: Summary): Summary[] {
   const { groups, rows, notes } = summary
+  const cut = { ...summary, notes: [...notes, 'Only --details has room for the whole result.'] }
+  const shorter = rows.map((_, i) => ({ ...cut, rows: rows.slice(0, -i - 1) }))
   const isTicked = ({ items }: SummaryGroup) => items.every(({ status }) => status === 'held')
-  const cut = {
-    ...summary,
-    notes: [...notes, 'Only --details has room for the whole result.'],
-    groups: groups.filter((group) => !isTicked(group)),
-  }
-  return [cut, ...rows.map((_, i) => ({ ...cut, groups: [], rows: rows.slice(0, -i - 1) }))]
+  return [
+    ...shorter.slice(0, Math.floor(rows.length / 2)),
+    { ...cut, groups: groups.filter((group) => !isTicked(group)) },
+    ...shorter.map((one) => ({ ...one, groups: [] })),
+  ]
 }
 
 function paragraphsOf(summary: Summary, columns: number): string[] {

@@ -84,7 +84,7 @@ function doubtsAbout(report: CheckReport, maxItems: number): string[] {
   return [
     unexercised && shortText(unexercisedText(unexercised), maxItems + 1),
     refused > 0 && `${pluralize(refused, 'simulation')} could not start`,
-    maxRequests === 1 && 'no proof has two different requests',
+    maxRequests === 1 && 'nothing is proved for two competing requests',
     isLeftOpen && 'a goal was decided in only some worlds',
     untriedFaults && `no search tried ${shortList(untriedFaults, maxItems + 3, 'or')}`,
     remarks
@@ -163,5 +163,5 @@ function workText(report: CheckReport): string {
   ]
   const isWhole = report.verdict === 'held' && randomRuns > 0 && !untriedFaults
   const time = wallTime((isDeep ? 0 : seconds) + (deepSearch?.seconds ?? 0))
-  return `${listText(work) || 'No search ran'}${isWhole ? ', with every declared fault' : ''}, in ${time}.`
+  return `${listText(work) || 'No search ran'}, in ${time}.${isWhole ? ' All declared faults were tried.' : ''}`
 }

@@ -151,15 +151,17 @@ function heldItem(
   { protocol }: CheckSubject,
   isProved: boolean,
 ): SummaryItem {
+  const isReachable = kind === 'liveness' && isProved
+  const meaning = isReachable ? 'in that no run gets stuck, ' : ''
   const limits = [
-    kind === 'liveness' && isProved && 'livelock and starvation are not excluded',
+    isReachable && 'livelock and starvation are not excluded',
     neededNodes && protocol && `not demanded ${whileDownText(neededNodes, protocol)}`,
     remarks.some(({ property }) => property === name) && 'see the remark',
   ].filter(Boolean)
   return {
     status,
     text: kind === 'sometimes' ? `possible: ${name}` : name,
-    limit: limits.length > 0 ? `but ${limits.join(', and ')}` : undefined,
+    limit: limits.length > 0 ? `${meaning}but ${limits.join(', and ')}` : undefined,
   }
 }
 
