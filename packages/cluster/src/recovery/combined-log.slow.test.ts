@@ -1,5 +1,6 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { encodeCommand, Sessions } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import { encode, type Protocol } from '@quorate/core/model'
@@ -165,28 +166,49 @@ test.each([
 )
 
 test('a directory that has stopped with the last copy still combines with a later one of its history', async () => {
-  const [first, , lagging] = await stoppedCluster('raft', 4)
-  markAsLastCopy(lagging)
-  const survivor = await find(first, lagging)
-  expect([keysOf(survivor), survivor.mayHaveLostWrites]).toEqual([60, true])
-})
-
-test('a last copy whose snapshot covers all its writes combines with a later directory too', async () => {
   const nodes = await LocalNodes.prepare()
+  // The recovery knows the history by its last write. No snapshot may cover that, and its client may not write again.
   await nodes.startAll('--param snapshotEntries=1000')
   await nodes.fill('first', 3)
-  await nodes.agree()
-  const lagging = () => nodes.at(2).host.node as Raft
-  const { commitIndex } = lagging()
+  const rafts = [0, 1, 2].map((index) => nodes.at(index).host.node as Raft)
+  await until(() => rafts.every(({ lastIndex }) => lastIndex === rafts[2]?.commitIndex))
   await nodes.stopAll()
-  await nodes.startAll(`--param snapshotEntries=${commitIndex}`)
-  await until(() => (lagging().snapshot?.index ?? 0) >= commitIndex)
-  await nodes.stop(2)
+  for (const index of [0, 1]) await nodes.start(index)
   await nodes.fill('second', 37)
   await nodes.agree()
   await nodes.stopAll()
   markAsLastCopy(nodes.directory(2))
-  expect(keysOf(await find(nodes.directory(0), nodes.directory(2)))).toBe(40)
+  const survivor = await find(nodes.directory(0), nodes.directory(2))
+  expect([keysOf(survivor), survivor.mayHaveLostWrites]).toEqual([40, true])
+})
+
+test("a fork is found although the client of the last copy's write has gone on in the other history", async () => {
+  const nodes = await LocalNodes.prepare()
+  const putWith = async (members: number[], flags: string, sequence: number) => {
+    for (const index of members) await nodes.start(index, flags)
+    const command = {
+      kind: 'write',
+      body: encodeCommand({ kind: 'put', key: `${sequence}`, value: '' }),
+    }
+    while (!members.every((index) => nodes.valueAt(index, `${sequence}`) === '')) {
+      nodes.at(await nodes.leader()).host.propose(command, { client: 7, sequence }, () => {})
+      await setTimeout(100)
+    }
+  }
+  const noSnapshots = '--param snapshotEntries=1000'
+  await putWith([0, 1, 2], noSnapshots, 1)
+  await nodes.stopAll()
+  const oldCopy = temporaryDirectory()
+  cpSync(nodes.directory(1), oldCopy, { recursive: true })
+  await putWith([0, 1], noSnapshots, 2)
+  await nodes.stopAll()
+  markAsLastCopy(nodes.directory(0))
+  rmSync(nodes.directory(1), { recursive: true })
+  cpSync(oldCopy, nodes.directory(1), { recursive: true })
+  await putWith([1, 2], '', 3)
+  await nodes.fill('later', 30)
+  await nodes.stopAll()
+  await expect(find(nodes.directory(0), nodes.directory(1))).rejects.toThrow('cannot be merged')
 })
 
 test('a last copy with a snapshot is taken if no client has written since the loss', async () => {

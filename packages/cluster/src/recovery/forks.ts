@@ -83,24 +83,21 @@ function isMissingFromSnapshot(own: SalvagedNode, other: SalvagedNode): boolean 
 function mayHideLoss(own: SalvagedNode, other: SalvagedNode): boolean {
   const isCompacted = other.ownLog.snapshotIndex >= own.contents.commitIndex
   if (!isLastCopy(own.directory) || isLastCopy(other.directory) || !isCompacted) return false
-  const last = own.contents.committed.findLast(({ write }) => write)?.write?.request
-  // If its snapshot covers all its writes, the latest write of each session stands in for the last one.
-  const latest = last ? [[last.client, last] as const] : [...own.snapshotSessions]
-  return (
-    latest.length === 0 ||
-    latest.some(
-      ([client, { sequence }]) => (other.snapshotSessions.get(client)?.sequence ?? 0) < sequence,
-    )
-  )
+  const last = own.contents.committed.findLast(({ write }) => write)
+  return last === undefined || !isConfirmedBy(other, last)
+}
+
+/** A later request of the same client confirms nothing, since that client may have gone on in the other history. */
+function isConfirmedBy({ snapshotSessions }: SalvagedNode, { index, write }: FoundEntry): boolean {
+  const session = write && snapshotSessions.get(write.request.client)
+  return session?.lastUsed === index && session.sequence === write?.request.sequence
 }
 
 /** The index of one node's last committed write that a session in the other node's snapshot confirms. */
 function lastWriteInSnapshot(own: SalvagedNode, other: SalvagedNode): number {
-  const isInSnapshot = ({ index, write }: FoundEntry) => {
-    const session = write && other.snapshotSessions.get(write.request.client)
-    // At the snapshot's own index, the other node would seem to have written nothing since.
-    return session?.lastUsed === index && index < other.ownLog.snapshotIndex
-  }
+  // At the snapshot's own index, the other node would seem to have written nothing since.
+  const isInSnapshot = (entry: FoundEntry) =>
+    isConfirmedBy(other, entry) && entry.index < other.ownLog.snapshotIndex
   return own.contents.committed.findLast(isInSnapshot)?.index ?? 0
 }
 
