@@ -18,6 +18,12 @@ test.each([
   ['count', 'output: () => (++count > 3 ? "many" : undefined)'],
   ['byNode', 'output(_, { node }) { byNode[node] += 1; if (byNode[0] > 1) return "x" }'],
   ['stats.count', 'output() { stats.count += 1; if (stats.count > 1) return "x" }'],
+  ['this.seen', 'output(_, { node }) { if (this.seen.has(node)) return "x"; this.seen.add(node) }'],
+  [
+    'byTerm',
+    'output(_, e) { if (byTerm.get(1).has(e.node)) return "x"; byTerm.get(1).add(e.node) }',
+  ],
+  ['known', 'output(_, { node }) { const isNew = !known.has(node); isNew && known.add(node) }'],
 ])('a monitor that keeps its state in %s is refused', (name, methods) => {
   expect(() => refuseSharedState(withMonitor(methods))).toThrow(
     `the monitor 'm' keeps state in ${name},`,
@@ -39,9 +45,23 @@ test.each([
     'has a field with the name of a counter',
     'output(state) { calls++; return judge({ calls: state.calls }) }',
   ],
+  ['counts in a loop', 'output(_, e) { e.list.forEach(() => calls++); debug && (calls += 1) }'],
+  ['keeps a maximum for its author', 'output(_, e) { most = Math.max(most, e.node) }'],
+  ['counts by node', 'output(_, e) { counts.set(e.node, (counts.get(e.node) ?? 0) + 1) }'],
+  ['changes a local function', 'output(state) { function f() {} f.n = 1; state.n = f.n }'],
   ['calls a pure function add', 'output(state) { state.n = math.add(state.n, math.one) }'],
 ])('a monitor that %s is accepted', (_, methods) => {
   expect(() => refuseSharedState(withMonitor(methods))).not.toThrow()
+})
+
+test('a monitor may not read a variable that another one changes, but each has its own `this`', () => {
+  const withBoth = (variable: string) => {
+    const [reader] = withMonitor(`output() { if (${variable}) return "x" }`).monitors
+    const [writer] = withMonitor(`output() { ${variable} = true }`).monitors
+    return { name: 'p', monitors: [reader, { ...writer, property: 'other' }] } as Protocol
+  }
+  expect(() => refuseSharedState(withBoth('flag'))).toThrow("the monitor 'm' keeps state in flag")
+  expect(() => refuseSharedState(withBoth('this.flag'))).not.toThrow()
 })
 
 test('an invariant that remembers an earlier state is refused, and those of the built-in protocols are not', () => {

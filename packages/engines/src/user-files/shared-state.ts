@@ -8,23 +8,30 @@ import { factsOfFunction } from './syntax/cached-facts.ts'
 /**
  * A search makes many runs in one process. A property that remembers events in an outer variable would judge each run by
  * the events of the others, and could miss a violation or invent one. No run shows that, so this reads the source.
- * @throws UsageError if an invariant, a monitor, a goal or the model both changes and reads a variable outside itself
+ * @throws UsageError if an invariant, a monitor, a goal or the model reads an outer variable that one of them changes
  */
 export function refuseSharedState(protocol: Protocol): void {
   // The invariants of the built-in protocols have caches, and a user's protocol may copy them.
   const builtIn = new Set(catalogue.flatMap(specificationFunctionsOf).map(({ source }) => source))
   const functions = specificationFunctionsOf(protocol).filter(({ source }) => !builtIn.has(source))
-  for (const { owner, property } of functions) {
-    const uses = functions
-      .filter((one) => one.property === property)
-      .flatMap(({ source }) => factsOfFunction(source)?.outerVariables ?? [])
-    const changed = new Set(uses.flatMap((one) => one.changed))
-    const shared = [...changed].filter((path) => uses.some(({ read }) => read.includes(path)))
+  const uses = functions.map((one) => ({
+    ...one,
+    ...(factsOfFunction(one.source)?.outerVariables ?? { changed: [], read: [] }),
+  }))
+  for (const { owner, property, read } of uses) {
+    // Each property has its own `this`.
+    const isChanged = (path: string) =>
+      uses.some(
+        (other) =>
+          other.changed.includes(path) &&
+          (other.property === property || !path.startsWith('this.')),
+      )
+    const shared = read.filter(isChanged)
     if (shared.length === 0) continue
     const what = owner === 'model' ? 'the model' : `the ${owner} '${property}'`
     const home = owner === 'invariant' ? "a monitor's member 'initial'" : "its member 'initial'"
     throw new UsageError(
-      `${protocol.name}: ${what} keeps state in ${listText(shared)}, which all runs would share: move that state into ${home}`,
+      `${protocol.name}: ${what} keeps state in ${listText(shared)}, which all runs would share: move that state into ${home}, or into a local variable`,
     )
   }
 }

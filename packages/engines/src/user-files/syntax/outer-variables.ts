@@ -16,7 +16,7 @@ const changingMethods = [
 /** How a function uses the variables that are declared outside it. Each is a path, such as `stats.count`. */
 export interface OuterVariables {
   readonly changed: readonly string[]
-  /** A statement that only updates a variable, such as `calls += 1`, does not read it. */
+  /** A statement that only updates a variable, such as `most = Math.max(most, term)`, does not read it. */
   readonly read: readonly string[]
 }
 
@@ -26,28 +26,41 @@ export function outerVariablesOf(
 ): OuterVariables {
   const { ts } = tree
   const nodes = tree.nodesIn(declared)
-  const own = nodes.flatMap((node) =>
-    ts.isParameter(node) || ts.isVariableDeclaration(node) || ts.isBindingElement(node)
-      ? node.name.getText()
-      : [],
-  )
+  const isDeclaration = (node: Node) =>
+    ts.isParameter(node) ||
+    ts.isVariableDeclaration(node) ||
+    ts.isBindingElement(node) ||
+    ts.isFunctionDeclaration(node)
+  const own = nodes.filter(isDeclaration).map(({ name }) => name?.getText())
   const outerPaths = (some: readonly Node[]) => {
     const paths = new Set(some.flatMap((node) => tree.pathOf(node) ?? []))
     return [...paths].filter((path) => ![...own, 'Reflect'].includes(path.split('.')[0] as string))
   }
-  const changedBy = (some: readonly Node[]) =>
-    some.flatMap((node) => variableOf(tree, targetOf(tree, node)) ?? [])
-  const updated = changedBy(nodes.filter((node) => isResultUnused(tree, node)))
+  const changedBy = (node: Node) => variableOf(tree, targetOf(tree, node))
+  const updated = nodes.flatMap((node) => {
+    const variable = isResultUnused(tree, node) ? changedBy(node) : undefined
+    const path = variable && tree.pathOf(variable)
+    return path ? tree.nodesIn(node).filter((part) => tree.pathOf(part) === path) : []
+  })
   const isName = (node: Node) =>
     Reflect.get(node.parent, 'name') === node && !ts.isShorthandPropertyAssignment(node.parent)
   return {
-    changed: outerPaths(changedBy(nodes)),
+    changed: outerPaths(nodes.flatMap((node) => changedBy(node) ?? [])),
     read: outerPaths(nodes.filter((node) => !updated.includes(node) && !isName(node))),
   }
 }
 
-function isResultUnused({ ts }: SyntaxTree, { parent }: Node): boolean {
-  return ts.isExpressionStatement(parent) || ts.isVoidExpression(parent)
+function isResultUnused(tree: SyntaxTree, node: Node): boolean {
+  const { ts } = tree
+  const { parent } = node
+  if (ts.isExpressionStatement(parent) || ts.isVoidExpression(parent)) return true
+  if (ts.isArrowFunction(parent))
+    return (
+      ts.isCallExpression(parent.parent) && tree.propertyOf(parent.parent.expression) === 'forEach'
+    )
+  const isLast =
+    ts.isBinaryExpression(parent) && tree.isConjunction(parent) && parent.right === node
+  return (isLast || ts.isParenthesizedExpression(parent)) && isResultUnused(tree, parent)
 }
 
 /** What this node assigns to, or on what it calls a changing method without using the result. */
@@ -69,10 +82,15 @@ function targetOf(tree: SyntaxTree, node: Node): Node | undefined {
     : undefined
 }
 
-/** The longest part of a target that has a path: `byNode` for `byNode[node].count`. */
+/** The longest part of a target that has a path: `byNode` for `byNode[node].count` and for `byNode.get(node)`. */
 function variableOf(tree: SyntaxTree, target: Node | undefined): Node | undefined {
   const { ts } = tree
   if (target === undefined || tree.pathOf(target) !== undefined) return target
+  if (ts.isCallExpression(target)) {
+    const callee = target.expression
+    const isLookup = ts.isPropertyAccessExpression(callee) && callee.name.text === 'get'
+    return isLookup ? variableOf(tree, callee.expression) : undefined
+  }
   const isMember = ts.isPropertyAccessExpression(target) || ts.isElementAccessExpression(target)
   return isMember ? variableOf(tree, target.expression) : undefined
 }

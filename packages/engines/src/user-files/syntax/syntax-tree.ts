@@ -66,10 +66,10 @@ export class SyntaxTree {
     return name && (ts.isIdentifier(name) || ts.isStringLiteral(name)) ? name.text : undefined
   }
 
-  /** Such as `output.value.term`, for a chain of properties that begins with a variable. */
+  /** Such as `output.value.term`, for a chain of properties that begins with a variable or `this`. */
   pathOf(node: Node): string | undefined {
     const { ts } = this
-    if (ts.isIdentifier(node)) return node.text
+    if (ts.isIdentifier(node) || node.kind === ts.SyntaxKind.ThisKeyword) return node.getText()
     if (!(ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node)))
       return undefined
     const [owner, property] = [this.pathOf(node.expression), this.propertyOf(node)]
