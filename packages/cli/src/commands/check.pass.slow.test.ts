@@ -147,6 +147,11 @@ test('a proof names the value of a parameter that only the random runs vary', as
   expect(prose(stdout)).toContain('where disk writes are instant and window=100: ✓ agreement')
 })
 
+test('a check does not list the declared values of a parameter that the user has set', async () => {
+  const { stdout } = await check(withWindow, '--steps', '20000', '--param', 'window=7', '--json')
+  expect(JSON.parse(stdout).parameters).toEqual([{ name: 'window', values: [7] }])
+})
+
 test('a sweep says that it has not tried the declared values', async () => {
   const flags = ['--runs', '3', '--threads', '1']
   const { stdout } = await quorateIn(

@@ -75,7 +75,7 @@ export function mergedProperties(
         const kind = goals.includes(name) ? 'liveness' : 'safety'
         const ofStandard = deep
           ? `fair run with progress${isAsked(name) ? '' : ' (see --liveness)'}`
-          : 'random run that tests it (see --steps)'
+          : 'random run that tests it'
         const noFairRun = declared.includes(name) ? 'state that demands it' : ofStandard
         const none = kind === 'safety' ? 'world that checks it' : noFairRun
         const isOpen = isAsked(name) && kind === 'liveness' && !ofTrials[name]

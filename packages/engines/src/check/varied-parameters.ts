@@ -1,4 +1,5 @@
 import type { CheckWorld, ParameterDeclaration } from '@quorate/core/model'
+import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
 import type { CheckSubject } from './check-subject.ts'
 import { possibleGuesses } from './needed-guesses.ts'
 import type { DeepOutcome } from './random-searches.ts'
@@ -18,7 +19,7 @@ export interface CheckedParameter {
   readonly varied?: 'declared' | 'guessed' | 'protocol'
   /**
    * The values in its `valuesToTry` that no search has used, because `checkParameters` refused them or no run drew them.
-   * Absent if there are none, or if no simulations ran.
+   * Absent if there are none, if the user has set the parameter, or if no simulations ran.
    */
   readonly untried?: readonly number[]
 }
@@ -40,13 +41,15 @@ export function checkedParameters(
   ]
   const batches = random.flatMap(({ simulations }) => simulations?.batches ?? [])
   const declarations = Object.entries<ParameterDeclaration>(protocol.node.schema.parameters)
+  const fixed = (subject.deep && userSettingsOf(subject.deep.plan).parameters) ?? {}
   return declarations.map(([name, { initial, valuesToTry = [] }]) => {
     const seen = new Set([
       ...worlds.map(({ parameters }) => parameters?.[name] ?? initial),
       ...batches.flatMap(({ parameters }) => parameters[name] ?? []),
     ])
     const values = [...seen].sort((left, right) => left - right)
-    const untried = batches.length > 0 ? valuesToTry.filter((value) => !seen.has(value)) : []
+    const isDrawn = batches.length > 0 && !Object.hasOwn(fixed, name)
+    const untried = isDrawn ? valuesToTry.filter((value) => !seen.has(value)) : []
     const listed = { name, values, ...(untried.length > 0 && { untried }) }
     if (values.length < 2) return listed
     if (valuesToTry.some((value) => value !== initial && seen.has(value)))
