@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm'
 import type { Protocol } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 import { expect, test } from 'vitest'
@@ -7,7 +8,7 @@ import { folderWith } from '../testing/folder-with.ts'
 import { refuseSharedState } from './shared-state.ts'
 
 const withMonitor = (methods: string) =>
-  ({ name: 'p', monitors: [new Function(`return { property: 'm', ${methods} }`)()] }) as Protocol
+  ({ name: 'p', monitors: [runInNewContext(`({ property: 'm', ${methods} })`)] }) as Protocol
 
 test.each([
   ['seen', 'output(_, { node }) { if (seen.has(node)) return "twice"; seen.add(node) }'],
@@ -65,9 +66,8 @@ test('a monitor may not read a variable that another one changes, but each has i
 })
 
 test('an invariant that remembers an earlier state is refused, and those of the built-in protocols are not', () => {
-  const broken = new Function(
-    'nodes',
-    'if (nodes.size < most) return { nodes: [], message: "x" }; most = nodes.size',
+  const broken = runInNewContext(
+    '(nodes) => { if (nodes.size < most) return { nodes: [], message: "x" }; most = nodes.size }',
   )
   const protocol = { name: 'p', invariants: [{ property: 'i', broken }] } as unknown as Protocol
   expect(() => refuseSharedState(protocol)).toThrow(
