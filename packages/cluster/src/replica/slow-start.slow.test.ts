@@ -16,11 +16,14 @@ test('a replica that is still starting does not answer that it knows no machine'
   onTestFinished(() => peer.stop())
 
   // A slow disk keeps the replica between its first connection and the start of its machine.
-  const slowWrite = Promise.withResolvers<void>()
+  let finishWrite = () => {}
+  const slowWrite = new Promise<void>((resolve) => {
+    finishWrite = resolve
+  })
   const { close } = MachineFile.prototype
   const spy = vi.spyOn(MachineFile.prototype, 'close')
   spy.mockImplementationOnce(function (this: MachineFile) {
-    return slowWrite.promise.then(() => close.call(this))
+    return slowWrite.then(() => close.call(this))
   })
   onTestFinished(() => spy.mockRestore())
   const machine = { state: { total: 0 }, commands: { add: () => 1 } }
@@ -35,7 +38,7 @@ test('a replica that is still starting does not answer that it knows no machine'
   )
   // Calls arrive in order, so the first has arrived once the second is answered.
   await call('storage.labels')
-  slowWrite.resolve()
+  finishWrite()
   expect(await answer).toEqual({ 1: ['add'] })
   await expect(call('no such call')).rejects.toThrow('does not know this call')
 })

@@ -8,7 +8,10 @@ import { folderWith } from '../testing/folder-with.ts'
 import { refuseSharedState } from './shared-state.ts'
 
 const withMonitor = (methods: string) =>
-  ({ name: 'p', monitors: [runInNewContext(`({ property: 'm', ${methods} })`)] }) as Protocol
+  ({
+    name: 'p',
+    monitors: [runInNewContext(`({ property: 'm', ${methods} })`)],
+  }) as unknown as Protocol
 
 test.each([
   ['seen', 'output(_, { node }) { if (seen.has(node)) return "twice"; seen.add(node) }'],
@@ -57,9 +60,12 @@ test.each([
 
 test('a monitor may not read a variable that another one changes, but each has its own `this`', () => {
   const withBoth = (variable: string) => {
-    const [reader] = withMonitor(`output() { if (${variable}) return "x" }`).monitors
-    const [writer] = withMonitor(`output() { ${variable} = true }`).monitors
-    return { name: 'p', monitors: [reader, { ...writer, property: 'other' }] } as Protocol
+    const [reader] = withMonitor(`output() { if (${variable}) return "x" }`).monitors ?? []
+    const [writer] = withMonitor(`output() { ${variable} = true }`).monitors ?? []
+    return {
+      name: 'p',
+      monitors: [reader, { ...writer, property: 'other' }],
+    } as unknown as Protocol
   }
   expect(() => refuseSharedState(withBoth('flag'))).toThrow("the monitor 'm' keeps state in flag")
   expect(() => refuseSharedState(withBoth('this.flag'))).not.toThrow()
