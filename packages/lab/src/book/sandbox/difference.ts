@@ -1,15 +1,21 @@
 import { listText } from '@quorate/core/captions/caption-text'
 import { values } from '../kit/values.ts'
-import { protocolTitles, stranger } from './network/actions.ts'
-import { isForked, isSpentTwice, nodesWith, type Snapshot } from './network/snapshot.ts'
-import { durationInWords, payeeName, paymentName } from './phrases.ts'
+import { protocolTitles, samsNode, stranger } from './network/actions.ts'
+import {
+  isForked,
+  isSpentTwice,
+  nodesWith,
+  type Snapshot,
+  type Status,
+} from './network/snapshot.ts'
+import { durationInWords, payeeName, paymentName, possessiveName } from './phrases.ts'
 
-/** One clause about a run. */
-type Aspect = (run: Snapshot) => string
+/** One or more clauses about a run. */
+type Aspect = (run: Snapshot) => string | string[]
 
 /** One sentence that says how the outcome of the same actions differs between two protocols. */
 export function differenceOf(shown: Snapshot, other: Snapshot): string {
-  const differs = (aspect: Aspect) => aspect(shown) !== aspect(other)
+  const differs = (aspect: Aspect) => String(aspect(shown)) !== String(aspect(other))
   const major = [money, bank, strangersSay].filter(differs)
   const minor = differs(aftermath) ? [money, aftermath] : [timeToPay, pending].filter(differs)
   const aspects = major.length > 0 ? major : minor
@@ -18,18 +24,40 @@ export function differenceOf(shown: Snapshot, other: Snapshot): string {
     const common = [money, bank, ...(shown.nodes[stranger] ? [strangersSay] : [])]
     return `Under both **${title}** and ${otherTitle}, ${clausesOf(shown, common)}.`
   }
-  return `Under **${title}**, ${clausesOf(shown, aspects)}, whereas under ${otherTitle}, ${clausesOf(other, aspects)}.`
+  // A payee who is left without a final payment must be named even if both protocols agree on that.
+  const told = losses(shown).length > 0 ? [money, ...aspects] : aspects
+  return `Under **${title}**, ${clausesOf(shown, told)}, whereas under ${otherTitle}, ${clausesOf(other, told)}.`
 }
 
 function clausesOf(run: Snapshot, aspects: readonly Aspect[]): string {
-  return listText(aspects.map((aspect) => aspect(run)))
+  return listText([...new Set(aspects.flatMap((aspect) => aspect(run)))])
 }
 
-function money(run: Snapshot): string {
-  if (isSpentTwice(run)) return 'Sam spent the $100 twice'
+/** Which payments became final, and what has become of them since. */
+function money(run: Snapshot): string[] {
+  if (isSpentTwice(run))
+    return ['Sam spent the $100 twice', ...(isForked(run) ? [aftermath(run)] : []), ...losses(run)]
   const paid = values.find((payee) => run.microsUntilFinal[payee] !== undefined)
   const where = run.cheating ? ' at an honest node' : ''
-  return paid ? `only ${paymentName(paid)} became final${where}` : `no payment is final${where} yet`
+  if (!paid) return [`no payment is final${where} yet`]
+  const lost = losses(run)
+  return lost.length > 0 ? lost : [`only ${paymentName(paid)} became final${where}`]
+}
+
+/** A clause for each payment that was once final, but that no running honest node calls final now. */
+function losses(run: Snapshot): string[] {
+  const honest = run.nodes.filter((_, id) => id !== samsNode || !run.cheating)
+  return values.flatMap((payee) => {
+    const isAnywhere = (status: Status) => honest.some((node) => node?.payments[payee] === status)
+    if (run.microsUntilFinal[payee] === undefined || isAnywhere('final')) return []
+    if (!run.reverted.includes(payee))
+      return `${paymentName(payee)} became final only at nodes that are now off${run.cheating ? ' or cheating' : ''}`
+    if (honest.some((node) => node?.balances[payee]))
+      return `${possessiveName(payee)} final payment is pending again`
+    return isSpentTwice(run) && isAnywhere('undone')
+      ? `${paymentName(payee)} was undone`
+      : `${payeeName(payee)} lost a final payment`
+  })
 }
 
 function aftermath(run: Snapshot): string {

@@ -4,6 +4,7 @@ import { longUnless } from '@quorate/core/testing/long-tier'
 import { afterEach, expect, test, vi } from 'vitest'
 import { Bank } from './network/bank.ts'
 import { pageSeed } from './network/networks.ts'
+import { wrongBalances } from './testing/balances.ts'
 import { claims, Reader } from './testing/claims.ts'
 import { mistakesIn } from './testing/judge.ts'
 import { JudgedRun } from './testing/judged-run.ts'
@@ -27,7 +28,10 @@ for (const runs of [40, 200])
         'x c6 h',
         'f1 f2 c6 n1',
         'f4 a1 c6 n4',
-        'x b3 w h',
+        `x b3 w h n5 ${'h'.repeat(16)}`,
+        `x w a1 b3 ${'x'.repeat(8)} h w`,
+        'c6 b0',
+        'x a1 w f0 f1 f2',
         'c6 w f3 f4',
       ])
         expect(mistakesIn(actionsOf(codes), pageSeed, reader)).toEqual([])
@@ -71,4 +75,13 @@ test('the judge rejects a false sentence, and one that it does not know', () => 
   ]
   const right = 'Ann’s payment is final on the left.'
   expect(new Reader().falseSentences([right, ...wrong], run)).toEqual(wrong)
+})
+
+test('the judge rejects a comparison of true clauses that hides a lost payment', () => {
+  const runs = (['nakamoto', 'pbft'] as const).map((protocol) => new JudgedRun(protocol, pageSeed))
+  for (const run of runs) for (const action of actionsOf('x b3 w h')) run.act(action)
+  const sentence =
+    'Under Nakamoto consensus, the bank works, whereas under PBFT, the bank stopped for a while.'
+  expect(new Reader().falseClauses(sentence, runs)).toEqual([])
+  expect(wrongBalances(sentence, runs)[0]).toContain('nakamoto: the balances contradict')
 })

@@ -69,15 +69,20 @@ function aboutLeader({ before, now }: Step): string | undefined {
 }
 
 function aboutPayment(payee: Value, { action, before, now }: Step): string[] {
-  const changed = allNodes.filter(
-    (id) => now.nodes[id] && now.nodes[id].payments[payee] !== before.nodes[id]?.payments[payee],
-  )
+  const changed = allNodes.filter((id) => {
+    const [was, is] = [before, now].map(({ nodes }) => nodes[id]?.payments[payee])
+    // The sentence about Sam already says whom a new secret branch pays.
+    return now.nodes[id] && is !== was && (is !== 'secret' || was !== undefined)
+  })
   const isAskedFor =
     (action.kind === 'pay' && action.payee === payee) ||
     (action.kind === 'wait' && nodesWith(now, payee, 'pending').length > 0)
   const clauses = statuses.flatMap((status) => {
     const nodes = nodesWith(now, payee, status)
-    return nodes.length > 0 ? [`**${status}** ${locationOf(nodes, now)}`] : []
+    if (nodes.length === 0) return []
+    return status === 'secret'
+      ? 'on Sam’s **secret** branch'
+      : `**${status}** ${locationOf(nodes, now)}`
   })
   if (clauses.length === 0 || (changed.length === 0 && !isAskedFor)) return []
   const sentences = [`${paymentName(payee)} is ${clauses.join(', and ')}.`]

@@ -7,7 +7,9 @@ import { samsNode, stranger } from './network/actions.ts'
 /** The payee's name in its colour, as markup for `RichText`. */
 export const payeeName = (payee: Value) => `{${payee}:${payees[payee]}}`
 
-export const paymentName = (payee: Value) => `{${payee}:${payees[payee]}’s} payment`
+export const possessiveName = (payee: Value) => `{${payee}:${payees[payee]}’s}`
+
+export const paymentName = (payee: Value) => `${possessiveName(payee)} payment`
 
 export function nodeName(id: NodeId): string {
   if (id === samsNode) return 'Sam’s node'

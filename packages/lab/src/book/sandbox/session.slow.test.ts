@@ -89,6 +89,25 @@ test('two double spends are compared by what became of them', () => {
   )
 })
 
+test.for([
+  ['x b3 w h', 0, 'Ben lost a final payment'],
+  [`x b3 w h n5 ${'h'.repeat(16)}`, 100, 'Ben’s final payment is pending again'],
+  ['x b3 w f3 f4', 0, 'Ben’s payment became final only at nodes that are now off'],
+] as const)('after "%s", Ben has $%i, and the comparison says why', ([codes, dollars, clause]) => {
+  const session = sessionAfter('raft', codes)
+  session.switchTo('nakamoto')
+  expect(session.snapshot.nodes[1]?.balances.B).toBe(dollars)
+  expect(withoutMarkup(session.narration)).toContain(`Under Nakamoto consensus, ${clause}`)
+})
+
+test('Sam’s node calls the payment of his secret branch secret, while other nodes refuse it', () => {
+  const session = sessionAfter('nakamoto', 'c6 b3')
+  expect(session.snapshot.nodes[0]?.payments).toEqual({ A: 'pending', B: 'secret' })
+  expect(withoutMarkup(session.narration)).toBe(
+    'Ben’s payment is on Sam’s secret branch, and refused at node 3.',
+  )
+})
+
 test('a link keeps a comparison and its success, and shows the run step by step', () => {
   const sender = sessionAfter('nakamoto', 'x a2 b4 w h')
   sender.switchTo('raft')
@@ -141,6 +160,9 @@ test('a run takes no more actions than its link can hold', () => {
 test.for([
   ['#run=1-nakamoto-xa2b4wh-75e5e9', 'Ben’s payment is undone on the right'],
   ['#run=1-nakamoto-c6w-1fc1ee', 'It had become final after 97 minutes'],
+  ['#run=1-nakamoto.pbft-xb3wh-bec1ae', 'Under Nakamoto consensus, Ben lost a final payment'],
+  ['#run=1-nakamoto.raft-xb3wh-df8c78', 'Under Nakamoto consensus, Ben lost a final payment'],
+  ['#run=1-nakamoto-c6b0-dcb6ab', 'Ben’s payment is on Sam’s secret branch'],
   ['#run=1-raft-c6-6d21b6', 'Ben’s payment is final on the right'],
   ['#run=1-pbft-c6-fdf2fb', 'Ben’s payment is refused at every running node'],
   ['#run=2-raft-f4f3f2-d63e4f', 'The bank has stopped'],

@@ -46,6 +46,8 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
   /** For each payment, the nodes that have ever received it, and those that have ever had it in their chain. */
   readonly #receivedBy = { A: new Set<NodeId>(), B: new Set<NodeId>() }
   readonly #confirmedBy = { A: new Set<NodeId>(), B: new Set<NodeId>() }
+  /** For each payment, the honest nodes that have ever called it final. */
+  readonly #finalAt = { A: new Set<NodeId>(), B: new Set<NodeId>() }
   readonly #strangersBlocks = new Set<string>()
   readonly #heightsByTip = new Map<string, Record<Value, number>>()
   #requests = 0
@@ -135,6 +137,9 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
     for (const payee of values) {
       if (this.#isInMempool(payee, node)) this.#receivedBy[payee].add(id)
       if (this.#heightOf(payee, node) > 0) this.#confirmedBy[payee].add(id)
+      if (!this.isHonest(id)) continue
+      if (this.isFinal(payee, node)) this.#finalAt[payee].add(id)
+      else if (this.#finalAt[payee].has(id)) this.reverted.add(payee)
     }
   }
 
@@ -166,6 +171,7 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
     const held = this.#paymentAt(node)
     if (held === undefined) return undefined
     if (held === payee) return this.isFinal(payee, node) ? 'final' : 'pending'
+    if (!this.isHonest(id) && !this.#plan.hasPublished) return 'secret'
     if (this.#confirmedBy[payee].has(id)) return 'undone'
     return this.#receivedBy[payee].has(id) ? 'refused' : undefined
   }

@@ -34,6 +34,7 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
   readonly world: World
   protected isCheating = false
   protected stranger: Snapshot['stranger'] = 'unheard'
+  protected readonly reverted = new Set<Value>()
   #isHandedOver = false
   #startMicros = 0
   #isCut = false
@@ -132,6 +133,7 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
       leader: this.leader,
       cheating: this.isCheating ? this.cheating : undefined,
       microsUntilFinal: { ...this.#microsUntilFinal },
+      reverted: values.filter((payee) => this.reverted.has(payee)),
       bank: this.bank,
       hasEverStopped: this.#hasEverStopped,
       stranger: this.stranger,

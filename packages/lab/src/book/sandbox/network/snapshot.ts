@@ -9,7 +9,8 @@ export const shownBlocks = 20
 
 export type Balances = Readonly<Record<'Sam' | Value, number>>
 
-export const statuses = ['final', 'pending', 'undone', 'refused'] as const
+/** Only Sam's node has a `secret` payment, while it mines a secret branch. */
+export const statuses = ['secret', 'final', 'pending', 'undone', 'refused'] as const
 export type Status = (typeof statuses)[number]
 
 export interface BlockView {
@@ -56,6 +57,8 @@ export interface Snapshot {
   readonly cheating: Cheating | undefined
   /** For each payment that an honest node has ever called final, how long that took. */
   readonly microsUntilFinal: Readonly<Partial<Record<Value, Micros>>>
+  /** The payments that an honest node has called final, and later taken back. */
+  readonly reverted: readonly Value[]
   /** The bank is `off` if no honest node that may take part is running. */
   readonly bank: 'working' | 'stopped' | 'off'
   readonly hasEverStopped: boolean

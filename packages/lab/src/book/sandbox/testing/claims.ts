@@ -4,7 +4,7 @@ import type { SecretBranch } from '@quorate/core/protocols/nakamoto/checks/attac
 import type { Pbft } from '@quorate/core/protocols/pbft/pbft'
 import type { Raft } from '@quorate/core/protocols/raft/raft'
 import type { JudgedRun } from './judged-run.ts'
-import { accountOf, type Payee } from './plain-replay.ts'
+import type { Payee } from './plain-replay.ts'
 
 type Claim = readonly [RegExp, (run: JudgedRun, ...parts: string[]) => boolean]
 
@@ -41,7 +41,9 @@ function hasWaited({ replay, sentMicros }: JudgedRun, name: string, duration: st
 function hasStatuses(run: JudgedRun, name: string, clauses: string): boolean {
   const said = new Map<number, string>()
   for (const part of clauses.split(', and ')) {
-    const [status = '', ...location] = part.split(' ')
+    const [status = '', ...location] = part
+      .replace('on Sam’s secret branch', 'secret at Sam’s node')
+      .split(' ')
     for (const id of nodesNamed(run, location.join(' '))) said.set(id, status)
   }
   return [...run.running, ...said.keys()].every(
@@ -65,12 +67,7 @@ function hasBranches(
   const sam = run.node<SecretBranch>(0)
   const isSecret = (block: string) =>
     [...run.running].every((id) => !run.node<SecretBranch>(id).isKnown(block))
-  const payment = sam.secret[0]?.transactions[1] ?? sam.secretTransactions()[0]
-  if (
-    payment?.outputs.map(({ lockingScript }) => accountOf(lockingScript)).join() !==
-    payeeNamed(name)
-  )
-    return false
+  if (run.secretPayee !== payeeNamed(name)) return false
   let [entry, length] = [sam.secretTip, 0]
   for (; entry.parent && !sam.activeChain.includes(entry.id); length += 1) entry = entry.parent
   return (
@@ -92,6 +89,8 @@ const isRefused = (run: JudgedRun) => run.protocol !== 'nakamoto' && run.hasStra
 
 const isAnywhere = (run: JudgedRun, status: string, payees: readonly Payee[] = ['A', 'B']) =>
   [...run.running].some((id) => payees.some((payee) => run.statusesOf(payee, id).includes(status)))
+
+const isReverted = (run: JudgedRun, name: string) => run.replay.droppedFinal.has(payeeNamed(name))
 
 const isPending = (run: JudgedRun) => isAnywhere(run, 'pending')
 
@@ -142,10 +141,7 @@ export const claims: readonly Claim[] = [
     /Sam is mining a secret branch that pays (Ann|Ben): it has (\d+) blocks?, and the public branch has (\d+)/,
     hasBranches,
   ],
-  [
-    /Sam has published his secret branch/,
-    (run) => run.replay.samsBlocks.some((block) => run.node<SecretBranch>(0).isKnown(block)),
-  ],
+  [/Sam has published his secret branch/, (run) => run.hasSamPublished],
   [/(.*) is the leader now/, isLeader],
   [/(Ann|Ben)’s payment is (.*)/, hasStatuses],
   [/(Ann|Ben)’s payment (?:became|had become) final after (.*)/, hasWaited],
@@ -180,6 +176,22 @@ export const claims: readonly Claim[] = [
   [
     /the nodes still disagree/,
     (run) => isAnywhere(run, 'final', ['A']) && isAnywhere(run, 'final', ['B']),
+  ],
+  [
+    /(Ann|Ben) lost a final payment/,
+    (run, name) => isReverted(run, name) && run.depthOf(payeeNamed(name)) === 0,
+  ],
+  [
+    /(Ann|Ben)’s final payment is pending again/,
+    (run, name) => isReverted(run, name) && [1, 2, 3, 4, 5].includes(run.depthOf(payeeNamed(name))),
+  ],
+  [
+    /(Ann|Ben)’s payment became final only at nodes that are now off( or cheating|)/,
+    (run, name, onlyHonest) =>
+      !isReverted(run, name) &&
+      (onlyHonest
+        ? run.depthOf(payeeNamed(name)) < 6
+        : !isAnywhere(run, 'final', [payeeNamed(name)])),
   ],
   [/(Ann|Ben)’s payment was undone/, (run, name) => isAnywhere(run, 'undone', [payeeNamed(name)])],
   [/no running node calls a payment undone/, (run) => !isAnywhere(run, 'undone')],

@@ -4,6 +4,7 @@ import { codeOf } from '../link.ts'
 import { narrationOf } from '../narration.ts'
 import { type Action, protocolNames } from '../network/actions.ts'
 import type { ChainView, Snapshot } from '../network/snapshot.ts'
+import { wrongBalances } from './balances.ts'
 import { Reader } from './claims.ts'
 import { JudgedRun } from './judged-run.ts'
 
@@ -26,11 +27,14 @@ export function mistakesIn(
         ...(sentences.length === 0 ? ['no sentence'] : reader.falseSentences(sentences, run)),
       ].map((mistake) => `${run.protocol}: ${mistake}`)
     })
-    const snapshots = runs.map(({ network }) => network.snapshot())
-    for (const [at, shown] of snapshots.entries())
+    for (const [at, shown] of runs.entries()) {
+      const other = runs.at(at - 1) as JudgedRun
+      const sentence = differenceOf(shown.network.snapshot(), other.network.snapshot())
       mistakes.push(
-        ...reader.falseClauses(differenceOf(shown, snapshots.at(at - 1) as Snapshot), runs),
+        ...reader.falseClauses(sentence, runs),
+        ...wrongBalances(sentence, [shown, other]),
       )
+    }
     const played = actions
       .slice(0, index + 1)
       .map(codeOf)

@@ -1,3 +1,4 @@
+import type { SecretBranch } from '@quorate/core/protocols/nakamoto/checks/attacks/secret-branch'
 import type { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
 import type { Pbft } from '@quorate/core/protocols/pbft/pbft'
 import type { PbftMessage } from '@quorate/core/protocols/pbft/pbft.messages'
@@ -79,6 +80,28 @@ export class JudgedRun {
     return Math.max(left, voters.length - left) >= this.quorum ? 'working' : 'stopped'
   }
 
+  /** The most blocks that back the payee's $100 at a running honest node. It is 0 if the payee has $0 at all of them. */
+  depthOf(payee: Payee): number {
+    const depths = [...this.running]
+      .filter((id) => id !== 0 || this.replay.isSamHonest)
+      .map((id) => this.replay.ledgerOf(this.node(id)))
+      .map(({ balances, paid }) => (balances[payee] ? Number(paid?.depth) : 0))
+    return depths.reduce((max, depth) => Math.max(max, depth), 0)
+  }
+
+  /** Whom the first block of Sam's branch pays, or will pay, until he publishes the branch. */
+  get secretPayee(): string | undefined {
+    if (this.protocol !== 'nakamoto' || this.replay.isSamHonest || this.hasSamPublished)
+      return undefined
+    const sam = this.node<SecretBranch>(0)
+    const payment = sam.secret[0]?.transactions[1] ?? sam.secretTransactions()[0]
+    return payment?.outputs.map(({ lockingScript }) => accountOf(lockingScript)).join()
+  }
+
+  get hasSamPublished(): boolean {
+    return this.replay.samsBlocks.some((block) => this.node<SecretBranch>(0).isKnown(block))
+  }
+
   get hasSamLied(): boolean {
     return [...this.#proposals.values()].some(({ size }) => size === 2)
   }
@@ -106,6 +129,7 @@ export class JudgedRun {
     const { paid, refused } = this.replay.ledgerOf(this.node(id))
     const isPaidHere = this.#paidAt.has(payee + id)
     if (paid?.payee === payee) return [paid.depth >= 6 ? 'final' : 'pending']
+    if (id === 0 && this.secretPayee === payee) return ['secret']
     if (refused.has(payee)) return ['refused']
     const waiting = this.#waitingAt(id)
     if (waiting.includes(payee)) return ['pending']

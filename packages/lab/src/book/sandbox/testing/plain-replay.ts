@@ -79,6 +79,8 @@ export class PlainReplay implements Checker {
   readonly everPaid = new Set<string>()
   /** Has `A` if a node has dropped the block with Ann's payment. */
   readonly dropped = new Set<Payee>()
+  /** Has `A` if an honest node has ever dropped that block when it was six deep. */
+  readonly droppedFinal = new Set<Payee>()
   readonly samsBlocks: string[] = []
   hasStrangersBlock = false
   readonly #protocol: string
@@ -106,8 +108,10 @@ export class PlainReplay implements Checker {
     this.#hasOutput = true
     if (output.kind === 'mined' && id === 0 && !this.isSamHonest) this.samsBlocks.push(output.block)
     const paid = this.#ledgers.get(id)?.paid
-    if (output.kind === 'adopted' && paid && output.disconnected >= paid.depth)
+    if (output.kind === 'adopted' && paid && output.disconnected >= paid.depth) {
       this.dropped.add(paid.payee)
+      if (paid.depth >= 6 && (id !== 0 || this.isSamHonest)) this.droppedFinal.add(paid.payee)
+    }
     if (output.kind !== 'committed' || this.#protocol !== 'pbft') return
     this.#committed[output.index - 1] ??= output.command
     if (String(this.#committed[output.index - 1]) !== String(output.command))
