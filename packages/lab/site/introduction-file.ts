@@ -32,7 +32,7 @@ ${metadata(page)}
 <style>${{ markup: style }}</style>
 </head>
 <body class="site">
-<header class="site-header"><a class="site-name" data-path="">${logo}Quorate</a></header>
+<header class="site-header"><a class="site-name" data-path="">${logo}Quorate</a><nav aria-label="This page"><a href="#figure-scene-strangers">Sandbox</a></nav></header>
 ${{ markup: content }}
 <footer class="site-footer">
 ${licenseNotice}

@@ -8,6 +8,7 @@ import {
   manualSource,
   pathOf,
   projectSources,
+  sandboxSource,
   urlOf,
 } from './paths.ts'
 
@@ -30,6 +31,7 @@ export interface Page {
 }
 
 const areas = {
+  Sandbox: pathOf(sandboxSource),
   Book: pathOf(bookSource),
   Lab: labPath,
   Manual: pathOf(manualSource),

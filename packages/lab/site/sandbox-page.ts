@@ -10,6 +10,7 @@ export function sandboxPage({ source, title, body }: Document): Page {
     title: `${title} · Quorate`,
     description:
       'Spend $100 twice, stop the bank, and get a say without permission. Find out in two minutes what Nakamoto consensus buys, and what it costs.',
+    area: 'Sandbox',
     content: html`<main class="site-book site-landing site-sandbox" id="site-content">
 <article class="site-text">${body}</article>
 </main>`,

@@ -110,6 +110,7 @@ describe('the pages', () => {
     const page = siteWith({ 'docs/introduction.md': text }).text('introduction.html')
     expect(page.match(/(?<=<a href=")[^"]*/g)).toEqual([
       '#figure-scene-strangers',
+      '#figure-scene-strangers',
       '#introduction',
       'https://example.org',
     ])

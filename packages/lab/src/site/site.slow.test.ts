@@ -1,9 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Browser, BrowserContextOptions } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { landingSource, pathOf } from '../../site/paths.ts'
+import { introductionPath, labPath, landingSource, pathOf } from '../../site/paths.ts'
 import { chapterNames } from '../book/testing/chapter-texts.ts'
 import { operate } from '../book/testing/operate.ts'
 import { brokenLinks } from '../testing/broken-links.ts'
@@ -26,6 +26,24 @@ afterAll(() => site?.close())
 
 test('no page and no search result has a broken link or anchor', () => {
   expect(brokenLinks(site.files)).toEqual([])
+})
+
+test('the header of every page links to the sandbox', () => {
+  const pages = globSync('**/*.html', { cwd: site.files })
+  const targetIn = (page: string) => {
+    const file = join(site.files, page)
+    const [header = ''] =
+      /<header class="site-header">.*?<\/header>/s.exec(readFileSync(file, 'utf8')) ?? []
+    const [, href] = /<a href="([^"]*)"[^>]*>Sandbox</.exec(header) ?? []
+    return (
+      href && new URL(href, pathToFileURL(file)).href.replace(pathToFileURL(site.files).href, '')
+    )
+  }
+  const others = pages.filter((page) => targetIn(page) !== '/sandbox.html')
+  expect(pages.length).toBeGreaterThan(others.length)
+  // The lab draws its header with a script, and the introduction as one file has the sandbox in it.
+  expect(others.sort()).toEqual([introductionPath, labPath])
+  expect(targetIn(introductionPath)).toBe('/introduction.html#figure-scene-strangers')
 })
 
 test.for([landingSource, ...chapterNames.map((name) => `docs/book/${name}.md`)])(
@@ -145,6 +163,14 @@ describe.skipIf(!chromiumFound)(`the site in a subfolder, in a browser${unlessFo
     await follow('header a:text("Manual")')
     expect(await follow('main a:text-is("Store")')).toMatch(/^Store/)
     expect(await user.read('#site-sidebar [aria-current]')).toBe('Store')
+  })
+
+  test('the header fits on a phone of any width', async () => {
+    const { page } = await open('book/')
+    for (const width of [320, 375, 390, 414, 640]) {
+      await page.setViewportSize({ width, height: 640 })
+      expect(await page.locator('.site-header').evaluate((it) => it.scrollWidth)).toBe(width)
+    }
   })
 
   test('the search loads on first use, and is operated by keyboard', async () => {
