@@ -63,12 +63,14 @@ function CheatControl({ control }: Props) {
   const { session, snapshot, act, change } = control
   const latest = session.run.actions.findLast((action) => action.kind === 'cheat')
   const percent = latest?.percent ?? session.chosenShare
+  if (!latest && !snapshot.nodes[samsNode])
+    return <span class="sandbox-cheat">Sam cannot cheat while his node is off.</span>
   return (
     <div class="sandbox-cheat">
       <HintedButton
         control={control}
         name="cheat"
-        onClick={!latest && snapshot.nodes[samsNode] && (() => act({ kind: 'cheat', percent }))}
+        onClick={!latest && (() => act({ kind: 'cheat', percent }))}
       >
         {latest ? 'Sam cheats' : 'Let Sam cheat'}
       </HintedButton>

@@ -49,6 +49,8 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
       expect(first!.y + first!.height).toBeLessThan(user.page.viewportSize()!.height)
       expect(await user.page.locator('.sandbox :is(button, input, select)').count()).toBe(1)
       await user.press('Cut the network')
+      const button = await user.find('Pay Ann').first().boundingBox()
+      expect(button!.height).toBeGreaterThanOrEqual(way === 'touch' ? 44 : 30)
       await pay(user, 'Ann', 'Node 1')
       await pay(user, 'Ben', 'Node 3')
       expect(await user.read('.sandbox')).not.toContain('It worked')
@@ -59,9 +61,13 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
       await expectSolved('PBFT: no')
       await user.press('Raft', 'radio')
       await user.sees('Under Raft, only Ann’s payment became final, whereas under Nakamoto')
+      await user.press('PBFT', 'radio')
+      await user.page.reload()
+      await user.sees('Solved.')
       await user.press('Next challenge')
       for (const node of ['Sam’s node', 'Node 1', 'Node 3']) await user.press(node, 'switch')
       await expectSolved('Nakamoto consensus: no')
+      await user.sees('Sam cannot cheat while his node is off')
       await user.press('Next challenge')
       await user.press('Stranger', 'switch')
       await user.sees('The members refuse')
@@ -198,6 +204,25 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
     await other.sees('Ann: final')
     for (const name of ['Start again', 'Undo', 'Undo']) await other.press(name)
     expect(await screenOf(other)).toBe(await screenOf(user))
+  })
+
+  test('the links to the sandbox keep the run in progress, also by way of another page', async () => {
+    const user = await lab.open('index.html#figure-scene-strangers')
+    await user.press('Cut the network')
+    await pay(user, 'Ann', 'Node 2')
+    const screen = await screenOf(user)
+    const inNewTab = await lab.open(
+      (await user.find('a page of its own', 'link').getAttribute('href'))!,
+    )
+    await inNewTab.sees('Ann: pending')
+    await user.press('a page of its own', 'link')
+    await user.page.waitForURL(/sandbox.html#run=/)
+    await user.sees('Pay Ben at a node on the right')
+    await user.page.locator('header a:text("Manual")').click()
+    await user.page.waitForURL(/manual/)
+    await user.page.locator('header a:text("Sandbox")').click()
+    await user.sees('Pay Ben at a node on the right')
+    expect(await screenOf(user)).toBe(screen)
   })
 
   test('a link works in the introduction as one file, and at the site’s first page', async () => {

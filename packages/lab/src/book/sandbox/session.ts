@@ -12,6 +12,7 @@ import {
   stranger,
 } from './network/actions.ts'
 import { isForked, type Snapshot } from './network/snapshot.ts'
+import type { Progress } from './progress.ts'
 import { Replay } from './replay.ts'
 
 /** The controls that appear only when they are needed, in the order in which they do. */
@@ -40,7 +41,7 @@ export class Session {
   #offered = 0
   /** The actions that Redo can bring back, the next one last. */
   readonly #undone: Action[] = []
-  readonly #solved = new Set<Challenge>()
+  readonly #solved = new Set<number>()
   /** The runs that a new start has replaced, so that Undo can bring them back. */
   readonly #replaced: Run[] = []
   readonly #replays = {
@@ -54,7 +55,7 @@ export class Session {
   }
 
   get isSolved(): boolean {
-    return this.#solved.has(this.challenge)
+    return this.#solved.has(this.run.challenge)
   }
 
   get isLastChallenge(): boolean {
@@ -123,6 +124,17 @@ export class Session {
   get #isWon(): boolean {
     const { protocol, comparedWith = protocol } = this.run
     return [protocol, comparedWith].some((name) => this.challenge.isWon(this.#endUnder(name)))
+  }
+
+  get progress(): Progress {
+    return { fragment: fragmentOf(this.run), solved: [...this.#solved], offered: this.#offered }
+  }
+
+  /** Brings back what does not follow from the run: an earlier run may have won, or needed other controls. */
+  restore({ solved, offered }: Progress): void {
+    this.hasBegun = true
+    for (const challenge of solved) this.#solved.add(challenge)
+    this.#offered = Math.max(this.#offered, offered)
   }
 
   offers(control: Control): boolean {
@@ -226,7 +238,7 @@ export class Session {
     this.hasBegun = true
     this.isFromLink = false
     if (!this.canRedo) this.watched = undefined
-    if (this.#isWon) this.#solved.add(this.challenge)
+    if (this.#isWon) this.#solved.add(run.challenge)
     this.#offered = Math.max(
       this.#offered,
       controls.findLastIndex((control) => this.#needs(control)) + 1,

@@ -1,8 +1,9 @@
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks'
 import type { Hint } from './challenges.ts'
 import { codeOf, fragmentOf } from './link.ts'
 import { runPrefix } from './link-prefix.ts'
 import type { Action } from './network/actions.ts'
+import { loadProgress, saveProgress } from './progress.ts'
 import { Session } from './session.ts'
 
 /** Work in the background gives way to the reader after this long. */
@@ -19,9 +20,10 @@ export function linkTo({ run, watched }: Session): URL {
 }
 
 /** Lets a reload bring back the run. The introduction keeps its own address, unless a link to a run has opened it. */
-function keepInHistory({ run, hasBegun, watched }: Session): void {
+function keepInHistory({ progress, hasBegun, watched }: Session): void {
   if (!hasBegun || watched) return
-  const fragment = fragmentOf(run)
+  saveProgress(progress)
+  const { fragment } = progress
   const isInAddress = document.querySelector('.site-sandbox') || runPrefix.test(location.hash)
   try {
     history.replaceState({ fragment }, '', isInAddress ? fragment : undefined)
@@ -30,17 +32,29 @@ function keepInHistory({ run, hasBegun, watched }: Session): void {
   }
 }
 
-/** Shows the reader's own run from the browser's history, or else that of a link. */
+/** Shows the reader's own run from the browser's history, or else that of a link, or else the tab's latest run. */
 function openFromHistory(session: Session): void {
   const own = (history.state as { fragment?: string } | null)?.fragment
-  session.open(own ?? location.hash)
-  session.isFromLink &&= own === undefined
+  const latest = loadProgress()?.fragment
+  const fragment = own ?? (runPrefix.test(location.hash) ? location.hash : (latest ?? ''))
+  session.open(fragment)
+  session.isFromLink &&= own === undefined && fragment !== latest
 }
 
 function openedSession(): Session {
   const session = new Session()
   openFromHistory(session)
+  const progress = loadProgress()
+  if (progress) session.restore(progress)
   return session
+}
+
+/** Lets the page's links to the sandbox keep the run, also in a new tab, which has none of this tab's storage. */
+function addRunToLinks(session: Session): void {
+  if (!session.hasBegun) return
+  const { href, origin, pathname } = linkTo(session)
+  for (const link of document.querySelectorAll<HTMLAnchorElement>('a[href*="sandbox.html"]'))
+    if (link.origin === origin && link.pathname === pathname) link.href = href
 }
 
 /** The sandbox's session as a figure's state. */
@@ -58,6 +72,8 @@ export function useSession(isVisible: boolean) {
     addEventListener('hashchange', open)
     return () => removeEventListener('hashchange', open)
   }, [])
+
+  useLayoutEffect(() => addRunToLinks(session), [version])
 
   useEffect(() => {
     if (!isVisible) return undefined
