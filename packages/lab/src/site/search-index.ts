@@ -1,6 +1,7 @@
 import MiniSearch from 'minisearch'
+import { priorOf } from './search-audience.ts'
 import { bestPassage, excerptOf, type Topic } from './search-passage.ts'
-import { kindOf, type QueryKind, type Reading, readingsOf } from './search-query.ts'
+import { kindOf, type Reading, readingsOf } from './search-query.ts'
 import type { SearchSection } from './search-section.ts'
 import { stemOf, wordsOf } from './search-words.ts'
 
@@ -10,18 +11,13 @@ const maxCandidates = 50
 
 const fieldBoosts = { heading: 3, questions: 3, keywords: 5, page: 1.5 }
 
-/** How much each kind of page counts, for each kind of query. The book's hidden questions already give it an advantage. */
-const pageBoosts: Record<QueryKind, Record<'book' | 'guide' | 'reference', number>> = {
-  question: { book: 0.9, guide: 1, reference: 0.7 },
-  words: { book: 0.9, guide: 1, reference: 0.8 },
-  code: { book: 0.7, guide: 1, reference: 1.6 },
-}
+/** A section counts this much less for each better section of its page, so that one page does not fill the first results. */
+const samePageFactor = 0.75
 
-/** The generated pages and the pages for contributors. Readers use them to look up a name, and rarely to answer a question. */
-const lookupPages = /^manual\/(project\/|reference\/(api|commands|define-protocol|map)\b)/
-
-/** For a section whose heading is the query. */
+/** For a section whose heading or file name is the query. */
 const exactHeadingBoost = 1.4
+/** For a section that quotes a pasted message. Fewer words are as likely to be a term as a message. */
+const quotation = { boost: 1.5, minWords: 3 }
 
 /** The strength at which a match earns half of its word's weight: as in BM25, further matches add less and less. */
 const halfStrength = 2
@@ -55,23 +51,35 @@ export function searcherOf(sections: readonly SearchSection[]): (query: string) 
       ...section,
       id,
       page: section.page || section.heading,
+      keywords: `${section.keywords} ${fileNameOf(section)}`,
       questions: section.questions.join(' '),
     })),
   )
   return (query) => {
     const words = readingsOf(query, vocabulary).map((readings) => matchesOf(readings, index))
-    const kind = kindOf(query)
-    const name = wordsOf(query).join()
-    return sections
-      .map((section, id) => ({ section, score: scoreOf(id, words) * boostOf(section, kind) }))
+    const prior = priorOf(
+      sections,
+      kindOf(query),
+      words.map(({ qualities }) => [...qualities.keys()]),
+    )
+    const ranked = sections
+      .map((section, id) => ({ section, score: scoreOf(id, words) * prior(section) }))
       .filter(({ score }) => score > 0)
       .sort(byScore)
       .slice(0, maxCandidates)
       .map(({ section, score }) => {
-        const passage = bestPassage(section, words, vocabulary)
-        const boost = wordsOf(section.heading).join() === name ? exactHeadingBoost : 1
+        const page = section.page || fileNameOf(section)
+        const passage = bestPassage({ ...section, page }, words, vocabulary)
         const fit = (1 + passage.share) * (1 + passage.similarity)
-        return { section, passage, score: score * boost * fit }
+        return { section, passage, score: score * literalBoostOf(section, query) * fit }
+      })
+      .sort(byScore)
+    return ranked
+      .map((result, rank) => {
+        const isSamePage = ({ section }: typeof result) =>
+          pathOf(section) === pathOf(result.section)
+        const better = ranked.slice(0, rank).filter(isSamePage)
+        return { ...result, score: result.score * samePageFactor ** better.length }
       })
       .sort(byScore)
       .slice(0, maxResults)
@@ -115,9 +123,25 @@ function scoreOf(id: number, words: readonly Matches[]): number {
   return words.reduce((sum, { weight, qualities }) => sum + weight * (qualities.get(id) ?? 0), 0)
 }
 
-function boostOf({ area, url, heading }: SearchSection, kind: QueryKind): number {
-  const boosts = pageBoosts[kind]
-  if (area !== 'Book') return lookupPages.test(url) ? boosts.reference : boosts.guide
-  // The contents and a chapter's list of papers are short and full of keywords, but explain nothing.
-  return heading === 'Sources' || url.startsWith('book/index.html#') ? 0.5 : boosts.book
+function literalBoostOf(section: SearchSection, query: string): number {
+  const names = [section.heading, fileNameOf(section)]
+  if (names.some((name) => wordsOf(name).join() === wordsOf(query).join())) return exactHeadingBoost
+  // The manual quotes a message without its prefix, such as "etcdserver: ".
+  const message = wordsOf(query.replace(/^.*: /, ''))
+  const isQuoted =
+    message.length >= quotation.minWords && wordsOf(section.text).join().includes(message.join())
+  return isQuoted ? quotation.boost : 1
+}
+
+/** The path of a section's page. */
+function pathOf({ url }: SearchSection): string {
+  return url.replace(/#.*/, '')
+}
+
+/**
+ * The name of the page's file, or nothing for a section that does not open its page. A title such as "Can you break the
+ * bank?" lacks the name by which readers know the page.
+ */
+function fileNameOf({ url }: SearchSection): string {
+  return /([\w-]+)(?<!index)\.html$/.exec(url)?.[1] ?? ''
 }

@@ -21,12 +21,14 @@ const minCorrectedLetters = 4
 
 /** The words that make a question of a topic. The single letters are what an apostrophe leaves. */
 const stopWords = new Set(
-  `a about actually after all also am an and another any are aren as at be because been before being between both but by can
-  cannot cant could d define definition did didn difference do does doesn doesnt don dont each else ever exactly explain for from
-  get gets got had happen happened happens has have how i if in into is isn it its just know ll lot lots m many may me mean means
-  meaning might much must my necessary need needed needs no not of on only or other our please purpose re really s should simple
-  simply so some someone something still such t than that the their them themselves then there these they this those to up us use
-  used ve versus very vs want was way we were what whats when where whether which while who why will with would you your`.split(
+  `a about actually after all also am an and another any anybody anyone anything are aren as at basically be because been
+  before being between both but by can cannot cant could d define definition did didn difference do does doesn doesnt don
+  dont dummies each else ever everybody everyone exactly explain explained explains explanation for from get gets going got
+  had happen happened happens has have how i if im in into is isn isnt it its just know like ll lot lots m many may me mean
+  meaning means might much must my necessary need needed needs no not of okay on only or other our out please purpose re
+  really s should simple simply so some somebody someone something still stuff such t tell than that the their them
+  themselves then there these they thing things this those to too understand up us use used ve versus very vs want was way
+  we were what whats when where whether which while who why will with wont would you your`.split(
     /\s+/,
   ),
 )
@@ -56,7 +58,7 @@ export function kindOf(query: string): QueryKind {
   const isName = /^\w*[a-z]{2}[A-Z]\w*$|\w\(|\w_\w/.test(text) && !/^hotstuff$/i.test(text)
   if (isName || /(^|\s)--\w|^(npx )?quorate \w/.test(text)) return 'code'
   const isQuestion =
-    /^(why|what|when|who|how|can|is|are|do|does|explain)\b|\b(vs|difference)\b|\?$/i
+    /^(why|whats?|when|where|which|who|how|can|could|should|will|would|is|are|do|does|explain)\b|\b(vs|difference|explained)\b|\?$/i
   const isTask = /\bhow (to|(do|can) i)\b/i
   return isQuestion.test(text) && !isTask.test(text) ? 'question' : 'words'
 }

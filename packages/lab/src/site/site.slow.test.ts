@@ -13,6 +13,7 @@ import { Visitor } from '../testing/visitor.ts'
 import { searcherOf } from './search-index.ts'
 import { searchSectionsPath } from './search-section.ts'
 import { forumQuestions, furtherQuestions } from './testing/beginners-questions.ts'
+import { tuningQuestions } from './testing/first-questions.ts'
 
 const root = join(import.meta.dirname, '../../../..')
 const phone = { viewport: { width: 320, height: 640 }, colorScheme: 'dark' } as const
@@ -80,6 +81,41 @@ describe('the search of the whole site', () => {
       ([question, answers]) => !answers.some((url) => firstThree(question).includes(`book/${url}`)),
     )
     expect(missed.length, missed.join('\n')).toBeLessThanOrEqual(2)
+  })
+
+  test.for([['for tuning', tuningQuestions]] as const)(
+    'finds a right page among the first three for 16 of the 20 first questions %s',
+    ([, questions]) => {
+      const missed = Object.entries(questions).filter(([question, sources]) => {
+        const found = firstThree(question).map((url) => url.replace(/#.*/, ''))
+        return !sources.some((source) => found.includes(pathOf(source)))
+      })
+      expect(missed.length, missed.join('\n')).toBeLessThanOrEqual(4)
+    },
+  )
+
+  test.for([
+    ['can a bitcoin payment be reversed', /^book\/double-spend/],
+    ['how can Sam pay twice', /^(book\/double-spend|index|sandbox)/],
+    ['what happens when the network is cut', /^book\/(map|failures|majorities|trade-offs)/],
+    ['how do I start', /^book\/index/],
+    ['sandbox', /^sandbox.html$/],
+  ] as const)('puts a page for beginners first for "%s"', ([query, url]) => {
+    expect(firstThree(query)[0]).toMatch(url)
+  })
+
+  test.for([
+    ['how do I take a backup', 'manual/run/operate.html'],
+    ['how do I add a member to my cluster', 'manual/run/operate.html'],
+    ['what happens when the disk is full', 'manual/run/operate.html'],
+    ['can I use etcdctl', 'manual/reference/etcd.html'],
+    ['why is the model checker slow', 'manual/design/check.html'],
+    ['how do I test a bitcoin wallet', 'manual/test/bitcoin-wallet.html'],
+    ['mvcc: database space exceeded', 'manual/run/operate.html'],
+    ['etcdserver: request timed out', 'manual/reference/etcd.html'],
+    ['--peer-port', 'manual/reference/commands.html'],
+  ] as const)('leads a developer or an operator from "%s" to %s', ([query, path]) => {
+    expect(firstThree(query).map((url) => url.replace(/#.*/, ''))).toContain(path)
   })
 
   test.for([
