@@ -24,7 +24,7 @@ const stopWords = new Set(
   `a about actually after all also am an and another any anybody anyone anything are aren as at basically be because been
   before being between both but by can cannot cant could d define definition did didn difference do does doesn doesnt don
   dont dummies each else ever everybody everyone exactly explain explained explains explanation for from get gets going got
-  had happen happened happens has have how i if im in into is isn isnt it its just know like ll lot lots m many may me mean
+  had happen happened happens has have how i if im in into is isn isnt it its just know like ll lot lots m may me mean
   meaning means might much must my necessary need needed needs no not of okay on only or other our out please purpose re
   really s should simple simply so some somebody someone something still stuff such t tell than that the their them
   themselves then there these they thing things this those to too understand up us use used ve versus very vs want was way
@@ -73,7 +73,8 @@ export function readingsOf(query: string, vocabulary: ReadonlyMap<string, string
   const all = [...new Set(typed.flatMap((word) => (vocabulary.has(word) ? word : wordsOf(word))))]
   // "How does Raft work?" is not about proof of work.
   const isFiller = (word: string) =>
-    stopWords.has(word) || (/^works?$/.test(word) && all[0] === 'how' && !all.includes('proof'))
+    stopWords.has(word) ||
+    (/^work(s|ing)?$/.test(word) && all[0] === 'how' && !all.includes('proof'))
   const words = all.every(isFiller) ? all : all.filter((word) => !isFiller(word))
   const known = new Set(vocabulary.values())
   return words.map((word) => {

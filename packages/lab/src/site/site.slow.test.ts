@@ -13,7 +13,7 @@ import { Visitor } from '../testing/visitor.ts'
 import { searcherOf } from './search-index.ts'
 import { searchSectionsPath } from './search-section.ts'
 import { forumQuestions, furtherQuestions } from './testing/beginners-questions.ts'
-import { tuningQuestions } from './testing/first-questions.ts'
+import { laterQuestions, tuningQuestions } from './testing/first-questions.ts'
 
 const root = join(import.meta.dirname, '../../../..')
 const phone = { viewport: { width: 320, height: 640 }, colorScheme: 'dark' } as const
@@ -62,6 +62,7 @@ test.for([landingSource, ...chapterNames.map((name) => `docs/book/${name}.md`)])
 
 describe('the search of the whole site', () => {
   let firstThree: (query: string) => string[]
+  const firstPages = (query: string) => firstThree(query).map((url) => url.replace(/#.*/, ''))
 
   beforeAll(() => {
     const sections = JSON.parse(readFileSync(join(site.files, searchSectionsPath), 'utf8'))
@@ -83,16 +84,13 @@ describe('the search of the whole site', () => {
     expect(missed.length, missed.join('\n')).toBeLessThanOrEqual(2)
   })
 
-  test.for([['for tuning', tuningQuestions]] as const)(
-    'finds a right page among the first three for 16 of the 20 first questions %s',
-    ([, questions]) => {
-      const missed = Object.entries(questions).filter(([question, sources]) => {
-        const found = firstThree(question).map((url) => url.replace(/#.*/, ''))
-        return !sources.some((source) => found.includes(pathOf(source)))
-      })
-      expect(missed.length, missed.join('\n')).toBeLessThanOrEqual(4)
-    },
-  )
+  test('finds a right page within three results for 32 of the 40 questions of a first visit', () => {
+    const missed = Object.entries({ ...tuningQuestions, ...laterQuestions }).filter(
+      ([question, sources]) =>
+        !sources.some((source) => firstPages(question).includes(pathOf(source))),
+    )
+    expect(missed.length, missed.join('\n')).toBeLessThanOrEqual(8)
+  })
 
   test.for([
     ['can a bitcoin payment be reversed', /^book\/double-spend/],
@@ -115,13 +113,17 @@ describe('the search of the whole site', () => {
     ['etcdserver: request timed out', 'manual/reference/etcd.html'],
     ['--peer-port', 'manual/reference/commands.html'],
   ] as const)('leads a developer or an operator from "%s" to %s', ([query, path]) => {
-    expect(firstThree(query).map((url) => url.replace(/#.*/, ''))).toContain(path)
+    expect(firstPages(query)).toContain(path)
   })
 
   test.for([
     ['raft vs paxos', 'book/raft.html'],
     ['2PC', 'book/majorities.html#whom-to-wait-for'],
     ['why 10 minutes', 'book/longest-chain.html#why-ten-minutes'],
+    [
+      'how many servers can fail before it stops working',
+      'book/majorities.html#what-a-majority-survives',
+    ],
     ['orphan block', 'book/longest-chain.html#forks'],
     ['--site-url', 'manual/reference/commands.html#quorate-lab'],
     ['quorate check', 'manual/reference/commands.html#quorate-check'],
