@@ -166,7 +166,7 @@ describe('quorate check', () => {
     const { exitCode, stdout } = await quorate(...bug)
     expect(exitCode).toBe(1)
     expect(stdout.split('\n').slice(0, 5)).toEqual([
-      '× violated: Raft with two-votes-in-a-term breaks the property ‘election safety’: both lead term 1.',
+      '× violated: Raft with two-votes-in-a-term breaks the property ‘election safety’: nodes 0 and 1 both lead term 1.',
       '',
       'States that contradict it',
       '  node 0: currentTerm 1, role leader',
@@ -324,7 +324,7 @@ describe('quorate check', () => {
     await quorate(...bug, '--trace', trace, '--svg', svg, '--html', html)
     const replayed = await quorate('replay', trace)
     expect(replayed.exitCode).toBe(1)
-    expect(replayed.stdout).toContain('‘election safety’: both lead term 1')
+    expect(replayed.stdout).toContain('‘election safety’: nodes 0 and 1 both lead term 1')
     expect(readFileSync(svg, 'utf8')).toMatch(/^<svg/)
     expect(readFileSync(html, 'utf8')).toContain('<h1>× violated: election safety</h1>')
   })

@@ -33,7 +33,9 @@ describe('quorate replay of a counterexample', () => {
     const path = written()
     const { exitCode, stdout } = await quorate('replay', path)
     expect(exitCode).toBe(1)
-    expect(stdout).toMatch(/^× violated: .* ‘election safety’: both lead term 1\.\n/)
+    expect(stdout).toMatch(
+      /^× violated: .* ‘election safety’: nodes \d and \d both lead term 1\.\n/,
+    )
     expect(stdout).toMatch(/node 2 receives requestVote from node 1.*votedFor 0 → 1/s)
     expect(stdout.endsWith(`\nRepeat it: quorate replay ${path}\n`)).toBe(true)
   })
@@ -47,7 +49,9 @@ describe('quorate replay of a counterexample', () => {
     expect(stdout).toMatch(/\n 1 +◇ +│ +│ +node 0 times out \(election\)\n/)
     expect(stdout).toMatch(/ node 0 sends requestPreVote to nodes 1, 2\n/)
     expect(stdout).toMatch(/ Servers 0 and 1 compete for votes\.\n/)
-    expect(stdout).toMatch(/\n10 .*⊠.*◄─+┤ .*\n( .*\n)+.* × election safety: both lead term 1\n/)
+    expect(stdout).toMatch(
+      /\n10 .*⊠.*◄─+┤ .*\n( .*\n)+.* × election safety: nodes \d and \d both lead term 1\n/,
+    )
     for (const line of lines) expect(line.length).toBeLessThanOrEqual(120)
   })
 

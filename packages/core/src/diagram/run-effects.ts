@@ -76,13 +76,28 @@ export function noteTimers(effects: NodeEffects, { world, plan }: Experiment): v
     )
 }
 
+/** One fault crashes or restarts all its nodes at once, so no state of the run lies between those steps. */
+function lastOfSameFault(trace: Trace, event: number): number {
+  if (event < 0) return event
+  const { kind, timeMicros } = trace.at(event)
+  if (kind !== 'crash' && kind !== 'restart') return event
+  let last = event
+  for (let next = event + 1; next < trace.length; next += 1) {
+    const step = trace.at(next)
+    if (step.timeMicros !== timeMicros || (step.kind !== kind && step.kind !== 'lost')) break
+    last = next
+  }
+  return last
+}
+
 /** The steps among the events, the step before each on its node, and each node's last step. */
 function stepsToObserve(trace: Trace, events: readonly number[]): TraceEvent[] {
   const drawn = new Set(events)
   const steps = new Set<TraceEvent>()
   /** By node: its latest step, and the steps since it was last up. */
   const latest = new Map<number, TraceEvent[]>()
-  for (let event = 0; event <= (events.at(-1) ?? -1); event += 1) {
+  const last = lastOfSameFault(trace, events.at(-1) ?? -1)
+  for (let event = 0; event <= last; event += 1) {
     const step = trace.at(event)
     if (step.kind === 'fault' || step.kind === 'lost' || step.kind === 'reply') continue
     const before = latest.get(step.node) ?? []

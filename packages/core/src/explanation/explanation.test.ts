@@ -11,6 +11,7 @@ import { explainRun } from './explain-run.ts'
 import type { Explanation } from './explanation.ts'
 import { explanationHtml } from './explanation-html.ts'
 import { explanationLines } from './explanation-text.ts'
+import { withBlamed } from './invariant-states.ts'
 import { noFaultsText } from './sections.ts'
 
 const schema = {
@@ -193,4 +194,22 @@ describe('the drawing of a counterexample', () => {
     expect(faultsOf([tick(1), tick(0)])).toContain('or not before the run ends')
     expect(faultsOf([tick(1), say, tick(0)])).toBe('none')
   })
+})
+
+test('the final states include all nodes that restart together with the last step', () => {
+  const explanation = explained({
+    protocol: 'raft+vote-not-persisted',
+    nodes: 3,
+    workload: 'none',
+    for: '2s',
+    faults: ['crash:all@elected+100ms'],
+  })
+  expect(explanation.steps.at(-1)?.event).toMatch(/restart/)
+  expect(explanation.finalStates.join('\n')).toMatch(/^(?!.*down).*votedFor/s)
+})
+
+test('a message gets the blamed node, unless it has that node’s number', () => {
+  const states = { fields: new Map(), texts: [], blamed: [{ id: 1, name: 'node 1' }] }
+  expect(withBlamed('it accepted ballot 17', states)).toBe('on node 1, it accepted ballot 17')
+  expect(withBlamed('replica 1 accepted', states)).toBe('replica 1 accepted')
 })

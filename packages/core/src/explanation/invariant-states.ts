@@ -12,8 +12,8 @@ export interface InvariantStates {
   readonly fields: ReadonlyMap<NodeId, readonly string[]>
   /** A line for each node, or in a large cluster for each group of nodes with the same values. */
   readonly texts: readonly string[]
-  /** The names of the nodes that it blames. */
-  readonly blamed: readonly string[]
+  /** The nodes that it blames. */
+  readonly blamed: readonly { readonly id: NodeId; readonly name: string }[]
 }
 
 /**
@@ -75,17 +75,20 @@ export function invariantStates(
     fields.set(id, names)
     lines.push([nodeName(roles, id), fieldsWords(node, names)])
   }
-  return { fields, texts: nodeLines(lines), blamed: broken.nodes.map((id) => nodeName(roles, id)) }
+  const blamed = broken.nodes.map((id) => ({ id, name: nodeName(roles, id) }))
+  return { fields, texts: nodeLines(lines), blamed }
 }
 
 /** Adds the nodes that an invariant blames to its message, unless the message seems to name them. */
 export function withBlamed(message: string, states: InvariantStates | undefined): string {
   const { blamed = [] } = states ?? {}
-  // oxlint-disable-next-line error-text/no-matching -- only keeps an explanation from naming the nodes twice
-  const isNamed = /\d/.test(message) || blamed.some((name) => message.includes(name))
+  const isIn = (name: string, id: NodeId) =>
+    // oxlint-disable-next-line error-text/no-matching -- only keeps an explanation from naming the nodes twice
+    message.includes(name) || new RegExp(`\\b${id}\\b`).test(message)
+  const isNamed = blamed.some(({ name, id }) => isIn(name, id))
   return isNamed || blamed.length === 0 || blamed.length > maxNodes
     ? message
-    : `on ${listText(blamed)}, ${message}`
+    : `on ${listText(blamed.map(({ name }) => name))}, ${message}`
 }
 
 /**

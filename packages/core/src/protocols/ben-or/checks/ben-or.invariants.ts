@@ -34,9 +34,9 @@ function forEveryPair(
   }
 }
 
-const agreement = forEveryPair('agreement', ({ decided: left }, { decided: right }) =>
-  left !== undefined && right !== undefined && left !== right
-    ? `they decided ${left} and ${right}`
+const agreement = forEveryPair('agreement', (left, right) =>
+  left.decided !== undefined && right.decided !== undefined && left.decided !== right.decided
+    ? `node ${left.host.self} decided ${left.decided}, and node ${right.host.self} decided ${right.decided}`
     : undefined,
 )
 
@@ -45,7 +45,7 @@ const oneValuePerRound = forEveryPair('one value per round', (left, right) =>
   left.proposed !== undefined &&
   right.proposed !== undefined &&
   left.proposed !== right.proposed
-    ? `in round ${left.round} they proposed ${left.proposed} and ${right.proposed}`
+    ? `in round ${left.round} node ${left.host.self} proposed ${left.proposed}, and node ${right.host.self} proposed ${right.proposed}`
     : undefined,
 )
 
@@ -53,7 +53,7 @@ const decidedValueIsLocked = forEveryPair('decided value is locked', (decider, o
   decider.decided !== undefined &&
   other.round > decider.decidedRound &&
   other.value !== decider.decided
-    ? `one decided ${decider.decided} in round ${decider.decidedRound}, and the other is in round ${other.round} with ${other.value}`
+    ? `node ${decider.host.self} decided ${decider.decided} in round ${decider.decidedRound}, and node ${other.host.self} is in round ${other.round} with ${other.value}`
     : undefined,
 )
 

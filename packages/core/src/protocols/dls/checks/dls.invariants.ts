@@ -41,7 +41,8 @@ const consistency: Invariant<Dls> = {
       if (decision === undefined) continue
       if (first === undefined) first = { id, value: decision }
       else if (!equalBytes(first.value, decision)) {
-        return { nodes: [first.id, id], message: 'they have decided differently' }
+        const message = `nodes ${first.id} and ${id} have decided differently`
+        return { nodes: [first.id, id], message }
       }
     }
     return undefined

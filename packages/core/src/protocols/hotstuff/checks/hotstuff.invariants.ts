@@ -78,7 +78,8 @@ const noConflictingCommits: Invariant<HotStuff> = {
         const { height, block } = shorter.executed
         const other = committedAt(longer, height)
         if (other !== undefined && !equalBytes(other, block)) {
-          return { nodes: [shorterId, longerId], message: `they differ at height ${height}` }
+          const message = `the chains of nodes ${shorterId} and ${longerId} differ at height ${height}`
+          return { nodes: [shorterId, longerId], message }
         }
       }
     }
@@ -103,7 +104,7 @@ const locksAreCarriedOn: Invariant<HotStuff> = {
       if (lockedQC.view > genericQC.view) {
         return {
           nodes: [id],
-          message: `it is locked on view ${lockedQC.view} and has no higher certificate`,
+          message: `node ${id} is locked on view ${lockedQC.view} and has no higher certificate`,
         }
       }
     }

@@ -50,7 +50,11 @@ function forEveryPair(
       for (const [i, [leftId, left]] of living.entries()) {
         for (const [rightId, right] of living.slice(i + 1)) {
           const slot = brokenAt(left, right)
-          if (slot !== undefined) return { nodes: [leftId, rightId], message: `${message} ${slot}` }
+          if (slot !== undefined)
+            return {
+              nodes: [leftId, rightId],
+              message: `nodes ${leftId} and ${rightId} ${message} ${slot}`,
+            }
         }
       }
       return undefined
@@ -81,7 +85,7 @@ const executedPrefixesAgree = forEveryPair(
       Math.min(left.executedSlot, right.executedSlot),
       (one, other) => !Value.equal(one.value, other.value),
     ),
-  'they have executed different values in slot',
+  'have executed different values in slot',
 )
 
 const oneValuePerBallot = forEveryPair(
@@ -93,7 +97,7 @@ const oneValuePerBallot = forEveryPair(
       Math.min(left.lastSlot, right.lastSlot),
       (one, other) => one.ballot === other.ballot && !PValue.equal(one, other),
     ),
-  'they accepted different values in one ballot for slot',
+  'accepted different values in one ballot for slot',
 )
 
 /** The pvalue that a majority holds for a slot, if there is one: it is chosen. */
@@ -125,7 +129,7 @@ const chosenValuesAreStable: Invariant<MultiPaxos> = {
         const pvalue = slot > node.discardedSlot ? node.pvalueAt(slot) : undefined
         if (pvalue === undefined || Value.equal(pvalue.value, chosen.value)) continue
         if (pvalue.ballot < chosen.ballot && node.executedSlot < slot) continue
-        const message = `it has a value in slot ${slot} other than the one chosen in ballot ${chosen.ballot}`
+        const message = `node ${id} has a value in slot ${slot} other than the one chosen in ballot ${chosen.ballot}`
         return { nodes: [id], message }
       }
     }

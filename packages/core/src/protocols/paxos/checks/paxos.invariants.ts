@@ -50,7 +50,8 @@ const agreement: Invariant<Paxos> = {
       if (decision === undefined) continue
       first ??= { id, decision }
       if (!equalBytes(decision, first.decision)) {
-        return { nodes: [first.id, id], message: 'they have decided different values' }
+        const message = `nodes ${first.id} and ${id} have decided different values`
+        return { nodes: [first.id, id], message }
       }
     }
     return undefined
@@ -69,11 +70,11 @@ const chosenValuesAreStable: Invariant<Paxos> = {
     for (const [id, { accepted, decision }] of nodes) {
       const later = accepted !== undefined && accepted.ballot > chosen.ballot
       if (later && !equalBytes(accepted.value, chosen.value)) {
-        const message = `it accepted a value in ballot ${accepted.ballot} other than the one chosen in ballot ${chosen.ballot}`
+        const message = `node ${id} accepted a value in ballot ${accepted.ballot} other than the one chosen in ballot ${chosen.ballot}`
         return { nodes: [id], message }
       }
       if (decision !== undefined && !equalBytes(decision, chosen.value)) {
-        const message = `it decided a value other than the one chosen in ballot ${chosen.ballot}`
+        const message = `node ${id} decided a value other than the one chosen in ballot ${chosen.ballot}`
         return { nodes: [id], message }
       }
     }
@@ -90,7 +91,7 @@ const oneValuePerBallot: Invariant<Paxos> = {
       const known = first.get(accepted.ballot)
       if (known === undefined) first.set(accepted.ballot, { id, value: accepted.value })
       else if (!equalBytes(known.value, accepted.value)) {
-        const message = `they accepted different values in ballot ${accepted.ballot}`
+        const message = `nodes ${known.id} and ${id} accepted different values in ballot ${accepted.ballot}`
         return { nodes: [known.id, id], message }
       }
     }

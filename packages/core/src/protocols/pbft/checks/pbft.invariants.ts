@@ -91,7 +91,10 @@ function forEveryPair(
           if (rightId <= leftId) continue
           for (const sequence of left.log.keys()) {
             if (!conflict(left, right, sequence)) continue
-            return { nodes: [leftId, rightId], message: `${what} ${sequence}` }
+            return {
+              nodes: [leftId, rightId],
+              message: `nodes ${leftId} and ${rightId} ${what} ${sequence}`,
+            }
           }
         }
       }
@@ -108,7 +111,7 @@ const preparedCertificatesAgree = forEveryPair(
     if (one === undefined || other === undefined || one.view !== other.view) return false
     return !equalBytes(one.digest, other.digest)
   },
-  'in the same view they have prepared different batches for sequence number',
+  'have prepared different batches in the same view for sequence number',
 )
 
 const committedCertificatesAgree = forEveryPair(
@@ -118,7 +121,7 @@ const committedCertificatesAgree = forEveryPair(
     const other = right.log.get(sequence)?.committed
     return one !== undefined && other !== undefined && !equalBytes(one.digest, other.digest)
   },
-  'they have committed different batches for sequence number',
+  'have committed different batches for sequence number',
 )
 
 /**

@@ -13,7 +13,8 @@ const electionSafety: Invariant<Raft> = {
       if (node.role !== 'leader') continue
       const other = leaders.get(node.currentTerm)
       if (other !== undefined) {
-        return { nodes: [other, id], message: `both lead term ${node.currentTerm}` }
+        const message = `nodes ${other} and ${id} both lead term ${node.currentTerm}`
+        return { nodes: [other, id], message }
       }
       leaders.set(node.currentTerm, id)
     }
@@ -55,7 +56,10 @@ function forEveryPair(
         for (const [rightId, right] of living.slice(i + 1)) {
           const index = brokenAt(left, right)
           if (index !== undefined) {
-            return { nodes: [leftId, rightId], message: `${message} ${index}` }
+            return {
+              nodes: [leftId, rightId],
+              message: `nodes ${leftId} and ${rightId} ${message} ${index}`,
+            }
           }
         }
       }
@@ -83,13 +87,13 @@ const logMatching = forEveryPair(
     while (last > 0 && left.termAt(last) !== right.termAt(last)) last -= 1
     return firstDifference(left, right, last)
   },
-  'their logs agree further on, but not at index',
+  'have logs that agree further on, but not at index',
 )
 
 const committedPrefixesAgree = forEveryPair(
   'committed prefixes agree',
   (left, right) => firstDifference(left, right, Math.min(left.commitIndex, right.commitIndex)),
-  'they have committed different entries at index',
+  'have committed different entries at index',
 )
 
 /**

@@ -1,3 +1,4 @@
+import { nodesText } from '../../../captions/caption-text.ts'
 import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
 import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
 import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
@@ -69,7 +70,7 @@ function oneIdPerHeight(
           if (first === undefined) seen.set(height, { id, node })
           else if (first.id !== id) {
             const both = first.node === node ? [node] : [first.node, node]
-            return { nodes: both, message: `${message} at height ${height}` }
+            return { nodes: both, message: `${nodesText(both)} ${message} at height ${height}` }
           }
         }
       }
@@ -98,10 +99,10 @@ function precommittedIds(validator: Tendermint): IdAt[] {
 /** The safety properties as predicates over one state, for the model checker. */
 export const tendermintInvariants: readonly Invariant<Tendermint>[] = [
   certificatesHaveQuorum,
-  oneIdPerHeight('agreement', 'they have decided different blocks', decidedIds),
+  oneIdPerHeight('agreement', 'decided different blocks', decidedIds),
   oneIdPerHeight(
     'one precommitted value per height',
-    'they see 2f+1 precommits for different blocks',
+    'saw 2f+1 precommits for different blocks',
     precommittedIds,
   ),
   leaderRotation(turnsOf),
