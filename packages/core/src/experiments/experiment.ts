@@ -266,10 +266,22 @@ export class Experiment {
     this.stopOnceAllDecided()
   }
 
+  /** A run for a single decision has no reason to go on after it, unless the scenario sets its length in another way. */
+  private get endsWithDecision(): boolean {
+    const { protocol, until, steps } = this.plan
+    return protocol.shape === 'decision' && until === undefined && !steps
+  }
+
+  /** @internal Whether the run ended early only because all had decided. It would have waited for a later intervention. */
+  get isResumable(): boolean {
+    const isEarly = this.isOver && this.world.nowMicros < this.plan.endMicros
+    return isEarly && this.endsWithDecision && !this.stoppedBy
+  }
+
   /** Stops the run once every correct node has decided, its client has the reply, and no fault is pending. */
   private stopOnceAllDecided(): void {
     const { plan, progress, world, clients, decided } = this
-    if (plan.protocol.shape !== 'decision' || plan.until !== undefined || plan.steps) return
+    if (!this.endsWithDecision) return
     if (world.nowMicros < progress.sinceMicros || this.interventionsLeft > 0) return
     if (decided.count < plan.nodes - plan.byzantine.size) return
     if (!clients.proposals?.waitsFor(world.correct())) world.stopped = true

@@ -81,6 +81,11 @@ describe('a triggered fault', () => {
     expect(report.traceHash).toBe(run(raft).report(0).traceHash)
   })
 
+  test('is reported if no node matches its target', () => {
+    const { missed } = run({ ...raft, faults: ['crash:leader@1ms'] }).report(0)
+    expect(missed).toEqual(['crash:leader@1ms: no node matched its target'])
+  })
+
   test.each([
     ['crash:it@5s', "'it' is the node that fired a trigger"],
     ['crash:it@lease-granted', 'is neither a time nor a trigger'],

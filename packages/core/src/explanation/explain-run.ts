@@ -15,6 +15,7 @@ import { membersOf } from '../experiments/verdict/properties.ts'
 import { isStateProperty } from '../model/chain-state.ts'
 import { nodeName } from '../model/roles.ts'
 import { faultText } from '../simulator/faults/fault-table.ts'
+import { whyMissed } from '../simulator/faults/missed-fault.ts'
 import type { DelayPattern } from '../simulator/network/extreme-delays.ts'
 import { defaultDelayBound, delayPatternOf } from '../simulator/network/synchrony.ts'
 import type { Answers } from '../simulator/workload/answers.ts'
@@ -257,6 +258,7 @@ function faultsOf({ plan, faults }: Experiment, untilMicros: number): ExplainedE
   }))
   const struck = faults.injected
     .filter(({ atMicros, action }) => atMicros <= untilMicros && action.kind !== 'reseed')
+    .filter((fault) => whyMissed(fault) === undefined)
     .map((fault) => {
       const { forMicros, atMicros: timeMicros, action } = fault
       const lasts = forMicros !== undefined && !('message' in action)

@@ -3,11 +3,14 @@ import type { Micros, NodeId } from '../model/index.ts'
 import type { FaultAction } from '../simulator/faults/fault.ts'
 import type { InjectedFault } from '../simulator/faults/fault-driver.ts'
 import { formatFault } from '../simulator/faults/fault-spec.ts'
-import { faultText, isMomentary, isNetworkFault } from '../simulator/faults/fault-table.ts'
+import { isMomentary, isNetworkFault } from '../simulator/faults/fault-table.ts'
+import { injectedFaultText, whyMissed } from '../simulator/faults/missed-fault.ts'
 import type { FaultInterval } from './recording.ts'
 
 type Open = { -readonly [K in keyof FaultInterval]: FaultInterval[K] } & {
   readonly action: FaultAction
+  /** A fault that had no effect is a step of the run, but is not drawn as a fault. */
+  readonly isMissed: boolean
 }
 
 /** Records the faults of a run, each with the time at which it ended or will end. */
@@ -33,11 +36,13 @@ export class FaultRecorder {
     for (const injection of latest) {
       const { action, atMicros, forMicros, nodes } = injection
       this.#end(action, nodes, atMicros)
-      const isOver = isMomentary(action) || 'message' in action
+      const isMissed = whyMissed(injection) !== undefined
+      const isOver = isMomentary(action) || 'message' in action || isMissed
       this.#all.push({
         action,
         spec: formatFault(injection),
-        text: faultText(injection, this.#roles),
+        isMissed,
+        text: injectedFaultText(injection, this.#roles),
         atMicros,
         endMicros: isOver ? atMicros : forMicros === undefined ? undefined : atMicros + forMicros,
         nodes,
@@ -87,10 +92,10 @@ export class FaultRecorder {
   between(fromMicros: Micros, toMicros: Micros): FaultInterval[] {
     return this.#all
       .filter(
-        ({ atMicros, endMicros = Number.POSITIVE_INFINITY }) =>
-          atMicros <= toMicros && endMicros >= fromMicros,
+        ({ isMissed, atMicros, endMicros = Number.POSITIVE_INFINITY }) =>
+          !isMissed && atMicros <= toMicros && endMicros >= fromMicros,
       )
-      .map(({ action: _, ...fault }) => fault)
+      .map(({ action: _, isMissed: __, ...fault }) => fault)
   }
 }
 

@@ -1,6 +1,7 @@
 import { Experiment, type Plan, type RunReport } from '../experiments/index.ts'
 import type { Micros } from '../model/index.ts'
 import type { LatencyRange } from '../simulator/index.ts'
+import { type MissedFault, missedFaultsOf } from './missed-faults.ts'
 import type { RecordedVerdict } from './recording.ts'
 import { verdictsAtEnd } from './verdicts.ts'
 
@@ -11,6 +12,7 @@ export interface Outcome {
   /** Set if the run played on after a violation: the time at which the violation ended the reported run. */
   readonly stoppedMicros?: Micros
   readonly verdicts: readonly RecordedVerdict[]
+  readonly missedFaults: readonly MissedFault[]
   readonly latency: readonly LatencyRange[]
   /** The number of decisions over time. It is sampled in a long run. */
   readonly growth: readonly { readonly atMicros: Micros; readonly decisions: number }[]
@@ -55,7 +57,12 @@ export class FirstPass {
     if (!experiment.isOver || !experiment.decide()) return
     const stopped = this.#stopped
     const outcome = stopped
-      ? { ...stopped, endMicros: world.nowMicros, stoppedMicros: stopped.endMicros }
+      ? {
+          ...stopped,
+          endMicros: world.nowMicros,
+          stoppedMicros: stopped.endMicros,
+          missedFaults: missedFaultsOf(experiment),
+        }
       : this.#outcomeOf(experiment)
     if (this.#playsOn && experiment.playOn()) {
       this.#stopped = outcome
@@ -71,6 +78,7 @@ export class FirstPass {
       report: { ...experiment.report(0) },
       endMicros: world.nowMicros,
       verdicts: verdictsAtEnd(experiment),
+      missedFaults: missedFaultsOf(experiment),
       latency: experiment.latency.ranges(),
       growth: [...this.#growth, { atMicros: world.nowMicros, decisions: experiment.decisions }],
     }

@@ -194,6 +194,7 @@ export class Recorder {
       fromMicros: this.#fromMicros,
       toMicros: nowMicros,
       isOver,
+      ...(experiment.isResumable && { isResumable: true }),
       endMicros: isOver ? nowMicros : Math.max(nowMicros, plan.endMicros),
       steps: this.#steps,
       messages: this.#messages.recorded,

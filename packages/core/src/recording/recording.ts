@@ -31,6 +31,8 @@ export interface Recording {
   readonly toMicros: Micros
   /** Whether the run has ended by `toMicros`. */
   readonly isOver: boolean
+  /** Set if the run has ended because all nodes have decided, and would go on for a fault after its end. */
+  readonly isResumable?: true
   /** The end of the time axis: when the run ended, or the latest that it can end. */
   readonly endMicros: Micros
   readonly steps: readonly RecordingStep[]

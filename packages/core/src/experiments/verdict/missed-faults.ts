@@ -1,5 +1,6 @@
 import type { FaultDriver, InjectedFault } from '../../simulator/faults/fault-driver.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
+import { whyMissed } from '../../simulator/faults/missed-fault.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import { formatMessageName } from '../../simulator/in-flight/message-name.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -21,6 +22,10 @@ export function missedFaults(plan: Plan, faults: FaultDriver): string[] {
       .filter(dropsNothing)
       .slice(0, maxRepeats)
       .map((fault) => `${formatFault(fault)}: no crashed node had such a message in flight`),
+    ...injected
+      .filter((fault) => !fault.otherMessages && whyMissed(fault))
+      .slice(0, maxRepeats)
+      .map((fault) => `${formatFault(fault)}: ${whyMissed(fault)}`),
     ...oneSided
       .slice(0, maxRepeats)
       .map(
@@ -40,6 +45,6 @@ function missedMessages(injected: readonly InjectedFault[]): string[] {
     if (!otherMessages) return []
     const others = otherMessages.map(formatMessageName).join(', ')
     const there = others === '' ? 'no message was' : `in flight were ${others}`
-    return [`${formatFault(injection)}: that message was not in flight; ${there}`]
+    return [`${formatFault(injection)}: ${whyMissed(injection)}; ${there}`]
   })
 }

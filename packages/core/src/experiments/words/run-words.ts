@@ -7,7 +7,7 @@ import type { Outcome } from '../../model/output.ts'
 import type { NodeRoles } from '../../model/roles.ts'
 import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
-import { faultText } from '../../simulator/faults/fault-table.ts'
+import { injectedFaultText } from '../../simulator/faults/missed-fault.ts'
 import { outcomeText, type ResultType } from './output-words.ts'
 import type { ViewWords } from './view-words.ts'
 
@@ -64,5 +64,5 @@ export function faultEventOf(
       (end !== undefined || one.nodes.join() === nodes),
   )
   if (!fault) return { text: action === undefined ? 'all faults end' : content.trim(), fault }
-  return { text: `${end ? `${faultEndWords}: ` : ''}${faultText(fault, roles)}`, fault }
+  return { text: `${end ? `${faultEndWords}: ` : ''}${injectedFaultText(fault, roles)}`, fault }
 }
