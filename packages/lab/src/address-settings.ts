@@ -1,10 +1,10 @@
 import type { Micros } from '@quorate/core/model'
 import { parseDuration } from '@quorate/core/simulator'
-import { recordingSetting } from './served-files.ts'
+import { localFileSetting, recordingSetting } from './served-files.ts'
 import { type Setting, textOf } from './setting-texts.ts'
 
 /** Each of these determines the whole screen, so it allows no other setting. */
-const completeSettings = ['map', 'file', recordingSetting]
+const completeSettings = ['map', 'file', recordingSetting, localFileSetting]
 /** The page reads these settings itself. All others belong to the scenario, and are validated with it. */
 const pageSettings = [...completeSettings, 'at', 'compare', 'challenge', 'exact', 'drawn']
 

@@ -8,11 +8,6 @@ import { showError } from './ui/notice.ts'
 const follow = () => void followAddress().catch(showError)
 
 window.addEventListener('hashchange', follow)
-// The browser ignores a link to the current URL, but the page may be showing a file instead.
-document.addEventListener('click', ({ target }) => {
-  const link = (target as Element).closest('a')
-  if (link?.href === location.href) follow()
-})
 document.addEventListener('dragover', (event) => event.preventDefault())
 document.addEventListener('drop', (event) => {
   event.preventDefault()

@@ -19,6 +19,11 @@ export function userProtocolPath(file: string): string {
   return `own/${encodeURIComponent(file)}`
 }
 
+/** The path of a text that says why a user's protocol cannot be loaded. It is empty if the server sees no reason. */
+export function loadErrorPath(file: string): string {
+  return `own/error/${encodeURIComponent(file)}.txt`
+}
+
 /** Whether a path is in one of the two folders that have the user's files. */
 export function isUserPath(path: string): boolean {
   return /^(opened|own)\//.test(path)
@@ -38,6 +43,9 @@ export function splitTokenPrefix(fullPath: string): { path: string; token: strin
 export const libraryParts = ['', '/checkers', '/machines', '/protocols'] as const
 
 export type LibraryPart = (typeof libraryParts)[number]
+
+/** The address setting of a file that the user has opened from disk. Its value is only the file's name. */
+export const localFileSetting = 'opened'
 
 /** The address setting that opens a served recording, instead of a file that the page must check itself. */
 // oxlint-disable-next-line vocabulary/no-retired-words -- an address

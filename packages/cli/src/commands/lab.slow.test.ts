@@ -196,6 +196,7 @@ describe("the lab's URL encodes its input", () => {
     [['--nodes', '3'], /^quorate: --nodes 3 of what\?/],
     [['missing.trace'], /^quorate: cannot read 'missing.trace': there is no such file/],
     [['picture.png'], /^quorate: picture.png is not a trace, counterexample, scenario or history/],
+    [['lists.edn'], /^quorate: .* check it with quorate transactions lists\.edn/],
     [['raft', '--fault', 'crash:9'], /^quorate: .*crash:9/],
     [['raft', '--export', 'site'], /^quorate: --export writes the whole site.*leave out raft/],
     [['--export', 'site', '--port', '8080'], /'--export <folder>' cannot be used with .*--port/],
@@ -205,6 +206,7 @@ describe("the lab's URL encodes its input", () => {
   ] as const)('%s is refused in one line', async ([words, message]) => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'picture.png'), new Uint8Array([137, 80, 78, 71, 0, 1]))
+    writeFileSync(join(folder, 'lists.edn'), '{:process 0, :type :ok, :value [[:append 1 5]]}')
     const { exitCode, stderr } = await quorateIn(folder, 'lab', '--no-open', ...words)
     expect(stderr).toMatch(message)
     expect(stderr).toMatch(/^[^\n]+\n$/)
@@ -263,7 +265,7 @@ describe("the token of the user's files", () => {
   }
 
   test.skipIf(!chromiumFound)(
-    `a browser keeps the token out of the address, and loads a protocol with it${unlessFound}`,
+    `a browser keeps the token out of the address, loads a protocol with it, and shows the line of an error${unlessFound}`,
     async () => {
       const profile = await newProfile()
       const folder = folderWithFiles()
@@ -286,6 +288,12 @@ describe("the token of the user's files", () => {
         writeFileSync(join(folder, 'few.ts'), "await import('./' + 'missing.ts')")
         const error = await (await visit(bare)).getByText('cannot be loaded').textContent()
         expect(error).not.toContain(url.searchParams.get('token'))
+        // Node.js has `process`, so only the browser can tell the line.
+        writeFileSync(join(folder, 'few.ts'), '\nprocess.cwd()')
+        await (await visit(bare)).getByText(/in the browser: process .*few\.ts:2$/).waitFor()
+        writeFileSync(join(folder, 'mine.ts'), "import { few } from './few.ts'\nexport default few")
+        writeFileSync(join(folder, 'few.ts'), '\nexport const few = (')
+        await (await visit(bare)).getByText(/SyntaxError.*few\.ts:2/).waitFor()
       }
       await withLab(['./mine.ts'], look, folder)
     },

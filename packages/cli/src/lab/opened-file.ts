@@ -12,6 +12,7 @@ import { unreadableFile } from '@quorate/engines/input/text-file'
 import { historyText } from '@quorate/engines/linearizable/history-file'
 import { MemoryLimit } from '@quorate/engines/linearizable/memory-limit'
 import { UsageError } from '@quorate/engines/usage-error'
+import { transactionHistoryAdvice } from '@quorate/lab'
 
 /** The largest file that the page can open. */
 const maxBytes = 100_000_000
@@ -56,6 +57,8 @@ function bytesOf(path: string): Buffer {
 
 async function history(path: string): Promise<Recorded> {
   const text = await historyText(path, new MemoryLimit(undefined))
+  const advice = transactionHistoryAdvice(text, path)
+  if (advice !== undefined) throw new UsageError(advice)
   try {
     readHistory(text, guessedFormat(text))
     return { kind: 'history' }

@@ -6,9 +6,11 @@ import { UsageError } from '@quorate/engines/usage-error'
 import { type CompiledFile, codeOf } from '@quorate/engines/user-files/build'
 import { buildOf } from '@quorate/engines/user-files/cached-build'
 import { isSourceCode } from '@quorate/engines/user-files/file-kinds'
+import { loadFile } from '@quorate/engines/user-files/import-file'
 import { libraryName } from '@quorate/engines/user-files/library-name'
+import { loadErrorText } from '@quorate/engines/user-files/load-error'
 import { completeImport } from '@quorate/engines/user-files/module-hooks'
-import { libraryParts, userProtocolPath } from '@quorate/lab'
+import { libraryParts, loadErrorPath, userProtocolPath } from '@quorate/lab'
 import { init, parse } from 'es-module-lexer'
 import { printNotice } from '../process/terminal-job.ts'
 import type { ServedFiles } from './lab-server.ts'
@@ -19,28 +21,72 @@ import type { ServedFiles } from './lab-server.ts'
  * @param file the path as the user typed it: `./my-protocol.ts`
  */
 export function serveUserProtocol(files: ServedFiles, file: string): void {
-  files.set(decodeURIComponent(userProtocolPath(file)), async () => {
+  serveModule(files, file)
+  files.set(decodeURIComponent(loadErrorPath(file)), async () => {
     await init
-    return Buffer.from(servedModule(files, file))
+    const reason = compileErrorIn(files, file) ?? (await errorOnNode(file))
+    if (reason !== undefined) printNotice(`The lab cannot load a protocol: ${reason}`)
+    return Buffer.from(reason ?? '')
   })
 }
 
-/** The compiled module or, if that fails, a module that throws the reason. */
-function servedModule(files: ServedFiles, file: string): string {
+function serveModule(files: ServedFiles, file: string): void {
+  files.set(decodeURIComponent(userProtocolPath(file)), async () => {
+    await init
+    try {
+      return Buffer.from(compiledModule(files, file).code)
+    } catch (error) {
+      return Buffer.from(`throw new RangeError(${JSON.stringify(reasonOf(error, file))})\n`)
+    }
+  })
+}
+
+/** The module as the browser gets it, and the user's files that it imports. */
+function compiledModule(files: ServedFiles, file: string): { code: string; imports: string[] } {
+  const text = readText(file)
+  const imports: string[] = []
+  if (!isSourceCode(file)) return { code: text, imports }
+  const entry = realpathSync(file)
+  const build = buildOf({ entry, unusedImports: 'node', format: 'module' })
+  const compiled = build.files[entry] as CompiledFile
+  const serve = (specifier: string) => {
+    const library = servedLibrary(files, specifier)
+    if (library !== undefined) return library
+    const completed = completeImport(compiled, specifier, pathToFileURL(entry).href)
+    const imported = importedFile(file, specifier, completed)
+    imports.push(imported)
+    serveModule(files, imported)
+    return userProtocolPath(imported)
+  }
+  return { code: withServedImports(file, codeOf(compiled) ?? text, serve), imports }
+}
+
+function reasonOf(error: unknown, file: string): string {
+  return error instanceof UsageError ? error.message : `${file}: ${String(error)}`
+}
+
+/** Why the file, or one that it imports, cannot be served. The browser would only say that such a file lacks an export. */
+function compileErrorIn(files: ServedFiles, file: string): string | undefined {
+  // The keys are absolute paths, because files that import each other get ever longer relative ones.
+  const found = new Map([[resolve(file), file]])
+  for (const one of found.values()) {
+    try {
+      for (const imported of compiledModule(files, one).imports)
+        found.set(resolve(imported), imported)
+    } catch (error) {
+      return reasonOf(error, one)
+    }
+  }
+  return undefined
+}
+
+/** Why the commands cannot load the file. Unlike a browser, their loader knows the file and the line of every error. */
+async function errorOnNode(file: string): Promise<string | undefined> {
   try {
-    const text = readText(file)
-    if (!isSourceCode(file)) return text
-    const entry = realpathSync(file)
-    const build = buildOf({ entry, unusedImports: 'node', format: 'module' })
-    const compiled = build.files[entry] as CompiledFile
-    const complete = (specifier: string) =>
-      completeImport(compiled, specifier, pathToFileURL(entry).href)
-    const serve = (specifier: string) => servedImport(files, file, specifier, complete(specifier))
-    return withServedImports(file, codeOf(compiled) ?? text, serve)
+    await loadFile(realpathSync(file))
+    return undefined
   } catch (error) {
-    const reason = error instanceof UsageError ? error.message : `${file}: ${String(error)}`
-    printNotice(`The lab cannot load a protocol: ${reason}`)
-    return `throw new RangeError(${JSON.stringify(reason)})\n`
+    return `${file} cannot be loaded: ${loadErrorText(error)}`
   }
 }
 
@@ -68,20 +114,19 @@ function withServedImports(
   return served + program.slice(end)
 }
 
-/** @param completed the specifier with its extension, and without an alias */
-function servedImport(
-  files: ServedFiles,
-  file: string,
-  specifier: string,
-  completed: string,
-): string {
+/** The path at which an entry point of the library is served. Undefined for any other specifier. */
+function servedLibrary(files: ServedFiles, specifier: string): string | undefined {
   const library = libraryName(specifier)
-  if (library !== undefined) {
-    const part = libraryParts.find(
-      (known) => specifier.replace(/^(@quorate\/core|quorate)/, '') === known,
-    )
-    if (part !== undefined) return serveLibrary(files, part, library)
-  }
+  const part = libraryParts.find(
+    (known) => specifier.replace(/^(@quorate\/core|quorate)/, '') === known,
+  )
+  return library === undefined || part === undefined
+    ? undefined
+    : serveLibrary(files, part, library)
+}
+
+/** @param completed the specifier with its extension, and without an alias */
+function importedFile(file: string, specifier: string, completed: string): string {
   if (!/^\.\.?\//.test(completed)) {
     const parts = libraryParts.map((part) => `quorate${part}`).join(', ')
     throw new UsageError(
@@ -92,8 +137,7 @@ function servedImport(
   const beside = `${folder}/${relative(folder, resolve(folder, completed))}`
   if (!existsSync(beside))
     throw new UsageError(`${file} imports ${specifier}, which does not exist`)
-  serveUserProtocol(files, beside)
-  return userProtocolPath(beside)
+  return beside
 }
 
 /**

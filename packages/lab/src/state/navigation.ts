@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals'
 import type { Recording } from '@quorate/core/recording'
 import { errorText } from '../error-text.ts'
-import { recordingSetting } from '../served-files.ts'
+import { localFileSetting, recordingSetting } from '../served-files.ts'
 import { textOf } from '../setting-texts.ts'
 import { notice, showError } from '../ui/notice.ts'
 import { type PageAddress, readAddress, writeAddress } from './page-address.ts'
@@ -21,6 +21,11 @@ export async function followAddress(): Promise<void> {
   opening.abort()
   notice.value = undefined
   const address = readAddress(location.hash)
+  const localFile = textOf(address.settings, localFileSetting)
+  if (localFile !== undefined) {
+    visit.value = undefined
+    return showError(`This page showed ${localFile}, but does not keep a file: open it again.`)
+  }
   const file = textOf(address.settings, 'file')
   const path = file ?? textOf(address.settings, recordingSetting)
   if (path === undefined) {
@@ -51,6 +56,9 @@ export async function openFile(
     const opened = await doTask('open', file, opening.signal)
     notice.value = undefined
     if ('settings' in opened) history[entry](null, '', writeAddress(opened))
+    // Otherwise a reload would show the earlier run in place of the file. A served file has its address already.
+    else if (entry === 'pushState')
+      history.pushState(null, '', writeAddress({ settings: [[localFileSetting, name]] }))
     visit.value = 'recording' in opened ? { name, ...opened } : opened
   } catch (error) {
     showError(`${name}: ${errorText(error)}`)

@@ -18,13 +18,14 @@ import { referenceModels } from '@quorate/core/model-checker/models/reference-mo
 import { type Recording, recordCounterexample, recordHistory } from '@quorate/core/recording'
 import { exactSettings } from '../scenario-settings.ts'
 import type { Setting } from '../setting-texts.ts'
+import { transactionHistoryAdvice } from '../transaction-history.ts'
 import { loadAnyProtocol } from './load-any-protocol.ts'
 
 /** A trace or a scenario opens as an editable run. A counterexample or a history is read-only. */
 export type Opened = { readonly settings: readonly Setting[] } | { readonly recording: Recording }
 
 /** @throws Error with one line that says what is wrong with the file */
-export async function openedFile(file: Blob): Promise<Opened> {
+export async function openedFile(file: File): Promise<Opened> {
   const bytes = new Uint8Array(await file.arrayBuffer())
   if (looksLikeTrace(bytes)) return await trace(bytes)
   const text = decodeText(bytes, 'the file')
@@ -32,6 +33,8 @@ export async function openedFile(file: Blob): Promise<Opened> {
   if (/^\s*\{/.test(text) && /"protocol"\s*:/.test(text)) return await scenarioInJson(text)
   if (/^protocol\s*:/m.test(text))
     throw new RangeError('the page does not read YAML: open this scenario with quorate lab FILE')
+  const advice = transactionHistoryAdvice(text, file.name)
+  if (advice !== undefined) throw new RangeError(advice)
   return history(text)
 }
 

@@ -2,10 +2,16 @@ import * as core from '@quorate/core'
 import * as checkers from '@quorate/core/checkers'
 import { ScenarioError } from '@quorate/core/experiments'
 import * as machines from '@quorate/core/machines'
+import { thrownText } from '@quorate/core/model'
 import { loadProtocol, protocolNames } from '@quorate/core/protocols'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
 import { provideDefineProtocol } from '@quorate/core/user-protocols/define-protocol.lab'
-import { type LibraryPart, userProtocolPath, withTokenPrefix } from '../served-files.ts'
+import {
+  type LibraryPart,
+  loadErrorPath,
+  userProtocolPath,
+  withTokenPrefix,
+} from '../served-files.ts'
 import * as protocols from './protocols-entry.ts'
 import { received } from './worker-token.ts'
 
@@ -32,25 +38,27 @@ export async function loadUserProtocol(file: string): Promise<void> {
   for (const known of protocolNames) await loadProtocol(known)
   provideDefineProtocol(core.defineProtocol)
   Object.assign(globalThis, { quorateLibrary: (part: LibraryPart) => library[part] })
-  // The worker is one folder below the page.
-  const url = new URL(
-    `../${withTokenPrefix(userProtocolPath(file), received.pageToken)}`,
-    location.href,
-  )
   try {
-    registerProtocolFile(file, await import(/* @vite-ignore */ url.href))
+    registerProtocolFile(file, await import(/* @vite-ignore */ urlOf(userProtocolPath(file))))
   } catch (error) {
-    throw new ScenarioError(await reasonOf(error, url, file))
+    throw new ScenarioError(await reasonOf(error, file))
   }
   loaded.add(file)
 }
 
-async function reasonOf(error: unknown, url: URL, file: string): Promise<string> {
-  const response = await fetch(url)
-  if (response.status === 401) return (await response.text()).trim()
-  if (!response.ok) return `this page does not have ${file}: open it with quorate lab ${file}`
-  if (error instanceof RangeError) return error.message
+function urlOf(path: string): string {
+  // The worker is one folder below the page.
+  return new URL(`../${withTokenPrefix(path, received.pageToken)}`, location.href).href
+}
+
+async function reasonOf(error: unknown, file: string): Promise<string> {
+  // A browser reports a syntax error without its file and line, so the server's reason comes first.
+  const response = await fetch(urlOf(loadErrorPath(file)))
+  if (!response.ok && response.status !== 401)
+    return `this page does not have ${file}: open it with quorate lab ${file}`
+  const reason = (await response.text()).trim()
+  if (reason !== '') return reason
+  if (error instanceof RangeError) return thrownText(error)
   // The browser's message may quote the URL of a module, which has the token.
-  // oxlint-disable-next-line error-text/no-matching -- removes the token, whatever the message says
-  return `${file} cannot be loaded: ${String(error).replaceAll(new URL('..', url).href, '')}`
+  return `${file} cannot be loaded in the browser: ${thrownText(error).replaceAll(urlOf(''), '')}`
 }

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { loadErrorPath } from '@quorate/lab'
 import { expect, test } from 'vitest'
 import { temporaryFolder } from '../testing/command.ts'
 import type { ServedFiles } from './lab-server.ts'
@@ -28,3 +29,25 @@ export default [Kind, a, b]`,
     'export default [Kind, a, b]',
   ])
 })
+
+test.for([
+  ['few.ts', 'export const a = 1\nconst b = (', /few\.ts:2/],
+  ['few.js', 'export const a = 1\nconst a = 2', /already been declared.*few\.js:2/],
+  ['few.js', 'export const a = 1\nthrow new Error("too few")', /too few, at few\.js:2/],
+  ['few.js', 'export const b = 1', /export named 'a', at mine\.ts:1/],
+  ['few.ts', "import 'lodash'", /few\.ts imports lodash: in the browser/],
+  ['few.ts', "import './mine.ts'\nexport const a = 1", /^$/],
+] as const)(
+  'the page can ask what is wrong with an imported %s: %j',
+  async ([name, code, reason]) => {
+    const folder = temporaryFolder()
+    const file = join(folder, 'mine.ts')
+    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
+    writeFileSync(file, `import { a } from './${name}'\nexport default () => a`)
+    writeFileSync(join(folder, name), code)
+    const files: ServedFiles = new Map()
+    serveUserProtocol(files, file)
+    const answer = files.get(decodeURIComponent(loadErrorPath(file))) as () => Promise<Uint8Array>
+    expect(String(await answer())).toMatch(reason)
+  },
+)
