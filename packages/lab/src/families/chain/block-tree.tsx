@@ -54,18 +54,12 @@ interface TreeProps extends FamilyProps {
 
 function TreeAndDetails(props: TreeProps) {
   const { playback, at } = props
-  /** The height of the block whose reversal risk is shown. */
-  const payment = useSignal<number | undefined>(undefined)
-  /** The block whose difficulty, timestamp and uncles are shown in full. */
-  const chosen = useSignal<string | undefined>(undefined)
-  const paid =
-    payment.value !== undefined && payment.value <= at.tip.height
-      ? payment.value
-      : defaultPayment(at)
-  const detailed = at.blocks.find((block) => keyOf(block) === chosen.value) ?? at.tip
+  const key = useSignal<string | undefined>(undefined)
+  const chosen = at.blocks.find((block) => keyOf(block) === key.value)
+  const paid = chosen ?? defaultPayment(at)
+  const detailed = chosen ?? at.tip
   const choose = (block: BlockAt) => {
-    chosen.value = keyOf(block)
-    if (block.state === 'chain') payment.value = block.height
+    key.value = keyOf(block)
   }
   return (
     <>
@@ -87,7 +81,7 @@ function Tree({
   detailed,
   onChoose,
 }: TreeProps & {
-  readonly paid: number
+  readonly paid: BlockAt
   readonly detailed: BlockAt
   readonly onChoose: (block: BlockAt) => void
 }) {
@@ -105,12 +99,13 @@ function Tree({
   // Many forks on a narrow screen are drawn smaller, so that all their heads stay in view.
   const scale = Math.min(1, width / layout.width)
   const height = 48 + layout.rows * geometry.rowHeight
+  const confirmed = paid.state === 'chain' ? at.tip.height : -1
   const style = { width: `${width / scale}px`, height: `${height}px`, scale: `${scale}` }
   return (
     <>
       <div class="tree-frame" style={{ height: `${height * scale}px` }}>
         <div class="tree" style={{ ...style, '--block-width': `${blockWidth}px` }}>
-          <Heights layout={layout} geometry={geometry} from={paid} to={at.tip.height} />
+          <Heights layout={layout} geometry={geometry} from={paid.height} to={confirmed} />
           <svg aria-hidden="true">
             {layout.blocks.map((placed) => (
               <Link key={placed.block.index} placed={placed} geometry={geometry} />
@@ -124,7 +119,7 @@ function Tree({
                 left: `${geometry.left(block.height)}px`,
                 top: `${rowMiddle(row, geometry) - 16}px`,
               }}
-              isPaid={block.state === 'chain' && block.height === paid}
+              isPaid={block.index === paid.index}
               isDetailed={hasFields && block.index === detailed.index}
               onChoose={() => onChoose(block)}
             />
@@ -180,45 +175,59 @@ function Heights({
 }
 
 /**
- * The height at which an attacker's branch starts, because its payment is there; otherwise a few blocks
- * below the tip.
+ * The block of the chain at the height at which an attacker's branch starts, because its payment is there; otherwise a
+ * few blocks below the tip.
  */
-function defaultPayment({ blocks, tip }: ChainAt): number {
+function defaultPayment({ blocks, tip }: ChainAt): BlockAt {
   const hidden = blocks.filter(({ state }) => state === 'hidden').map(({ height }) => height)
-  return Math.max(1, Math.min(tip.height, hidden.length > 0 ? Math.min(...hidden) : tip.height - 2))
+  const height = Math.max(1, hidden.length > 0 ? Math.min(...hidden) : tip.height - 2)
+  return blocks.find((block) => block.state === 'chain' && block.height === height) ?? tip
 }
 
 function Link({ placed, geometry }: { readonly placed: PlacedBlock; readonly geometry: Geometry }) {
-  const { block, row, from } = placed
+  const { block, row, from, foldedAfter } = placed
   if (block.height === 0) return null
   const [toX, toY] = [geometry.left(block.height), rowMiddle(row, geometry)]
   const x = from ? geometry.left(from.block.height) + geometry.blockWidth : toX - gapWidth + 4
   const y = rowMiddle(from?.row ?? row, geometry)
   const path = y === toY ? `M${x} ${y}H${toX}` : `M${x} ${y}h3q4 0 4 4V${toY - 4}q0 4 4 4H${toX}`
-  return <path class={block.state} d={path} />
+  const onward = foldedAfter.length > 0 ? `m${geometry.blockWidth} 0h${gapWidth}` : ''
+  return <path class={block.state} d={path + onward} />
 }
 
-/** On each link that skips blocks, their number, and the number of the reader's transactions in them. */
+/** The blocks that are not drawn: on each link that skips some, and after the last block that is drawn of a stale branch. */
 function Folds({
   layout,
   geometry,
   submitted,
 }: PartProps & { readonly submitted: ReadonlyMap<BlockAt, number> }) {
+  const half = (gapWidth + foldWidth) / 2
+  const folds = layout.blocks.flatMap(({ block, row, from, folded, foldedAfter }) => {
+    const left = geometry.left(block.height)
+    // A window of the recording may lack the oldest blocks of a fold.
+    const count = from ? block.height - from.block.height - 1 : folded.length
+    return [
+      { row, left: left - half + 3, count, blocks: folded },
+      {
+        row,
+        left: left + geometry.blockWidth + half,
+        count: foldedAfter.length,
+        blocks: foldedAfter,
+      },
+    ]
+  })
   return (
     <>
-      {layout.blocks.map(({ block, row, from, folded }) => {
-        const count = from ? block.height - from.block.height - 1 : 0
+      {folds.map(({ row, left, count, blocks }) => {
         if (count === 0) return null
-        const transactions = folded.reduce((sum, one) => sum + (submitted.get(one) ?? 0), 0)
+        const transactions = blocks.reduce((sum, one) => sum + (submitted.get(one) ?? 0), 0)
         const contents = transactions > 0 ? `, with ${transactions} of your transactions` : ''
         const text = `${pluralize(count, 'block')} not shown${contents}`
-        const left = geometry.left(block.height) - (gapWidth + foldWidth) / 2 + 3
-        const style = { left: `${left}px`, top: `${rowMiddle(row, geometry)}px` }
         return (
           <small
-            key={block.index}
+            key={`${row} ${left}`}
             class="fold"
-            style={style}
+            style={{ left: `${left}px`, top: `${rowMiddle(row, geometry)}px` }}
             role="img"
             aria-label={text}
             title={text}
@@ -249,34 +258,19 @@ function Block({
   readonly isDetailed: boolean
   readonly onChoose: () => void
 }) {
-  const { shownFields, miner, name, state, tipOf } = block
-  const tone = tipOf.length > 0 ? block.tone : ''
-  const text = blockText(block)
-  const shown = (
-    <>
-      {name} <b>{miner}</b>
-      <BlockFacts block={block} />
-    </>
-  )
-  const kind = `block ${state} ${tone} ${tipOf.length > 0 ? 'tip' : ''}`
-  if (state !== 'chain' && !shownFields) {
-    return (
-      <span class={kind} style={style} role="img" aria-label={text}>
-        {shown}
-      </span>
-    )
-  }
+  const { miner, name, state, tipOf } = block
   return (
     <button
       type="button"
-      class={kind}
+      class={`block ${state} ${tipOf.length > 0 ? `${block.tone} tip` : ''}`}
       style={style}
-      title={text}
-      aria-pressed={state === 'chain' ? isPaid : undefined}
+      title={blockText(block)}
+      aria-pressed={isPaid}
       aria-current={isDetailed || undefined}
       onClick={onChoose}
     >
-      {shown}
+      {name} <b>{miner}</b>
+      <BlockFacts block={block} />
     </button>
   )
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { recordRun } from '../testing/record-run.ts'
-import { chainAt } from './chain-at.ts'
+import { type BlockAt, type ChainAt, chainAt } from './chain-at.ts'
+import { nodesWithout, whyNoRisk } from './reversal-at.ts'
 
 const minutes = 60_000_000
 
@@ -25,7 +26,7 @@ test('a hidden branch is marked, and its miners work on it', () => {
   ])
 })
 
-test('during a partition, each side has a chain, and one of them is the fork', () => {
+test('during a partition, each side has a chain, and only the longer one confirms a payment', () => {
   const recording = recordRun({
     protocol: 'nakamoto',
     nodes: 10,
@@ -38,4 +39,10 @@ test('during a partition, each side has a chain, and one of them is the fork', (
   expect(forks).toMatchObject([{ tipOf: [0, 1, 2, 3] }])
   // Every other node is on the chain, at its end or one block before.
   expect(at?.tip.tipOf.every((node) => node > 3)).toBe(true)
+
+  const whole = chainAt(recording, recording.toMicros) as ChainAt
+  expect(whyNoRisk(forks?.[0] as BlockAt)).toContain('has no confirmations')
+  expect(whyNoRisk(whole.tip)).toBeUndefined()
+  expect(nodesWithout(whole.tip, whole)).toEqual([0, 1, 2, 3])
+  expect(nodesWithout(whole.blocks[1] as BlockAt, whole)).toEqual([])
 })

@@ -1,5 +1,26 @@
+import type { NodeId } from '@quorate/core/model'
 import type { ReversalRisk } from '@quorate/core/recording'
-import type { ChainAt } from './chain-at.ts'
+import type { BlockAt, ChainAt } from './chain-at.ts'
+
+/** Why a block has no probability of reversal. Undefined if it has one. */
+export function whyNoRisk({ state, height }: BlockAt): string | undefined {
+  if (height === 0) return 'The genesis block cannot be reversed.'
+  if (state === 'hidden') return 'Only its miner knows this block, so it has no confirmations.'
+  if (state === 'chain') return undefined
+  return 'This block is not in the longest chain, so it has no confirmations. Its payments count only if its branch wins, or if the chain includes them too.'
+}
+
+/** The nodes that follow a competing branch, which lacks this block of the chain. */
+export function nodesWithout(paid: BlockAt, { blocks, heads }: ChainAt): NodeId[] {
+  const byIndex = new Map(blocks.map((block) => [block.index, block]))
+  const lacks = (head: BlockAt) => {
+    let base: BlockAt | undefined = head
+    while (base && base.state !== 'chain') base = byIndex.get(base.parent ?? -1)
+    return (base?.height ?? 0) < paid.height
+  }
+  const lacking = heads.filter((head) => head.state === 'fork' && lacks(head))
+  return lacking.flatMap(({ tipOf }) => tipOf).sort((one, other) => one - other)
+}
 
 /** How a private branch that would undo a payment stands against the chain. */
 export interface Threat {

@@ -1,9 +1,10 @@
 import { percentText } from '@quorate/core/base/quantity'
+import { nodesText } from '@quorate/core/captions/caption-text'
 import type { ReversalRisk } from '@quorate/core/recording'
 import { Plot } from '../../ui/plot.tsx'
 import type { Playback } from '../playback.ts'
-import type { ChainAt } from './chain-at.ts'
-import { type Threat, threatTo } from './reversal-at.ts'
+import type { BlockAt, ChainAt } from './chain-at.ts'
+import { nodesWithout, type Threat, threatTo, whyNoRisk } from './reversal-at.ts'
 
 /** The least probability on the axis: 0.01%. */
 const floor = 1e-4
@@ -33,21 +34,47 @@ export function Reversal({
 }: {
   readonly playback: Playback
   readonly at: ChainAt
-  readonly paid: number
+  readonly paid: BlockAt
 }) {
   const risk = playback.recording.value.family.chain?.risk
   if (!risk || risk.byDepth.length === 0 || at.tip.height === 0) return null
+  const reason = whyNoRisk(paid)
+  return (
+    <section class="reversal" aria-labelledby="reversal-title">
+      <h3 id="reversal-title">
+        Can a payment in block {paid.height} ({paid.name}) still be reversed?
+      </h3>
+      {reason ? <p>{reason}</p> : <Risk risk={risk} at={at} paid={paid} />}
+    </section>
+  )
+}
+
+function Risk({
+  risk,
+  at,
+  paid,
+}: {
+  readonly risk: ReversalRisk
+  readonly at: ChainAt
+  readonly paid: BlockAt
+}) {
   const { isReal, share, measured } = risk
-  const depth = at.tip.height - paid + 1
+  const lacking = nodesWithout(paid, at)
+  const depth = at.tip.height - paid.height + 1
   const points = pointsOf(risk)
   const now = points.findLast((point) => point.depth <= depth) as Point
-  const threat = isReal ? threatTo(paid, at, risk) : undefined
+  const threat = isReal ? threatTo(paid.height, at, risk) : undefined
   const who = isReal
     ? `the attacker with ${percentText(share, { maxDecimals: 1 })}`
     : `somebody with ${percentText(share, { maxDecimals: 1 })}`
   return (
-    <section class="reversal" aria-labelledby="reversal-title">
-      <h3 id="reversal-title">Can a payment in block {paid} still be reversed?</h3>
+    <>
+      {lacking.length > 0 && (
+        <p class="fault">
+          The branch of {nodesText(lacking)} lacks this block. If that branch wins, the payment is
+          reversed without an attack, which the figure below does not count.
+        </p>
+      )}
       <dl>
         <div>
           <dt>
@@ -66,7 +93,7 @@ export function Reversal({
             ' A triangle marks an upper bound, where reversals were too rare to measure.'}
         </p>
       )}
-    </section>
+    </>
   )
 }
 

@@ -119,6 +119,22 @@ test("after a reorg, the tree shows the reader's blocks, or says where they are"
   expect(layoutIn(100).outOfView).toEqual(wanted)
 })
 
+test('a stale branch that is drawn in part counts its other blocks', () => {
+  const faults = ['partition:0|1,2,3@0s+600s']
+  const requests = ['submit a at 0@1s']
+  const scenario = { protocol: 'signed', nodes: 4, workload: 'none', for: '700s', faults, requests }
+  const [recording] = windowsOf(scenario, 100_000) as [Recording]
+  const at = chainAt(recording, recording.toMicros) as ChainAt
+  const branch = at.blocks.filter(({ state, miner }) => state === 'stale' && miner === 0)
+  expect(branch.length).toBeGreaterThan(10)
+  for (const wanted of [branch.slice(0, 1), branch.slice(5, 6)])
+    for (const width of [340, 460, 600]) {
+      const { blocks } = treeLayoutOf(at, { width, columnWidth: 99, foldWidth: 20 }, wanted)
+      const counted = blocks.flatMap((one) => [...one.folded, one.block, ...one.foldedAfter])
+      expect(counted.filter((block) => branch.includes(block))).toHaveLength(branch.length)
+    }
+})
+
 test('nine nodes that are all cut off have nine colours', () => {
   const faults = ['partition:0|1|2|3|4|5|6|7|8@0s']
   const scenario = { protocol: 'signed', nodes: 9, workload: 'none', for: '600s', faults }

@@ -17,15 +17,17 @@ export interface PlacedBlock {
   readonly row: number
   /** The nearest ancestor that is drawn. Undefined if the block's branch starts out of view. */
   readonly from: PlacedBlock | undefined
-  /** The ancestors between this block and `from`, which are not drawn. */
+  /** The ancestors between this block and `from`, or else the base of its branch. They are not drawn. */
   readonly folded: readonly BlockAt[]
+  /** If it is the last block that is drawn of a stale branch: the rest of that branch. */
+  readonly foldedAfter: readonly BlockAt[]
 }
 
 export interface TreeLayout {
   /** The left edge of the column of each height that is drawn, lowest height first. */
   readonly lefts: ReadonlyMap<number, number>
   readonly blocks: readonly PlacedBlock[]
-  /** The wanted blocks that are neither drawn nor in a fold between two blocks that are drawn. */
+  /** The wanted blocks that are neither drawn nor in a fold. */
   readonly outOfView: readonly BlockAt[]
   readonly rows: number
   /** It exceeds the room only if the heads and the bases of their forks alone need more. */
@@ -67,7 +69,9 @@ export function treeLayoutOf(
   const lefts = leftsOf([...heights], sizes)
   const blocks = placed(tree, lefts, live)
   const rows = 1 + maxOf(blocks.map(({ row }) => row))
-  const inView = new Set(blocks.flatMap(({ block, folded }) => [block, ...folded]))
+  const inView = new Set(
+    blocks.flatMap(({ block, folded, foldedAfter }) => [block, ...folded, ...foldedAfter]),
+  )
   const outOfView = wanted.filter((block) => !inView.has(block))
   return { lefts, blocks, outOfView, rows, width: widthOf(lefts, sizes) }
 }
@@ -109,6 +113,14 @@ class Tree {
     )
       blocks.push(one)
     return blocks
+  }
+
+  descendantsOf(block: BlockAt): BlockAt[] {
+    const branch = new Set([block.index])
+    // A block comes after its parent.
+    return this.blocks.filter(
+      ({ index, parent }) => parent !== undefined && branch.has(parent) && branch.add(index),
+    )
   }
 
   /** The indexes of these blocks and their ancestors. */
@@ -163,9 +175,12 @@ function placed(
     }
     // If the base is folded, a link to an earlier block would show a fork in the wrong place.
     let from = base && done.get(base.index)
+    const rest = tip.state === 'chain' ? [] : tree.descendantsOf(tip)
+    const nextColumn = [...lefts.keys()].find((height) => height > tip.height) ?? tip.height
     const span = {
       from: (from?.block ?? (branch[0] as BlockAt)).height + (from ? 1 : 0),
-      to: tip.height,
+      // A block in the next column would seem to continue the branch.
+      to: rest.length > 0 ? nextColumn : tip.height,
     }
     const isTaken = (row: number) =>
       spans.some((one) => one.row === row && one.from <= span.to + 1 && span.from <= one.to + 1)
@@ -173,7 +188,10 @@ function placed(
     while (isTaken(row)) row += 1
     spans.push({ row, ...span })
     for (const block of branch) {
-      from = { block, row, from, folded: from ? tree.between(block, from.block) : [] }
+      // Before the first column there is no room for a fold, and every branch starts out of view.
+      const start = from?.block ?? (lefts.get(block.height) ? base : undefined)
+      const folded = start ? tree.between(block, start) : []
+      from = { block, row, from, folded, foldedAfter: block === tip ? rest : [] }
       done.set(block.index, from)
     }
   }
