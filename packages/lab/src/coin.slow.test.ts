@@ -13,11 +13,16 @@ describe.skipIf(!chromiumFound)(`the coin in a browser${unlessFound}`, () => {
     await user.find(/^0 mines/).waitFor()
     await user.press('partition')
     await submit(user, 0, 'alice pays bob 60')
-    await submit(user, 1, 'alice pays carol 60')
+    await user.press(/^1 mines/)
+    await user.press('submit a transaction')
+    await user.find('Transaction', 'textbox').fill('alice pays carol 60 ')
+    await user.press('submit')
     await goTo(user, 400)
     expect(await user.read('.verdicts .all')).toBe('Violated')
     expect(await user.read('.state-table')).toMatch(/bob\s+60\s+–\s+carol\s+–\s+60/)
     await expectFork(user, viewport.width)
+    await user.pressControl(user.page.locator('.block.fork.tip'))
+    expect(await user.read('.reversal')).toMatch(/no confirmations[^%]*$/)
 
     await user.page.setViewportSize({ ...viewport, width: 375 })
     await user.page.locator('main.column').waitFor()
@@ -39,6 +44,10 @@ describe.skipIf(!chromiumFound)(`the coin in a browser${unlessFound}`, () => {
     expect(await user.read('.command')).toMatch(
       /^quorate new coin --example coin; quorate run \.\/coin\.ts .*'submit alice pays bob 60 at 0@/,
     )
+    await user.press('Report')
+    await user.press('Setup', 'tab')
+    await user.press('Remove: submit “alice pays carol 60” to node 1')
+    expect(user.fragment).toMatch(/^(?!.*carol).*bob/)
   })
 
   test('a repeat counts only if the reader sends it again', { tags: 'long' }, async () => {

@@ -84,6 +84,49 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     expect(await user.traceHash()).toBe(hashHere('#protocol=raft&network=lan&nodes=4&for=2s'))
   })
 
+  test('a step’s words stay whole, a double click injects one fault, and the end of a run offers none', async () => {
+    const user = await open('#protocol=raft&for=2s&think-time=200ms&at=1s')
+    // A name that is broken in the middle takes two lines.
+    const lineCount = await user.find('committed', 'rowheader').evaluate((name) => {
+      const range = document.createRange()
+      range.selectNodeContents(name)
+      return range.getClientRects().length
+    })
+    expect(lineCount).toBe(1)
+    await user.find('partition').dblclick()
+    await user.find('heal the network').waitFor()
+    expect(user.fragment.match(/intervene/g)).toHaveLength(1)
+    await user.page.keyboard.press('End')
+    await user.sees('The run ends here')
+    expect(await user.page.locator('.actions button, .draw-cut').count()).toBe(0)
+  })
+
+  test('the map keeps its selection for Back', async () => {
+    const user = await open('#map')
+    await user.find('Rows:', 'combobox').selectOption({ index: 0 })
+    await user.press('Paxos')
+    const before = await user.read('main')
+    await user.press('Run Paxos in the lab', 'link')
+    await user.page.locator('.node').first().waitFor()
+    await user.page.goBack()
+    await user.find('Paxos', 'heading').waitFor()
+    expect(await user.read('main')).toBe(before)
+  })
+
+  test('the labels of nine nodes do not overlap on a phone', async () => {
+    const user = await open('#protocol=nakamoto&nodes=9&until=1', 'mouse', phone)
+    const overlaps = await user.page.locator('.node .words').evaluateAll((labels) => {
+      const boxes = labels.map((label) => label.getBoundingClientRect())
+      const meet = (one: DOMRect, other: DOMRect) =>
+        one.left < other.right &&
+        other.left < one.right &&
+        one.top < other.bottom &&
+        other.top < one.bottom
+      return boxes.map((one) => boxes.filter((other) => other !== one && meet(one, other)).length)
+    })
+    expect(overlaps).toEqual(Array(9).fill(0))
+  })
+
   test('an invalid address gives a one-line error, with markup escaped', async () => {
     const user = await open('#map')
     for (const [fragment, message] of [
@@ -108,7 +151,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
       dataTransfer.items.add(new File([content], 'found.json'))
       document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }))
     }, counterexampleFile())
-    await user.sees('Both lead term 1')
+    await user.sees('both lead term 1')
     expect(await user.read('[role=tab][aria-selected=true]')).toBe('Explanation')
     await user.page.keyboard.press('ArrowLeft')
     expect(await user.read('.verdicts .all, .clock')).toMatch(/^Violated later\nStep 9/)
@@ -116,6 +159,10 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     await user.openFile('history.jsonl', historyFile)
     expect(await user.read('.unplaced')).toBe('× read → "<img src=x>"')
     expect(await user.barriers()).toEqual([])
+    await user.page.reload()
+    await user.sees('This page showed history.jsonl, but does not keep a file')
+    await user.openFile('lists.edn', '{:process 0, :type :ok, :f :txn, :value [[:append 1 5]]}')
+    await user.sees('check it with quorate transactions lists.edn')
 
     const accented = historyFile.replaceAll('<img src=x>', 'é')
     await user.openFile('wide.jsonl', Buffer.from(`\ufeff${accented}`, 'utf16le').swap16())

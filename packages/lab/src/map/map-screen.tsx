@@ -13,11 +13,28 @@ import type { MapEntry } from './map-entry.ts'
 type Axis = keyof DesignAxes
 const axes = Object.keys(designAxes) as Axis[]
 
+/** The axes, and the title of the chosen entry. */
+interface MapView {
+  readonly down: Axis
+  readonly across: Axis
+  readonly title?: string
+}
+
 /** The catalogue and real systems, placed by any two of the five design axes. */
 export default function MapScreen() {
   const [entries, setEntries] = useState<readonly MapEntry[]>([])
-  const [[down, across], setAxes] = useState<[Axis, Axis]>(['agreement', 'vote'])
-  const [chosen, choose] = useState<MapEntry | undefined>(undefined)
+  const [view, setView] = useState<MapView>(
+    history.state?.map ?? { down: 'agreement', across: 'vote' },
+  )
+  const change = (changed: Partial<MapView>) => {
+    const map = { ...view, ...changed }
+    // The browser's history keeps the view for Back and for a reload.
+    history.replaceState({ map }, '')
+    setView(map)
+  }
+  const { down, across } = view
+  const chosen = entries.find(({ title }) => title === view.title)
+  const choose = ({ title }: MapEntry) => change({ title })
   useEffect(() => {
     fetch('map.json')
       .then((response) => response.json())
@@ -34,12 +51,12 @@ export default function MapScreen() {
             <AxisChoice
               label="Rows"
               axis={down}
-              onChoose={(axis) => setAxes([axis, axis === across ? down : across])}
+              onChoose={(axis) => change({ down: axis, across: axis === across ? down : across })}
             />
             <AxisChoice
               label="Columns"
               axis={across}
-              onChoose={(axis) => setAxes([axis === down ? across : down, axis])}
+              onChoose={(axis) => change({ down: axis === down ? across : down, across: axis })}
             />
           </p>
           <Grid {...{ entries, down, across, chosen, choose }} />

@@ -6,6 +6,7 @@ import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { FaultInjector } from '../state/fault-injector.ts'
 import { lazy } from '../ui/lazy.tsx'
+import { ignoreSecondClick } from '../ui/single-click.ts'
 
 const TransactionForm = lazy(() => import('./transaction-form.tsx'))
 const StrategyPicker = lazy(() => import('./strategy-picker.tsx'))
@@ -15,6 +16,11 @@ interface Offer {
   readonly subject: string
   readonly actions: { readonly [text: string]: () => void }
   readonly children?: ComponentChildren
+}
+
+const tooLate: Offer = {
+  subject: 'The run ends here. To change it, move the cursor back.',
+  actions: {},
 }
 
 /** What an action on a node must ask the user first. */
@@ -56,6 +62,7 @@ export function ActionBar({
       },
     }
   }
+  if (injector.isTooLate.value) return <Buttons {...tooLate} injector={injector} />
   const isEmpty =
     !offer.children && !Object.keys(offer.actions).some((text) => injector.offers(text))
   return <Buttons {...(isEmpty ? unselected : offer)} injector={injector} />
@@ -76,7 +83,12 @@ function Buttons({
       bar.current?.querySelector('button')?.focus()
   })
   return (
-    <fieldset class="actions" aria-label="Inject a fault" ref={bar}>
+    <fieldset
+      class="actions"
+      aria-label="Inject a fault"
+      ref={bar}
+      onClickCapture={ignoreSecondClick}
+    >
       <span>{subject}</span>
       {buttons.map(([text, act]) => (
         <button key={text} type="button" onClick={act}>

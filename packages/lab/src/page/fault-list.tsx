@@ -1,40 +1,44 @@
-import { capitalize } from '@quorate/core/captions/caption-text'
-import { nodeName } from '@quorate/core/model/roles'
 import type { Edits } from '../state/edits.ts'
 import type { FaultInjector } from '../state/fault-injector.ts'
+import { ignoreSecondClick } from '../ui/single-click.ts'
 import { clockText } from '../ui/time-text.ts'
+import { listedFaults } from './listed-faults.ts'
 
-/** The run's faults, in chronological order. */
+/** The run's faults and requests, in chronological order. */
 export function FaultList({ injector }: { readonly injector: FaultInjector }) {
   const { player, settings } = injector.edits
-  const { faults } = player.outline.value
   const { roles } = player.recording.value.protocol
+  const faults = listedFaults(
+    settings.value,
+    player.outline.value.faults,
+    player.whole.value,
+    roles,
+  )
   const latest = player.latestMicros.value
-  const strategies = settings.value.filter(([name]) => name === 'byzantine').map(([, spec]) => spec)
+  const endMicros = player.endMicros.value
+  const digits = endMicros < 100e6 ? 3 : 1
+  const hasRequests = settings.value.some(([name]) => name === 'request')
   return (
     <section class="fault-list" aria-labelledby="faults-title">
       <div class="heading">
-        <h2 id="faults-title">Faults</h2>
+        <h2 id="faults-title">{hasRequests ? 'Faults and requests' : 'Faults'}</h2>
         <UndoRedo edits={injector.edits} />
       </div>
-      {faults.length + strategies.length === 0 && <p class="key">None yet.</p>}
-      <ul>
-        {strategies.map((spec) => {
-          const named = spec.replace(/^\d+/, (node) => nodeName(roles, Number(node)))
-          const text = capitalize(named.replace('=', ' is Byzantine: ').replace('@', ', from '))
-          return (
-            <li key={spec}>
-              {text}
-              <RemoveButton injector={injector} spec={spec} text={text} />
-            </li>
-          )
-        })}
-        {faults.map(({ spec, text, atMicros }) => (
-          <li key={`${spec} ${atMicros}`} class={atMicros > latest ? 'later' : ''}>
-            <time>{clockText(atMicros, 3)}</time>
-            <button type="button" class="what" onClick={() => player.goTo(atMicros)}>
-              {text}
-            </button>
+      {faults.length === 0 && <p class="key">None yet.</p>}
+      <ul onClickCapture={ignoreSecondClick}>
+        {faults.map(({ spec, text, atMicros, reason }) => (
+          <li key={`${spec} ${atMicros}`} class={(atMicros ?? 0) > latest ? 'later' : ''}>
+            {atMicros !== undefined && <time>{clockText(atMicros, digits, endMicros)}</time>}
+            <span>
+              {atMicros === undefined ? (
+                text
+              ) : (
+                <button type="button" class="what" onClick={() => player.goTo(atMicros)}>
+                  {text}
+                </button>
+              )}
+              {reason && <small>missed: {reason}</small>}
+            </span>
             <RemoveButton injector={injector} spec={spec} text={text} />
           </li>
         ))}

@@ -6,7 +6,7 @@ import { useRef } from 'preact/hooks'
 import type { Player } from '../state/player.ts'
 import { toneOf } from '../ui/period-tone.ts'
 import { faultEdges } from '../ui/recording-at.ts'
-import { clockText, roundStep, seconds } from '../ui/time-text.ts'
+import { roundStep, seconds, timeTicks } from '../ui/time-text.ts'
 
 /** How far a key moves the slider, as a share of the run. */
 const keyShares: { readonly [key: string]: number } = {
@@ -170,13 +170,18 @@ function Faults({ outline: { faults }, at, endMicros }: PartProps) {
 }
 
 function Ticks({ at, endMicros, isTimed }: PartProps & { readonly isTimed: boolean }) {
-  // A long run is counted in minutes or hours.
-  const unit = isTimed ? ([3_600e6, 60e6].find((micros) => endMicros >= 10 * micros) ?? 1) : 1e6
-  const step = roundStep(endMicros / unit / 9) * unit
-  const digits = Math.max(0, 6 - Math.floor(Math.log10(step)))
-  return Array.from({ length: Math.floor(endMicros / step) + 1 }, (_, index) => (
-    <span key={index} class="tick" style={{ left: at(index * step) }}>
-      {isTimed ? (index === 0 ? '0 s' : clockText(index * step, digits)) : (index * step) / unit}
+  return (isTimed ? timeTicks(endMicros) : stepTicks(endMicros)).map(({ atMicros, text }) => (
+    <span key={atMicros} class="tick" style={{ left: at(atMicros) }}>
+      {text}
     </span>
   ))
+}
+
+/** In a recording without time, one second stands for one step. */
+function stepTicks(endMicros: Micros) {
+  const step = roundStep(endMicros / 1e6 / 9)
+  return Array.from({ length: Math.floor(endMicros / 1e6 / step) + 1 }, (_, index) => ({
+    atMicros: index * step * 1e6,
+    text: index * step,
+  }))
 }

@@ -12,6 +12,7 @@ const links = {
   Lab: '#',
   Compare: '#compare',
   Map: '#map',
+  Sandbox: 'sandbox.html',
   Book: 'book/index.html',
   Manual: 'manual/index.html',
 } as const

@@ -17,7 +17,9 @@ export default function TransactionForm({ injector, node, onClose }: Props) {
   const { protocol, submissions = [] } = injector.edits.player.recording.value
   const { transactions = [] } = protocol
   const recent = [...new Set(submissions.map((one) => one.text))].slice(-maxRecentTexts)
-  const [text, setText] = useState('')
+  const [typed, setTyped] = useState('')
+  // A phone's keyboard adds a space after a word, and a rule would refuse the text for a reason that nobody can see.
+  const text = typed.trim()
   const input = useRef<HTMLInputElement>(null)
   useLayoutEffect(() => input.current?.focus(), [])
   return (
@@ -34,8 +36,10 @@ export default function TransactionForm({ injector, node, onClose }: Props) {
         placeholder="any text"
         autocapitalize="none"
         required
-        value={text}
-        onInput={(event) => setText(event.currentTarget.value)}
+        pattern=".*\S.*"
+        title="the text of a transaction"
+        value={typed}
+        onInput={(event) => setTyped(event.currentTarget.value)}
       />
       <button type="submit">submit</button>
       <button type="button" onClick={onClose}>
@@ -57,7 +61,7 @@ export default function TransactionForm({ injector, node, onClose }: Props) {
       )}
       <div class="suggestions">
         {[...new Set([...transactions, ...recent])].map((one) => (
-          <button key={one} type="button" onClick={() => setText(one)}>
+          <button key={one} type="button" onClick={() => setTyped(one)}>
             {one}
           </button>
         ))}

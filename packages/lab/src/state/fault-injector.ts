@@ -1,9 +1,11 @@
+import { computed } from '@preact/signals'
 import { maxOf } from '@quorate/core/base/long-lists'
 import { submitCommand } from '@quorate/core/experiments/scenario/submit-command'
 import type { Micros, NodeId } from '@quorate/core/model'
 import { endsLikeNonce } from '@quorate/core/model/transaction-nonce'
 import type { RecordedMessage } from '@quorate/core/recording'
 import { type Setting, textOf } from '../setting-texts.ts'
+import { endsBy } from '../ui/recording-at.ts'
 import { exactText } from '../ui/time-text.ts'
 import type { Edits } from './edits.ts'
 
@@ -21,13 +23,18 @@ export class FaultInjector {
   readonly edits: Edits
   /** Restricts the action bar to the buttons with these labels, as the rules of a challenge do. */
   offer: { readonly prompt: string; readonly actions: readonly string[] } | undefined
+  /** Whether the run is over at the cursor. An action takes effect after the cursor, so it would never happen. */
+  readonly isTooLate = computed(() => {
+    const { recording, cursorMicros } = this.edits.player
+    return endsBy(recording.value, cursorMicros.value)
+  })
 
   constructor(edits: Edits) {
     this.edits = edits
   }
 
   offers(action: string): boolean {
-    return this.offer?.actions.includes(action) ?? true
+    return !this.isTooLate.value && (this.offer?.actions.includes(action) ?? true)
   }
 
   crash(node: NodeId): void {
@@ -113,12 +120,17 @@ export class FaultInjector {
     this.inject(`repeat:${name}`)
   }
 
-  /** The setting that specifies a fault or a Byzantine strategy; undefined if chaos drew it. */
+  /** The setting that specifies a fault, a Byzantine strategy or a request; undefined if chaos drew it. */
   settingOf(spec: string): Setting | undefined {
-    return this.edits.settings.value.findLast(([, text]) => inMicros(text) === inMicros(spec))
+    const settings = this.edits.settings.value
+    // The text of a transaction may look like a time, so an exact match comes first.
+    return (
+      settings.findLast(([, text]) => text === spec) ??
+      settings.findLast(([, text]) => inMicros(text) === inMicros(spec))
+    )
   }
 
-  /** Removes one fault, wherever it is in the run. */
+  /** Removes one fault or request, wherever it is in the run. */
   remove(spec: string): void {
     const { settings, atMicros } = this.edits.address
     const given = this.settingOf(spec)

@@ -47,6 +47,11 @@ export function hasMoment(
   return fromMicros <= micros && (micros < toMicros || isOver)
 }
 
+/** Whether nothing can happen in a run after this time. */
+export function endsBy({ isOver, isResumable, toMicros }: Recording, micros: Micros): boolean {
+  return isOver && !isResumable && micros >= toMicros
+}
+
 /** A log as it was after one of its changes. */
 export interface LogAt {
   readonly firstIndex: number

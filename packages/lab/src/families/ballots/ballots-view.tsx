@@ -1,5 +1,6 @@
 import type { NodeId } from '@quorate/core/model'
 import { type FamilyProps, latestAt } from '../playback.ts'
+import { quorumText } from '../quorum-text.ts'
 import '../family.css'
 import './ballots.css'
 import { type BallotAt, ballotsAt } from './ballots-at.ts'
@@ -98,10 +99,7 @@ function Outcome({ ballot }: { readonly ballot: BallotAt }) {
     <>
       {value === undefined ? (
         <span>
-          <b>
-            {promised.length} of {needed}
-          </b>{' '}
-          promise it
+          <b>{quorumText(promised.length, needed)}</b> promise it
         </span>
       ) : (
         <span>

@@ -4,6 +4,7 @@ import { useRef, useState } from 'preact/hooks'
 import { toneOf } from '../../ui/period-tone.ts'
 import { useSize } from '../../ui/use-size.ts'
 import { type FamilyProps, isByzantineAt, isCorrectAt, isDownAt } from '../playback.ts'
+import { quorumText } from '../quorum-text.ts'
 import '../family.css'
 import './population.css'
 import { countsOf, opinionAt, sampleAt, splitAt } from './population-at.ts'
@@ -132,7 +133,7 @@ function Tally({
     counts.map(({ choice, count }) => `${count} for ${choice.name}`).join(', ') || 'no vote'
   const state = opinion?.isDecided
     ? 'It has decided.'
-    : `Its confidence is ${opinion?.confidence} of ${opinion?.needed}.`
+    : `Its confidence is ${quorumText(opinion?.confidence ?? 0, opinion?.needed ?? 0)}.`
   const tones = counts.flatMap(({ choice, count }) =>
     new Array<string>(count).fill(toneOf(choice.hue)),
   )

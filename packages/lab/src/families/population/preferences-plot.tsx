@@ -1,7 +1,7 @@
 import { useComputed } from '@preact/signals'
 import { toneOf } from '../../ui/period-tone.ts'
 import { Plot } from '../../ui/plot.tsx'
-import { clockText, roundStep } from '../../ui/time-text.ts'
+import { roundStep, seconds } from '../../ui/time-text.ts'
 import type { FamilyProps } from '../playback.ts'
 import { countsOf, spanOf, splitAt } from './population-at.ts'
 
@@ -42,7 +42,7 @@ export function PreferencesPlot({ playback }: FamilyProps) {
       <Plot
         label="The number of nodes that prefer each choice, over time"
         height={130}
-        x={{ title: '', ticks, text: (micros) => `${clockText(micros, digits)} s` }}
+        x={{ title: '', ticks, text: (micros) => seconds(micros, digits) }}
         y={{ title: 'nodes', ticks: [0, recording.nodes] }}
       >
         {({ x, y }) => (

@@ -4,6 +4,7 @@ import { useRef } from 'preact/hooks'
 import { toneOf } from '../../ui/period-tone.ts'
 import { useSize } from '../../ui/use-size.ts'
 import { type FamilyProps, isByzantineAt, latestAt } from '../playback.ts'
+import { quorumText } from '../quorum-text.ts'
 import '../family.css'
 import './views.css'
 import { outcomeOf, type View, viewsAt } from './views-at.ts'
@@ -189,7 +190,7 @@ function TallyCell({ tally, nodes }: { readonly tally: Tally; readonly nodes: nu
         })}
       </span>
       <small class={senders.length > 0 ? '' : 'unseen'}>
-        {from.length > needed ? `${from.length}, needs ${needed}` : `${from.length} of ${needed}`}
+        {quorumText(from.length, needed)}
         {conflicting.length > 0 && <b>{conflicting.length} conflicting</b>}
       </small>
     </>

@@ -2,6 +2,7 @@ import { useComputed, useSignal } from '@preact/signals'
 import type { NodeId, VotesSummary, VotingPhase } from '@quorate/core/model'
 import { useMemo } from 'preact/hooks'
 import { type FamilyProps, latestAt } from '../playback.ts'
+import { quorumText } from '../quorum-text.ts'
 import '../family.css'
 import './votes.css'
 import { saidBy, type Value, VotesIndex } from './votes-index.ts'
@@ -227,9 +228,7 @@ function Phase({
         <span class={outcome ? '' : 'unseen'}>{outcome ?? 'not yet'}</span>
       ) : (
         <span class={most ? '' : 'unseen'}>
-          <b>
-            {most?.[1] ?? 0} of {needed}
-          </b>{' '}
+          <b>{quorumText(most?.[1] ?? 0, needed)}</b>{' '}
           {outcome ?? (leading ? `for ${leading.letter}` : '')}
         </span>
       )}

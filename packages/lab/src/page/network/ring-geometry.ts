@@ -27,6 +27,12 @@ export function ringGeometry(order: readonly NodeId[], radius: number): RingGeom
   return { radius, nodeRadius, positionOf: (node) => points.get(node) ?? { x: 0, y: 0 } }
 }
 
+/** The height that a label beside a node has before it meets the label of a neighbour. */
+export function labelRoom(order: readonly NodeId[], { positionOf }: RingGeometry): number {
+  const heights = order.map(positionOf).flatMap(({ x, y }) => (x >= 1 ? y : []))
+  return minOf(heights.slice(1).map((y, index) => y - (heights[index] as number)))
+}
+
 /** The point on a circle at this fraction of a turn, clockwise from the top. */
 function onCircle(turn: number, radius: number): Point {
   const angle = turn * 2 * Math.PI

@@ -6,10 +6,12 @@ import { useSize } from '../../ui/use-size.ts'
 import { CutGesture } from './cut-gesture.tsx'
 import { Messages } from './messages.tsx'
 import { maxLabelledNodes, NodeButton } from './node-button.tsx'
-import { cutLines, type RingGeometry, ringGeometry } from './ring-geometry.ts'
+import { cutLines, labelRoom, type RingGeometry, ringGeometry } from './ring-geometry.ts'
 
 /** The margin around the ring for the nodes and their labels, in pixels. */
 const room = { beside: 96, above: 52 }
+/** Three lines, and a gap. */
+const fullLabelHeight = 50
 
 /**
  * The network as a ring: the nodes with their roles, the messages in flight, and a partition as a dashed
@@ -32,11 +34,13 @@ export function Ring({
   const { beside, above } = order.length > maxLabelledNodes ? { beside: 30, above: 32 } : room
   const radius = Math.max(56, Math.floor(Math.min(width / 2 - beside, height / 2 - above)))
   const geometry = useMemo(() => ringGeometry(order, radius), [order, radius])
+  const isOdd = order.length % 2 === 1 && order.length < 8
+  const isCrowded = labelRoom(order, geometry) < fullLabelHeight
   useRoving(ring, '.node')
   return (
     <fieldset
       ref={ring}
-      class={order.length % 2 === 1 && order.length < 8 ? 'ring odd' : 'ring'}
+      class={`ring${isOdd ? ' odd' : ''}${isCrowded ? ' crowded' : ''}`}
       aria-label="Nodes and messages"
       disabled={isDisabled}
       onPointerDown={() => isDisabled || (player.leader ?? player).pause()}
