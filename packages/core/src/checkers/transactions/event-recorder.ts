@@ -1,15 +1,11 @@
 import { shortened } from '../../base/shortened-text.ts'
 import { HistoryError } from '../history.ts'
-import {
-  eventTypeOf,
-  isClientName,
-  withoutColon,
-} from '../linearizability/recorded/recorded-event.ts'
-import type { Findings } from './findings.ts'
+import { type EventType, withoutColon } from '../linearizability/recorded/recorded-event.ts'
+import { Findings } from './findings.ts'
 import type { TransactionModel } from './report.ts'
 import { IntList } from './storage/int-list.ts'
-import { operationKinds, outcomes, type TransactionTable } from './storage/transaction-table.ts'
-import { jsonText, nil } from './storage/value-codes.ts'
+import { operationKinds, outcomes, TransactionTable } from './storage/transaction-table.ts'
+import { jsonText, nil, type ValueCodes } from './storage/value-codes.ts'
 
 /** An event of a history, as Jepsen records it. Other fields are ignored. */
 export interface TransactionEvent {
@@ -25,32 +21,30 @@ export interface TransactionEvent {
    * The event's function, normally `txn`. An event with another function is skipped, unless it has micro-operations.
    */
   readonly f?: string
-  /** The event's number, by which the report names the transaction. */
+  /**
+   * The event's number, by which the report names the transaction. Events without times, or with equal times, are
+   * ordered by their indexes.
+   */
   readonly index?: number
   /**
-   * When the event happened. The checker takes the real-time order from the order of the events. It uses the times only
-   * to detect events that are out of order.
+   * When the event happened, as a number or as a date in the format of RFC 3339. If one event of a client has a time, all
+   * need one, and the times give the order of the events.
    */
-  readonly time?: number | bigint
+  readonly time?: number | bigint | string
+  /** @internal Jepsen's EDN is ordered by index or by line, and its times can only contradict that order. */
+  readonly isTimeAdvisory?: boolean
 }
 
-const expected = 'expected micro-operations such as [["append", 1, 5], ["r", 2, null]]'
-const excerpt = (value: unknown) => shortened(jsonText(value), 200)
+/** An event does not fit those before it, which a different order of the events may cure. */
+export class PairingError extends HistoryError {}
 
-/** Validates events, pairs completions with their invocations, and fills a table. */
+const expected = 'expected micro-operations such as [["append", 1, 5], ["r", 2, null]]'
+export const excerpt = (value: unknown) => shortened(jsonText(value), 200)
+
+/** Validates the events of clients, pairs completions with their invocations, and fills a table. */
 export class EventRecorder {
-  /** The events that were not transactions. */
-  otherEvents = 0
-  /** The functions of the clients' events among them. */
-  readonly otherFunctions = new Set<string>()
-  /** The first completion whose time is before that of an `ok` that precedes its invocation. */
-  lineOutOfOrder: number | undefined
-  private lastCompletionTime = Number.NEGATIVE_INFINITY
-  /** By process, `lastCompletionTime` at its latest invocation. */
-  private readonly timesAtInvocation: number[] = []
-  private events = 0
-  private readonly table: TransactionTable
-  private readonly findings: Findings
+  readonly table: TransactionTable
+  readonly findings: Findings
   private readonly keys = new Map<number, number>()
   private readonly processes = new Map<number, number>()
   /** By process, its transaction that has not completed. */
@@ -58,46 +52,52 @@ export class EventRecorder {
   /** The line from which the model was detected. */
   private modelLine: number | undefined
 
-  constructor(table: TransactionTable, findings: Findings) {
-    this.table = table
-    this.findings = findings
+  constructor(model: TransactionModel | undefined, codes: ValueCodes, maxExamples: number) {
+    this.table = new TransactionTable(model, codes)
+    this.findings = new Findings(this.table, maxExamples)
   }
 
-  add(event: TransactionEvent, line = this.events + 1): void {
-    const position = this.events++
-    if (typeof event !== 'object' || event === null) {
-      throw new HistoryError(`line ${line} has ${excerpt(event)}; expected an event`)
-    }
-    if (typeof event.process === 'string' && !isClientName(event.process)) {
-      this.otherEvents++
-      return
-    }
-    const type = typeOf(event, line)
+  /**
+   * Returns the event's transaction, or -1 if the event belongs to another function.
+   * @throws PairingError before it has stored anything of the event
+   */
+  add(event: TransactionEvent, type: EventType, index: number, line: number): number {
     const process = this.processOf(event.process)
-    this.checkTime(type, process, event.time, line)
     const pending = this.pending.get(process)
-    const index = event.index === ((event.index as number) | 0) ? event.index : position
     if (type !== 'invoke' && pending >= 0) {
       this.complete(pending, type, event.value, index, line)
-    } else if (isOtherFunction(event)) {
-      this.otherEvents++
-      this.otherFunctions.add(excerpt(event.f))
-    } else {
-      this.checkPairing(event, type, pending, line)
-      const transaction = this.begin(process, event.value, index, line)
-      if (type === 'invoke') return
-      this.table.invocationLine.set(transaction, -1)
-      this.complete(transaction, type, event.value, index, line)
+      return pending
     }
+    if (isOtherFunction(event)) return -1
+    this.checkPairing(event, type, pending, line)
+    const transaction = this.begin(process, event.value, type, index, line)
+    if (type !== 'invoke') this.complete(transaction, type, event.value, index, line)
+    return transaction
   }
 
-  /** Jepsen's times are a little out of order, so only the reversal of whole transactions counts. */
-  private checkTime(type: string, process: number, given: unknown, line: number): void {
-    const time = typeof given === 'bigint' ? Number(given) : given
-    if (typeof time !== 'number') return
-    if (type === 'ok' && time > this.lastCompletionTime) this.lastCompletionTime = time
-    if (type === 'invoke') this.timesAtInvocation[process] = this.lastCompletionTime
-    else if (time < (this.timesAtInvocation[process] ?? time)) this.lineOutOfOrder ??= line
+  /** One of a transaction's two events, rebuilt from the table. */
+  eventOf(transaction: number, isCompletion: boolean): TransactionEvent {
+    const { table } = this
+    const { codes } = table
+    const isList = table.model === 'list-append'
+    const value: unknown[] = []
+    const end = table.endOperation(transaction)
+    for (let operation = table.firstOperation.get(transaction); operation < end; operation++) {
+      const key = codes.originalOf(table.keyCodes.get(table.key.get(operation)))
+      const kind = table.kind.get(operation)
+      const code = table.value.get(operation)
+      if (kind === operationKinds.write)
+        value.push([isList ? 'append' : 'w', key, codes.originalOf(code)])
+      else if (kind === operationKinds.unknownRead || !isCompletion) value.push(['r', key, null])
+      else if (!isList) value.push(['r', key, codes.originalOf(code)])
+      else value.push(['r', key, table.elementsOf(operation).map((one) => codes.originalOf(one))])
+    }
+    const process = codes.originalOf(table.processCodes.get(table.process.get(transaction)))
+    return {
+      type: isCompletion ? table.outcomeNameOf(transaction) : 'invoke',
+      ...(process !== null && { process: process as number | string }),
+      value,
+    }
   }
 
   private checkPairing(event: TransactionEvent, type: string, pending: number, line: number): void {
@@ -107,27 +107,35 @@ export class EventRecorder {
     const who =
       event.process === undefined ? 'without a process' : `of process ${excerpt(event.process)}`
     if (pending >= 0) {
-      throw new HistoryError(
+      throw new PairingError(
         `line ${line} invokes a transaction ${who}, but the one of line ${table.invocationLine.get(pending)} has not completed; give each concurrent client its own process`,
       )
     }
-    throw new HistoryError(
+    throw new PairingError(
       table.hasInvocations
         ? `line ${line} completes a transaction ${who} that was not invoked`
         : `line ${table.completionLine.get(0)} completes a transaction that was not invoked; events must be in the order in which they happened`,
     )
   }
 
-  private begin(process: number, value: unknown, index: number, line: number): number {
+  private begin(
+    process: number,
+    value: unknown,
+    type: EventType,
+    index: number,
+    line: number,
+  ): number {
     if (!Array.isArray(value)) {
-      throw new HistoryError(`line ${line} has the value ${excerpt(value)}; ${expected}`)
+      const message = `line ${line} has the value ${excerpt(value)}; ${expected}`
+      // A completion needs no value if its invocation turns up later.
+      throw type === 'invoke' ? new HistoryError(message) : new PairingError(message)
     }
     const { table } = this
     const transaction = table.transactionCount
     table.outcome.push(outcomes.info)
     table.process.push(process)
     table.index.push(index)
-    table.invocationLine.push(line)
+    table.invocationLine.push(type === 'invoke' ? line : -1)
     table.completionLine.push(-1)
     table.invokedBeforeCompletion.push(-1)
     table.firstOperation.push(table.operationCount)
@@ -277,14 +285,6 @@ export class EventRecorder {
     this.pending.push(-1)
     return processCodes.length - 1
   }
-}
-
-function typeOf({ type }: TransactionEvent, line: number): TransactionEvent['type'] {
-  if (type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info') return type
-  const known = typeof type === 'string' ? eventTypeOf(type) : undefined
-  if (known !== undefined) return known
-  const found = type === undefined ? 'no type' : `the type ${excerpt(type)}`
-  throw new HistoryError(`line ${line} has ${found}; expected invoke, ok, fail or info`)
 }
 
 /** The function of a micro-operation, or undefined if the value is not one. */

@@ -3,8 +3,6 @@ import type { AnomalyExample, MicroOperation, ReportedTransaction, Scalar } from
 import { operationKinds, type TransactionTable } from './storage/transaction-table.ts'
 import { listText, scalarText } from './wording.ts'
 
-const outcomeNames = ['ok', 'fail', 'info', 'ok'] as const
-
 /** Counts the anomalies of a history, and puts the first of each type into words. */
 export class Findings {
   readonly found = new Map<AnomalyType, { count: number; examples: AnomalyExample[] }>()
@@ -47,7 +45,7 @@ export class Findings {
     return {
       name: `T${table.index.get(transaction)}`,
       process: table.codes.valueOf(table.processCodes.get(table.process.get(transaction))),
-      outcome: outcomeNames[table.outcome.get(transaction)] as ReportedTransaction['outcome'],
+      outcome: table.outcomeNameOf(transaction),
       invocationLine: lineOrNull(table.invocationLine.get(transaction)),
       completionLine: lineOrNull(table.completionLine.get(transaction)),
       operations: Array.from({ length }, (_, i) => this.microOperation(first + i)),

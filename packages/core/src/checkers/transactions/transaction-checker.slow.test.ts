@@ -228,15 +228,6 @@ describe('events', () => {
     expect(report.levels['read-uncommitted']).toBe('violated')
   })
 
-  test('a realtime anomaly gets a note if the times contradict the order of the events', () => {
-    const notesWith = (times: number[]) =>
-      checkTransactions(
-        sequential('ax1', 'rx').map((event, i) => ({ ...event, time: times[i] ?? 0 })),
-      ).notes
-    expect(notesWith([1, 3, 2, 4])).toEqual([])
-    expect(notesWith([1, 4, 2, 3])).toEqual([expect.stringContaining('line 4 has an earlier time')])
-  })
-
   test('events that are no transactions are counted, and a pending transaction is info', () => {
     const { counts, notes } = checkTransactions([
       { type: 'info', process: 'nemesis', f: 'kill', value: 'n1' },

@@ -1,8 +1,8 @@
 import { didYouMean } from '../../base/nearest-name.ts'
 import { explainCycle } from './cycles/explain-cycle.ts'
 import { findCycles } from './cycles/find-cycles.ts'
-import { EventRecorder, type TransactionEvent } from './event-recorder.ts'
-import { Findings } from './findings.ts'
+import { EventOrder } from './event-order.ts'
+import type { TransactionEvent } from './event-recorder.ts'
 import { Analysis } from './inference/analysis.ts'
 import { inferFromLists } from './inference/list-append.ts'
 import { inferFromRegisters } from './inference/rw-register.ts'
@@ -10,7 +10,6 @@ import type { VersionOrder, VersionOrderOptions } from './inference/version-orde
 import { type ConsistencyModel, consistencyModelOf, decidedModels } from './isolation-levels.ts'
 import { type TransactionModel, type TransactionReport, transactionModels } from './report.ts'
 import { searchLevels } from './search/level-search.ts'
-import { TransactionTable } from './storage/transaction-table.ts'
 import { reportOf } from './verdicts.ts'
 
 /** What to check. The options for the version order apply only to registers. */
@@ -42,9 +41,7 @@ export interface TransactionOptions extends VersionOrderOptions {
 export class TransactionChecker {
   private readonly options: TransactionOptions
   private readonly models: readonly ConsistencyModel[]
-  private readonly table = new TransactionTable()
-  private readonly findings: Findings
-  private readonly recorder: EventRecorder
+  private readonly events: EventOrder
   private report: TransactionReport | undefined
 
   /** @throws RangeError if a model is unknown, or `maxSearchSteps` is negative */
@@ -61,24 +58,24 @@ export class TransactionChecker {
       consistencyModels.length === 0
         ? ['strict-serializable']
         : [...new Set(consistencyModels.map(knownModel))]
-    this.table.model = model
-    this.findings = new Findings(this.table, maxExamples)
-    this.recorder = new EventRecorder(this.table, this.findings)
+    this.events = new EventOrder(model, maxExamples)
   }
 
   /**
-   * Adds the next event. The order of the events is their order in real time.
+   * Adds the next event. The events are ordered by `time` if they have one, and then by `index`. Without either, add them
+   * in the order in which they happened.
    * @param line where the event is in its file, for messages. The default is the event's number, counted from 1.
    * @throws HistoryError if the event is malformed, or writes a value to a key for the second time
    */
   add(event: TransactionEvent, line?: number): void {
     if (this.report !== undefined) throw new Error('an event was added after finish()')
-    this.recorder.add(event, line)
+    this.events.add(event, line)
   }
 
   /**
    * Ends the history and checks it. A transaction that has not completed counts as `info`, which means that its outcome
    * is unknown.
+   * @throws HistoryError if the events, once they are in order, do not form transactions
    */
   finish(): TransactionReport {
     this.report ??= this.check()
@@ -86,7 +83,8 @@ export class TransactionChecker {
   }
 
   private check(): TransactionReport {
-    const { table, findings, recorder, options, models } = this
+    const { events, options, models } = this
+    const { table, findings } = events.finish()
     const analysis = new Analysis(table, findings)
     let versionOrder: VersionOrder | undefined
     if (table.model === 'rw-register') versionOrder = inferFromRegisters(analysis, options)
@@ -101,7 +99,7 @@ export class TransactionChecker {
     }
     const assumed = versionOrder?.assumedPairs() ?? []
     const proved = searchLevels({ analysis, assumed, cutShort }, models, options.maxSearchSteps)
-    return reportOf({ table, recorder, findings, cutShort, proved }, models)
+    return reportOf({ table, events, findings, cutShort, proved }, models)
   }
 }
 

@@ -1,6 +1,6 @@
 import { examined, type Finding, judge } from '../../model/verdict.ts'
 import { type AnomalyType, anomalyTypes, definitionOf } from './anomalies.ts'
-import type { EventRecorder } from './event-recorder.ts'
+import type { EventOrder } from './event-order.ts'
 import type { Findings } from './findings.ts'
 import {
   type ConsistencyModel,
@@ -18,7 +18,7 @@ import { nil } from './storage/value-codes.ts'
 /** All that a check has found out. */
 export interface Evidence {
   readonly table: TransactionTable
-  readonly recorder: EventRecorder
+  readonly events: EventOrder
   readonly findings: Findings
   /** The types of cycle whose search reached its limit. */
   readonly cutShort: ReadonlySet<AnomalyType>
@@ -105,7 +105,7 @@ function sessionNotes(models: readonly ConsistencyModel[], { proved }: Evidence)
   })
 }
 
-function countsOf({ table, recorder }: Evidence): TransactionReport['counts'] {
+function countsOf({ table, events }: Evidence): TransactionReport['counts'] {
   let [fail, info] = [0, 0]
   const processes = new Uint8Array(table.processCodes.length)
   for (let transaction = 0; transaction < table.transactionCount; transaction++) {
@@ -121,7 +121,7 @@ function countsOf({ table, recorder }: Evidence): TransactionReport['counts'] {
     info,
     keys: table.keyCodes.length,
     processes: processes.reduce((sum, isUsed) => sum + isUsed, 0),
-    otherEvents: recorder.otherEvents,
+    otherEvents: events.otherEvents,
   }
 }
 
@@ -136,21 +136,13 @@ function readsOf(table: TransactionTable): { all: number; empty: number } {
   return { all, empty }
 }
 
-function notesOf({ recorder, findings, cutShort }: Evidence, areReadsEmpty: boolean): string[] {
+function notesOf({ events, cutShort }: Evidence, areReadsEmpty: boolean): string[] {
   const notes: string[] = []
   if (areReadsEmpty) notes.push('Every read found its key empty, so the history shows little.')
-  if (recorder.otherFunctions.size > 0) {
-    const functions = [...recorder.otherFunctions].slice(0, 5).join(', ')
+  if (events.otherFunctions.size > 0) {
+    const functions = [...events.otherFunctions].slice(0, 5).join(', ')
     notes.push(
       `Events with these functions have no micro-operations and were skipped: ${functions}.`,
-    )
-  }
-  const usesRealTime = [...findings.found.keys()].some(
-    (type) => type.endsWith('-realtime') || type === 'cyclic-versions',
-  )
-  if (usesRealTime && recorder.lineOutOfOrder !== undefined) {
-    notes.push(
-      `Real time was taken from the order of the events, but line ${recorder.lineOutOfOrder} has an earlier time than a completion before it. If the times are right, sort the events by time.`,
     )
   }
   if (cutShort.size > 0) {

@@ -1,7 +1,8 @@
 import { HistoryError } from '../../history.ts'
 import type { RecordedEvent } from './recorded-event.ts'
 
-type Timed = RecordedEvent & { readonly time: number | bigint }
+type LineEvent = Pick<RecordedEvent, 'line' | 'process' | 'isClient' | 'type' | 'f' | 'time'>
+type Timed = LineEvent & { readonly time: number | bigint }
 
 /**
  * Rejects events whose timestamps contradict their line order, as in concatenated logs. A recorder takes a
@@ -9,7 +10,7 @@ type Timed = RecordedEvent & { readonly time: number | bigint }
  * whole operations.
  * @throws HistoryError that names both operations
  */
-export function checkLineOrder(events: readonly RecordedEvent[]): void {
+export function checkLineOrder(events: Iterable<LineEvent>): void {
   /** Of the operations that have returned, the call with the latest time. */
   let latest: Timed | undefined
   const open = new Map<string, { readonly call: Timed; readonly before: Timed | undefined }>()

@@ -39,13 +39,15 @@ export interface FoundCycles {
  * for G-single among the cycles without adjacent rw edges.
  */
 export function findCycles(edges: Dependencies, limits: CycleLimits): FoundCycles {
-  const { hasInvocations } = edges.table
+  const { hasInvocations, hasEqualTimes } = edges.table
+  const impliesProcessOrder = hasInvocations && !hasEqualTimes
   if (hasInvocations) addRealtimeEdges(edges)
-  else addProcessEdges(edges, () => true)
+  if (!impliesProcessOrder) addProcessEdges(edges, () => true)
   const components = componentsOf(wholeGraph(edges), labelsOf(edgeKinds.rw, needs.realtime))
   if (components.count === 0) return { cycles: [], cutShort: new Set() }
-  // Realtime order implies process order, so process edges are needed only in the components found so far.
-  if (hasInvocations) addProcessEdges(edges, (transaction) => components.of[transaction] !== -1)
+  // If real time implies the process order, process edges are needed only in the components found so far.
+  if (impliesProcessOrder)
+    addProcessEdges(edges, (transaction) => components.of[transaction] !== -1)
   const graph = cyclicGraph(edges, components.of)
   const collector = new CycleCollector(graph, limits)
   const maxOrder = hasInvocations ? needs.realtime : needs.process

@@ -174,7 +174,8 @@ export class EventReader {
   }
 
   private ednEvent(source: string): unknown {
-    return plainDatum(new EdnReader(source, this.line).read())
+    const fields = plainDatum(new EdnReader(source, this.line).read()) as object
+    return { ...fields, isTimeAdvisory: true }
   }
 
   private isAtCommentLine(): boolean {

@@ -1,3 +1,4 @@
+import { isEventTime } from '../../linearizability/recorded/field-names.ts'
 import type { ScannedText } from './scanned-text.ts'
 
 /** The fields of an event that the checker reads, before they are validated. */
@@ -8,10 +9,11 @@ export interface EventFields {
   f: unknown
   index: unknown
   time: unknown
+  isTimeAdvisory: boolean
 }
 
 /** All events get the same shape, which keeps the checker's property lookups fast. */
-export function emptyEvent(): EventFields {
+export function emptyEvent(isTimeAdvisory: boolean): EventFields {
   return {
     type: undefined,
     process: undefined,
@@ -19,6 +21,7 @@ export function emptyEvent(): EventFields {
     f: undefined,
     index: undefined,
     time: undefined,
+    isTimeAdvisory,
   }
 }
 
@@ -32,6 +35,7 @@ export function setField(event: EventFields, name: string, value: unknown): bool
   else if (name === 'f') [old, event.f] = [event.f, value]
   else if (name === 'index') [old, event.index] = [event.index, value]
   else if (name === 'time') [old, event.time] = [event.time, value]
+  else if (isEventTime(name)) Object.assign(event, { [name]: value })
   return old === undefined
 }
 

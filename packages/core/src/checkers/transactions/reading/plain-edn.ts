@@ -21,7 +21,7 @@ export class PlainEdn {
   /** Parses the map at a position, if it is plain. */
   eventAt(position: number): EventFields | undefined {
     this.position = position + 1
-    const event = emptyEvent()
+    const event = emptyEvent(true)
     for (let next = this.peek(); next !== 0x7d; next = this.peek()) {
       const name = next === 0x3a ? this.keyword() : undefined
       if (name === undefined) return undefined

@@ -5,6 +5,7 @@ import type { ScannedText } from './scanned-text.ts'
 const maxDepth = 8
 
 const anyNumber = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
+const longInteger = /^\d{16,40}$/
 
 /**
  * A fast path for the JSON that nearly all events use: an object on one line, with numbers, null, arrays,
@@ -23,14 +24,14 @@ export class PlainJson {
   /** Parses the object at a position, if it is plain. */
   eventAt(position: number): EventFields | undefined {
     this.position = position
-    const event = emptyEvent()
+    const event = emptyEvent(false)
     let next = 0
     do {
       this.position++
       const name = this.peek() === 0x22 ? this.string() : undefined
       if (name === undefined || this.peek() !== 0x3a) return undefined
       this.position++
-      const value = this.value(0, name !== 'time')
+      const value = this.value(0)
       if (value === undefined || !setField(event, name, value)) return undefined
       next = this.peek()
     } while (next === 0x2c)
@@ -45,11 +46,15 @@ export class PlainJson {
     return code
   }
 
-  private value(depth: number, mustBeExact: boolean): unknown {
+  private value(depth: number): unknown {
     const code = this.peek()
     if (code === 0x2d || (code >= 0x30 && code <= 0x39)) {
+      const start = this.position
       const number = this.number()
-      return mustBeExact && Math.abs(number ?? 0) > Number.MAX_SAFE_INTEGER ? undefined : number
+      if (Math.abs(number ?? 0) <= Number.MAX_SAFE_INTEGER) return number
+      // Times in nanoseconds are that large, and rounding them would make different times equal.
+      const written = this.scanned.text.slice(start, this.position)
+      return longInteger.test(written) ? BigInt(written) : undefined
     }
     if (code === 0x22) return this.string()
     if (code === 0x5b && depth === 1) return this.microOperation()
@@ -65,10 +70,10 @@ export class PlainJson {
     const f = this.peek() === 0x22 ? this.string() : undefined
     if (f === undefined || this.peek() !== 0x2c) return undefined
     this.position++
-    const key = this.value(2, true)
+    const key = this.value(2)
     if (key === undefined || this.peek() !== 0x2c) return undefined
     this.position++
-    const value = this.value(2, true)
+    const value = this.value(2)
     if (value === undefined || this.peek() !== 0x5d) return undefined
     this.position++
     return [f, key, value]
@@ -79,7 +84,7 @@ export class PlainJson {
     this.position++
     let next = this.peek()
     while (next !== 0x5d) {
-      const item = this.value(depth + 1, true)
+      const item = this.value(depth + 1)
       if (item === undefined) return undefined
       items.push(item)
       next = this.peek()

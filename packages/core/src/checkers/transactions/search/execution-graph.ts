@@ -53,7 +53,8 @@ export class ExecutionGraph {
     }
     this.addWriteEdges(question.assumed)
     this.addReadEdges()
-    if (order === needs.process) this.addProcessEdges()
+    if (order === needs.process || (this.hasRealtime && this.table.hasEqualTimes))
+      this.addProcessEdges()
     if (this.hasRealtime) this.addRealtimeEdges()
   }
 

@@ -1,10 +1,11 @@
 import type { TransactionModel } from '../report.ts'
 import { IntList } from './int-list.ts'
 import { PairTable } from './pair-table.ts'
-import { ValueCodes } from './value-codes.ts'
+import type { ValueCodes } from './value-codes.ts'
 
 /** `mismatched` is an `ok` that differs from its invocation. Like `info`, it may have had any effect. */
 export const outcomes = { ok: 0, fail: 1, info: 2, mismatched: 3 } as const
+const outcomeNames = ['ok', 'fail', 'info', 'ok'] as const
 
 /** A read stays `unknownRead` unless its transaction completes with `ok`. */
 export const operationKinds = { write: 0, read: 1, unknownRead: 2 } as const
@@ -17,7 +18,12 @@ export class TransactionTable {
   model: TransactionModel | undefined
   /** False for a history of completions only, which says nothing about real time. */
   hasInvocations = false
-  readonly codes = new ValueCodes()
+  /**
+   * Whether a transaction completed at the very time at which a later one was invoked. Real time then does not order the
+   * two, so it no longer implies the order within a process.
+   */
+  hasEqualTimes = false
+  readonly codes: ValueCodes
   readonly keyCodes = new IntList()
   readonly processCodes = new IntList()
 
@@ -52,6 +58,11 @@ export class TransactionTable {
   /** By key, its newest list. It differs from the first only if reads disagree. */
   readonly lastList = new IntList()
 
+  constructor(model: TransactionModel | undefined, codes: ValueCodes) {
+    this.model = model
+    this.codes = codes
+  }
+
   get transactionCount(): number {
     return this.outcome.length
   }
@@ -69,6 +80,11 @@ export class TransactionTable {
   /** The outcome of a micro-operation's transaction. */
   outcomeOf(operation: number): number {
     return this.outcome.get(this.transaction.get(operation))
+  }
+
+  /** The type of a transaction's completion. */
+  outcomeNameOf(transaction: number): 'ok' | 'fail' | 'info' {
+    return outcomeNames[this.outcome.get(transaction)] as 'ok' | 'fail' | 'info'
   }
 
   isSameTransaction(a: number, b: number): boolean {

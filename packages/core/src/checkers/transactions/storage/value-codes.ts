@@ -13,16 +13,23 @@ const maxInterned = 2 ** 24 - 1
  */
 export class ValueCodes {
   private readonly codes = new Map<Scalar | bigint, number>()
-  private readonly values: Scalar[] = []
+  private readonly values: (Scalar | bigint)[] = []
 
   codeOf(value: unknown): number {
     if (typeof value === 'number' && (value | 0) === value && value >= 0) return value | 0
     return value === null || value === undefined ? nil : this.intern(value)
   }
 
+  /** The value as a report has it, where a large integer is a string. */
   valueOf(code: number): Scalar | null {
+    const value = this.originalOf(code)
+    return typeof value === 'bigint' ? String(value) : value
+  }
+
+  /** A value that has this code. */
+  originalOf(code: number): Scalar | bigint | null {
     if (code >= 0) return code
-    return code === nil ? null : (this.values[-2 - code] as Scalar)
+    return code === nil ? null : (this.values[-2 - code] as Scalar | bigint)
   }
 
   private intern(value: unknown): number {
@@ -39,7 +46,7 @@ export class ValueCodes {
     }
     const code = -2 - this.values.length
     this.codes.set(scalar, code)
-    this.values.push(typeof scalar === 'bigint' ? String(scalar) : scalar)
+    this.values.push(scalar)
     return code
   }
 }

@@ -53,7 +53,8 @@ export type DefinedModel = keyof typeof definitions
 
 export function precedes(a: SmallTransaction, b: SmallTransaction, order: Order): boolean {
   if (order === 'none' || a.outcome !== 'ok' || a.completed > b.invoked) return false
-  return order === 'realtime' || a.process === b.process
+  if (a.process === b.process) return true
+  return order === 'realtime' && (a.times ?? a).completed < (b.times ?? b).invoked
 }
 
 /** Tries every commit order, with and without each transaction whose outcome is unknown. */

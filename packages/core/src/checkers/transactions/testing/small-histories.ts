@@ -16,6 +16,8 @@ export interface SmallTransaction {
   /** The indexes of its two events. */
   invoked: number
   completed: number
+  /** What a coarse clock showed at its two events. Without a clock, the indexes give the order in real time. */
+  readonly times?: { readonly invoked: number; readonly completed: number }
   readonly operations: readonly SmallOperation[]
 }
 

@@ -1,0 +1,172 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { Random } from '../../base/random.ts'
+import { scaled } from '../../testing/scaled.ts'
+import { HistoryError } from '../history.ts'
+import { EventReader } from './reading/event-reader.ts'
+import { hasExecution } from './testing/executions.ts'
+import { concurrent, sequential, session } from './testing/notation.ts'
+import { eventsOf, smallHistory } from './testing/small-histories.ts'
+import { checkTransactions, TransactionChecker } from './transaction-checker.ts'
+
+function checkText(text: string) {
+  const checker = new TransactionChecker()
+  const reader = new EventReader((event, line) => checker.add(event, line))
+  reader.write(text)
+  reader.end()
+  return checker.finish()
+}
+
+const withFields = (events: readonly object[], name: string, values: readonly unknown[]) =>
+  events.map((event, i) => ({ ...event, [name]: values[i] }))
+const json = (events: readonly object[]) => events.map((event) => JSON.stringify(event)).join('\n')
+const edn = (events: readonly object[]) =>
+  json(events)
+    .replace(/"([a-z]+)":?/g, ':$1 ')
+    .replaceAll('null', 'nil')
+
+/** A read of the empty key in the first two lines, and an append in the last two. */
+const readFirst = sequential('rx', 'ax1')
+const appendFirst = sequential('ax1', 'rx')
+
+describe('JSON is ordered by time', () => {
+  const epochNanos = 1_767_225_600_000_000_000n
+  test.each([
+    ['numbers', (time: number) => `${time}`],
+    ['fractions', (time: number) => `1767225600.00${time}`],
+    ['nanoseconds that a number cannot hold', (time: number) => `${epochNanos + BigInt(time)}`],
+    ['dates', (time: number) => `"2026-01-31T12:00:00.00000000${time}Z"`],
+  ])('given as %s', (_, written) => {
+    const verdict = (events: readonly object[]) =>
+      checkText(
+        json(withFields(events, 'time', [3, 4, 1, 2])).replace(
+          /"time":(\d)/g,
+          (__, time) => `"time":${written(Number(time))}`,
+        ),
+      ).verdict
+    expect(verdict(readFirst)).toBe('violated')
+    expect(verdict(appendFirst)).toBe('held')
+  })
+
+  test('the report keeps the names and lines of the file', () => {
+    const { anomalies } = checkText(json(withFields(readFirst, 'time', [3, 4, 1, 2])))
+    expect(anomalies[0]?.examples[0]?.cycle?.map(({ explanation }) => explanation)).toContain(
+      'T3 completed (line 4) before T1 was invoked (line 1).',
+    )
+  })
+
+  test('equal times are concurrent, except within a process', () => {
+    const verdict = (events: readonly object[]) =>
+      checkText(json(withFields(events, 'time', [1, 2, 2, 3]))).verdict
+    expect(verdict(appendFirst)).toBe('held')
+    expect(verdict(session('ax1', 'rx'))).toBe('violated')
+  })
+
+  test('the completions of a process are ordered without invocations too', () => {
+    const completions = session('ax1', 'rx').filter(({ type }) => type === 'ok')
+    const level = (times: number[]) =>
+      checkText(json(withFields(completions, 'time', times))).levels['strong-session-serializable']
+    expect([level([1, 2]), level([2, 1])]).toEqual(['violated', 'held'])
+  })
+
+  test('a large key stays distinct from its text when the events are sorted', () => {
+    const text = json(withFields(sequential('ry', 'ax1', 'rx'), 'time', [5, 6, 1, 2, 3, 4]))
+    const withKeys = (x: string, y: string) => text.replaceAll('"x"', x).replaceAll('"y"', y)
+    expect(checkText(withKeys('9007199254740993', '"9007199254740993"')).counts.keys).toBe(2)
+  })
+
+  test('events that are not transactions are counted once', () => {
+    const others = [
+      { type: 'ok', process: 7, f: 'init', time: 2 },
+      { type: 'info', process: 'nemesis', f: 'kill' },
+      { type: 'invoke', process: 7, f: 'init', time: 1 },
+    ]
+    const events = withFields(appendFirst, 'time', [3, 4, 5, 6]).reverse()
+    const { counts } = checkText(json([others[0], ...events, others[1], others[2]] as object[]))
+    expect(counts).toMatchObject({ transactions: 2, ok: 2, otherEvents: 3 })
+  })
+
+  test.each([
+    [[1, 2, null, 4], 'line 3 has no "time", but line 1 has one: all need one, or none'],
+    [[undefined, 2, 3, 4], 'line 1 has no "time", but line 2 has one: all need one, or none'],
+    [[1, 2, 'noon', 4], 'line 3 has the "time" "noon"; expected a number or a date'],
+    [[2, 1, 3, 4], 'line 2 completes a transaction that was not invoked'],
+  ])('the times %j are refused', (times, message) => {
+    const check = () => checkText(json(withFields(appendFirst, 'time', times)))
+    expect(check).toThrow(HistoryError)
+    expect(check).toThrow(message)
+  })
+})
+
+describe.each([
+  ['EDN', edn, 'time'],
+  ['JSON with another name for the time', json, 'timestamp'],
+])('%s is ordered by index or by line', (_, write, name) => {
+  test('times that swap two whole transactions are refused', () => {
+    expect(() => checkText(write(withFields(readFirst, name, [3, 4, 1, 2])))).toThrow(
+      'line 4: by its timestamp the transaction ended before the transaction of line 1 began',
+    )
+  })
+
+  test('times that are only a little out of order change nothing', () => {
+    expect(checkText(write(withFields(appendFirst, name, [1, 3, 2, 4]))).verdict).toBe('violated')
+  })
+
+  test('indexes decide, whatever the lines and the times say', () => {
+    const timed = withFields(readFirst, name, [1, 2, 3, 4])
+    expect(checkText(write(withFields(timed, 'index', [2, 3, 0, 1]))).verdict).toBe('violated')
+  })
+
+  test('an index that two logs both use is refused', () => {
+    expect(() => checkText(write(withFields(readFirst, 'index', [0, 1, 0, 1])))).toThrow(
+      'line 3 has the index 0, as has line 1',
+    )
+  })
+
+  test.each([[[-1, -1, -1, -1]], [[2, 1, 2, 1]]])(
+    'the indexes %j do not number the events, so the lines decide',
+    (indexes) => {
+      const events = withFields(concurrent('ax1', 'rx'), 'index', indexes)
+      expect(checkText(write(events)).verdict).toBe('held')
+    },
+  )
+})
+
+const levels = [
+  'strong-read-committed',
+  'strong-session-snapshot-isolation',
+  'strong-snapshot-isolation',
+  'strong-session-serializable',
+  'strict-serializable',
+] as const
+
+test.each(['list-append', 'rw-register'] as const)(
+  'shuffled events of %s with a coarse clock get the levels that a search of all executions gives',
+  (model) => {
+    const random = new Random(fc.readConfigureGlobal().seed ?? 1)
+    const disagreements: string[] = []
+    let changedByClock = 0
+    for (let run = 0; run < scaled(400); run++) {
+      const exact = smallHistory(random, model, false)
+      const eventsPerTick = 1 + random.below(5)
+      const tick = (index: number) => Math.floor(index / eventsPerTick)
+      const transactions = exact.transactions.map((one) => ({
+        ...one,
+        times: { invoked: tick(one.invoked), completed: tick(one.completed) },
+      }))
+      const expected = levels.map((level) => hasExecution({ model, transactions }, level))
+      if (expected.at(-1) !== hasExecution(exact, 'strict-serializable')) changedByClock++
+      const events = eventsOf(exact).map((event, index) => ({ ...event, index, time: tick(index) }))
+      const byProcess = events.toSorted((a, b) => Number(a.process) - Number(b.process))
+      const concatenated = byProcess.map(({ index: _, ...event }) => event)
+      for (const order of [events, concatenated, random.shuffle([...events])]) {
+        const report = checkTransactions(order)
+        const found = levels.map((level) => report.levels[level] !== 'violated')
+        if (found.join() !== expected.join())
+          disagreements.push(JSON.stringify({ found, expected, order }))
+      }
+    }
+    expect(disagreements.slice(0, 1)).toEqual([])
+    expect(changedByClock).toBeGreaterThan(0)
+  },
+)
