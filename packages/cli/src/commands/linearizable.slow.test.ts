@@ -3,7 +3,9 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { gzipSync } from 'node:zlib'
+import { etcdLogs } from '@quorate/core/testing/etcd-logs'
 import { longUnless } from '@quorate/core/testing/long-tier'
+import { ifPresent } from '@quorate/core/testing/outside-data'
 import { describe, expect, test } from 'vitest'
 import {
   quorate,
@@ -237,31 +239,64 @@ describe('quorate linearizable', () => {
     }
   })
 
-  test('optionally treats nil reads as Knossos does, and reports if the verdict depends on them', async () => {
-    const history = (...reads: string[]) =>
-      file(
-        ['0 :invoke :write 1', '0 :ok :write 1', ...reads]
-          .map((event) => `${event.replaceAll(' ', '\t')}\n`)
-          .join(''),
+  describe('a read of nil after a write', () => {
+    const events = (...later: string[]) =>
+      ['0 invoke write 1', '0 ok write 1', '1 invoke read nil', '1 ok read nil', ...later].map(
+        (event) => /^(\d) (\w+) (\w+) (.*)$/.exec(event)?.slice(1) as string[],
       )
-    const path = history('1 :invoke :read nil', '1 :ok :read nil')
-    const { exitCode, stdout } = await quorate('linearizable', path)
-    expect(exitCode).toBe(1)
-    expect(stdout).toContain(
-      'it rests on reads of nil, as if each found nothing; if nil means that it is not known what was read, as Knossos takes it, say --nil-reads unknown: then there is an order',
-    )
-    const told = await quorate('linearizable', path, '--nil-reads', 'unknown')
-    expect(told.exitCode).toBe(3)
-    expect(told.stdout).toContain('1 read of nil left out')
-    const both = history(
-      '1 :invoke :read nil',
-      '1 :ok :read nil',
-      '0 :invoke :cas [1 2]',
-      '0 :fail :cas [1 2]',
-    )
-    expect((await quorateJson('linearizable', both)).doubts).toEqual([
-      expect.stringContaining('say --failed-cas nothing --nil-reads unknown: then there is'),
-    ])
+    const writers = {
+      'a log': ([process, type, f, value]: string[]) => `${process}\t:${type}\t:${f}\t${value}`,
+      EDN: ([process, type, f, value]: string[]) =>
+        `{:process ${process}, :type :${type}, :f :${f}, :value ${value}}`,
+    }
+
+    describe.each(Object.entries(writers))('in %s', (_, write) => {
+      const history = (...later: string[]) =>
+        file(
+          events(...later)
+            .map(write)
+            .join('\n'),
+        )
+      const thenReads = (value: number) => history('1 invoke read nil', `1 ok read ${value}`)
+
+      test('is inconclusive until the user chooses its meaning', async () => {
+        const path = thenReads(1)
+        const { exitCode, stdout } = await quorate('linearizable', path)
+        expect(exitCode).toBe(3)
+        expect(stdout).toContain(
+          'line 4 is not linearizable if a read of nil found no value, but the history is linearizable if its result is unknown, as in Knossos; choose with --nil-reads value or --nil-reads unknown',
+        )
+        expect((await quorate('linearizable', path, '--nil-reads', 'value')).exitCode).toBe(1)
+        const unknown = await quorate('linearizable', path, '--nil-reads', 'unknown')
+        expect(unknown.exitCode).toBe(0)
+        expect(unknown.stdout).toContain('1 read of nil left out')
+      })
+
+      test('does not hide a later violation that holds under both meanings', async () => {
+        expect(await quorateJson('linearizable', thenReads(2))).toMatchObject({
+          verdict: 'violated',
+          unplaced: { returnLine: 6 },
+          nilReadsLeftOut: 1,
+        })
+      })
+
+      test('does not hide that a violation rests on a failed swap', async () => {
+        const path = history('0 invoke cas [1 2]', '0 fail cas [1 2]')
+        expect((await quorateJson('linearizable', path)).doubts).toEqual([
+          expect.stringContaining('say --failed-cas nothing: then this violation disappears'),
+        ])
+      })
+    })
+
+    test('is a violation in JSON, where null means empty', async () => {
+      const lines = events().map(([process, type, f, value]) =>
+        JSON.stringify({ process, type, f, value: value === 'nil' ? null : Number(value) }),
+      )
+      expect(await quorateJson('linearizable', file(lines.join('\n')))).toMatchObject({
+        verdict: 'violated',
+        doubts: [],
+      })
+    })
   })
 
   test('suggests other interpretations of the file', async () => {
@@ -470,3 +505,14 @@ test('quorate linearizable refuses bad input in one line', async () => {
     /needs about \d+ MB of memory, and --limit-memory allows 100 MB/,
   )
 })
+
+test.runIf(etcdLogs.every(({ text }) => text))(
+  `Jepsen's logs of etcd get porcupine's verdicts with the default flags ${ifPresent}`,
+  async () => {
+    const paths = etcdLogs.map(({ text = '' }) => file(text))
+    const { histories } = await quorateJson('linearizable', ...paths)
+    expect(histories.map(({ verdict }: { verdict: string }) => verdict)).toEqual(
+      etcdLogs.map(({ linearizable }) => (linearizable ? 'linearizable' : 'violated')),
+    )
+  },
+)

@@ -76,7 +76,7 @@ export function addLinearizable(program: Command): void {
     )
     .option(
       '--nil-reads <meaning>',
-      'how to interpret a read that returned nil. With value, the key was empty. With unknown, the result is unknown, as in Knossos (default: value)',
+      'how to interpret a read that returned nil. With value, the key was empty. With unknown, the result is unknown, as in Knossos. The default is value, but in EDN and logs, a violation that needs this meaning is inconclusive',
       nilReads,
     )
     .option(

@@ -19,12 +19,16 @@ import {
   ownHistory,
 } from '@quorate/core/checkers/linearizability'
 import { judgeHistory } from '@quorate/core/checkers/linearizability/history-verdict'
+import {
+  mayRestOnNilReads,
+  underBothReadings,
+} from '@quorate/core/checkers/linearizability/recorded/nil-reads'
 import type { Job } from '../job.ts'
 import { UsageError } from '../usage-error.ts'
 import { decidedInProcess } from './custom-model-process.ts'
 import { type Decided, liveLine, type TimeLimit, unfinished } from './decision.ts'
 import { historyText } from './history-file.ts'
-import type { HistoryReport, LaxReading } from './history-report.ts'
+import type { HistoryReport } from './history-report.ts'
 import { MemoryLimit } from './memory-limit.ts'
 
 export interface CheckOptions {
@@ -65,7 +69,7 @@ export const defaultCheck: CheckOptions = {
 export async function checkHistoryFile(
   path: string,
   options: CheckOptions,
-  inJob: (search: (job: Job) => Promise<Decided>) => Promise<Decided>,
+  inJob: <Result>(search: (job: Job) => Promise<Result>) => Promise<Result>,
 ): Promise<HistoryReport> {
   const started = performance.now()
   const memory = new MemoryLimit(options.maxBytes)
@@ -75,23 +79,26 @@ export async function checkHistoryFile(
     const format = options.format ?? guessedFormat(text)
     const recorded = readHistory(text, format)
     const model = options.model ?? guessedObject(recorded)
-    const modelled = modelledHistory(model, recorded, options)
+    const asChosen = modelledHistory(model, recorded, options)
     const timeLimit: TimeLimit = {
       maxSeconds: options.maxSeconds,
       secondsNow: () => (performance.now() - started) / 1000,
     }
     const limits = { maxStates: options.maxStates, maxBytes: memory.searchBytes() }
-    const { outcome, parts, interrupted } = await inJob((job) =>
-      typeof model === 'string'
-        ? decided(modelled, limits, memory, timeLimit, job)
-        : decidedInProcess(
-            modelled.history,
-            { modelPath: model.path, text, format, ...limits },
-            memory.heapBytes(text.length),
-            timeLimit,
-            job,
-          ),
-    )
+    const { modelled, outcome, parts, interrupted } = await inJob(async (job) => {
+      if (typeof model === 'object') {
+        const request = { modelPath: model.path, text, format, ...limits }
+        const heapBytes = memory.heapBytes(text.length)
+        const result = await decidedInProcess(asChosen.history, request, heapBytes, timeLimit, job)
+        return { modelled: asChosen, ...result }
+      }
+      const first = await decided(asChosen, limits, memory, timeLimit, job)
+      if (options.nilReadUnknown !== undefined || !mayRestOnNilReads(first, format)) return first
+      const withoutNilReads = modelledHistory(model, recorded, { ...options, nilReadUnknown: true })
+      const second = await decided(withoutNilReads, limits, memory, timeLimit, job)
+      return { ...underBothReadings(first, second), interrupted: second.interrupted }
+    })
+    const areNilReadsLeftOut = options.nilReadUnknown === true || modelled !== asChosen
     const { verdict, because: reason = '', examined } = judgeHistory(modelled.history, outcome)
     return {
       file,
@@ -104,12 +111,14 @@ export async function checkHistoryFile(
       ],
       initial: modelled.initial,
       isInitialGuessed: options.initial === undefined,
-      laxReadings:
-        outcome.verdict === 'violated' && typeof model === 'string'
-          ? laxReadings(model, recorded, modelled, options)
-          : [],
+      restsOnFailedSwaps:
+        outcome.verdict === 'violated' &&
+        restsOnFailedSwaps(model, recorded, modelled, {
+          ...options,
+          nilReadUnknown: options.nilReadUnknown ?? format !== 'jsonl',
+        }),
       codes: modelled.codes ?? [],
-      nilReadsLeftOut: options.nilReadUnknown ? (modelled.nilReads ?? 0) : 0,
+      nilReadsLeftOut: areNilReadsLeftOut ? (modelled.nilReads ?? 0) : 0,
       isVersioned: modelled.isVersioned ?? false,
       recorded: modelled.decoded ?? recorded,
       origins: modelled.recorded,
@@ -157,60 +166,47 @@ function modelledHistory(
   })
 }
 
-/**
- * The other readings under which a violated history would be linearizable: each by itself or, if neither is
- * enough, both together. A reading that the user chose by a flag is not varied.
- */
-function laxReadings(
-  model: ObjectKind,
-  recorded: RecordedHistory,
-  { failedSwaps = 0, nilReads = 0 }: ModelledHistory<unknown, unknown>,
-  options: CheckOptions,
-): readonly (readonly LaxReading[])[] {
-  if (recorded.operations.length > maxOperationsToRecheck) return []
-  const possible: readonly LaxReading[] = [
-    ...(options.failedSwapCompared === undefined && failedSwaps > 0
-      ? (['failed swaps tell nothing'] as const)
-      : []),
-    ...(options.nilReadUnknown === undefined && nilReads > 0
-      ? (['nil reads are unknown'] as const)
-      : []),
-  ]
-  const hasOrder = (readings: readonly LaxReading[]) =>
-    isLinearizable(
-      modelledHistory(model, recorded, {
-        ...options,
-        ...(readings.includes('failed swaps tell nothing') ? { failedSwapCompared: false } : {}),
-        ...(readings.includes('nil reads are unknown') ? { nilReadUnknown: true } : {}),
-      }),
-    )
-  const alone = possible.map((reading) => [reading]).filter(hasOrder)
-  return alone.length === 0 && possible.length > 1 && hasOrder(possible) ? [possible] : alone
-}
-
-/** Limits for checking a history again under another reading: this is only a hint, and must be quick. */
+/** Limits for checking a history again without its failed swaps: this is only a hint, and must be quick. */
 const secondLook = { maxStates: 50_000, maxBytes: 2 ** 26 }
 const maxOperationsToRecheck = 200_000
 
-function isLinearizable({ history, model }: ModelledHistory<unknown, unknown>): boolean {
+/** Whether a violation disappears if failed swaps say nothing, unless the user has chosen what they say. */
+function restsOnFailedSwaps(
+  object: NonNullable<CheckOptions['model']>,
+  recorded: RecordedHistory,
+  { failedSwaps = 0 }: ModelledHistory<unknown, unknown>,
+  options: CheckOptions,
+): boolean {
+  if (options.failedSwapCompared !== undefined || failedSwaps === 0) return false
+  if (recorded.operations.length > maxOperationsToRecheck) return false
+  const { history, model } = modelledHistory(object, recorded, {
+    ...options,
+    failedSwapCompared: false,
+  })
   return checkLinearizability(history, model, secondLook).verdict === 'linearizable'
 }
 
 /** Checks in slices, so that Ctrl-C and the limits of time and memory can end it. */
 async function decided(
-  { history, model }: ModelledHistory<unknown, unknown>,
+  modelled: ModelledHistory<unknown, unknown>,
   limits: LinearizabilityLimits,
   memory: MemoryLimit,
   { maxSeconds, secondsNow }: TimeLimit,
   job: Job,
-): Promise<Decided> {
+): Promise<Decided & { readonly modelled: typeof modelled }> {
+  const { history, model } = modelled
   const check = linearizabilityCheck(history, model, limits)
   const parts = model.partition(history)
   for (;;) {
     const { done, value } = check.next()
-    if (done) return { outcome: value, parts, interrupted: false }
+    if (done) return { modelled, outcome: value, parts, interrupted: false }
     const interrupted = job.signal.aborted
-    const giveUp = (reason: string) => ({ outcome: unfinished(value, reason), parts, interrupted })
+    const giveUp = (reason: string) => ({
+      modelled,
+      outcome: unfinished(value, reason),
+      parts,
+      interrupted,
+    })
     if (interrupted) return giveUp('interrupted')
     if (secondsNow() > maxSeconds)
       return giveUp(`the ${maxSeconds} seconds allowed ran out in ${value.part}`)

@@ -4,9 +4,6 @@ import type { Datum, HistoryPart, RecordedOperation } from '@quorate/core/checke
 import { datumText, oddsOfCollision, pairOf } from '@quorate/core/checkers/linearizability'
 import type { Examined } from '@quorate/core/model/verdict'
 
-/** Other readings of a file, under which fewer histories are violated. They are not the default. */
-export type LaxReading = 'failed swaps tell nothing' | 'nil reads are unknown'
-
 export type Verdict = 'linearizable' | 'violated' | 'inconclusive'
 
 /** The result of the check of one file. */
@@ -22,11 +19,11 @@ export interface HistoryReport {
   /** The object's initial value; undefined if a custom model defines it. */
   readonly initial: string | undefined
   readonly isInitialGuessed: boolean
-  /** For a violation: the other readings under which the history would be linearizable. */
-  readonly laxReadings: readonly (readonly LaxReading[])[]
+  /** Whether a violation disappears if a failed swap says nothing about the value. */
+  readonly restsOnFailedSwaps: boolean
   /** For files that name functions by numbers: which function each number was interpreted as. */
   readonly codes: readonly string[]
-  /** How many reads of nil were ignored, because the user asked for it. */
+  /** How many reads of nil were ignored, because the user asked for it or the violation does not need them. */
   readonly nilReadsLeftOut: number
   readonly recorded: RecordedHistory
   /** For each command of the checked history: the operation of the file that it comes from. */
@@ -65,37 +62,19 @@ export function recordedOf(
 
 /** Reasons to doubt a violation: other interpretations of the file, and the flag that selects each. */
 export function doubtsOf(report: HistoryReport): readonly string[] {
-  const { outcome, laxReadings } = report
+  const { outcome, restsOnFailedSwaps } = report
   if (outcome.verdict !== 'violated') return []
   const value = outcome.unplaced && neverWritten(report, recordedOf(report, outcome.unplaced))
   return [
     ...(value === undefined
       ? []
       : [`no operation writes ${value}: if it is the initial value, say --initial '${value}'`]),
-    ...laxReadings.map(doubtOf),
+    ...(restsOnFailedSwaps ? [failedSwapsDoubt] : []),
   ]
 }
 
-const doubts: Readonly<
-  Record<LaxReading, { readonly what: string; readonly otherwise: string; readonly flag: string }>
-> = {
-  'failed swaps tell nothing': {
-    what: 'swaps that failed, as if each found another value than it expected',
-    otherwise: 'they may fail otherwise',
-    flag: '--failed-cas nothing',
-  },
-  'nil reads are unknown': {
-    what: 'reads of nil, as if each found nothing',
-    otherwise: 'nil means that it is not known what was read, as Knossos takes it',
-    flag: '--nil-reads unknown',
-  },
-}
-
-function doubtOf(readings: readonly LaxReading[]): string {
-  const joined = (part: keyof (typeof doubts)[LaxReading], by: string) =>
-    readings.map((reading) => doubts[reading][part]).join(by)
-  return `it rests on ${joined('what', ', and on ')}; if ${joined('otherwise', ', and ')}, say ${joined('flag', ' ')}: then there is an order`
-}
+const failedSwapsDoubt =
+  'it rests on swaps that failed, as if each found another value than it expected; if they may fail otherwise, say --failed-cas nothing: then this violation disappears'
 
 /**
  * The value that an operation found, if no operation writes it and the user did not give the initial
