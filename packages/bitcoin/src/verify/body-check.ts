@@ -4,19 +4,22 @@ import {
   type Coins,
   checkBlock,
   checkBlockInContext,
-  checkScripts,
   checkSignatureCost,
   connectBlock,
   consensusRules,
   decodeBlock,
   medianTimePast,
-  paymentsOf,
   type RuleViolation,
   totalSupply,
 } from '@quorate/core/bitcoin-rules'
-import { blockScriptFlags, type VerifyScripts } from '@quorate/core/bitcoin-rules/script'
+import {
+  blockScriptFlags,
+  type ScriptFlags,
+  type VerifyScripts,
+} from '@quorate/core/bitcoin-rules/script'
 import { DecodeError } from '@quorate/core/model'
 import type { BrokenRule } from './chain-report.ts'
+import { ScriptCheck } from './script-check.ts'
 
 /** How many blocks the median time is taken over. */
 const medianSpan = 11
@@ -28,20 +31,22 @@ export interface BlockTimes {
 }
 
 /**
- * Checks block bodies in order: their contents and size, and the UTXO rules if the chain is known from
- * genesis.
+ * Checks block bodies in order: their contents and size, the UTXO rules if the chain is known from
+ * genesis, and the scripts wherever the spent outputs are known.
  */
 export class BodyCheck {
   transactions = 0
+  /** The transactions that spend something, which are all but the coinbases. */
+  payments = 0
   readonly #chain: ChainParameters
   readonly #times: BlockTimes
-  readonly #verifyScripts: VerifyScripts | undefined
+  readonly #scripts: ScriptCheck | undefined
   readonly #coins: Coins | undefined
 
   constructor(chain: ChainParameters, times: BlockTimes, verifyScripts: VerifyScripts | undefined) {
     this.#chain = chain
     this.#times = times
-    this.#verifyScripts = verifyScripts
+    this.#scripts = verifyScripts && new ScriptCheck(verifyScripts)
     this.#coins = times.firstHeight === 0 ? new Map() : undefined
   }
 
@@ -50,21 +55,39 @@ export class BodyCheck {
     return coins && { coins: coins.size, satoshis: totalSupply(coins) }
   }
 
+  /** The payments whose scripts have passed. */
+  get scriptsChecked(): number {
+    return this.#scripts?.checked ?? 0
+  }
+
   /** The rule that the block at this height violates, if any. Earlier blocks must have been checked. */
   check(bytes: Uint8Array, height: number): BrokenRule | undefined {
     const block = decoded(bytes)
     if (!('transactions' in block)) return { ...block, height }
+    const flags = blockScriptFlags(this.#chain, height, block.id)
     const broken =
       checkBlock(block, this.#chain) ??
       checkBlockInContext(block, height, this.#medianBefore(block, height), this.#chain) ??
-      this.#connect(block, height)
+      this.#connect(block, height, flags) ??
+      this.#scripts?.check(block, flags)
     if (broken !== undefined) return brokenRule(broken, height)
     this.transactions += block.transactions.length
+    this.payments += block.transactions.length - 1
+    return undefined
+  }
+
+  /** Runs the context-free checks on a block that is not on the chain. */
+  checkAlone(bytes: Uint8Array): BrokenRule | undefined {
+    const block = decoded(bytes)
+    if (!('transactions' in block)) return block
+    const broken = checkBlock(block, this.#chain)
+    if (broken !== undefined) return brokenRule(broken, undefined)
+    this.payments += block.transactions.length - 1
     return undefined
   }
 
   /** The genesis block's output is not in the UTXO set. */
-  #connect(block: Block, height: number): RuleViolation | undefined {
+  #connect(block: Block, height: number, flags: ScriptFlags): RuleViolation | undefined {
     const coins = this.#coins
     if (coins === undefined || height === 0) return undefined
     const connected = connectBlock(coins, block, {
@@ -74,15 +97,7 @@ export class BodyCheck {
       signatures: 'skip',
     })
     if (connected.kind === 'violation') return connected
-    const { spent } = connected.undo
-    const flags = blockScriptFlags(this.#chain, height, block.id)
-    const costly = checkSignatureCost(block, spent, flags)
-    if (costly !== undefined || this.#verifyScripts === undefined) return costly
-    for (const [transaction, outputs] of paymentsOf(block, spent)) {
-      const broken = checkScripts(transaction, outputs, this.#verifyScripts, flags)
-      if (broken !== undefined) return broken
-    }
-    return undefined
+    return checkSignatureCost(block, connected.undo.spent, flags)
   }
 
   /**
@@ -94,14 +109,6 @@ export class BodyCheck {
     const isKnown = firstHeight === 0 ? height > 0 : height - medianSpan >= firstHeight
     return isKnown ? medianTimePast(this.#times, height - 1) : header.time - 1
   }
-}
-
-/** Runs the context-free checks on a block. */
-export function checkAlone(bytes: Uint8Array, chain: ChainParameters): BrokenRule | undefined {
-  const block = decoded(bytes)
-  if (!('transactions' in block)) return block
-  const broken = checkBlock(block, chain)
-  return broken && brokenRule(broken, undefined)
 }
 
 export function brokenRule(

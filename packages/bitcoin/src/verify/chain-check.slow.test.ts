@@ -81,6 +81,11 @@ describe.skipIf(realBlock === undefined)(`a real block ${ifPresent}`, () => {
     expect(verify(bytes)).toMatchObject({ from: 830_000, verified: 1, broken: undefined })
   })
 
+  test('has valid signatures in the payments that spend its own outputs', () => {
+    const report = verify(bytes, { verifyScripts })
+    expect(report).toMatchObject({ payments: 1850, scriptsChecked: 186, broken: undefined })
+  })
+
   test('fails the expected rule if any bit is flipped', () => {
     const inHeader = ['proof-of-work', 'target-range']
     const inBody = [
@@ -119,7 +124,8 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () 
     expect(report).toMatchObject({
       from: 1,
       verified: offsets.length,
-      scriptsRun: true,
+      payments: 7,
+      scriptsChecked: 7,
       broken: undefined,
     })
     expect(report.money?.satoshis).toBe(50e8 * offsets.length)

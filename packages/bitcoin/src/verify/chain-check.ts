@@ -6,7 +6,7 @@ import {
 } from '@quorate/core/bitcoin-rules'
 import type { VerifyScripts } from '@quorate/core/bitcoin-rules/script'
 import { inOrderOfChain } from './block-order.ts'
-import { BodyCheck, brokenEncoding, brokenRule, checkAlone } from './body-check.ts'
+import { BodyCheck, brokenEncoding, brokenRule } from './body-check.ts'
 import type { ChainData } from './chain-data.ts'
 import type { BrokenRule, ChainReport } from './chain-report.ts'
 import { type ChainStart, chainStartOf, firstHeaderOf } from './chain-start.ts'
@@ -16,6 +16,7 @@ import type { BrokenFrame, StoredBlock } from './stored-blocks.ts'
 /** The size of one slice, which takes a few hundredths of a second. */
 const headersAtOnce = 10_000
 const bytesAtOnce = 1_000_000
+const scriptsAtOnce = 20
 
 /** Options for `ChainCheck`. */
 export interface ChainCheckOptions {
@@ -25,7 +26,7 @@ export interface ChainCheckOptions {
   readonly chain?: ChainParameters
   /** The observer's clock, in seconds since 1970. */
   readonly nowSeconds: number
-  /** Also runs the scripts of the coins, where the chain is known from its beginning. */
+  /** Also runs the scripts of each transaction whose spent outputs are in the data. */
   readonly verifyScripts?: VerifyScripts
 }
 
@@ -45,7 +46,6 @@ export class ChainCheck {
   readonly #chain: readonly StoredBlock[]
   readonly #others: readonly StoredBlock[]
   readonly #frame: BrokenFrame | undefined
-  readonly #scriptsRun: boolean
   #othersDone = 0
   #broken: BrokenRule | undefined
 
@@ -67,7 +67,6 @@ export class ChainCheck {
     this.total = this.#headers.count
     const times = timesOf(headers, start)
     this.#bodies = isBlocks ? new BodyCheck(start.chain, times, verifyScripts) : undefined
-    this.#scriptsRun = isBlocks && times.firstHeight === 0 && verifyScripts !== undefined
   }
 
   /** Verifies a slice. @returns whether there is anything left to do */
@@ -104,14 +103,17 @@ export class ChainCheck {
       transactions: this.#bodies?.transactions ?? 0,
       others: this.#others.length,
       money: this.#bodies?.money,
-      scriptsRun: this.#scriptsRun,
+      payments: this.#bodies?.payments ?? 0,
+      scriptsChecked: this.#bodies?.scriptsChecked ?? 0,
       broken: this.#broken,
     }
   }
 
   /** Blocks up to this one, or until a slice is full. */
   #checkBodies(bodies: BodyCheck, end: number): boolean {
-    for (let bytes = 0; this.verified < end && bytes < bytesAtOnce; this.verified += 1) {
+    const lastScript = bodies.scriptsChecked + scriptsAtOnce
+    const isFull = (bytes: number) => bytes >= bytesAtOnce || bodies.scriptsChecked >= lastScript
+    for (let bytes = 0; this.verified < end && !isFull(bytes); this.verified += 1) {
       const block = this.#chain[this.verified] as StoredBlock
       this.#broken = bodies.check(block.bytes, this.#start.height + this.verified)
       if (this.#broken !== undefined) return false
@@ -122,7 +124,7 @@ export class ChainCheck {
 
   #checkOther(): boolean {
     const { bytes } = this.#others[this.#othersDone] as StoredBlock
-    const broken = checkAlone(bytes, this.#start.chain)
+    const broken = this.#bodies?.checkAlone(bytes)
     this.#othersDone += 1
     if (broken === undefined) return true
     this.#broken = { ...broken, height: this.#heightOf(bytes) }

@@ -19,8 +19,10 @@ export interface ChainReport {
   readonly others: number
   /** The UTXO count and total supply after the last block, if the chain is known from genesis. */
   readonly money: { readonly coins: number; readonly satoshis: number } | undefined
-  /** Were the scripts of the coins run, and with them the signatures verified? */
-  readonly scriptsRun: boolean
+  /** The transactions other than coinbases, including those of the blocks that are not on the chain. */
+  readonly payments: number
+  /** How many of the payments had their scripts run, and with them their signatures verified. */
+  readonly scriptsChecked: number
   readonly broken: BrokenRule | undefined
 }
 

@@ -19,10 +19,8 @@ export function addVerify(bitcoin: Command): void {
       `${names.join(', ')} (default: inferred from the file, or else mainnet)`,
       network,
     )
-    .option(
-      '--scripts',
-      'also verify all scripts and signatures; the file must begin at block 0 or 1',
-    )
+    .option('--scripts', 'verify scripts and signatures, which is the default')
+    .option('--no-scripts', 'skip scripts and signatures, which take most of the time')
     .option('--json', 'print one JSON document')
     .addHelpText(
       'after',
@@ -34,15 +32,16 @@ The file may be any of these:
   - the output of bitcoin-cli getblockheader ID false, or of getblock ID 0
 
 For headers, it checks the links, work, difficulty, times and versions. For
-blocks, it also checks the size, merkle root and witness commitment. If the file
+blocks, it also checks the size, merkle root and witness commitment, and the
+signatures of each transaction whose spent outputs are in the file. If the file
 begins at block 0 or 1, it checks the UTXO rules too.
 
-Exit codes: 0 every rule holds, 1 a rule is broken, 2 usage error or a file
+Exit codes: 0 no rule is broken, 1 a rule is broken, 2 usage error or a file
 without headers or blocks, 130 interrupted.
 
 Examples:
   quorate bitcoin verify headers.bin --from 822528
-  quorate bitcoin verify ~/.bitcoin/blocks/blk00000.dat --scripts
+  quorate bitcoin verify ~/.bitcoin/blocks/blk00000.dat --no-scripts
   bitcoin-cli getblock $(bitcoin-cli getbestblockhash) 0 | quorate bitcoin verify -`,
     )
     .action(async (file: string, _flags: VerifyFlags, command: Command) => {

@@ -11,9 +11,10 @@ import { styledAs } from '@quorate/engines/output/verdict-style'
 export interface Verified extends Ended {
   readonly file: string
   readonly report: ChainReport
+  readonly areScriptsSkipped: boolean
 }
 
-const labelWidth = 12
+const labelWidth = 14
 /** Shorter runs say nothing about speed. */
 const minSeconds = 0.2
 
@@ -28,6 +29,9 @@ export function verifyText({ file, report, ...ended }: Verified, columns: number
     ...(broken === undefined
       ? []
       : [row('why', broken.message), row('rule', broken.states), row('in Core', broken.core)]),
+    ...(broken === undefined
+      ? signatureRows(report, ended).map((text) => row('signatures', text))
+      : []),
     ...(verified > 0 ? [row('up to', tipOf(report))] : []),
     ...moneyRows(report).map((text) => row('money', text)),
     ...(report.others > 0 ? [row('beside it', othersOf(report))] : []),
@@ -46,9 +50,43 @@ function contentOf({ chain, kind, from, total }: ChainReport): string {
   return `${what} of ${chain.name}, ${heights}`
 }
 
-function successLine({ verified, total }: ChainReport, interrupted: boolean): string {
-  if (!interrupted) return styledAs('held', '✓ every rule holds')
-  return `${styledAs('inconclusive', '… interrupted')}: every rule holds for the first ${formatInteger(verified)} of ${formatInteger(total)}`
+function successLine(report: ChainReport, interrupted: boolean): string {
+  const { verified, total, kind } = report
+  if (interrupted) {
+    return `${styledAs('inconclusive', '… interrupted')}: no rule is broken in the first ${formatInteger(verified)} of ${formatInteger(total)}`
+  }
+  const unchecked = uncheckedOf(report)
+  if (unchecked.length > 0) {
+    return `${styledAs('held', '✓ no broken rule found')}; not checked: ${unchecked.join(', ')}`
+  }
+  return styledAs(
+    'held',
+    kind === 'headers' ? '✓ every rule for headers holds' : '✓ every rule holds',
+  )
+}
+
+/** What a full node would check about these blocks, and the command has not. */
+function uncheckedOf({ kind, chain, payments, scriptsChecked, money }: ChainReport): string[] {
+  if (kind === 'headers') return []
+  const left = formatInteger(payments - scriptsChecked)
+  return [
+    ...(scriptsChecked < payments
+      ? [`the signatures of ${left} of ${pluralize(payments, 'payment')}`]
+      : []),
+    ...(chain.name === 'signet' ? ['the signatures of the blocks'] : []),
+    ...(money === undefined ? ['the UTXO rules'] : []),
+  ]
+}
+
+function signatureRows(
+  { payments, scriptsChecked }: ChainReport,
+  { areScriptsSkipped, interrupted }: Pick<Verified, 'areScriptsSkipped' | 'interrupted'>,
+): string[] {
+  if (payments === 0) return []
+  if (areScriptsSkipped) return ['skipped with --no-scripts']
+  const checked = `verified in ${pluralize(scriptsChecked, 'payment')}`
+  if (scriptsChecked === payments || interrupted) return [checked]
+  return [`${checked}; the others spend outputs that this chain does not have, or are not on it`]
 }
 
 function failureLine({ height, rule }: BrokenRule): string {
@@ -60,12 +98,11 @@ function tipOf({ from, verified, tip }: ChainReport): string {
   return `block ${formatInteger(from + verified - 1)}, ${tip}`
 }
 
-function moneyRows({ money, transactions, scriptsRun }: ChainReport): string[] {
+function moneyRows({ money, transactions }: ChainReport): string[] {
   if (money === undefined) return []
   const coins = money.satoshis / satoshisPerCoin
-  const scripts = scriptsRun ? ', every script run' : ', scripts not run (--scripts)'
   return [
-    `${formatInteger(coins)} BTC in ${pluralize(money.coins, 'coin')} after ${pluralize(transactions, 'transaction')}${scripts}`,
+    `${formatInteger(coins)} BTC in ${pluralize(money.coins, 'coin')} after ${pluralize(transactions, 'transaction')}`,
   ]
 }
 
@@ -74,7 +111,13 @@ function othersOf({ others }: ChainReport): string {
 }
 
 /** The `--json` output. Work is a string, because it exceeds the numbers of most JSON parsers. */
-export function verifyDocument({ file, report, wallSeconds, interrupted }: Verified) {
+export function verifyDocument({
+  file,
+  report,
+  wallSeconds,
+  interrupted,
+  areScriptsSkipped,
+}: Verified) {
   const { chain, kind, from, total, verified, tip, work, money, broken } = report
   const checked = examined(verified, kind === 'headers' ? 'header' : 'block')
   const undecided = interrupted ? 'interrupted' : undefined
@@ -93,7 +136,9 @@ export function verifyDocument({ file, report, wallSeconds, interrupted }: Verif
     ...(kind === 'blocks' && {
       transactions: report.transactions,
       others: report.others,
-      scriptsRun: report.scriptsRun,
+      scriptsRun: !areScriptsSkipped && report.scriptsChecked === report.payments,
+      payments: report.payments,
+      scriptsChecked: report.scriptsChecked,
     }),
     ...money,
     seconds: wallSeconds,

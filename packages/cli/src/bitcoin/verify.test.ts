@@ -1,6 +1,19 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { encodeBlock, encodeHeader, mainnet, regtest } from '@quorate/core/bitcoin-rules'
+import {
+  Block,
+  encodeBlock,
+  encodeHeader,
+  mainnet,
+  regtest,
+  Transaction,
+} from '@quorate/core/bitcoin-rules'
+import {
+  blockOf,
+  coinbaseAt,
+  input,
+  mined,
+} from '@quorate/core/bitcoin-rules/testing/sample-blocks'
 import { describe, expect, test } from 'vitest'
 import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
 
@@ -12,6 +25,51 @@ function file(content: string | Uint8Array, name = 'chain'): string {
 
 const verify = (...words: string[]) => quorate('bitcoin', 'verify', ...words)
 const hexadecimal = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex')
+
+/** A block at height 500, in which one payment spends an earlier block's output, and a second spends the first's. */
+function blockWithPayments(lockingScript: Uint8Array): Uint8Array {
+  const spending = (outpoint: string) =>
+    new Transaction({
+      version: 2,
+      inputs: [input(outpoint)],
+      outputs: [{ value: 1000, lockingScript }],
+      lockTime: 0,
+    })
+  const first = spending(`${'ab'.repeat(32)}:0`)
+  const coinbase = coinbaseAt(500, [{ value: 0, lockingScript }])
+  const { header, transactions } = blockOf([coinbase, first, spending(`${first.id}:0`)], {
+    previous: 'cd'.repeat(32),
+    time: 1_700_000_000,
+  })
+  return encodeBlock(new Block(mined(header), transactions))
+}
+
+describe('the signatures of a block without its predecessors', () => {
+  const [opTrue, opCheckSig] = [0x51, 0xac]
+  const flags = ['--network', 'regtest']
+
+  test('are checked where the file has the spent output, unless they are skipped', async () => {
+    const path = file(blockWithPayments(Uint8Array.of(opTrue, opCheckSig)))
+    const checked = await verify(path, ...flags)
+    expect(checked.exitCode).toBe(1)
+    expect(checked.stdout).toContain('× broken: block 500 breaks the rule script\n')
+    const skipped = await verify(path, ...flags, '--no-scripts')
+    expect(skipped.exitCode).toBe(0)
+    expect(skipped.stdout).toContain('not checked: the signatures of 2 of 2 payments')
+  })
+
+  test('are counted in the headline where it has not', async () => {
+    const path = file(blockWithPayments(Uint8Array.of(opTrue)))
+    expect((await verify(path, ...flags)).stdout).toContain(
+      '\n✓ no broken rule found; not checked: the signatures of 1 of 2 payments, the UTXO rules\n',
+    )
+    expect(await quorateJson('bitcoin', 'verify', path, ...flags)).toMatchObject({
+      scriptsRun: false,
+      payments: 2,
+      scriptsChecked: 1,
+    })
+  })
+})
 
 describe('quorate bitcoin verify', () => {
   test('identifies the chain, and reports that it is valid', async () => {
@@ -28,7 +86,7 @@ describe('quorate bitcoin verify', () => {
     const { exitCode, stdout } = await verify(path, '--from', '7', '--network', 'mainnet')
     expect(exitCode).toBe(1)
     expect(stdout).toContain('× broken: block 7 breaks the rule target-range\n')
-    expect(stdout).toContain('in Core   high-hash\n')
+    expect(stdout).toContain('in Core     high-hash\n')
   })
 
   test('--json prints the same result as JSON', async () => {

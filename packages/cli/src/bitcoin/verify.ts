@@ -22,6 +22,7 @@ import { verifyDocument, verifyText } from './verify-output.ts'
 export interface VerifyFlags {
   readonly from?: number
   readonly network?: ChainParameters
+  /** Undefined means true. */
   readonly scripts?: boolean
   readonly json?: boolean
 }
@@ -38,7 +39,12 @@ export async function verify(file: string, flags: VerifyFlags): Promise<number> 
       },
     ),
   )
-  const verified = { ...ended, file, report: check.report }
+  const verified = {
+    ...ended,
+    file,
+    report: check.report,
+    areScriptsSkipped: flags.scripts === false,
+  }
   const document = verifyDocument(verified)
   process.stdout.write(
     flags.json
@@ -50,12 +56,13 @@ export async function verify(file: string, flags: VerifyFlags): Promise<number> 
 
 async function startedCheck(
   file: string,
-  { from, network: chain, scripts }: VerifyFlags,
+  { from, network: chain, scripts = true }: VerifyFlags,
 ): Promise<ChainCheck> {
   const data = await readChain(file)
-  const verifyScripts = scripts
-    ? (await import('@quorate/bitcoin/scripts')).verifyScripts
-    : undefined
+  const verifyScripts =
+    scripts && data.kind === 'blocks'
+      ? (await import('@quorate/bitcoin/scripts')).verifyScripts
+      : undefined
   try {
     return new ChainCheck(data, {
       nowSeconds: Date.now() / 1_000,
