@@ -16,6 +16,12 @@ const SOURCES = '--conditions=quorate-source'
 const NOT_BUILT =
   'this installation was not built. Run "npm ci && npm pack" in a clone of Quorate, and install the .tgz file that it writes'
 
+if ('permission' in process) {
+  refuse(
+    'cannot run under --permission of Node.js, which forbids its threads, processes and inspector: leave out that flag',
+  )
+}
+
 // Node.js caches the compiled modules in the temporary directory, which halves the start-up time. Other
 // threads find the cache through the environment.
 const cache = module.enableCompileCache?.().directory

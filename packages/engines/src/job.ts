@@ -1,6 +1,7 @@
 import { withCodeOf, withOwnCode } from './job-code.ts'
 import { callLimitSeconds } from './process/watchdog/call-limit.ts'
 import { stoppable, withWatchdog } from './process/watchdog/watchdog.ts'
+import { UsageError } from './usage-error.ts'
 
 /** The options that `run`, `check`, `sweep`, `compare`, `incentives` and `test` all take. */
 export interface JobOptions {
@@ -79,6 +80,11 @@ export async function runJob<T extends object>(
   { signal, onProgress, onNotice, callLimit }: JobOptions,
   work: (job: Job) => Promise<T>,
 ): Promise<T> {
+  if ('permission' in process) {
+    throw new UsageError(
+      'Quorate cannot run under --permission of Node.js, which forbids its threads, processes and inspector: leave out that flag',
+    )
+  }
   const limitSeconds =
     callLimit === undefined ? undefined : callLimitSeconds(callLimit, 'callLimit')
   const controller = new AbortController()

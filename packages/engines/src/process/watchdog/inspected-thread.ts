@@ -35,10 +35,11 @@ export class InspectedThread {
     return (await this.post<Runtime.EvaluateReturnType>('Runtime.evaluate', options))?.result.value
   }
 
-  /** The debugger then stays enabled, since V8 drops its block coverage when a debugger leaves. */
+  /** The debugger then stays enabled until the watchdog disconnects. */
   async enableDebugger(): Promise<void> {
     if (this.#hasDebugger) return
     this.#hasDebugger = true
+    await this.probe('keepCoverage')
     await this.post('Debugger.enable')
   }
 

@@ -5,6 +5,7 @@ import { getHeapStatistics } from 'node:v8'
 import { removeTraps } from '@quorate/core/user-chains/state/traps'
 import { jobCode } from '../../job-code.ts'
 import { type CodeStopped, codeStopped, type StopCause, type StopLocation } from './code-stopped.ts'
+import { keepCoverage, keepsCoverage } from './coverage-keeper.ts'
 import { authorOf, pathOf, usersCallIn } from './stack-frames.ts'
 import { threadSeconds } from './thread-clock.ts'
 
@@ -20,6 +21,8 @@ export interface Sample {
   readonly heap: { readonly usedBytes: number; readonly limitBytes: number }
   /** The job's own limit for one call. */
   readonly limitSeconds: number | undefined
+  /** Whether the thread has a debugger of its own. It pauses at a full heap, and only the watchdog can resume it. */
+  readonly keepsCoverage: boolean
 }
 
 export interface Probe {
@@ -31,6 +34,7 @@ export interface Probe {
   stop(cause: StopCause): boolean
   /** Whether the user may have attached a debugger. */
   isInspectorOpen(): boolean
+  keepCoverage(): void
 }
 
 /** A message names this many calls at most. */
@@ -65,6 +69,7 @@ export function installProbe(
       return true
     },
     isInspectorOpen: () => process.getBuiltinModule('node:inspector').url() !== undefined,
+    keepCoverage,
   }
   Reflect.set(globalThis, Symbol.for(key), probe)
 }
@@ -80,6 +85,7 @@ function sampleOf(frames: readonly NodeJS.CallSite[], heartbeats: number): Sampl
     processorSeconds: threadSeconds(),
     heap: { usedBytes, limitBytes },
     limitSeconds: jobCode().watch?.limitSeconds,
+    keepsCoverage: keepsCoverage(),
   }
 }
 

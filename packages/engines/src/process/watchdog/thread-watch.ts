@@ -87,7 +87,8 @@ export class ThreadWatch {
     if (!sample) return
     const isDue = this.#causeToStop(sample) !== undefined || this.#needsTimer(sample)
     const { usedBytes, limitBytes } = sample.heap
-    if (isDue || limitBytes - usedBytes < heapReserveBytes) await this.#thread.enableDebugger()
+    const mayPause = sample.keepsCoverage || limitBytes - usedBytes < heapReserveBytes
+    if (isDue || mayPause) await this.#thread.enableDebugger()
     if (!isDue || this.#pauses.length > 0) return
     this.#hasAskedForPause = (await this.#thread.post('Debugger.pause')) !== undefined
   }
@@ -127,6 +128,8 @@ export class ThreadWatch {
     const isOwn =
       this.#hasAskedForPause || pause.reason === 'OOM' || this.#suspect?.timer?.hasCaused(pause)
     this.#hasAskedForPause = false
+    // The thread's own debugger has left at this pause.
+    if (pause.reason === 'OOM') await this.#thread.probe('keepCoverage')
     // Other pauses come from the user's own debugger, or else from a `debugger` statement.
     if (!isOwn && (await this.#surroundings.isInspectorOpen())) return
     const cause = isOwn ? await this.#examine(pause) : undefined

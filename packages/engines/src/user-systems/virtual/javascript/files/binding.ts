@@ -9,9 +9,11 @@ interface Request {
 
 /**
  * The native layer of `node:fs`. Its callbacks, promises, streams and synchronous calls all end here, in a few dozen
- * functions. It is not a public API, so hook-check.ts tries it first.
+ * functions. It is not a public API, so hook-check.ts tries it first. Under `--permission`, it must not be
+ * asked for, or the import of the library would fail before a job could say why.
  */
-export const binding: Record<string, NativeCall> = Reflect.get(process, 'binding')?.('fs') ?? {}
+export const binding: Record<string, NativeCall> =
+  ('permission' in process ? undefined : Reflect.get(process, 'binding')?.('fs')) ?? {}
 
 /** The same functions without hooks, for the hooks' own calls. */
 export const native: Readonly<Record<string, NativeCall>> = { ...binding }
