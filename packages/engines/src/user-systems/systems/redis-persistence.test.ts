@@ -9,3 +9,16 @@ test.for([
 ] as const)('for %j, the report says that appendfsync has no effect: %s', ([config, isSaid]) => {
   expect(persistenceWords(config).includes('appendfsync has no effect')).toBe(isSaid)
 })
+
+test.for([
+  ['save', false],
+  ['now SAVE', false],
+  ['nosave', true],
+  ['default', true],
+] as const)(
+  'without save points and with shutdown-on-sigterm %s, it restarts empty: %s',
+  ([flags, isEmpty]) => {
+    const words = persistenceWords({ save: '', 'shutdown-on-sigterm': flags })
+    expect(words.includes('so it restarts empty')).toBe(isEmpty)
+  },
+)

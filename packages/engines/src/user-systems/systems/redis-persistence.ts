@@ -10,7 +10,7 @@ export interface Persistence {
 }
 
 /** The value of a directive. Redis ignores the case of its name, and the last value wins. */
-function directiveIn(config: Role['config'], name: string): string | undefined {
+export function directiveIn(config: Role['config'], name: string): string | undefined {
   const entry = Object.entries(config ?? {}).findLast(([key]) => key.toLowerCase() === name)
   return entry && String(entry[1])
 }
@@ -42,6 +42,9 @@ export function persistenceWords(config: Role['config']): string {
   const advice = given
     ? "Its appendfsync has no effect without appendonly: 'yes'"
     : "If yours keeps more, say so in the role's config"
+  // The directive's value is a list of flags, such as `save now`.
+  if (mode === 'off' && /(^|\s)save(\s|$)/i.test(directiveIn(config, 'shutdown-on-sigterm') ?? ''))
+    return `takes a snapshot only at a shutdown, so after a kill it restarts with old data, or empty. ${advice}`
   if (mode === 'off') return `has persistence turned off, so it restarts empty. ${advice}`
   if (mode === 'snapshots')
     return `takes snapshots, so after a kill it restarts with old data, or empty. ${advice}`

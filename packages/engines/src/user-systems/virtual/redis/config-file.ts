@@ -50,14 +50,13 @@ export function configFileOf({ port, config }: RedisHost): string {
 
 function linesWithoutForks(config: RedisHost['config']): string[] {
   const { mode, savePoints } = persistenceOf(config)
-  // A rewrite changes nothing about what the file keeps.
-  if (mode === 'append-only file') return ['auto-aof-rewrite-percentage 0']
-  if (savePoints === undefined) return []
-  // When a save point is due, the fork fails, and persistence.c saves in the foreground.
   return [
-    '# automatic snapshots',
-    ...savePoints.map((point) => `save ${point.replace(/\s+/, ' ')}`),
+    // A rewrite changes nothing about what the file keeps.
+    ...(mode === 'append-only file' ? ['auto-aof-rewrite-percentage 0'] : []),
+    // When a save point is due, the fork fails, and persistence.c saves in the foreground.
     'stop-writes-on-bgsave-error no',
+    ...(savePoints === undefined ? [] : ['# automatic snapshots']),
+    ...(savePoints ?? []).map((point) => `save ${point.replace(/\s+/, ' ')}`),
   ]
 }
 

@@ -9,7 +9,7 @@ import { CommandReader } from './command-reader.ts'
 import { startErrorIn } from './config-file.ts'
 import type { RedisDisk } from './redis-disk.ts'
 import { commandRefusal } from './refusals.ts'
-import { SnapshotOrders } from './snapshot-orders.ts'
+import { RunningPersistence } from './running-persistence.ts'
 import { encodeEvent, eventSeparator } from './socket-events.ts'
 
 /** The harness's `init`, which is the only request that a host without a client gets. */
@@ -47,7 +47,7 @@ export class RedisLink implements AdapterLink {
   readonly #readers = new Map<number, CommandReader>()
   /** The events that the server will get together, as from one call of `epoll_wait`. */
   readonly #events: string[] = []
-  readonly #orders: SnapshotOrders
+  readonly #persistence: RunningPersistence
   readonly #snapshotFile: string
   readonly #loaded: LoadedData
   /** Whether the server starts in a directory in which another has run. */
@@ -62,7 +62,7 @@ export class RedisLink implements AdapterLink {
     this.#options = options
     this.#snapshotFile = persistence.snapshotFile
     this.#loaded = disk.dataToLoad(persistence)
-    this.#orders = new SnapshotOrders(persistence, this.#loaded === 'snapshot')
+    this.#persistence = new RunningPersistence(host.config, this.#loaded === 'snapshot')
     this.#isRestart = !disk.isEmpty
     this.#server = options.start((report) => options.receive(this.#translated(report)))
   }
@@ -73,7 +73,7 @@ export class RedisLink implements AdapterLink {
       input.line === undefined
         ? undefined
         : (JSON.parse(input.line) as Init | SocketEvent | { readonly order: HostOrder })
-    if (message && 'order' in message) this.#orders.add(message.order)
+    if (message && 'order' in message) this.#persistence.addOrder(message.order)
     else if (message && 'body' in message) {
       const body = { type: `${message.body.type}_ok`, in_reply_to: message.body.msg_id }
       receive({ stdout: `${JSON.stringify({ src: name, dest: message.src, body })}\n` })
@@ -83,7 +83,7 @@ export class RedisLink implements AdapterLink {
       this.#events.push(encodeEvent(message, name, hosts))
     }
     if (input.turnContinues) return receive({ endsStep: true, wakeMicros: this.#wakeMicros })
-    const events = [...this.#orders.pending.splice(0), ...this.#events.splice(0)]
+    const events = [...this.#persistence.orders.splice(0), ...this.#events.splice(0)]
     this.#server.send({ ...input, line: events.join(eventSeparator) || undefined })
   }
 
@@ -102,9 +102,12 @@ export class RedisLink implements AdapterLink {
     const reader = this.#readers.get(event.socket)
     if (event.type !== 'data' || !reader) return undefined
     const commands = event.writes.flatMap((base64) => reader.read(Buffer.from(base64, 'base64')))
-    for (const words of commands) this.#orders.noteCommand(words)
-    const [refusal] = commands.flatMap((words) => commandRefusal(words) ?? [])
-    return refusal && `got the command ${refusal}`
+    for (const words of commands) {
+      const refusal = commandRefusal(words, this.#persistence.hasValue)
+      if (refusal !== undefined) return `got the command ${refusal}`
+      this.#persistence.noteCommand(words)
+    }
+    return undefined
   }
 
   #translated(report: ServerReport): StepReport {

@@ -2,6 +2,15 @@ import { expect, test } from 'vitest'
 import { CommandReader } from './command-reader.ts'
 import { configProblem } from './config-file.ts'
 import { commandRefusal } from './refusals.ts'
+import { RunningPersistence } from './running-persistence.ts'
+
+test('a program may turn on an append-only file that is on, but not one that it has turned off', () => {
+  const persistence = new RunningPersistence({ appendonly: 'yes' }, false)
+  const turnOn = ['CONFIG', 'SET', 'appendonly', 'yes']
+  expect(commandRefusal(turnOn, persistence.hasValue)).toBeUndefined()
+  persistence.noteCommand(['config', 'set', 'appendonly', 'no'])
+  expect(commandRefusal(turnOn, persistence.hasValue)).toContain('and leave it on')
+})
 
 test.each([
   ['bgsave', 'BGSAVE, but Redis may not fork'],

@@ -2,7 +2,7 @@
 
 const forks = 'Redis may not fork in a test'
 const persistence =
-  "a running Redis cannot turn persistence on in a test. Set it in the role's config"
+  "a running Redis cannot turn persistence on in a test. Turn it on in the role's config, and leave it on"
 const replication = 'replication is not supported. In a test, each Redis is an independent server'
 const cluster = 'Redis Cluster is not supported. Use a client for a single server'
 const sentinel = 'Redis Sentinel is not supported. Connect to the server itself'
@@ -76,8 +76,14 @@ export function directiveRefusal(
   return refusal?.off?.test(value) ? undefined : refusal?.reason
 }
 
-/** The name of a command and why it is refused, as in `BGREWRITEAOF, but Redis may not fork in a test`. */
-export function commandRefusal(words: readonly string[]): string | undefined {
+/**
+ * The name of a command and why it is refused, as in `BGREWRITEAOF, but Redis may not fork in a test`.
+ * @param hasValue whether a directive already has this value, so that setting it changes nothing
+ */
+export function commandRefusal(
+  words: readonly string[],
+  hasValue: (directive: string, value: string) => boolean = () => false,
+): string | undefined {
   const start = words.slice(0, 3).join(' ').toUpperCase()
   for (const [pattern, reason] of refusedCommands) {
     const name = pattern.exec(start)?.[0]
@@ -85,6 +91,7 @@ export function commandRefusal(words: readonly string[]): string | undefined {
   }
   if (!start.startsWith('CONFIG SET ')) return undefined
   for (let at = 2; at + 1 < words.length; at += 2) {
+    if (hasValue(words[at]!, words[at + 1]!)) continue
     const reason = directiveRefusal(words[at]!, words[at + 1]!, [...refusals, ...refusalsAtRunTime])
     if (reason !== undefined) return `CONFIG SET ${words[at]}, but ${reason}`
   }

@@ -227,7 +227,30 @@ async function authenticates(client: Client): Promise<unknown> {
 
 const requirepass = 'a "secret"'
 
+/** What a program does that makes sure of its server's persistence when it starts. */
+function asksAndSets(config: Config, ...sets: string[][]): Case {
+  return {
+    config,
+    fault: 'shutdown',
+    async run(client) {
+      const replies = [await client.send('CONFIG GET save')]
+      for (const words of sets) replies.push(await client.send(['CONFIG', 'SET', ...words]))
+      await client.send('SET later text')
+      return [replies, await contentsAfterRestart(client), await client.send('CONFIG GET sav?')]
+    },
+  }
+}
+
 const directives: Cases = {
+  'CONFIG with the defaults': asksAndSets({}, ['dbfilename', 'dump.rdb']),
+  'CONFIG with save points': asksAndSets({ save: '900 1' }, ['save', '900 1']),
+  'CONFIG with an append-only file': asksAndSets(modes.everysec, ['appendonly', 'YES']),
+  'CONFIG with both': asksAndSets({ ...modes.everysec, save: '900 1' }, ['save', '900 1']),
+  'CONFIG that turns snapshots off': asksAndSets({}, ['save', '']),
+  'CONFIG with a snapshot only at a shutdown': asksAndSets({
+    save: '',
+    'shutdown-on-sigterm': 'save',
+  }),
   'save 1 1': {
     config: { save: '1 1' },
     fault: 'power-loss',

@@ -10,6 +10,7 @@
 enum { UNREACHABLE = 2000000000 };
 
 static bool is_save_due;
+static bool has_real_save_points;
 
 // The server exports its functions for its crash reports. These have had the same parameters since version 6.2.
 static void *function_of_server(const char *name) {
@@ -33,9 +34,19 @@ static void add_save_point(void) {
   append(UNREACHABLE, UNREACHABLE);
 }
 
-bool obey_order(const char *order) {
+// The text has pairs of seconds and changes.
+static void set_save_points(char *text) {
+  void (*reset)(void) = function_of_server("resetServerSaveParams");
+  void (*append)(time_t seconds, int changes) = function_of_server("appendServerSaveParams");
+  reset();
+  for (long seconds; (seconds = strtol(text, &text, 10)) > 0;) append(seconds, (int)strtol(text, &text, 10));
+  has_real_save_points = true;
+}
+
+bool obey_order(const char *order, char *arguments) {
   if (strcmp(order, "save") == 0) is_save_due = true;
   else if (strcmp(order, "add-save-point") == 0) add_save_point();
+  else if (strcmp(order, "set-save-points") == 0) set_save_points(arguments);
   else if (strcmp(order, "terminate") == 0) raise(SIGTERM);
   else return false;
   return true;
@@ -44,7 +55,7 @@ bool obey_order(const char *order) {
 bool save_instead_of_fork(void) {
   // config-file.ts writes this line only if the server has save points of its own.
   const char *config = getenv("QUORATE_REDIS_CONFIG");
-  is_save_due = config && strstr(config, "\n# automatic snapshots\n");
+  is_save_due = has_real_save_points || (config && strstr(config, "\n# automatic snapshots\n"));
   return is_save_due;
 }
 

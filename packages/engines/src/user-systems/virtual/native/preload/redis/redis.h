@@ -25,7 +25,7 @@ int sockets_poll(struct epoll_event *events, int max_events);
 extern bool has_polled;
 
 // persistence.c. Returns false if the word is none of the orders of snapshot-orders.ts.
-bool obey_order(const char *order);
+bool obey_order(const char *order, char *arguments);
 // Returns false if the server has no save points, and so has another reason to fork.
 bool save_instead_of_fork(void);
 void save_if_due(void);

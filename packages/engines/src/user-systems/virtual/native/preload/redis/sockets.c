@@ -81,7 +81,7 @@ static void read_address(struct sockaddr_in *address, char **words) {
 
 static void receive_event(char *words) {
   const char *type = next_word(&words);
-  if (obey_order(type)) return;
+  if (obey_order(type, words)) return;
   int id = atoi(next_word(&words));
   Socket *socket = strcmp(type, "accept") == 0 ? add_socket(NO_DESCRIPTOR, id) : sockets;
   while (socket && socket->id != id) socket = socket->next;
