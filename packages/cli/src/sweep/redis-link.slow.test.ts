@@ -65,6 +65,33 @@ describe.skipIf(!redisFound)(`a server with a password${unlessRedis}`, () => {
   })
 })
 
+describe.skipIf(process.platform === 'win32')(
+  'a command that waits for Redis (needs signals)',
+  () => {
+    test.for([
+      ['sweep', 'paxos', '--runs', '4'],
+      ['check', 'paxos', '--search', 'deep'],
+    ])('ends on SIGTERM: %s', async (words) => {
+      // The server answers the first probe, and then hangs.
+      let isWaiting = false
+      const hostAndPort = await listening((socket) =>
+        socket.on('data', (data) => {
+          const commands = String(data)
+            .split(/^\*\d+\r\n/m)
+            .slice(1)
+          if (commands.some((command) => /\b(config|eval|hset)\b/i.test(command))) isWaiting = true
+          else socket.write('$19\r\nredis_version:7.0.0\r\n'.repeat(commands.length))
+        }),
+      )
+      const running = start([...words, '--engine', 'bullmq', '--redis', `redis://${hostAndPort}`])
+      onTestFinished(() => void running.process.kill('SIGKILL'))
+      await expect.poll(() => isWaiting, { timeout: 120_000 }).toBe(true)
+      running.process.kill('SIGTERM')
+      expect((await running.result).exitCode).toBe(130)
+    })
+  },
+)
+
 const opensslFound = (() => {
   try {
     return execFileSync('openssl', ['version']).length > 0

@@ -22,13 +22,13 @@ export function parseRedisAddress(
   defaultPassword = process.env[passwordVariable],
 ): RedisAddress {
   const url = validUrl(text.replace(/^valkey(s?):/, 'redis$1:'))
-  // ioredis also takes a password from the query.
-  const hasOwnPassword = url.password !== '' || url.searchParams.has('password')
-  if (!hasOwnPassword && defaultPassword) url.password = encodeURIComponent(defaultPassword)
-  const hasPassword = hasOwnPassword || Boolean(defaultPassword)
+  // The query may have the credentials too. A cluster's connections look for them only before the host.
+  url.username ||= encodeURIComponent(url.searchParams.get('username') ?? '')
+  url.password ||= encodeURIComponent(url.searchParams.get('password') ?? defaultPassword ?? '')
+  for (const name of ['username', 'password']) url.searchParams.delete(name)
+  const hasPassword = url.password !== ''
   const shown = new URL(url)
   shown.password = ''
-  shown.searchParams.delete('password')
   // Without a password the user is not sent, and may be a password that lacks its colon.
   if (!hasPassword) shown.username = ''
   return {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Job, Queue } from 'bullmq'
+import type { Job as QuorateJob } from '../job.ts'
 import { deferred } from '../process/deferred.ts'
 import type { Build } from '../program.ts'
 import { UsageError } from '../usage-error.ts'
@@ -60,7 +61,8 @@ export class JobQueue {
   #heardAt = Number.NEGATIVE_INFINITY
   /** For how many heartbeats in a row there has been no worker. */
   #heartbeatsWithoutWorker = 0
-  #isReplaced = false
+  /** False until this command has the claim, and again once another has taken it. */
+  #isCollector = false
   #hasFailed = false
   /** Whether the queue may hold jobs that a later command must not collect. */
   #isDamaged = false
@@ -78,18 +80,21 @@ export class JobQueue {
     this.#queue.on('error', () => {})
   }
 
-  /** @throws UsageError if the server cannot be used, or another command collects from the same queue */
+  /**
+   * If the job is aborted meanwhile, this returns a queue that can only be closed.
+   * @throws UsageError if the server cannot be used, or another command collects from the same queue
+   */
   static async connected(
     address: string,
     { kind, work }: Omit<QueueId, 'hash'>,
     build: Build,
-    notify: RedisLink['notify'],
+    { notify, signal }: Pick<QuorateJob, 'notify' | 'signal'>,
   ): Promise<JobQueue> {
     const link = await RedisLink.to(address, notify)
     const queue = new JobQueue(link, queueIdOf(kind, work, build.id), build)
     try {
-      await link.allowed(() => queue.#eviction.start())
-      await link.allowed(() => queue.#becomeCollector())
+      await queue.use(() => queue.#eviction.start(), signal)
+      await queue.use(() => queue.#becomeCollector(signal), signal)
     } catch (error) {
       link.close()
       throw error
@@ -108,9 +113,13 @@ export class JobQueue {
    * @throws UsageError if the server refuses; also rethrows what `act` throws before the signal
    */
   async use(act: () => Promise<void>, signal: AbortSignal): Promise<void> {
-    // If the user interrupts while the server is away, do not wait for it: open requests may never end.
+    if (signal.aborted) return
+    // After an interruption, open requests may never end: the server may be away, hang, or go away just then.
     const givenUp = deferred<void>()
-    const stop = () => this.#redis.status !== 'ready' && givenUp.resolve()
+    let timer: NodeJS.Timeout | undefined
+    const stop = () => {
+      timer = setTimeout(givenUp.resolve, this.#redis.status === 'ready' ? cleanupTimeoutMs : 0)
+    }
     signal.addEventListener('abort', stop, { once: true })
     try {
       await Promise.race([this.#link.allowed(act, signal), givenUp.promise])
@@ -118,6 +127,7 @@ export class JobQueue {
       this.#hasFailed = true
       if (!signal.aborted || error instanceof UsageError) throw error
     } finally {
+      clearTimeout(timer)
       signal.removeEventListener('abort', stop)
     }
   }
@@ -212,7 +222,7 @@ export class JobQueue {
   }
 
   async #tidy(keepsResults: boolean): Promise<void> {
-    if (this.#isReplaced) return
+    if (!this.#isCollector) return
     try {
       // This comes first, because a server that is out of memory accepts nothing but deletions.
       await this.#queue.drain()
@@ -260,23 +270,25 @@ export class JobQueue {
    * Makes this command the queue's only collector. If an earlier one was killed, waits until its claim
    * expires.
    */
-  async #becomeCollector(): Promise<void> {
+  async #becomeCollector(signal: AbortSignal): Promise<void> {
     const { kind } = this.#id
     const deadline = performance.now() + claimMs + heartbeatMs
     while (!(await this.#claim())) {
+      if (signal.aborted) return
       if (performance.now() > deadline)
         throw new UsageError(
           `another quorate ${kind} is already running this ${kind} at ${this.#link.hostAndPort}: wait for it, or stop it`,
         )
       await delay(heartbeatMs / 4)
     }
+    this.#isCollector = true
   }
 
   /** Renews the claim. Throws if this process was halted for so long that another one has taken over. */
   async #remainCollector(): Promise<void> {
     if (await this.#claim()) return
     const { kind } = this.#id
-    this.#isReplaced = true
+    this.#isCollector = false
     throw new UsageError(
       `another quorate ${kind} has taken over this ${kind} at ${this.#link.hostAndPort} while this one was halted`,
     )

@@ -113,7 +113,8 @@ export class RedisLink {
       ...(password === '' ? {} : { password: decodeURIComponent(password) }),
       ...(protocol === 'rediss:' ? { tls: {} } : {}),
     }
-    return new Cluster([{ host: hostname, port: Number(port || 6379) }], {
+    const host = hostname.replace(/^\[(.*)\]$/, '$1')
+    return new Cluster([{ host, port: Number(port || 6379) }], {
       redisOptions: { ...this.#options, ...entry },
       clusterRetryStrategy: () => retryMs,
       // Keep the host's name, and let the connection resolve it: a TLS certificate is for the name.

@@ -54,7 +54,7 @@ export class BullmqRunner {
   static async connected(address: string, job: Job): Promise<BullmqRunner> {
     // A check is never resumed, so each command has a queue of its own.
     const id = { kind: 'check', work: randomBytes(8).toString('hex') } as const
-    return new BullmqRunner(await JobQueue.connected(address, id, currentBuild(), job.notify), job)
+    return new BullmqRunner(await JobQueue.connected(address, id, currentBuild(), job), job)
   }
 
   /** A trial waits for each one that runs, so the size doubles until all threads of all workers are busy. */

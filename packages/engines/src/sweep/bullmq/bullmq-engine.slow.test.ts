@@ -100,8 +100,13 @@ const alone = (plan: SweepPlan) =>
     close: async () => {},
   })
 
-async function collected(plan: SweepPlan, path?: string, signal?: AbortSignal, url = server.url) {
-  return conducted(plan, await BullmqEngine.connected(url, plan, build, notify), path, signal)
+async function collected(plan: SweepPlan, path?: string, signal = never, url = server.url) {
+  return conducted(
+    plan,
+    await BullmqEngine.connected(url, plan, build, { notify, signal }),
+    path,
+    signal,
+  )
 }
 
 /** A worker for one sweep, which ends with the tests. */
@@ -160,7 +165,8 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, () => {
     const plan = new SweepPlan({ scenario, vary: {}, seeds: '501-530', drawSettings: true })
     const { url } = servers[0] as RedisServer
     await serve(plan, url)
-    expect(await collected(plan, newFile(), never, url)).toEqual(await alone(plan))
+    const withPasswordInQuery = `redis://${new URL(url).host}?password=half`
+    expect(await collected(plan, newFile(), never, withPasswordInQuery)).toEqual(await alone(plan))
   })
 
   test.concurrent('goes on when another server takes the place of one that takes no writes any more', async ({

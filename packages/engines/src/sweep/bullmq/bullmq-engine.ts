@@ -8,9 +8,9 @@ import {
 } from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
 import type { Job } from 'bullmq'
+import type { Job as QuorateJob } from '../../job.ts'
 import type { Build } from '../../program.ts'
 import { hasStalled, heartbeatMs, idleMs, JobQueue } from '../../queue/job-queue.ts'
-import type { RedisLink } from '../../queue/redis-link.ts'
 import type { Engine, ResultSink } from '../engine.ts'
 import { checkBelongs } from '../results-file.ts'
 import { type Result, resultFrom, type Task } from '../task.ts'
@@ -59,10 +59,10 @@ export class BullmqEngine implements Engine {
     address: string,
     plan: SweepPlan,
     build: Build,
-    notify: RedisLink['notify'],
+    job: Pick<QuorateJob, 'notify' | 'signal'>,
   ): Promise<BullmqEngine> {
     const id = { kind: 'sweep', work: plan.hash } as const
-    return new BullmqEngine(await JobQueue.connected(address, id, build, notify), plan)
+    return new BullmqEngine(await JobQueue.connected(address, id, build, job), plan)
   }
 
   get workers(): string {

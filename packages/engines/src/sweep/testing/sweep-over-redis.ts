@@ -46,7 +46,7 @@ export class SweepOverRedis {
     const run = async () => {
       const job = new Job({ signal: this.#end.signal, onNotice: (text) => this.notices.push(text) })
       const results = new SweepResults(this.plan)
-      const engine = await BullmqEngine.connected(this.url, this.plan, build, job.notify)
+      const engine = await BullmqEngine.connected(this.url, this.plan, build, job)
       await runSweep(this.plan, results, engine, job)
       return results.report()
     }
