@@ -4,6 +4,7 @@ import { columnsOf } from '@quorate/engines/output/text-layout'
 import { maxSweepThreads, sweepAll } from '@quorate/engines/sweep/sweep'
 import { sweepCsv } from '@quorate/engines/sweep/sweep-csv'
 import { sweepPage } from '@quorate/engines/sweep/sweep-page'
+import { loadedFiles } from '@quorate/engines/user-files/user-protocol'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { layOutHelp } from '../input/help-layout.ts'
@@ -91,8 +92,9 @@ export function addSweep(program: Command): void {
       'after',
       `
 Results are appended to a file as they arrive. After an interruption, even by
-kill -9 or a power failure, run the same command again to resume the sweep. If
-the code has changed, the sweep starts over.
+kill -9 or a power failure, run the same command again to resume the sweep. For
+your own protocol, also name the file with --results. If the code has changed,
+the sweep starts over.
 
 With --chaos, each seed chooses the faults, and any settings that you do not
 give as flags. --faults does the same with only the kinds of fault that you
@@ -120,16 +122,19 @@ async function sweep(subject: string, flags: Flags): Promise<number> {
   checkEngine(flags)
   const plan = new SweepPlan(await sweepOf(subject, flags))
   const path = flags.results ?? defaultPath(plan)
+  // A user's code may also read environment variables or files, and a change to those would go unnoticed.
+  const startsOver = flags.results === undefined && loadedFiles().length > 0
   const page = flags.html === undefined ? undefined : new OutputFile(flags.html)
   try {
     const { report, interrupted } = await untilInterrupted(async (job) => ({
-      report: await sweepAll(plan, { ...flags, results: path }, job),
+      report: await sweepAll(plan, { ...flags, results: path, startsOver }, job),
       interrupted: job.signal.aborted,
     }))
     process.stdout.write(resultOf(report, flags))
     page?.write(Buffer.from(sweepPage(report)))
     if (page) printNotice(`The page is in ${flags.html}`)
-    if (interrupted) printNotice('Interrupted: run the same command to resume')
+    const again = startsOver ? `the same command with --results ${path}` : 'the same command'
+    if (interrupted) printNotice(`Interrupted: run ${again} to resume`)
     else await showFound(firstFailure(plan, report), flags)
     return interrupted ? exitCodes.interrupted : exitCodeOf(report)
   } finally {

@@ -218,13 +218,44 @@ test('the next test sees an edit of its workload', { tags: 'long' }, async () =>
 
 test('a sweep resumes only while the packages that its protocol imports are the same', async () => {
   const folder = projectWith(inPackage)
-  const sweep = () => quorateIn(folder, 'sweep', './p.mjs', '--runs', '3', '--threads', '1')
+  const sweep = () =>
+    quorateIn(
+      folder,
+      'sweep',
+      './p.mjs',
+      '--runs',
+      '3',
+      '--threads',
+      '1',
+      '--results',
+      'results.jsonl',
+    )
   await sweep()
   expect((await sweep()).stderr).toContain('has 3 of 3 runs')
   writeFileSync(join(folder, 'node_modules/rules/index.mjs'), 'export default true')
   expect(await sweep()).toMatchObject({
     exitCode: 1,
     stderr: expect.stringContaining('Ignoring 3 results'),
+  })
+})
+
+test('a sweep of a protocol that reads a file starts over, unless it is told to resume', async () => {
+  const folder = projectWith({
+    ...inPackage,
+    'node_modules/rules/index.mjs': `import { readFileSync } from 'node:fs'
+      export default JSON.parse(readFileSync('is-broken.json', 'utf8'))`,
+    'is-broken.json': 'false',
+  })
+  const sweep = (...more: string[]) =>
+    quorateIn(folder, 'sweep', './p.mjs', '--runs', '3', '--threads', '1', ...more)
+  const first = await sweep()
+  expect(first.exitCode).toBe(0)
+  writeFileSync(join(folder, 'is-broken.json'), 'true')
+  expect((await sweep()).exitCode).toBe(1)
+  const [, path = ''] = /kept in (\S+)\. To resume/.exec(first.stderr) ?? []
+  expect(await sweep('--results', path)).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining('has 3 of 3 runs'),
   })
 })
 

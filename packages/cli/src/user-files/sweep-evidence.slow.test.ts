@@ -58,7 +58,8 @@ test('a sweep shows what its runs never reached, also from its results file', as
     '--property',
     'nine nodes',
   ]
-  const sweep = (...more: string[]) => quorateIn(folder, 'sweep', './echo.ts', ...flags, ...more)
+  const sweep = (...more: string[]) =>
+    quorateIn(folder, 'sweep', './echo.ts', ...flags, '--results', 'results.jsonl', ...more)
 
   const { exitCode, stdout } = await sweep('--html', 'sweep.html')
   expect(stdout).toContain("inconclusive  as a whole: no run reached 'nine nodes'")

@@ -41,6 +41,7 @@ export class ResultsFile {
   readonly #program: string
   readonly #header: string
   readonly #end: Content['end']
+  readonly #startsOver: boolean
   #file: number | undefined
   /**
    * Whether the header names this program. Results without a `program` field belong to the program in
@@ -54,15 +55,17 @@ export class ResultsFile {
 
   /**
    * @param program the name of this program: its version and a hash of its code
+   * @param startsOver whether to set this program's earlier results aside, for this sweep and for later ones
    * @throws UsageError if the file holds something else, or cannot be read; the file is not changed
    */
-  constructor(path: string, plan: SweepPlan, program: string) {
+  constructor(path: string, plan: SweepPlan, program: string, startsOver = false) {
     this.path = path
     this.#program = program
     const header = `${JSON.stringify({ schema, version: program, hash: plan.hash, sweep: plan.sweep })}\n`
     this.#header = header
     const { earlier, others, end } = contentOf(path, header, plan, program)
-    this.earlier = earlier
+    this.#startsOver = startsOver && earlier.length > 0
+    this.earlier = startsOver ? [] : earlier
     this.others = others
     this.#end = end
   }
@@ -80,6 +83,8 @@ export class ResultsFile {
     this.#file = attempted(path, 'write', () => openSync(path, 'a'))
     if (this.#end === 'torn line') this.#write('\n')
     else if (this.#end !== 'whole line') this.#write(this.#header)
+    if (this.#startsOver)
+      this.#write(`${JSON.stringify({ ...JSON.parse(this.#header), startsOver: true })}\n`)
     for (const header of linesOf(path)) {
       this.#isFirst = dataIn(header)?.version === this.#program
       break
@@ -161,6 +166,7 @@ function contentOf(path: string, header: string, plan: SweepPlan, program: strin
     if (number === 1 || data?.schema !== undefined) {
       checkHeader(path, data && upgradeHeader(data, plan), plan)
       first ??= data?.version
+      if (data?.startsOver === true && data.version === program) earlier.length = 0
     } else if (data && (data.program ?? first) !== program) others++
     else if (data) earlier.push(keptFrom(data, plan, `${path}, line ${number}`))
     end = whole ? 'whole line' : 'torn line'

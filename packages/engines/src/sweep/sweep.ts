@@ -106,21 +106,28 @@ export function withVariedNetworkFiles(
   return network ? { ...given, vary: { ...given.vary, network } } : given
 }
 
-/** Does what is left of a sweep. */
+/**
+ * Does what is left of a sweep.
+ * @param options with `startsOver`, the earlier results in the file are not used
+ */
 export async function sweepAll(
   plan: SweepPlan,
-  options: SweepOptions,
+  options: SweepOptions & { readonly startsOver?: boolean },
   job: Job,
 ): Promise<SweepResult> {
   for (const name of protocolsOf(plan.sweep)) refuseSharedState(variantNamed(name).protocol)
   const path = options.results
-  const file = path === undefined ? undefined : new ResultsFile(path, plan, buildId())
+  const file =
+    path === undefined ? undefined : new ResultsFile(path, plan, buildId(), options.startsOver)
   const results = new SweepResults(plan, file)
   if (file) {
     if (!results.complete) file.begin()
+    const advice = options.startsOver
+      ? '. To resume after an interruption, give that file as --results'
+      : ''
     job.notify(
       results.done === 0
-        ? `Results are kept in ${path}`
+        ? `Results are kept in ${path}${advice}`
         : `${path} has ${results.done} of ${plan.runs} runs`,
     )
     if (file.others > 0)
@@ -148,5 +155,5 @@ async function engineOf(
   if (redis === undefined) return new ThreadsEngine(threads ?? availableParallelism())
   // Imported only here, since it takes long to load.
   const { BullmqEngine } = await import('./bullmq/bullmq-engine.ts')
-  return BullmqEngine.connected(redis, plan, currentBuild(), job.notify)
+  return BullmqEngine.connected(redis, plan, currentBuild(), job)
 }
