@@ -82,6 +82,21 @@ describe.skipIf(!chromiumFound)(`a page that stays open${unlessFound}`, () => {
     expect(await shown()).not.toContain('hidden until')
   })
 
+  test('does not blame the node for a request that a navigation has cancelled', async () => {
+    const page = await open(pageLink(await startAlice()))
+    const held: Route[] = []
+    await page.route('**', (route) => void held.push(route))
+    await eventually(() => held.length).toBe(1)
+    // Firefox does these two things when the user follows a link. Chromium lets the request finish.
+    await page.evaluate("dispatchEvent(new Event('beforeunload'))")
+    await held[0]?.abort()
+    await eventually(() => held.length).toBe(2)
+    expect(await page.locator('#problem').textContent()).toBe('')
+    // The user may stay on the page, so a later failure counts.
+    await held[1]?.abort()
+    await textIn(page, '#problem').toContain('does not answer')
+  })
+
   test('takes status 401 for another node', async () => {
     const page = await open(pageLink(await startAlice()))
     await page.route('**', (route) => route.fulfill({ status: 401, body: 'Unauthorized' }))

@@ -31,16 +31,21 @@ function showReplaced() {
   document.querySelector('main').replaceChildren(byId('replaced').content)
 }
 
+/** Firefox cancels a page's requests as soon as a navigation begins. Their failure says nothing about the node. */
+let navigations = 0
+addEventListener('beforeunload', () => void navigations++)
+
 /**
  * Makes every request of the script. A suspended node accepts connections and never answers, hence the timeout.
  * Returns the response, its text and, for HTML, its page. Returns undefined if the page's node has not answered.
  */
 async function request(url, options) {
+  const navigationsBefore = navigations
   const answer = await fetch(url, { ...options, signal: AbortSignal.timeout(requestTimeoutMs) })
     .then(async (response) => ({ response, text: await response.text() }))
     .catch(() => undefined)
   if (isReplaced) return undefined
-  if (answer === undefined) return void setSilent(true)
+  if (answer === undefined) return navigations === navigationsBefore ? void setSilent(true) : undefined
   const { response, text } = answer
   const isPage = response.headers.get('Content-Type')?.startsWith('text/html')
   const page = isPage ? new DOMParser().parseFromString(text, 'text/html') : undefined
