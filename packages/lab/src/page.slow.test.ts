@@ -56,6 +56,24 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     await clock.filter({ hasText: '10.0000' }).waitFor()
   })
 
+  test('on a phone, the table of four compared protocols breaks no word', async () => {
+    const address = '#compare=tendermint,nakamoto,byzantine-generals,hotstuff&for=1s&at=0s'
+    const { page } = await open(address, 'mouse', { viewport: { width: 375, height: 740 } })
+    const linesOfWords = await page.locator('.results table').evaluate((table) => {
+      const walker = document.createTreeWalker(table, NodeFilter.SHOW_TEXT)
+      const lines = new Set<number>()
+      for (let text = walker.nextNode(); text; text = walker.nextNode())
+        for (const { 0: word, index } of text.textContent?.matchAll(/\w+/g) ?? []) {
+          const range = new Range()
+          range.setStart(text, index)
+          range.setEnd(text, index + word.length)
+          lines.add(range.getClientRects().length)
+        }
+      return [...lines]
+    })
+    expect(linesOfWords).toEqual([1])
+  })
+
   test('the challenge about FLP offers only delays', async () => {
     const user = await open('#challenge=undecided')
     const actions = user.page.locator('.actions button')

@@ -62,7 +62,7 @@ export function answerOf({ plan }: Experiment): { readonly label: string; readon
     case 'log':
       return { label: 'decisions', each: 'decision' }
     case 'decision':
-      return { label: 'decided', each: 'node that decided' }
+      return { label: 'decided', each: 'decision' }
     case 'none':
       return { label: 'ran', each: 'step' }
   }

@@ -131,6 +131,12 @@ describe('a report', () => {
     expect(property(report, 'progress')?.held).toBe(true)
   })
 
+  test('counts a value as one decision, however many nodes decide it', () => {
+    const { metrics, decided } = run({ protocol: 'paxos', nodes: 4 })
+    expect(decided?.map(({ nodes }) => nodes)).toEqual([[0, 1, 2, 3]])
+    expect(metrics).toMatchObject({ decisions: 1, messagesPerDecision: metrics.messages })
+  })
+
   test('has nulls where there is nothing to count', () => {
     const { metrics } = run({ ...quiet, workload: 'none' })
     expect(metrics).toMatchObject({ decisions: 0, messagesPerDecision: null, latencyMs: null })

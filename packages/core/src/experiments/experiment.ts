@@ -190,6 +190,11 @@ export class Experiment {
     this.world.start()
   }
 
+  /** @internal Like `decisions`, except that a value counts once, however many nodes decide it. Reports have this number. */
+  get clusterDecisions(): number {
+    return this.decided.valueCount || this.decisions
+  }
+
   /** The latencies of all client operations so far, including those that are still waiting. */
   get latency(): LatencyHistogram {
     return withWaiting(this.waited, this.clients.waits(this.world)).latency
@@ -426,7 +431,7 @@ export class Experiment {
    * @param wallSeconds the wall-clock time that the run took, for the metrics
    */
   report(wallSeconds: number): RunReport {
-    const { plan, world, clients, decisions } = this
+    const { plan, world, clients, clusterDecisions: decisions } = this
     const { latency, stillWaiting } = withWaiting(this.waited, clients.waits(world))
     const outageMicros = this.outages.longestOutageMicros(world.nowMicros)
     const properties = this.properties()

@@ -135,6 +135,7 @@ export interface RunReport {
   readonly requests?: readonly string[]
   readonly properties: readonly (PropertyReport & { readonly status: PropertyStatus })[]
   readonly metrics: {
+    /** The commands of a log, the blocks of a chain, or the decided values. Each counts once, and not once per node. */
     readonly decisions: number
     readonly messages: number
     readonly messagesPerDecision: number | null

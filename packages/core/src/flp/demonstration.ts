@@ -165,11 +165,11 @@ export class FlpDemonstration {
     const experiment = new Experiment(
       planOf({ protocol, nodes, seed, synchrony: 'sync' }),
     ).complete()
-    const { verdict, because, metrics, virtualSeconds, replay } = experiment.report(0)
+    const { verdict, because, virtualSeconds, replay } = experiment.report(0)
     return {
       verdict,
       ...(because === undefined ? {} : { because }),
-      decisions: metrics.decisions,
+      decisions: experiment.decisions,
       virtualSeconds,
       replay,
     }

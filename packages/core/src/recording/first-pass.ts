@@ -1,5 +1,7 @@
 import { Experiment, type Plan, type RunReport } from '../experiments/index.ts'
+import { explicitFaultsOf } from '../experiments/shrinking/explicit-scenario.ts'
 import type { Micros } from '../model/index.ts'
+import { formatFault } from '../simulator/faults/fault-spec.ts'
 import type { LatencyRange } from '../simulator/index.ts'
 import { type MissedFault, missedFaultsOf } from './missed-faults.ts'
 import type { RecordedVerdict } from './recording.ts'
@@ -14,6 +16,8 @@ export interface Outcome {
   readonly verdicts: readonly RecordedVerdict[]
   readonly missedFaults: readonly MissedFault[]
   readonly latency: readonly LatencyRange[]
+  /** The faults that took effect, with the nodes that they hit, in the syntax of `--fault`. */
+  readonly faults: readonly string[]
   /** The number of decisions over time. It is sampled in a long run. */
   readonly growth: readonly { readonly atMicros: Micros; readonly decisions: number }[]
 }
@@ -52,7 +56,7 @@ export class FirstPass {
       this.nowMicros = world.nowMicros
       while (world.trace.length >= this.#windowStarts.length * this.#eventsInWindow)
         this.#windowStarts.push(world.nowMicros)
-      this.#sample(experiment.decisions)
+      this.#sample(experiment.clusterDecisions)
     }
     if (!experiment.isOver || !experiment.decide()) return
     const stopped = this.#stopped
@@ -80,7 +84,11 @@ export class FirstPass {
       verdicts: verdictsAtEnd(experiment),
       missedFaults: missedFaultsOf(experiment),
       latency: experiment.latency.ranges(),
-      growth: [...this.#growth, { atMicros: world.nowMicros, decisions: experiment.decisions }],
+      faults: explicitFaultsOf(experiment).map(formatFault),
+      growth: [
+        ...this.#growth,
+        { atMicros: world.nowMicros, decisions: experiment.clusterDecisions },
+      ],
     }
   }
 

@@ -17,7 +17,7 @@ const defaultWorld = settingsOf('nodes=4&network=wan&for=10s')
 const quickBlocks = new Map([
   ['nakamoto', 'param=targetSpacingSeconds=1'],
   ['snowman', 'clients=1'],
-  ['gasper', 'param=slotMs=500&param=slotsPerEpoch=4&clients=1'],
+  ['gasper', 'param=slotMs=1000&param=slotsPerEpoch=2&clients=1'],
   ['praos', 'param=activeSlotCoefficient=0.5&clients=1'],
 ])
 

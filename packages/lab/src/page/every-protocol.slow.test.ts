@@ -1,8 +1,9 @@
-import { planOf } from '@quorate/core/experiments'
+import { Experiment, planOf } from '@quorate/core/experiments'
 import { catalogue } from '@quorate/core/protocols'
 import { Recorder, type Recording } from '@quorate/core/recording'
 import { parseDuration } from '@quorate/core/simulator'
 import { describe, expect, test } from 'vitest'
+import { firstComparison, settingsFor, withDefaultWorld } from '../compare/compared-settings.ts'
 import { scenarioOf } from '../scenario-address.ts'
 import type { Setting } from '../setting-texts.ts'
 import { timeScaleOf } from '../state/time-scale.ts'
@@ -12,7 +13,7 @@ import {
   faultsText,
   withFaultPreset,
 } from './scenario/fault-presets.ts'
-import { lightLoadSettings } from './scenario/light-load.ts'
+import { firstSettings } from './scenario/light-load.ts'
 import { nodeFacts } from './step/node-facts.ts'
 
 /** An identifier, a long hash, a time in microseconds, or a value that is missing. */
@@ -25,7 +26,26 @@ function recordingOf(settings: readonly Setting[], events: number): Recording {
 }
 
 describe.for(catalogue)('$name', ({ name, shape, attacks }) => {
-  const settings: Setting[] = [['protocol', name], ...lightLoadSettings(name, shape)]
+  const settings: Setting[] = firstSettings(name, shape)
+  const common = withDefaultWorld(firstComparison)
+
+  test.for([
+    ['the lab', settings],
+    ['Compare', settingsFor(name, shape, common)],
+  ] as const)('%s runs it with the page’s own settings, and the run is not empty', ([, given]) => {
+    const experiment = new Experiment(planOf(scenarioOf(given)))
+    const achieved = () =>
+      shape === 'none' ? experiment.world.transmission.messages : experiment.decisions
+    while (achieved() === 0 && !experiment.advance(100));
+    expect(achieved()).toBeGreaterThan(0)
+  })
+
+  test('Compare starts it with each fault of the menu', () => {
+    for (const preset of faultPresetsFor({ name: '', shape: 'log' }, 4)) {
+      const chosen = settingsFor(name, shape, withFaultPreset(common, preset))
+      expect(recordingOf(chosen, 20).steps, preset.text).not.toEqual([])
+    }
+  })
 
   test('the drawer describes its steps and nodes in words', () => {
     const recording = recordingOf(settings, 400)

@@ -20,6 +20,11 @@ export class Decisions {
     return this.nodes.size
   }
 
+  /** The number of values that were decided; more than one if agreement is broken. */
+  get valueCount(): number {
+    return this.byValue.size
+  }
+
   has(node: NodeId): boolean {
     return this.nodes.has(node)
   }

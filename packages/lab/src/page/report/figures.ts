@@ -31,7 +31,7 @@ export function figuresOf(report: RunReport): readonly Figure[] {
   return [
     {
       value: formatInteger(metrics.decisions),
-      label: `${what}s`,
+      label: metrics.decisions === 1 ? what : `${what}s`,
       note: `in ${secondsText(virtualSeconds * 1e6)} of virtual time`,
     },
     ...decided.map(({ value, nodes }) => ({
