@@ -1,6 +1,6 @@
 import { loadavg } from 'node:os'
 import { median } from '../service/table.ts'
-import { closedLoop, lightLoad } from './loads.ts'
+import { closedLoop, hasIdleClients, lightLoad } from './loads.ts'
 import type {
   LatencyPrediction,
   MixPrediction,
@@ -55,13 +55,19 @@ export interface ThroughputResult extends Conditions {
 
 /** Repeats the simulated run under light load with real processes. */
 export function calibrateLatency(
-  predicted: LatencyPrediction,
+  both: LatencyPrediction,
   durationMs: number,
-): Promise<LatencyResult> {
+): Promise<LatencyResult & { readonly isOfIdleClients: boolean }> {
+  const { regions } = both.cluster.deployment
+  const isOfIdleClients =
+    both.idleClients !== undefined &&
+    hasIdleClients(regions.length, both.requestsPerSecond, durationMs)
+  const predicted = isOfIdleClients ? { ...both, ...both.idleClients } : both
   return ProxiedCluster.run(predicted.cluster, async (cluster) => {
     const latenciesMs = await lightLoad(cluster, predicted.requestsPerSecond, durationMs)
     return {
       ...byRegion(predicted, cluster, latenciesMs),
+      isOfIdleClients,
       medianMs: figureOf(predicted.medianMs, median(latenciesMs.flat()), targets.latency),
     }
   })

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client } from '@quorate/cluster'
+import { maxIdleSessionMs } from '@quorate/core/machines/session'
 import { Random } from '@quorate/core/model'
 import type { ProxiedCluster } from './proxied-cluster.ts'
 
@@ -46,6 +47,19 @@ export async function lightLoad(
   }
   await Promise.all(Array.from({ length: perRegion * regions.length }, (_, i) => request(i)))
   return latenciesMs
+}
+
+/**
+ * Whether most writes of `lightLoad` come from an idle client. Every connection writes just before the run, and then
+ * the connections take turns.
+ */
+export function hasIdleClients(
+  regions: number,
+  requestsPerSecond: number,
+  durationMs: number,
+): boolean {
+  const turnMs = (1_000 * connectionsPerRegion * regions) / requestsPerSecond
+  return Math.min(turnMs, durationMs / 2) > maxIdleSessionMs
 }
 
 /**

@@ -16,6 +16,8 @@ export interface LatencyPrediction {
   readonly requestsPerSecond: number
   readonly medianMs: number
   readonly medianByRegionMs: readonly number[]
+  /** The same for idle clients, if they take longer. */
+  readonly idleClients?: Pick<LatencyPrediction, 'medianMs' | 'medianByRegionMs'>
 }
 
 /** `compare` reports no median of all clients while a region is down. */
@@ -50,11 +52,15 @@ export function predictLatency(
 ): LatencyPrediction {
   // The latency does not depend on the load curve, so its cheapest point is enough.
   const { column, cluster, simulated } = simulate(protocol, deployment, fsyncMicros, [1])
+  const medians = (figures: Pick<Compared, 'latencyMs' | 'latencyByRegionMs'>) => ({
+    medianMs: figures.latencyMs.p50,
+    medianByRegionMs: mediansOf(deployment, figures.latencyByRegionMs),
+  })
   return {
     cluster,
     requestsPerSecond: lightRateOf(simulated),
-    medianMs: column.latencyMs.p50,
-    medianByRegionMs: mediansOf(deployment, column.latencyByRegionMs),
+    ...medians(column),
+    ...(column.idleClients && { idleClients: medians(column.idleClients) }),
   }
 }
 

@@ -14,7 +14,7 @@ import type { Deployment } from './deployment.ts'
 export interface ProtocolResult {
   readonly protocol: string
   readonly title: string
-  readonly latency: LatencyResult
+  readonly latency: LatencyResult & { readonly isOfIdleClients: boolean }
   /** Only for Raft, whose leader can be moved to the region that the simulation elected. */
   readonly regionLoss?: RegionLossResult
   readonly throughput: ThroughputResult
@@ -63,7 +63,10 @@ function printProtocols(protocols: Report['protocols'], deployments: Report['dep
   print('Median latency under light load, in ms: predicted / measured (ratio).\n')
   header('protocol', ...regions, 'all clients', `within ${percentText(targets.latency)}`)
   for (const { title, latency } of protocols)
-    row(title, ...latencyCells({ ...latency.medianByRegionMs, 'all clients': latency.medianMs }))
+    row(
+      latency.isOfIdleClients ? `${title}, idle clients` : title,
+      ...latencyCells({ ...latency.medianByRegionMs, 'all clients': latency.medianMs }),
+    )
   printRegionLoss(protocols, deployments.regionLoss.regions)
   print('\nThroughput, in writes per second: predicted / measured (ratio).\n')
   header(

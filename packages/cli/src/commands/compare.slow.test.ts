@@ -106,6 +106,7 @@ test('quorate compare --csv has the figures of --json', async () => {
   const cell = (name: string) => row.split(',')[header.split(',').indexOf(name)]
   const [{ leader, throughput, latencyByRegionMs }] = (await quorateJson(...args)).protocols
   expect([cell('protocol'), cell('leaderRegion')]).toEqual(['raft', leader.region])
+  expect(cell('costsPer')).toBe('write')
   expect(Number(cell('decisionsPerSecond'))).toBeCloseTo(throughput.perSecond)
   expect(Number(cell('latencyP50Ms:Tokyo'))).toBeCloseTo(latencyByRegionMs.Tokyo.p50)
 })

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { protocolNamed } from '@quorate/core/protocols'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { quorate, quorateJson, type Result, start } from '../testing/command.ts'
 
@@ -17,6 +18,7 @@ const labels = {
   crashes: ['crashes tolerated'],
   attackers: ['attackers tolerated'],
   latency: ['time until final'],
+  idleLatency: ['after 10 s idle'],
   throughput: ['payments per second'],
   leaderCrash: ['the leader crashes'],
   outage: ['3 of 7 go offline'],
@@ -97,6 +99,12 @@ test('the table has seven nodes, and no row or column that is not tested here', 
 })
 
 describe.each(protocols)('%s', (protocol) => {
+  test('after 10 s idle: only a client that signs its requests needs two rounds', () => {
+    const rounds = protocolNamed(protocol)?.clients?.signs ? 2 : 1
+    const activeMs = durationMsOf(cellOf('latency', protocol))
+    expectWithin(0.1, durationMsOf(cellOf('idleLatency', protocol)), rounds * activeMs)
+  })
+
   test('who may take part: absent nodes matter only if there is a list of members', async () => {
     const ignoresAbsent = await decidesWithout(protocol, nodes + 1, 2 * nodes + 1)
     expect(cellOf('participants', protocol)).toBe(ignoresAbsent ? 'anyone' : 'known nodes')

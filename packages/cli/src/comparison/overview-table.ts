@@ -1,8 +1,10 @@
 import { durationText, percentText } from '@quorate/core/base/quantity'
 import { type Compared, type Comparison, formatInteger } from '@quorate/core/experiments'
 import {
+  afterIdleText,
   continuingSideText,
   hasBlockLottery,
+  idleRows,
   perSecondText,
   sideSizes,
 } from '@quorate/engines/comparison/comparison-rows'
@@ -11,7 +13,8 @@ import {
 type Cell = string | { readonly text: string; readonly note: string }
 
 /** The overview's rows, each with its name first, and the footnotes that its cells refer to. Empty rows separate groups. */
-export function overviewTable({ nodes, protocols }: Comparison) {
+export function overviewTable(comparison: Comparison) {
+  const { nodes, protocols } = comparison
   const notes: string[] = []
   const withMark = (cell: Cell) => {
     if (typeof cell === 'string') return cell
@@ -28,6 +31,7 @@ export function overviewTable({ nodes, protocols }: Comparison) {
     row('attackers tolerated', attackersTolerated),
     [],
     row('time until final', timeUntilFinal),
+    ...idleRows(comparison).map(({ cells }) => [`  ${afterIdleText}`, ...cells]),
     row('payments per second', perSecondText),
     [],
     row('the leader crashes', afterLeaderCrash),

@@ -63,6 +63,13 @@ test('other results change the cells and the sentences', () => {
   expect(unwrapped(screen)).toContain('The price is that only 6.7 payments go through per second')
 })
 
+test('idle clients get a row only if they are slower in some column', () => {
+  const active = { ...raft, meanLatencyMs: 250 }
+  const signing = { ...active, idleClients: { ...active, meanLatencyMs: 480 } }
+  expect(cellsOf(screenOf(active, signing), '  after 10 s idle')).toEqual(['250 ms', '480 ms'])
+  expect(screenOf(active, nakamoto)).not.toContain('idle')
+})
+
 test('a run that did not hold is marked, and no conclusion is drawn from it', () => {
   const screen = screenOf(raft, { ...nakamoto, verdict: 'violated', because: 'a block was lost' })
   expect(screen).toContain('\n× violated: Nakamoto consensus: a block was lost\n')
@@ -71,7 +78,11 @@ test('a run that did not hold is marked, and no conclusion is drawn from it', ()
 })
 
 test('four protocols fit 30 lines of 80 columns, even with long reasons for doubt', () => {
-  const sound = { ...raft, leaderCrash: { ...raft.leaderCrash, secondsWithoutProgress: 1.5 } }
+  const sound = {
+    ...raft,
+    idleClients: raft,
+    leaderCrash: { ...raft.leaderCrash, secondsWithoutProgress: 1.5 },
+  }
   const doubtful = { ...sound, verdict: 'inconclusive', because: 'no reply, '.repeat(30) } as const
   const screen = screenOf(sound, doubtful, doubtful, nakamoto)
   const lines = screen.trimEnd().split('\n')

@@ -20,8 +20,10 @@ export function overviewText(comparison: Comparison, columns: number): string {
   const { rows, notes } = overviewTable(comparison)
   const [head = '', ...body] = inColumns([['', ...protocols.map(headOf)], ...rows]).split('\n')
   const paragraphs = [
-    wrapped(title, width).map((line) => styleText('bold', line)),
-    protocols.flatMap((column) => failureLine(column, width)),
+    [
+      ...wrapped(title, width).map((line) => styleText('bold', line)),
+      ...protocols.flatMap((column) => failureLine(column, width)),
+    ],
     [styleText('bold', head), ...body],
     notes.map((note, index) => labelled(`(${index + 1})`, 4, note, width)),
     overviewSentences(comparison).flatMap((sentence) => wrapped(sentence, width)),

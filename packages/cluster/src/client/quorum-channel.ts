@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { sequenceAfter } from '@quorate/core/machines'
 import { calls, decodeAnswer, putResponse } from '@quorate/core/machines/etcd'
+import { maxIdleSessionMs } from '@quorate/core/machines/session'
 import { decode, encode, type RequestId, signedRequest } from '@quorate/core/model'
 import { sessionExpired } from '@quorate/core/model/output'
 import type { ClientKeys } from '../wire/client-keys.ts'
@@ -33,8 +34,6 @@ const commands = new Map<string, number>([
   [methods.compact, calls.compact],
 ])
 
-/** A session that was idle for longer is confirmed before a write, which would fail if it had expired. */
-const maxIdleMs = 10_000
 const retryMs = 100
 /** A node that leaves this much unread is disconnected, so that it cannot exhaust the client's memory. */
 const maxUnsentBytes = 64 << 20
@@ -119,7 +118,7 @@ export class QuorumChannel implements Channel {
       let requestId = idle
         ? nextRequestId(idle.lastRequest)
         : { client: this.#keys.newClient(), sequence: 1 }
-      if (isWrite && (!idle?.isOpen || performance.now() - idle.sinceMs > maxIdleMs)) {
+      if (isWrite && (!idle?.isOpen || performance.now() - idle.sinceMs > maxIdleSessionMs)) {
         const opened = await this.#open(call, requestId, deadlineMs)
         if (opened === undefined) continue
         requestId = opened

@@ -76,6 +76,15 @@ export interface Figures {
   /** The same for reads and for writes alone. Present only if there are both. */
   readonly readLatencyByRegionMs?: { readonly [region: string]: Quantiles }
   readonly writeLatencyByRegionMs?: { readonly [region: string]: Quantiles }
+  /**
+   * The same latencies for clients that have been idle for ten seconds. Present only for a log whose clients sign their
+   * requests. Such a client confirms its session before a write, which takes another round of consensus.
+   */
+  readonly idleClients?: {
+    readonly latencyMs: Quantiles
+    readonly meanLatencyMs: number
+    readonly latencyByRegionMs: { readonly [region: string]: Quantiles }
+  }
   /** The time until a request is in a block, which may still be undone. For a log, it equals `latencyMs`. */
   readonly inclusionMs: Quantiles
   /** The bytes per request that the busiest node sends to the others, at the maximum throughput. */

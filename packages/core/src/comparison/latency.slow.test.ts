@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest'
+import { pbft } from '../protocols/pbft/pbft.protocol.ts'
+import { defineProtocol } from '../user-protocols/define-protocol.ts'
 import { defaultComparison } from './comparison-settings.ts'
 import { deploymentOf, withLeaderIn } from './deployment.ts'
-import { chooseLeader, measureLatency } from './latency.ts'
+import { chooseLeader, type LightLoad, measureIdleLatency, measureLatency } from './latency.ts'
 
 const network = {
   regions: ['Frankfurt', 'Virginia', 'Singapore', 'Sydney'],
@@ -59,6 +61,32 @@ test.each(['raft', 'multi-paxos', 'pbft'])(
     })
   },
 )
+
+describe('a client that has been idle', () => {
+  // Every message takes 50 ms, and little else takes any time.
+  const uniform = { regions: ['one'], roundTripMs: [[100]], jitter: 0 }
+  const settings = { ...defaultComparison, network: uniform, nodes: 4, disk: 'none' }
+  const delaysOf = (light: LightLoad | undefined) => Math.round((light?.latencyMs.p50 ?? 0) / 50)
+
+  const usersProtocol = defineProtocol({ ...pbft, name: 'users-pbft' }).name
+
+  test.each(['pbft', usersProtocol])('waits twice for the five message delays of %s', (name) => {
+    // With the default window, a request would often wait for those of other clients.
+    const deployment = deploymentOf(name, { ...settings, parameters: { maxInFlight: 64 } })
+    const idle = measureIdleLatency(deployment)
+    expect(idle?.verdict).toBe('held')
+    expect([delaysOf(measureLatency(deployment)), delaysOf(idle)]).toEqual([5, 10])
+  })
+
+  test('does not confirm its session before a read', () => {
+    const deployment = deploymentOf('pbft', { ...settings, reads: 1 })
+    expect(delaysOf(measureIdleLatency(deployment))).toBe(delaysOf(measureLatency(deployment)))
+  })
+
+  test('has no latency of its own if it does not sign its requests', () => {
+    expect(measureIdleLatency(deploymentOf('raft', settings))).toBeUndefined()
+  })
+})
 
 test('a longer fsync and a slower uplink add their time', () => {
   const medianMs = (changed: object) =>

@@ -49,12 +49,22 @@ export function measureLatency(deployment: Deployment): LightLoad {
   return lightLoad(deployment, sampleSize(deployment, requestsInAll, 80))
 }
 
+/**
+ * The latency of clients that have been idle for longer than `maxIdleSessionMs`. Undefined unless clients sign their
+ * requests, since only those confirm their sessions.
+ */
+export function measureIdleLatency(deployment: Deployment): LightLoad | undefined {
+  if (!deployment.protocol.clients?.signs) return undefined
+  // Each write takes two requests, so the run has as many as that of `measureLatency`.
+  return lightLoad(deployment, sampleSize(deployment, requestsInAll / 2, 40), { isIdle: true })
+}
+
 /** The latency while these nodes are down. A stable leader, which is node 0, must not be among them. */
 export function latencyWithout(deployment: Deployment, lost: readonly NodeId[]): LightLoad {
   return lightLoad(
     deployment,
     hasStableLeader(deployment.protocol) ? 0 : sampleSize(deployment, requestsInAll / 5, 0),
-    lost,
+    { down: lost },
   )
 }
 
@@ -90,10 +100,16 @@ export function chooseLeader(deployment: Deployment, given: string | undefined):
   return { region: best.region, meanLatencyByRegionMs: Object.fromEntries(means) }
 }
 
+/** How a run differs from one with working nodes and active clients. */
+interface Conditions {
+  readonly down?: readonly NodeId[]
+  readonly isIdle?: boolean
+}
+
 function lightLoad(
   deployment: Deployment,
   requests: number,
-  down: readonly NodeId[] = [],
+  conditions: Conditions = {},
 ): LightLoad {
   const { readShare, readFrom } = deployment
   const regions = clientRegionsOf(deployment)
@@ -103,7 +119,7 @@ function lightLoad(
   )
   const byRegionMs = (latencies: readonly number[][]) =>
     Object.fromEntries(regions.map((region, i) => [region, quantilesMs(latencies[i] as number[])]))
-  const { latencies, judgement } = sampleLatencies(deployment, perRegion, down, 'together')
+  const { latencies, judgement } = sampleLatencies(deployment, perRegion, conditions, 'together')
   const latencyByRegionMs = byRegionMs(latencies)
   const together = {
     latencyMs: quantilesMs(inProportion(latencies, deployment)),
@@ -114,7 +130,7 @@ function lightLoad(
   if (readShare === 0 || readShare === 1) return together
   // The rarer kind would have too few samples, so a second run has as many reads as writes.
   const even = { ...deployment, readShare: 0.5 }
-  const apart = sampleLatencies(even, Math.ceil(perRegion / 2), down, 'apart')
+  const apart = sampleLatencies(even, Math.ceil(perRegion / 2), conditions, 'apart')
   const writeLatencyByRegionMs = byRegionMs(apart.latencies)
   const readLatencyByRegionMs = byRegionMs(apart.latencies.slice(regions.length))
   return {
@@ -138,7 +154,7 @@ function lightLoad(
 function sampleLatencies(
   deployment: Deployment,
   perRegion: number,
-  down: readonly NodeId[],
+  { down = [], isIdle = false }: Conditions,
   kinds: 'together' | 'apart',
 ): { latencies: number[][]; judgement: Judgement } {
   const regions = clientRegionsOf(deployment)
@@ -157,7 +173,12 @@ function sampleLatencies(
     const node = plan.clientSettings?.firstNodeOf?.(client) ?? 0
     return down.includes(node) ? (up[client % up.length] as number) : node
   }
-  const clientSettings = { ...plan.clientSettings, timeoutMicros, firstNodeOf }
+  const clientSettings = {
+    ...plan.clientSettings,
+    timeoutMicros,
+    firstNodeOf,
+    confirmsSession: isIdle,
+  }
   const experiment = startRun({ ...plan, clients, clientSettings, endMicros: maxDurationMicros })
   const { world } = experiment
   const workload = experiment.clients.keyValue as KeyValueWorkload

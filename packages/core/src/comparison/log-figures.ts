@@ -3,7 +3,7 @@ import type { ComparisonSettings } from './comparison-settings.ts'
 import { decisionCostOf } from './decision-cost.ts'
 import { type Deployment, learnerParametersOf, signatureBytes } from './deployment.ts'
 import { declaredFinality } from './finality.ts'
-import { measureLatency } from './latency.ts'
+import { measureIdleLatency, measureLatency } from './latency.ts'
 import { measureCurve, peakOf } from './load-curve.ts'
 import { worstOf } from './run-verdict.ts'
 import { measureRate, throughputOf } from './throughput.ts'
@@ -34,6 +34,7 @@ export function logFigures(
   )
   progress('light load')
   const light = measureLatency(deployment)
+  const idle = measureIdleLatency(deployment)
   const { readLatencyByRegionMs, writeLatencyByRegionMs } = light
   const lightMs = light.latencyMs.p50 || fallbackLatencyMs
   const load = measureCurve(deployment, settings.clients, lightMs, progress)
@@ -57,12 +58,20 @@ export function logFigures(
     latencyByRegionMs: light.latencyByRegionMs,
     ...(readLatencyByRegionMs &&
       writeLatencyByRegionMs && { readLatencyByRegionMs, writeLatencyByRegionMs }),
+    ...(idle && {
+      idleClients: {
+        latencyMs: idle.latencyMs,
+        meanLatencyMs: idle.meanLatencyMs,
+        latencyByRegionMs: idle.latencyByRegionMs,
+      },
+    }),
     inclusionMs: light.latencyMs,
     busiestNodeBytes: peak.busiestNodeBytes,
     finality: declaredFinality('immediate', settings.attackerShare),
     ...worstOf([
       alone,
       light,
+      idle,
       ...load,
       atRate?.point,
       peak.perSecond > 0 ? undefined : noThroughput,

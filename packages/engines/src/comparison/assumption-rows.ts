@@ -8,7 +8,7 @@ import {
   pluralize,
   timeSpan,
 } from '@quorate/core/experiments'
-import { isChain } from './comparison-rows.ts'
+import { afterIdleText, isChain } from './comparison-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'
 import { systemDefaultsSentences } from './system-sentences.ts'
 
@@ -131,6 +131,8 @@ function latencyText(logs: readonly Compared[]): string {
   return sentences([
     'from a client’s request to its reply, under a light load of at most 5 requests per second',
     led && 'clients know where a stable leader is',
+    logs.some(({ idleClients }) => idleClients) &&
+      `${afterIdleText}, a client that signs its requests confirms its session before a write, which takes another round of consensus`,
   ])
 }
 

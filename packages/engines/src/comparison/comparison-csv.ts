@@ -1,5 +1,6 @@
 import type { Comparison } from '@quorate/core/experiments'
 import { csvText } from '../output/csv.ts'
+import { isChain } from './comparison-rows.ts'
 
 /** A row for each protocol. The name of a column says the unit of its times. */
 export function comparisonCsv({ nodes, network, seed, protocols }: Comparison): string {
@@ -54,6 +55,9 @@ export function comparisonCsv({ nodes, network, seed, protocols }: Comparison): 
       splitLargerSideFinalises: column.split.sides[0].finalises,
       splitSmallerSideFinalises: column.split.sides[1].finalises,
       splitUndoneBlocks: column.split.undoneBlocks,
+      // What the costs per decision are divided by. `decisionsPerSecond` counts requests for every protocol.
+      costsPer: isChain(column) ? 'block' : 'write',
+      idleMeanLatencyMs: (column.idleClients ?? column).meanLatencyMs,
       ...(hasNames && { name: column.name ?? column.protocol }),
     })),
   )

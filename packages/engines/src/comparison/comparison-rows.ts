@@ -3,6 +3,7 @@ import { isEven } from '@quorate/core/comparison/availability'
 import type { Loss } from '@quorate/core/comparison/compared'
 import type { Compared, Comparison } from '@quorate/core/experiments'
 import { byteCount, pluralize } from '@quorate/core/experiments'
+import { maxIdleSessionMs } from '@quorate/core/machines/session'
 import { maxOf } from '@quorate/core/model'
 import { synchronyText } from '../output/synchrony-text.ts'
 import { noBreakSpace } from '../output/text-layout.ts'
@@ -43,6 +44,7 @@ export function comparisonRows(comparison: Comparison): RowGroup[] {
     row('included', ({ inclusionMs }) => quantiles(inclusionMs)),
     row('final', ({ latencyMs }) => quantiles(latencyMs)),
     row('mean', ({ meanLatencyMs }) => durationText(meanLatencyMs)),
+    ...idleRows(comparison),
     ...rateRows(comparison, quantiles),
   ]
   const { clientRegions } = comparison.assumptions
@@ -140,13 +142,23 @@ export function mainRows(comparison: Comparison, maxRegions: number): RowGroup[]
   ]
 }
 
+export const afterIdleText = `after ${maxIdleSessionMs / 1000} s idle`
+
+/** The mean latency of idle clients, if it differs from that of active clients in any column. */
+export function idleRows({ protocols }: Comparison): Row[] {
+  if (!protocols.some(({ idleClients }) => idleClients)) return []
+  const cells = protocols.map((one) => durationText((one.idleClients ?? one).meanLatencyMs))
+  return [{ name: `mean ${afterIdleText}`, cells }]
+}
+
 const median = (latencyMs: Compared['latencyMs'] | undefined) =>
   durationText(latencyMs?.p50 ?? Number.NaN)
 
-/** The latency at the given rate, and the maximum throughput. */
+/** The latency of idle clients and at the given rate, and the maximum throughput. */
 export function loadRows(comparison: Comparison): Row[] {
   const { protocols } = comparison
   const throughput = { name: 'throughput', cells: protocols.map(briefThroughputText) }
+  const idle = idleRows(comparison)
   const rate = protocols[0]?.atRate?.perSecond
   // The median of mostly local reads would say nothing about the writes.
   const hasLocalReads =
@@ -156,7 +168,7 @@ export function loadRows(comparison: Comparison): Row[] {
     const cells = protocols.map(({ atRate }) =>
       atRate?.latencyMs ? durationText(atRate.meanLatencyMs ?? Number.NaN) : 'overloaded',
     )
-    return [{ name: `mean at ${shortNumber(rate)}/s`, cells }, throughput]
+    return [...idle, { name: `mean at ${shortNumber(rate)}/s`, cells }, throughput]
   }
   // The median can be far from the mean, so it needs its own figure under light load beside it.
   const light = {
@@ -164,6 +176,7 @@ export function loadRows(comparison: Comparison): Row[] {
     cells: protocols.map(({ latencyMs }) => median(latencyMs)),
   }
   return [
+    ...idle,
     ...(protocols[0]?.atRate ? [light] : []),
     ...rateRows(comparison, median, 'median '),
     throughput,

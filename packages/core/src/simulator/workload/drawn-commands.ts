@@ -5,10 +5,13 @@ import type { KeyValueSettings } from './key-value-settings.ts'
 import { Zipf } from './zipf.ts'
 
 /** A command, and its bytes. */
-interface Encoded {
+export interface Encoded {
   readonly command: KeyValueCommand
   readonly body: Uint8Array
 }
+
+/** Like the command with which a real client confirms its session, it is short, goes through the log, and changes nothing. */
+export const sessionConfirmation = encoded({ kind: 'delete', key: 'none' })
 
 /** Generates the commands of key-value clients. */
 export class DrawnCommands {

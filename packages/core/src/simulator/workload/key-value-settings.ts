@@ -30,6 +30,8 @@ export interface KeyValueSettings {
   readonly scriptedClients?: number
   /** Each read goes to a random node, instead of the presumed leader. */
   readonly spreadsReads?: boolean
+  /** @internal Each write is preceded by a request that confirms the session, as after `maxIdleSessionMs`. */
+  readonly confirmsSession?: boolean
   /** If given, every write is a put of this encoded size. */
   readonly requestBytes?: number | undefined
   /** When the first client starts (default: 0). */

@@ -25,7 +25,7 @@ import {
 import { sessionExpired } from '../../model/output.ts'
 import type { Workload, World } from '../world.ts'
 import { Answers } from './answers.ts'
-import { DrawnCommands } from './drawn-commands.ts'
+import { DrawnCommands, type Encoded, sessionConfirmation } from './drawn-commands.ts'
 import { defaultMaxOperations, type KeyValueSettings } from './key-value-settings.ts'
 import { MatchingAnswers, resultOf } from './matching-answers.ts'
 
@@ -77,6 +77,10 @@ interface Pending {
   readonly firstNode: NodeId
   /** The time from which its latency counts. */
   readonly dueMicros: Micros
+  /** If it only confirms the session: the write that follows it. */
+  nextWrite: Encoded | undefined
+  /** How long its client took to confirm the session beforehand. */
+  confirmationMicros: Micros
   attempt: number
   /** An attempt timed out, so the operation may have taken effect. */
   uncertain: boolean
@@ -273,12 +277,23 @@ export class KeyValueWorkload implements Workload {
       world.stopped = true
       return
     }
-    const random = world.workloadRandom
     const submission = state.submitted?.shift()
     if ((state.submitted || this.isStopping) && !submission) return
-    const { command, body } = submission
+    const next = submission
       ? { command: submission.command, body: encodeCommand(submission.command) }
-      : this.commands.draw(random)
+      : this.commands.draw(world.workloadRandom)
+    if (this.settings.confirmsSession && !submission && next.command.kind !== 'get')
+      this.call(world, state, sessionConfirmation).nextWrite = next
+    else this.call(world, state, next, submission)
+  }
+
+  private call(
+    world: World,
+    state: ClientState,
+    { command, body }: Encoded,
+    submission?: Submission,
+  ): Pending {
+    const random = world.workloadRandom
     const reading = command.kind === 'get'
     if (submission) state.node = submission.to ?? state.node
     else if (reading && this.settings.spreadsReads) state.node = random.below(world.options.nodes)
@@ -311,11 +326,14 @@ export class KeyValueWorkload implements Workload {
         this.settings.operationsPerSecond === undefined || submission
           ? world.nowMicros
           : state.dueMicros,
+      nextWrite: undefined,
+      confirmationMicros: 0,
       attempt: 1,
       uncertain: false,
     }
     state.last = state.pending
     this.send(world, state, state.pending)
+    return state.pending
   }
 
   private recordWrite(session: number, operation: number): void {
@@ -369,8 +387,12 @@ export class KeyValueWorkload implements Workload {
     this.history.return(pending.operation, world.nowMicros, decoded)
     this.points.return(pending.open, decoded)
     this.answers.note(state.client, pending.calledMicros, from, world.moment().event)
+    const answerMicros = world.nowMicros - pending.calledMicros + pending.confirmationMicros
+    if (pending.nextWrite) {
+      this.call(world, state, pending.nextWrite).confirmationMicros = answerMicros
+      return
+    }
     this.completed++
-    const answerMicros = world.nowMicros - pending.calledMicros
     this.firstAnswerWaitMicros ??= world.nowMicros - (this.firstCallMicros as Micros)
     this.fastestAnswerMicros = Math.min(answerMicros, this.fastestAnswerMicros ?? answerMicros)
     if (!state.submitted) {
