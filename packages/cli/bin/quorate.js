@@ -16,7 +16,7 @@ const SOURCES = '--conditions=quorate-source'
 const NOT_BUILT =
   'this installation was not built. Run "npm ci && npm pack" in a clone of Quorate, and install the .tgz file that it writes'
 
-if ('permission' in process) {
+if (process.permission) {
   refuse(
     'cannot run under --permission of Node.js, which forbids its threads, processes and inspector: leave out that flag',
   )

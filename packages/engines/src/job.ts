@@ -80,7 +80,7 @@ export async function runJob<T extends object>(
   { signal, onProgress, onNotice, callLimit }: JobOptions,
   work: (job: Job) => Promise<T>,
 ): Promise<T> {
-  if ('permission' in process) {
+  if (process.permission) {
     throw new UsageError(
       'Quorate cannot run under --permission of Node.js, which forbids its threads, processes and inspector: leave out that flag',
     )

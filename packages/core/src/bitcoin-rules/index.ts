@@ -48,7 +48,7 @@ export { retarget } from './retarget.ts'
 export { type RuleViolation, violation } from './rule-violation.ts'
 export { pushOf, pushOfHeight } from './script/pushes.ts'
 export type { ActivationHeights } from './script/script-flags.ts'
-export { checkScripts, checkSignatureCost, paymentsOf } from './script-rules.ts'
+export { checkScripts, checkSignatureCost } from './script-rules.ts'
 export { type SipKey, sipHash24 } from './siphash.ts'
 export { subsidyAt } from './subsidy.ts'
 export {

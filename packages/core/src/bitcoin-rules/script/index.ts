@@ -9,6 +9,7 @@ export {
   blockScriptFlags,
   mempoolScriptFlags,
   type ScriptFlag,
+  type ScriptFlags,
 } from './script-flags.ts'
 export { decodeNumber, encodeNumber } from './script-number.ts'
 export {

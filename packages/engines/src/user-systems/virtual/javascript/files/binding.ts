@@ -13,7 +13,7 @@ interface Request {
  * asked for, or the import of the library would fail before a job could say why.
  */
 export const binding: Record<string, NativeCall> =
-  ('permission' in process ? undefined : Reflect.get(process, 'binding')?.('fs')) ?? {}
+  (process.permission ? undefined : Reflect.get(process, 'binding')?.('fs')) ?? {}
 
 /** The same functions without hooks, for the hooks' own calls. */
 export const native: Readonly<Record<string, NativeCall>> = { ...binding }
