@@ -63,7 +63,7 @@ describe.skipIf(!chromiumFound)(`the sandbox in a browser${unlessFound}`, () => 
       await user.sees('Under Raft, only Ann’s payment became final, whereas under Nakamoto')
       await user.press('PBFT', 'radio')
       await user.page.reload()
-      await user.sees('Solved.')
+      await user.sees('Under which protocols can this challenge be won?')
       await user.press('Next challenge')
       for (const node of ['Sam’s node', 'Node 1', 'Node 3']) await user.press(node, 'switch')
       await expectSolved('Nakamoto consensus: no')
