@@ -131,19 +131,27 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     expect(await user.read('main')).toBe(before)
   })
 
-  test('the labels of nine nodes do not overlap on a phone', async () => {
-    const user = await open('#protocol=nakamoto&nodes=9&until=1', 'mouse', phone)
-    const overlaps = await user.page.locator('.node .words').evaluateAll((labels) => {
-      const boxes = labels.map((label) => label.getBoundingClientRect())
-      const meet = (one: DOMRect, other: DOMRect) =>
-        one.left < other.right &&
-        other.left < one.right &&
-        one.top < other.bottom &&
-        other.top < one.bottom
-      return boxes.map((one) => boxes.filter((other) => other !== one && meet(one, other)).length)
-    })
-    expect(overlaps).toEqual(Array(9).fill(0))
-  })
+  test.for([
+    ['nakamoto&until=1', 9, 360],
+    ['paxos&network=wan&clients=1', 7, 375],
+  ] as const)(
+    'the labels of %s on %i nodes do not overlap on a phone',
+    async ([run, nodes, width]) => {
+      const user = await open(`#protocol=${run}&nodes=${nodes}`, 'mouse', {
+        viewport: { width, height: 740 },
+      })
+      const overlaps = await user.page.locator('.node .words').evaluateAll((labels) => {
+        const boxes = labels.map((label) => label.getBoundingClientRect())
+        const meet = (one: DOMRect, other: DOMRect) =>
+          one.left < other.right &&
+          other.left < one.right &&
+          one.top < other.bottom &&
+          other.top < one.bottom
+        return boxes.map((one) => boxes.filter((other) => other !== one && meet(one, other)).length)
+      })
+      expect(overlaps).toEqual(Array(nodes).fill(0))
+    },
+  )
 
   test('an invalid address gives a one-line error, with markup escaped', async () => {
     const user = await open('#map')

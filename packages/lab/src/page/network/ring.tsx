@@ -10,8 +10,6 @@ import { cutLines, labelRoom, type RingGeometry, ringGeometry } from './ring-geo
 
 /** The margin around the ring for the nodes and their labels, in pixels. */
 const room = { beside: 96, above: 52 }
-/** Three lines, and a gap. */
-const fullLabelHeight = 50
 
 /**
  * The network as a ring: the nodes with their roles, the messages in flight, and a partition as a dashed
@@ -35,12 +33,11 @@ export function Ring({
   const radius = Math.max(56, Math.floor(Math.min(width / 2 - beside, height / 2 - above)))
   const geometry = useMemo(() => ringGeometry(order, radius), [order, radius])
   const isOdd = order.length % 2 === 1 && order.length < 8
-  const isCrowded = labelRoom(order, geometry) < fullLabelHeight
   useRoving(ring, '.node')
   return (
     <fieldset
       ref={ring}
-      class={`ring${isOdd ? ' odd' : ''}${isCrowded ? ' crowded' : ''}`}
+      class={`ring${isOdd ? ' odd' : ''} ${labelClassOf(labelRoom(order, geometry))}`}
       aria-label="Nodes and messages"
       disabled={isDisabled}
       onPointerDown={() => isDisabled || (player.leader ?? player).pause()}
@@ -58,6 +55,12 @@ export function Ring({
       ))}
     </fieldset>
   )
+}
+
+/** With less height for each label, the labels get smaller, and then shorter. */
+function labelClassOf(height: number): string {
+  if (height < 50) return 'tight crowded'
+  return height < 70 ? 'tight' : ''
 }
 
 function CutLines({
