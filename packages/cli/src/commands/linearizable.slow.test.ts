@@ -264,7 +264,7 @@ describe('quorate linearizable', () => {
         const { exitCode, stdout } = await quorate('linearizable', path)
         expect(exitCode).toBe(3)
         expect(stdout).toContain(
-          'line 4 is not linearizable if a read of nil found no value, but the history is linearizable if its result is unknown, as in Knossos; choose with --nil-reads value or --nil-reads unknown',
+          'line 4 is not linearizable if a read of nil found no value, but the history is linearizable if its result is unknown, as in Knossos; to choose, give quorate linearizable --nil-reads value or --nil-reads unknown',
         )
         expect((await quorate('linearizable', path, '--nil-reads', 'value')).exitCode).toBe(1)
         const unknown = await quorate('linearizable', path, '--nil-reads', 'unknown')

@@ -6,6 +6,10 @@ import {
   readHistory,
 } from '@quorate/core/checkers'
 import { guessedFormat, guessedObject, repeatedKey } from '@quorate/core/checkers/linearizability'
+import {
+  mayRestOnNilReads,
+  underBothReadings,
+} from '@quorate/core/checkers/linearizability/recorded/nil-reads'
 import { decodeTraceFile, Experiment, planOf } from '@quorate/core/experiments'
 import {
   scenarioOfFile,
@@ -74,14 +78,18 @@ const limits = { maxStates: 2_000_000, maxBytes: 64_000_000 }
 
 function history(text: string): Opened {
   try {
-    const recorded = readHistory(text, guessedFormat(text))
-    const {
-      history,
-      model,
-      recorded: origins,
-    } = objectHistory(guessedObject(recorded), recorded, {})
-    const outcome = checkLinearizability(history, model, limits)
-    return { recording: recordHistory({ origins, parts: model.partition(history), outcome }) }
+    const format = guessedFormat(text)
+    const recorded = readHistory(text, format)
+    const check = (nilReadUnknown: boolean) => {
+      const modelled = objectHistory(guessedObject(recorded), recorded, { nilReadUnknown })
+      return { modelled, outcome: checkLinearizability(modelled.history, modelled.model, limits) }
+    }
+    const first = check(false)
+    const { modelled, outcome } = mayRestOnNilReads(first, format)
+      ? underBothReadings(first, check(true))
+      : first
+    const parts = modelled.model.partition(modelled.history)
+    return { recording: recordHistory({ origins: modelled.recorded, parts, outcome }) }
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error
     throw new RangeError(`not a trace, counterexample, scenario or history: ${error.message}`)

@@ -47,7 +47,7 @@ export function underBothReadings<Checked extends Reading>(
     outcome: {
       verdict: 'inconclusive',
       states: asValue.outcome.states + asUnknown.outcome.states,
-      reason: `${where} is not linearizable if a read of nil found no value, ${otherwise}; choose with --nil-reads value or --nil-reads unknown`,
+      reason: `${where} is not linearizable if a read of nil found no value, ${otherwise}; to choose, give quorate linearizable --nil-reads value or --nil-reads unknown`,
     },
   }
 }
