@@ -13,8 +13,7 @@ test.each([
       1 :ok :read nil
       1 :invoke :read nil
       1 :ok :read ${value}`
-    expect(await openedFile(new File([log], 'history.log'))).toMatchObject({
-      recording: { verdicts: [{ status }] },
-    })
+    const opened = await openedFile(new File([log], 'history.log'))
+    expect('recording' in opened && opened.recording.verdicts.at(-1)?.status).toBe(status)
   },
 )
