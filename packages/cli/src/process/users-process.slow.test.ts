@@ -45,6 +45,15 @@ describe('after the watchdog has debugged a job', () => {
     ])
   })
 
+  test('each of two jobs that fill the heap is stopped, and the program goes on', async () => {
+    const leaks = `const { readFileSync, writeFileSync } = await import('node:fs')
+      const leak = '$& { for (const kept = []; ; ) kept.push(new Array(1e4).fill(0.5)) }'
+      writeFileSync('leak.ts', readFileSync('mine.ts', 'utf8').replace(/^  propose\\(.*\\{$/m, leak))
+      for (const _ of [1, 2]) await run({ protocol: './leak.ts' }).catch(({ message }) => console.log(message))`
+    const { exitCode, stdout } = await runProgram(leaks, smallHeap)
+    expect([exitCode, stdout.match(/out of memory/g)?.length]).toEqual([0, 2])
+  })
+
   test("the program's own leak still ends it, at its own limit", async () => {
     const leak = `for (const kept = []; ; kept.push(new Array(1e6).fill(0.5))) {
       if (kept.length === 64) console.log('512 MB')

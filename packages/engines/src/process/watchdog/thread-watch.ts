@@ -128,8 +128,6 @@ export class ThreadWatch {
     const isOwn =
       this.#hasAskedForPause || pause.reason === 'OOM' || this.#suspect?.timer?.hasCaused(pause)
     this.#hasAskedForPause = false
-    // The thread's own debugger has left at this pause.
-    if (pause.reason === 'OOM') await this.#thread.probe('keepCoverage')
     // Other pauses come from the user's own debugger, or else from a `debugger` statement.
     if (!isOwn && (await this.#surroundings.isInspectorOpen())) return
     const cause = isOwn ? await this.#examine(pause) : undefined
