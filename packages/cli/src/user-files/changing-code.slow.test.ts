@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { longUnless } from '@quorate/core/testing/long-tier'
 import { type Files, folderWith } from '@quorate/engines/testing/folder-with'
+import { freePort } from '@quorate/engines/testing/redis-server'
 import { expect, test } from 'vitest'
 import { launcher, quorateIn, temporaryFolder } from '../testing/command.ts'
 
@@ -250,9 +251,22 @@ test('a sweep of a protocol that reads a file starts over, unless it is told to 
     quorateIn(folder, 'sweep', './p.mjs', '--runs', '3', '--threads', '1', ...more)
   const first = await sweep()
   expect(first.exitCode).toBe(0)
+  const [, path = ''] = /kept in (\S+)\. To resume/.exec(first.stderr) ?? []
+  // A command that is refused sets no results aside.
+  const refused = [
+    'sweep',
+    './p.mjs',
+    '--runs',
+    '3',
+    '--engine',
+    'bullmq',
+    '--redis',
+    `redis://127.0.0.1:${await freePort()}`,
+  ]
+  expect((await quorateIn(folder, ...refused)).stderr).toContain('Results are kept')
+  expect((await sweep('--results', path)).stderr).toContain('has 3 of 3 runs')
   writeFileSync(join(folder, 'is-broken.json'), 'true')
   expect((await sweep()).exitCode).toBe(1)
-  const [, path = ''] = /kept in (\S+)\. To resume/.exec(first.stderr) ?? []
   expect(await sweep('--results', path)).toMatchObject({
     exitCode: 1,
     stderr: expect.stringContaining('has 3 of 3 runs'),

@@ -41,7 +41,8 @@ export class ResultsFile {
   readonly #program: string
   readonly #header: string
   readonly #end: Content['end']
-  readonly #startsOver: boolean
+  /** Whether earlier results are yet to be set aside. That waits for a new result, since the command may be refused. */
+  #startsOver: boolean
   #file: number | undefined
   /**
    * Whether the header names this program. Results without a `program` field belong to the program in
@@ -83,8 +84,6 @@ export class ResultsFile {
     this.#file = attempted(path, 'write', () => openSync(path, 'a'))
     if (this.#end === 'torn line') this.#write('\n')
     else if (this.#end !== 'whole line') this.#write(this.#header)
-    if (this.#startsOver)
-      this.#write(`${JSON.stringify({ ...JSON.parse(this.#header), startsOver: true })}\n`)
     for (const header of linesOf(path)) {
       this.#isFirst = dataIn(header)?.version === this.#program
       break
@@ -97,6 +96,9 @@ export class ResultsFile {
     if (this.#failure !== undefined) throw this.#failure
     if (results.length === 0) return
     this.begin()
+    if (this.#startsOver)
+      this.#write(`${JSON.stringify({ ...JSON.parse(this.#header), startsOver: true })}\n`)
+    this.#startsOver = false
     const by = this.#isFirst ? {} : { program: this.#program }
     this.#write(results.map((result) => `${JSON.stringify({ ...result, ...by })}\n`).join(''))
     this.#timer ??= setTimeout(() => {

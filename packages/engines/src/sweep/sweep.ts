@@ -106,13 +106,15 @@ export function withVariedNetworkFiles(
   return network ? { ...given, vary: { ...given.vary, network } } : given
 }
 
-/**
- * Does what is left of a sweep.
- * @param options with `startsOver`, the earlier results in the file are not used
- */
+interface SweepAllOptions extends SweepOptions {
+  /** Use no results of an earlier command, neither from the file nor from Redis. */
+  readonly startsOver?: boolean
+}
+
+/** Does what is left of a sweep. */
 export async function sweepAll(
   plan: SweepPlan,
-  options: SweepOptions & { readonly startsOver?: boolean },
+  options: SweepAllOptions,
   job: Job,
 ): Promise<SweepResult> {
   for (const name of protocolsOf(plan.sweep)) refuseSharedState(variantNamed(name).protocol)
@@ -149,11 +151,11 @@ function withExplanation(report: SweepReport): SweepResult {
 
 async function engineOf(
   plan: SweepPlan,
-  { redis, threads }: SweepOptions,
+  { redis, threads, startsOver }: SweepAllOptions,
   job: Job,
 ): Promise<Engine> {
   if (redis === undefined) return new ThreadsEngine(threads ?? availableParallelism())
   // Imported only here, since it takes long to load.
   const { BullmqEngine } = await import('./bullmq/bullmq-engine.ts')
-  return BullmqEngine.connected(redis, plan, currentBuild(), job)
+  return BullmqEngine.connected(redis, plan, currentBuild(), job, startsOver)
 }

@@ -31,7 +31,7 @@ import { runSweep } from '../run-sweep.ts'
 import { SweepResults } from '../sweep-results.ts'
 import { ThreadsEngine } from '../threads-engine.ts'
 import { BullmqEngine } from './bullmq-engine.ts'
-import { batchFrom, tasksOf } from './sweep-queue.ts'
+import { batchFrom, jobName, tasksOf } from './sweep-queue.ts'
 
 const build = { id: '1.0.0', files: [] }
 let server: RedisServer
@@ -228,6 +228,29 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, () => {
     await serve(plan)
     expect(await collected(plan)).toEqual(await alone(plan))
     await other.close()
+  })
+
+  test.concurrent('uses no result of an earlier command if it starts over', async ({ expect }) => {
+    const plan = planOf({ protocol: 'paxos' }, '41-45')
+    const options = { connection: client, prefix: keyPrefix }
+    const queue = new Queue(queueName(queueOf(plan)), options)
+    const scenario = plan.scenarioOf(0)
+    const batch = { kind: 'run', runs: [0], scenario } as const
+    await queue.add('run', batch, { jobId: jobName(batch) })
+    const earlier = new Worker(queue.name, null, options)
+    const job = (await earlier.getNextJob('1', { block: false })) as Job
+    const stale = { kind: 'run', row: { ...sweepRun(0, scenario), decisions: 7 } }
+    await job.moveToCompleted({ buildId: build.id, answer: [stale] }, '1', false)
+    await serve(plan)
+    const engine = await BullmqEngine.connected(
+      server.url,
+      plan,
+      build,
+      { notify, signal: never },
+      true,
+    )
+    expect(await conducted(plan, engine)).toEqual(await alone(plan))
+    await earlier.close()
   })
 
   test.concurrent('serves one command at a time; an interrupted one has partial results, and the next resumes', async ({

@@ -48,9 +48,12 @@ export class BullmqEngine implements Engine {
    * and computed again next time.
    */
   #conducted = false
+  /** Whether the results that an earlier command has left in Redis are yet to be removed, unused. */
+  #mustDiscard: boolean
 
-  private constructor(queue: JobQueue, plan: SweepPlan) {
+  private constructor(queue: JobQueue, plan: SweepPlan, startsOver: boolean) {
     this.#queue = queue
+    this.#mustDiscard = startsOver
     this.#plan = plan
   }
 
@@ -60,9 +63,10 @@ export class BullmqEngine implements Engine {
     plan: SweepPlan,
     build: Build,
     job: Pick<QuorateJob, 'notify' | 'signal'>,
+    startsOver = false,
   ): Promise<BullmqEngine> {
     const id = { kind: 'sweep', work: plan.hash } as const
-    return new BullmqEngine(await JobQueue.connected(address, id, build, job), plan)
+    return new BullmqEngine(await JobQueue.connected(address, id, build, job), plan, startsOver)
   }
 
   get workers(): string {
@@ -83,6 +87,11 @@ export class BullmqEngine implements Engine {
     this.#conducted = false
     // First collect the results that an earlier, killed command left, so that they are not computed again.
     await this.#queue.drain()
+    while (this.#mustDiscard) {
+      const earlier = await this.#queue.finishedJobs()
+      await this.#queue.remove(earlier)
+      this.#mustDiscard = earlier.length > 0
+    }
     while ((await this.#collect(sink, batches)) > 0);
     while (!signal.aborted) {
       const hasLostJobs = await this.#queue.heartbeat(this.#outstanding.size)
