@@ -24,8 +24,8 @@ export function differenceOf(shown: Snapshot, other: Snapshot): string {
     const common = [money, bank, ...(shown.nodes[stranger] ? [strangersSay] : [])]
     return `Under both **${title}** and ${otherTitle}, ${clausesOf(shown, common)}.`
   }
-  // A payee who is left without a final payment must be named even if both protocols agree on that.
-  const told = losses(shown).length > 0 ? [money, ...aspects] : aspects
+  // A double spend or a lost payment must be told even if both protocols agree on it.
+  const told = isSpentTwice(shown) || losses(shown).length > 0 ? [money, ...aspects] : aspects
   return `Under **${title}**, ${clausesOf(shown, told)}, whereas under ${otherTitle}, ${clausesOf(other, told)}.`
 }
 

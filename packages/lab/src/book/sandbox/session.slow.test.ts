@@ -162,6 +162,7 @@ test.for([
   ['#run=1-nakamoto-c6w-1fc1ee', 'It had become final after 97 minutes'],
   ['#run=1-nakamoto.pbft-xb3wh-bec1ae', 'Under Nakamoto consensus, Ben lost a final payment'],
   ['#run=1-nakamoto.raft-xb3wh-df8c78', 'Under Nakamoto consensus, Ben lost a final payment'],
+  ['#run=1-nakamoto.raft-c3f2xw-186721', 'Under Nakamoto consensus, Sam spent the $100 twice'],
   ['#run=1-nakamoto-c6b0-dcb6ab', 'Ben’s payment is on Sam’s secret branch'],
   ['#run=1-raft-c6-6d21b6', 'Ben’s payment is final on the right'],
   ['#run=1-pbft-c6-fdf2fb', 'Ben’s payment is refused at every running node'],

@@ -22,7 +22,7 @@ function paidAccordingTo(text: string): string | undefined {
   return names.filter((name) => isPaid(name) && !isTakenBack(name)).join()
 }
 
-/** The sentence may be silent about the money only if both runs end with the same payees, and nobody has lost a payment. */
+/** The sentence may be silent about the money only if both runs end with the same single payee or none, and nobody has lost a payment. */
 export function wrongBalances(sentence: string, runs: readonly JudgedRun[]): string[] {
   const text = withoutMarkup(sentence)
   const halves = text.split(', whereas ')
@@ -30,7 +30,9 @@ export function wrongBalances(sentence: string, runs: readonly JudgedRun[]): str
   return runs.flatMap((run, index) => {
     const said = paidAccordingTo(halves[index] ?? text)
     const mayBeSilent =
-      String(paid[0]) === String(paid[1]) && paid[index]?.length === run.replay.finalMicros.size
+      String(paid[0]) === String(paid[1]) &&
+      paid[index]?.length === run.replay.finalMicros.size &&
+      run.replay.finalMicros.size < 2
     const isRight = said === undefined ? mayBeSilent : said === String(paid[index])
     return isRight ? [] : `${run.protocol}: the balances contradict "${text}"`
   })
