@@ -86,6 +86,20 @@ describe('JSON is ordered by time', () => {
     expect(counts).toMatchObject({ transactions: 2, ok: 2, otherEvents: 3 })
   })
 
+  test('a completion without micro-operations belongs to the invocation that precedes it in time', () => {
+    const value = [['append', 'x', 1]]
+    const events = [
+      { type: 'invoke', process: 0, f: 'status', time: 1 },
+      { type: 'fail', process: 0, f: 'status', time: 2 },
+      { type: 'invoke', process: 0, f: 'add', value, time: 3 },
+      { type: 'fail', process: 0, f: 'add', time: 4 },
+    ]
+    for (const order of ['0123', '2013', '3210', '3012']) {
+      const { counts } = checkText(json([...order].map((i) => events[Number(i)] as object)))
+      expect(counts, order).toMatchObject({ transactions: 1, fail: 1, otherEvents: 2 })
+    }
+  })
+
   test.each([
     [[1, 2, null, 4], 'line 3 has no "time", but line 1 has one: all need one, or none'],
     [[undefined, 2, 3, 4], 'line 1 has no "time", but line 2 has one: all need one, or none'],
@@ -102,11 +116,14 @@ describe.each([
   ['EDN', edn, 'time'],
   ['JSON with another name for the time', json, 'timestamp'],
 ])('%s is ordered by index or by line', (_, write, name) => {
-  test('times that swap two whole transactions are refused', () => {
-    expect(() => checkText(write(withFields(readFirst, name, [3, 4, 1, 2])))).toThrow(
-      'line 4: by its timestamp the transaction ended before the transaction of line 1 began',
-    )
-  })
+  test.each([[[3, 4, 1, 2]], [[1, 4, 2, 3]]])(
+    'the times %j of concatenated logs are refused',
+    (times) => {
+      expect(() => checkText(write(withFields(readFirst, name, times)))).toThrow(
+        'line 4: by its timestamp the transaction ended before the transaction of line 2 did',
+      )
+    },
+  )
 
   test('times that are only a little out of order change nothing', () => {
     expect(checkText(write(withFields(appendFirst, name, [1, 3, 2, 4]))).verdict).toBe('violated')
@@ -130,6 +147,18 @@ describe.each([
       expect(checkText(write(events)).verdict).toBe('held')
     },
   )
+})
+
+test("a log is refused if its logger's timestamps contradict its lines", () => {
+  const log = [
+    '3 1 :invoke [[:r 1 nil]]',
+    '4 1 :ok [[:r 1 []]]',
+    '1 0 :invoke [[:append 1 5]]',
+    '2 0 :ok [[:append 1 5]]',
+  ].map((line) =>
+    line.replace(/(\d) (\d \S+)/, 'INFO [2026-01-31 12:00:0$1,000] jepsen.util $2 :txn'),
+  )
+  expect(() => checkText(log.join('\n'))).toThrow('line 4: by its timestamp')
 })
 
 const levels = [

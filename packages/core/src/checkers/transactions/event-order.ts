@@ -5,7 +5,13 @@ import {
   eventTypeOf,
   isClientName,
 } from '../linearizability/recorded/recorded-event.ts'
-import { EventRecorder, excerpt, PairingError, type TransactionEvent } from './event-recorder.ts'
+import {
+  EventRecorder,
+  excerpt,
+  isOtherFunction,
+  PairingError,
+  type TransactionEvent,
+} from './event-recorder.ts'
 import { EventTimes } from './event-times.ts'
 import type { TransactionModel } from './report.ts'
 import { IntList } from './storage/int-list.ts'
@@ -19,9 +25,11 @@ import { ValueCodes } from './storage/value-codes.ts'
  * turn out to be out of order, they are rebuilt from that table, in the right order, and recorded again.
  */
 export class EventOrder {
-  /** The events that were not transactions. */
-  otherEvents = 0
-  /** The functions of the clients' events among them. */
+  /** The events of the nemesis. */
+  private faults = 0
+  /** The events of clients that were not transactions. */
+  private skipped = 0
+  /** The functions of those events. */
   readonly otherFunctions = new Set<string>()
   private recorder: EventRecorder
   private clock: EventTimes | undefined
@@ -31,7 +39,7 @@ export class EventOrder {
   /** Set once an event cannot be paired in the order of arrival. That event and all later ones wait for the sort. */
   private isDeferring = false
 
-  // By event of a transaction, in the order of arrival.
+  // By event of a client, in the order of arrival.
   private readonly times: number[] = []
   private readonly indexes = new IntList()
   private readonly lines = new IntList()
@@ -45,13 +53,18 @@ export class EventOrder {
     this.recorder = new EventRecorder(model, new ValueCodes(), maxExamples)
   }
 
+  /** The events that were not transactions. */
+  get otherEvents(): number {
+    return this.faults + this.skipped
+  }
+
   add(event: TransactionEvent, line = this.arrivals + 1): void {
     const position = this.arrivals++
     if (typeof event !== 'object' || event === null) {
       throw new HistoryError(`line ${line} has ${excerpt(event)}; expected an event`)
     }
     if (typeof event.process === 'string' && !isClientName(event.process)) {
-      this.otherEvents++
+      this.faults++
       return
     }
     const type = typeOf(event, line)
@@ -62,9 +75,12 @@ export class EventOrder {
     // Jepsen gives events the index -1 until it numbers them.
     if (!hasIndex || index < 0) this.areIndexed = false
     const transaction = this.recordOrDefer(event, type, index, line)
-    if (transaction < 0 && !this.isDeferring) return
     const { outcome } = this.recorder.table
-    if (transaction < 0 || outcome.get(transaction) === outcomes.mismatched) {
+    if (
+      transaction < 0 ||
+      outcome.get(transaction) === outcomes.mismatched ||
+      isOtherFunction(event)
+    ) {
       this.kept.set(this.times.length, event)
     }
     this.times.push(time)
@@ -113,7 +129,7 @@ export class EventOrder {
   private record(event: TransactionEvent, type: EventType, index: number, line: number): number {
     const transaction = this.recorder.add(event, type, index, line)
     if (transaction < 0) {
-      this.otherEvents++
+      this.skipped++
       this.otherFunctions.add(excerpt(event.f))
     }
     return transaction
@@ -126,6 +142,8 @@ export class EventOrder {
       first.table.codes,
       first.findings.maxExamples,
     )
+    this.skipped = 0
+    this.otherFunctions.clear()
     for (const one of order) {
       const event =
         this.kept.get(one) ?? first.eventOf(transactions.get(one), this.isCompletion.get(one) === 1)

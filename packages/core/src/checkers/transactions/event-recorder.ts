@@ -22,8 +22,8 @@ export interface TransactionEvent {
    */
   readonly f?: string
   /**
-   * The event's number, by which the report names the transaction. Events without times, or with equal times, are
-   * ordered by their indexes.
+   * The event's number, by which the report names the transaction. Events without times are ordered by their
+   * indexes, and so are the events of one process that have equal times.
    */
   readonly index?: number
   /**
@@ -295,7 +295,8 @@ function functionOf(operation: unknown): 'r' | 'w' | 'append' | undefined {
   return f === ':r' || f === ':append' || f === ':w' ? functionOf([withoutColon(f)]) : undefined
 }
 
-function isOtherFunction({ f, value }: TransactionEvent): boolean {
+/** Whether an event is not a transaction's, unless it completes one. */
+export function isOtherFunction({ f, value }: TransactionEvent): boolean {
   if (f === 'txn' || f === undefined || f === null || f === ':txn') return false
   return !(Array.isArray(value) && value.some((operation) => functionOf(operation) !== undefined))
 }

@@ -244,6 +244,15 @@ describe('input that could be misread', () => {
     expect(() => verdict(text)).toThrow(message)
   })
 
+  it("is rejected if the timestamps of a logger contradict a log's lines", () => {
+    const log = (...seconds: number[]) =>
+      ['1 :invoke :read nil', '1 :ok :read nil', '0 :invoke :write 1', '0 :ok :write 1']
+        .map((event, i) => `INFO [2026-01-31 12:00:0${seconds[i]},000] jepsen.util ${event}`)
+        .join('\n')
+    expect(() => verdict(log(3, 4, 1, 2))).toThrow('line 4: by its timestamp the write ended')
+    expect(verdict(log(1, 2, 2, 3))).toBe('linearizable')
+  })
+
   it('is rejected if its timestamps and its lines order whole operations differently', () => {
     const events = (name: string, times: number[]) =>
       (forms[0]?.rows(null) ?? []).map((row, index) => ({ ...row, [name]: times[index] }))
@@ -252,8 +261,9 @@ describe('input that could be misread', () => {
       [json, 'timestamp'],
     ] as const) {
       expect(() => verdict(text(events(name, [3, 4, 1, 2])))).toThrow(
-        'line 4: by its timestamp the read ended before the write of line 1 began',
+        'line 4: by its timestamp the read ended before the write of line 2 did',
       )
+      expect(() => verdict(text(events(name, [1, 4, 2, 3])))).toThrow('by its timestamp')
       expect(verdict(text(events(name, [1, 3, 2, 4])))).toBe('violated')
     }
   })

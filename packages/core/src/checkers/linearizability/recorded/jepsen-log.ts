@@ -11,6 +11,7 @@ import {
   type RecordedEvent,
   type RecordedFile,
 } from './recorded-event.ts'
+import { timeInText } from './time-text.ts'
 
 /**
  * A process, a type, a function, and what follows, wherever in the line they begin. Processes that
@@ -28,6 +29,8 @@ const nearlyEvents = [
   // The line is cut off after the type.
   /\s\d+\s+:(?:invoke|ok|fail|info)\s*$/,
 ]
+/** The timestamp in a logger's prefix. Without a time zone, it counts as UTC. */
+const loggerTime = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:[+-]\d\d:?\d\d)?/
 const example = 'INFO  jepsen.util - 0\t:invoke\t:write\t3'
 
 /** Whether some line of a text is an event of a Jepsen log. */
@@ -36,7 +39,7 @@ export function hasJepsenEvent(text: string): boolean {
 }
 
 /**
- * Reads the log of a Jepsen test, ignoring the logger's prefix on each line. An event has a process, a type
+ * Reads the log of a Jepsen test, with or without a logger's prefix on each line. An event has a process, a type
  * (`:invoke`, `:ok`, `:fail`, `:info`), a function and a value. An error may follow or replace the value.
  * Other lines are skipped.
  * @throws HistoryError at the first line that looks like an event but is invalid
@@ -62,7 +65,8 @@ export function readJepsenLog(text: string): RecordedFile {
  * @throws HistoryError if the line looks like an event but is invalid
  */
 export function jepsenEventIn(content: string, line: number): RecordedEvent | undefined {
-  const [, client, clientType, other, otherType, f, rest] = eventLine.exec(content) ?? []
+  const found = eventLine.exec(content)
+  const [, client, clientType, other, otherType, f, rest] = found ?? []
   const process = client ?? other
   const type = eventTypeOf(clientType ?? otherType ?? '')
   if (process === undefined || type === undefined || f === undefined) {
@@ -87,7 +91,7 @@ export function jepsenEventIn(content: string, line: number): RecordedEvent | un
     key: undefined,
     value,
     ...eventFields(others, type),
-    time: undefined,
+    time: timeInText(loggerTime.exec(content.slice(0, found?.index))?.[0] ?? ''),
     index: undefined,
   }
 }

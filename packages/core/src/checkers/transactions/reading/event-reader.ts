@@ -125,11 +125,17 @@ export class EventReader {
     commentStart.lastIndex = 0
     const event = commentStart.test(content) ? undefined : jepsenEventIn(content, this.line)
     if (event !== undefined) {
-      const { type, f, isClient, process, value = null } = event
+      const { type, f, isClient, process, value = null, time } = event
       // Part of an EDN event, such as `:type :info :f`, can look like an event of the nemesis.
       if (isClient) this.format = 'jepsen'
       this.onEvent(
-        { type, f, process: isClient ? Number(process) : process, value: plainDatum(value) },
+        {
+          type,
+          f,
+          process: isClient ? Number(process) : process,
+          value: plainDatum(value),
+          ...(time !== undefined && { time, isTimeAdvisory: true }),
+        },
         this.line,
       )
     }
