@@ -87,6 +87,18 @@ describe('a triggered fault', () => {
   })
 
   test.each([
+    [['restart:2@100ms'], 'its target was running'],
+    [['crash:2@100ms', 'crash:2@200ms+100ms'], 'its target was already down'],
+    [['pause:2@100ms+300ms', 'pause:2@200ms+100ms'], 'its target was already paused'],
+    [['heal@100ms'], 'the network had no fault'],
+    [['crash:2@100ms+200ms', 'crash:2@200ms+200ms'], undefined],
+    [['crash:2@100ms', 'restart:all@200ms'], undefined],
+  ])('of the faults %j, the last is reported as missed because: %s', (faults, reason) => {
+    const { missed } = run({ ...raft, faults }).report(0)
+    expect(missed ?? []).toEqual(reason ? [`${faults.at(-1)}: ${reason}`] : [])
+  })
+
+  test.each([
     ['crash:it@5s', "'it' is the node that fired a trigger"],
     ['crash:it@lease-granted', 'is neither a time nor a trigger'],
     ['crash:rest@5s', "'rest' is not a target"],

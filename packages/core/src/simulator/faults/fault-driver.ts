@@ -25,6 +25,8 @@ export interface InjectedFault extends Fault {
   readonly otherMessages?: readonly MessageName[]
   /** For `reset` and `drop-sent`: the number of messages in flight that were lost. */
   readonly lostMessages?: number
+  /** If the fault asked for what was already so: what that was. */
+  readonly redundancy?: string
 }
 
 /** The options that a driver needs for triggered faults and for `redeliver`. */
@@ -45,6 +47,7 @@ interface ActiveFault {
   readonly action: FaultAction
   /** The nodes that the target resolved to when the fault was injected. */
   nodes: readonly NodeId[]
+  readonly endMicros: Micros
   /** The partition, if the fault cuts links. */
   cut?: CutId | undefined
 }
@@ -132,18 +135,38 @@ export class FaultDriver {
     if ('message' in action) return this.applyMessageFault(fault, action)
     const nodes = 'target' in action ? nodesOf(this.world, action.target, it) : []
     this.world.noteFault(`${formatFault(fault)} ${nodes.join(',')}`)
-    const injection = { ...fault, atMicros: this.world.nowMicros, nodes }
+    const endMicros = this.world.nowMicros + (fault.forMicros ?? Number.POSITIVE_INFINITY)
+    const begun = { action, nodes, endMicros }
+    const redundancy = this.redundancyOf(begun)
+    const injection = {
+      ...fault,
+      atMicros: this.world.nowMicros,
+      nodes,
+      ...(redundancy && { redundancy }),
+    }
     const lostMessages = definitionOf(action).drops?.(this.world, nodes, action)
     this.injected.push(lostMessages === undefined ? injection : { ...injection, lostMessages })
     if (lostMessages !== undefined) return
-    const begun = { action, nodes }
     this.begin(begun)
     if (fault.forMicros === undefined) return
-    this.world.at(this.world.nowMicros + fault.forMicros, () => {
+    this.world.at(endMicros, () => {
       if (!this.active.includes(begun)) return
       this.world.noteFault(`end of ${formatFault(fault)}`)
       this.end(begun)
     })
+  }
+
+  /** Why a fault that is about to begin will change nothing, or undefined. */
+  private redundancyOf({ action, nodes, endMicros }: ActiveFault): string | undefined {
+    if (action.kind === 'heal') return this.networkBroken ? undefined : 'the network had no fault'
+    const isRunning = (node: NodeId) => this.world.copiesOf(node).every((host) => host.node)
+    if (action.kind === 'restart')
+      return nodes.every(isRunning) ? 'its target was running' : undefined
+    if (action.kind !== 'crash' && action.kind !== 'pause') return undefined
+    const state = action.kind === 'crash' ? 'down' : 'paused'
+    const outlasting = this.keeping(state).filter((other) => other.endMicros >= endMicros)
+    const isKept = (node: NodeId) => outlasting.some((other) => other.nodes.includes(node))
+    return nodes.every(isKept) ? `its target was already ${state}` : undefined
   }
 
   /** A partition or a cut with its sides resolved to node ids; undefined if it would separate no nodes. */

@@ -5,9 +5,14 @@ import { definitionOf, faultText } from './fault-table.ts'
 import { formatTarget } from './target-spec.ts'
 
 /** Why a fault had no effect although its time came. Undefined if it struck. */
-export function whyMissed({ action, nodes, otherMessages }: InjectedFault): string | undefined {
+export function whyMissed({
+  action,
+  nodes,
+  otherMessages,
+  redundancy,
+}: InjectedFault): string | undefined {
   if (otherMessages) return 'that message was not in flight'
-  return 'target' in action && nodes.length === 0 ? 'no node matched its target' : undefined
+  return 'target' in action && nodes.length === 0 ? 'no node matched its target' : redundancy
 }
 
 /** Like `faultText`, for a fault that hit no node: `crash leader`. */
