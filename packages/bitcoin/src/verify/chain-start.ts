@@ -2,6 +2,7 @@ import {
   type BlockHeader,
   type ChainParameters,
   chains,
+  checkHeader,
   decodeHeader,
   type HeaderChainStart,
   headerBytes,
@@ -62,7 +63,17 @@ function chainOf(
   if (declared !== undefined && seen !== undefined && declared !== seen) {
     throw new StartError(`it belongs to ${seen.name}, not ${declared.name}`)
   }
-  return declared ?? seen ?? mainnet
+  return declared ?? seen ?? assumedChain(first)
+}
+
+/** Mainnet, unless that would blame a header which is valid on a test network. */
+function assumedChain(first: BlockHeader): ChainParameters {
+  const fitting = chains.filter((chain) => checkHeader(first, chain) === undefined)
+  if (fitting.length === 0 || fitting.includes(mainnet)) return mainnet
+  const names = fitting.map(({ name }) => name).join(' or ')
+  throw new StartError(
+    `it has too little work for mainnet, but may belong to ${names}: name its network with --network`,
+  )
 }
 
 function startAt(height: number, { genesis }: ChainParameters): HeaderChainStart {

@@ -66,10 +66,12 @@ function successLine(report: ChainReport, interrupted: boolean): string {
 }
 
 /** What a full node would check about these blocks, and the command has not. */
-function uncheckedOf({ kind, chain, payments, scriptsChecked, money }: ChainReport): string[] {
+function uncheckedOf(report: ChainReport): string[] {
+  const { kind, chain, payments, scriptsChecked, money, others } = report
   if (kind === 'headers') return []
   const left = formatInteger(payments - scriptsChecked)
   return [
+    ...(others > 0 ? [`the links of ${pluralize(others, 'block')} outside the chain`] : []),
     ...(scriptsChecked < payments
       ? [`the signatures of ${left} of ${pluralize(payments, 'payment')}`]
       : []),
@@ -107,7 +109,7 @@ function moneyRows({ money, transactions }: ChainReport): string[] {
 }
 
 function othersOf({ others }: ChainReport): string {
-  return `${pluralize(others, 'block')} of other branches or files, each checked by itself`
+  return `${pluralize(others, 'block')} of other branches, or whose parents the file lacks, each checked by itself`
 }
 
 /** The `--json` output. Work is a string, because it exceeds the numbers of most JSON parsers. */

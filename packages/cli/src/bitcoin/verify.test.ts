@@ -53,6 +53,9 @@ describe('the signatures of a block without its predecessors', () => {
     const checked = await verify(path, ...flags)
     expect(checked.exitCode).toBe(1)
     expect(checked.stdout).toContain('× broken: block 500 breaks the rule script\n')
+    expect(await quorateJson('bitcoin', 'verify', path, ...flags)).toMatchObject({
+      scriptsRun: true,
+    })
     const skipped = await verify(path, ...flags, '--no-scripts')
     expect(skipped.exitCode).toBe(0)
     expect(skipped.stdout).toContain('not checked: the signatures of 2 of 2 payments')
@@ -72,6 +75,20 @@ describe('the signatures of a block without its predecessors', () => {
 })
 
 describe('quorate bitcoin verify', () => {
+  test('asks for the network instead of blaming a block of regtest', async () => {
+    const { exitCode, stderr } = await verify(file(blockWithPayments(Uint8Array.of(0x51))))
+    expect(exitCode).toBe(2)
+    expect(stderr).toMatch(/may belong to regtest.*: name its network with --network\n$/)
+  })
+
+  test('says in the headline that a block does not connect to the chain', async () => {
+    const blocks = [encodeBlock(regtest.genesis), blockWithPayments(Uint8Array.of(0x51))]
+    const { stdout } = await verify(file(blocks.map(hexadecimal).join('\n')))
+    expect(stdout).toContain(
+      '✓ no broken rule found; not checked: the links of 1 block outside the chain',
+    )
+  })
+
   test('identifies the chain, and reports that it is valid', async () => {
     const path = file(encodeBlock(mainnet.genesis))
     const { exitCode, stdout, stderr } = await verify(path)

@@ -33,7 +33,7 @@ export {
   type HeaderChainStart,
 } from './header-chain.ts'
 export { LinkedHistory } from './header-history.ts'
-export { checkHeaderInContext } from './header-rules.ts'
+export { checkHeader, checkHeaderInContext } from './header-rules.ts'
 export { hashOf, type Identifier, identifierAt, nullIdentifier } from './identifier.ts'
 export {
   checkTransaction,
