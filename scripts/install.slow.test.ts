@@ -65,3 +65,11 @@ test('Jest can require every entry point except that of the cluster', () => {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   expect(Object.keys(exports).filter((path) => !exports[path].node?.require)).toEqual(['./cluster'])
 })
+
+test('each entry point has a module under the condition node, since Vitest 3 looks no further', () => {
+  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  for (const { node, default: module } of Object.values<{ node?: object; default: string }>(
+    exports,
+  ))
+    if (node) expect(node).toMatchObject({ default: module })
+})
