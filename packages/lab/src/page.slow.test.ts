@@ -334,6 +334,25 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
     await user.sees('Events that contradict it')
   })
 
+  test('only a linearizable history claims a linearization, and an inconclusive one says so', async () => {
+    const user = await open('#map')
+    const shownFor = async (name: string, content: string) => {
+      await user.openFile(name, content)
+      await user.sees(name)
+      await user.page.locator('.operations').waitFor()
+      await user.settle()
+      return await user.read('.verdicts .all, .order-found h2')
+    }
+    const writeThenRead = (value: string) =>
+      `0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read ${value}`
+    await shownFor('good.log', writeThenRead('1'))
+    await user.find('The linearization found', 'heading').waitFor()
+    expect(await shownFor('nil.log', writeThenRead('nil'))).toBe('Inconclusive')
+    expect(await shownFor('bad.log', writeThenRead('2'))).toBe(
+      'Violated\nThe longest valid order found',
+    )
+  })
+
   test('a history that needs the search for a linearization gets its verdict', async () => {
     const address = '#protocol=raft%2Bread-without-quorum&chaos&seed=7'
     const user = await open(address)

@@ -36,9 +36,13 @@ export function VerdictStrip({
   const violations = violationsOf(all)
   // The latest one that the cursor has passed, or else the first to come.
   const broken = violations.findLast(({ atMicros }) => atMicros <= knownMicros) ?? violations[0]
-  const outside = run.outcome.value?.report.outside
   const isPast = broken !== undefined && broken.atMicros <= knownMicros
   const refusal = run.refusal.value
+  // A history has no report, so only the verdicts of its properties can say that its check is inconclusive.
+  const report = run.outcome.value?.report
+  const isInconclusive = report
+    ? report.verdict === 'inconclusive'
+    : [...known.values()].some(({ status }) => status === 'inconclusive')
   const isOpenEnded =
     player.recording.value.scenario !== undefined && !run.outcome.value && !refusal
   return (
@@ -59,12 +63,12 @@ export function VerdictStrip({
               ? isPast
                 ? 'Violated'
                 : 'Violated later'
-              : run.outcome.value?.report.verdict === 'inconclusive'
+              : isInconclusive
                 ? 'Inconclusive'
                 : 'Held so far'}
       </p>
-      {outside && broken && (
-        <small class="outside" title={outside.join('\n')}>
+      {report?.outside && broken && (
+        <small class="outside" title={report.outside.join('\n')}>
           beyond what {player.recording.value.protocol.title} assumes
         </small>
       )}
@@ -103,6 +107,7 @@ function Held({ verdicts }: { readonly verdicts: readonly RecordedVerdict[] }) {
   const held = verdicts.filter(({ status }) => status === 'held')
   const open = verdicts.filter(({ status }) => status !== 'held')
   if (verdicts.length === 0) return null
+  const isInconclusive = open.every(({ status }) => status === 'inconclusive')
   if (isNarrow.value)
     return (
       <ul class="counts">
@@ -111,7 +116,8 @@ function Held({ verdicts }: { readonly verdicts: readonly RecordedVerdict[] }) {
         </li>
         {open.length > 0 && (
           <li>
-            <VerdictMark status="pending" /> {open.length} not yet known
+            <VerdictMark status="pending" /> {open.length}{' '}
+            {isInconclusive ? 'inconclusive' : 'not yet known'}
           </li>
         )}
       </ul>
