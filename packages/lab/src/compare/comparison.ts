@@ -1,4 +1,4 @@
-import { batch, effect, signal, untracked } from '@preact/signals'
+import { batch, computed, effect, signal, untracked } from '@preact/signals'
 import { maxOf, minOf } from '@quorate/core/model'
 import { emptyRecording, type Recording } from '@quorate/core/recording'
 import type { Setting } from '../setting-texts.ts'
@@ -35,7 +35,8 @@ export class Comparison {
       rememberAddress(changed)
       batch(() => this.start(changed))
     })
-    this.injector = new FaultInjector(this.edits)
+    const isBusy = computed(() => columns.value.some(({ run }) => run.isBusy.value))
+    this.injector = new FaultInjector(this.edits, isBusy)
     this.start({ ...address, settings })
     this.stops = [
       effect(() => {

@@ -23,6 +23,11 @@ const tooLate: Offer = {
   actions: {},
 }
 
+const waiting: Offer = {
+  subject: 'To change the run, wait until the simulation reaches the cursor.',
+  actions: {},
+}
+
 /** What an action on a node must ask the user first. */
 type Question = 'Strategy of' | 'Transaction for'
 
@@ -62,6 +67,7 @@ export function ActionBar({
       },
     }
   }
+  if (injector.isWaiting.value) return <Buttons {...waiting} injector={injector} />
   if (injector.isTooLate.value) return <Buttons {...tooLate} injector={injector} />
   const isEmpty =
     !offer.children && !Object.keys(offer.actions).some((text) => injector.offers(text))

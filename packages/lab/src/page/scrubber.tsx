@@ -95,9 +95,10 @@ function Slider({ player }: { readonly player: Player }) {
         onInput={(event) => player.goTo(Number(event.currentTarget.value))}
         onKeyDown={(event) => {
           const share = keyShares[event.key]
-          if (share === undefined) return
+          if (share === undefined && event.key !== 'End') return
           event.preventDefault()
-          player.goTo(player.cursorMicros.peek() + share * player.endMicros.peek())
+          if (share === undefined) player.goToEnd()
+          else player.goTo(player.cursorMicros.peek() + share * player.endMicros.peek())
         }}
       />
     </>

@@ -47,7 +47,7 @@ const actions: { readonly [key: string]: (player: Player, isShifted: boolean) =>
   ArrowLeft: (player, isShifted) => (isShifted ? player.stepMark(-1) : player.step(-1)),
   ArrowRight: (player, isShifted) => (isShifted ? player.stepMark(1) : player.step(1)),
   Home: (player) => player.goTo(0),
-  End: (player) => player.goTo(player.endMicros.peek()),
+  End: (player) => player.goToEnd(),
   Escape: (player) => {
     player.selection.value = undefined
   },

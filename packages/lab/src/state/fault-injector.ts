@@ -1,11 +1,11 @@
-import { computed } from '@preact/signals'
+import { computed, type ReadonlySignal } from '@preact/signals'
 import { maxOf } from '@quorate/core/base/long-lists'
 import { submitCommand } from '@quorate/core/experiments/scenario/submit-command'
 import type { Micros, NodeId } from '@quorate/core/model'
 import { endsLikeNonce } from '@quorate/core/model/transaction-nonce'
 import type { RecordedMessage } from '@quorate/core/recording'
 import { type Setting, textOf } from '../setting-texts.ts'
-import { endsBy } from '../ui/recording-at.ts'
+import { endsBy, hasMoment } from '../ui/recording-at.ts'
 import { exactText } from '../ui/time-text.ts'
 import type { Edits } from './edits.ts'
 
@@ -28,13 +28,19 @@ export class FaultInjector {
     const { recording, cursorMicros } = this.edits.player
     return endsBy(recording.value, cursorMicros.value)
   })
+  /** Whether the views still show an earlier position of the cursor, because the simulator has not reached the new one. */
+  readonly isWaiting: ReadonlySignal<boolean>
 
-  constructor(edits: Edits) {
+  /** @param isBusy whether the page is waiting for a worker to record a window */
+  constructor(edits: Edits, isBusy: ReadonlySignal<boolean>) {
+    const { recording, cursorMicros } = edits.player
     this.edits = edits
+    this.isWaiting = computed(() => isBusy.value && !hasMoment(recording.value, cursorMicros.value))
   }
 
   offers(action: string): boolean {
-    return !this.isTooLate.value && (this.offer?.actions.includes(action) ?? true)
+    if (this.isTooLate.value || this.isWaiting.value) return false
+    return this.offer?.actions.includes(action) ?? true
   }
 
   crash(node: NodeId): void {
@@ -146,8 +152,9 @@ export class FaultInjector {
     this.edits.change([...this.edits.settings.peek(), request], atMicros)
   }
 
+  /** The user acts on what the views show, and they lag behind the cursor until its window has arrived. */
   private get nextMicros(): Micros {
-    return Math.floor(this.edits.player.cursorMicros.peek()) + 1
+    return Math.floor(this.edits.player.shownMicros.peek()) + 1
   }
 
   /**

@@ -130,6 +130,8 @@ export class Player {
   onOutside: () => void = () => {}
   /** The time at which playback stops; undefined means the end of the run. */
   private untilMicros: Micros | undefined
+  /** Whether the user has asked for the end of the run. The cursor then follows the end as it becomes known. */
+  private followsEnd = false
   private speedup = 1
   private frame = 0
 
@@ -144,9 +146,10 @@ export class Player {
     const before = this.recording.peek()
     batch(() => {
       this.recording.value = recording
+      const wantedMicros = this.followsEnd ? this.endMicros.peek() : cursorMicros
       this.cursorMicros.value = recording.isOver
-        ? Math.min(recording.toMicros, cursorMicros)
-        : cursorMicros
+        ? Math.min(recording.toMicros, wantedMicros)
+        : wantedMicros
       // In another window or another run, the same index refers to a different message.
       const isGone =
         selection?.kind === 'message'
@@ -154,6 +157,12 @@ export class Player {
           : recording.nodes !== before.nodes
       if (isGone) this.selection.value = undefined
     })
+  }
+
+  /** Takes the results of the whole run, which include its real end. */
+  showOutcome(outcome: Outcome): void {
+    this.whole.value = outcome
+    if (this.followsEnd && this.cursorMicros.peek() !== outcome.endMicros) this.goToEnd()
   }
 
   /** Call this before showing a different run. */
@@ -172,6 +181,11 @@ export class Player {
       this.chosenEvent.value = event
     })
     this.checkWindow()
+  }
+
+  goToEnd(): void {
+    this.goTo(this.endMicros.peek())
+    this.followsEnd = true
   }
 
   goToViolation({ atMicros, events }: RecordedVerdict): void {
@@ -216,6 +230,7 @@ export class Player {
   pause(): void {
     cancelAnimationFrame(this.frame)
     this.untilMicros = undefined
+    this.followsEnd = false
     this.speedup = 1
     this.isPlaying.value = false
   }

@@ -212,7 +212,7 @@ export class Run {
   private onOutcome(outcome: Outcome): void {
     const { player } = this
     this.outcome.value = outcome
-    player.whole.value = outcome
+    player.showOutcome(outcome)
     const violated = outcome.verdicts.find(isViolated)
     if (!violated || player.cursorMicros.peek() !== this.suggestedMicros) return
     player.goToViolation(violated)

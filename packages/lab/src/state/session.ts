@@ -21,7 +21,7 @@ export class Session {
       if (protocol !== previous) this.run.clear()
       this.run.start(address.settings, address.atMicros)
     })
-    this.injector = new FaultInjector(this.edits)
+    this.injector = new FaultInjector(this.edits, this.run.isBusy)
     this.run.start(settings, atMicros)
   }
 
