@@ -73,7 +73,10 @@ function SideBySide({ address }: { readonly address: PageAddress }) {
           ))}
         </div>
         <div class="totals">
-          <Results columns={columns} />
+          <Results
+            columns={columns}
+            onRunFor={(seconds) => change(comparison, 'for', `${seconds}s`)}
+          />
           <Growth columns={columns} />
         </div>
       </main>
@@ -90,9 +93,14 @@ function SideBySide({ address }: { readonly address: PageAddress }) {
   )
 }
 
-function compare({ edits }: Comparison, names: readonly string[]): void {
+function compare(comparison: Comparison, names: readonly string[]): void {
+  change(comparison, 'compare', names.join())
+}
+
+/** Changes one setting of all runs, and keeps the cursor. */
+function change({ edits }: Comparison, name: string, text: string): void {
   const { settings, atMicros } = edits.address
-  edits.change(withSetting(settings, 'compare', names.join()), atMicros)
+  edits.change(withSetting(settings, name, text), atMicros)
 }
 
 function OneProtocol({

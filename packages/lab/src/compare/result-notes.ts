@@ -1,9 +1,35 @@
 import { durationText } from '@quorate/core/base/quantity'
+import { maxOf } from '@quorate/core/model'
 import type { FinishedRun } from './result-rows.ts'
+
+/** How a report advises a longer run. The advice names a flag of the command line, which this page does not have. */
+const longerRunAdvice = /; run it with --for (\d+)s to decide/g
+
+/** Gives the reason for each verdict other than "held". */
+export function verdictNotes(runs: readonly FinishedRun[]): string[] {
+  return runs.flatMap(({ title, outcome: { report } }) => {
+    if (report.verdict === 'held' || !report.because) return []
+    const reason = report.because.replace(longerRunAdvice, '')
+    return [`The verdict on ${title} is “${report.verdict}” (${reason}).`]
+  })
+}
+
+/** The duration that would decide every run that was too short for a verdict, or undefined if none was. */
+export function advisedSeconds(runs: readonly FinishedRun[]): number | undefined {
+  const advice = runs.flatMap(({ outcome }) => [
+    ...(outcome.report.because ?? '').matchAll(longerRunAdvice),
+  ])
+  return advice.length > 0 ? maxOf(advice.map(([, seconds]) => Number(seconds))) : undefined
+}
 
 /** Says where the columns of the table cannot be compared at face value. */
 export function resultNotes(runs: readonly FinishedRun[]): string[] {
-  return [...faultNotes(runs), ...clientNotes(runs), ...new Set(runs.flatMap(slowChainNotes))]
+  return [
+    ...faultNotes(runs),
+    ...clientNotes(runs),
+    ...new Set(runs.flatMap(slowChainNotes)),
+    ...new Set(runs.flatMap(missingLatencyNotes)),
+  ]
 }
 
 function faultNotes(runs: readonly FinishedRun[]): string[] {
@@ -33,6 +59,11 @@ function clientNotes(runs: readonly FinishedRun[]): string[] {
         ]
       : []),
   ]
+}
+
+function missingLatencyNotes({ title, outcome }: FinishedRun): string[] {
+  if (outcome.report.metrics.latencyMs) return []
+  return [`The table shows no latency for ${title}, because no client sent it a request.`]
 }
 
 /** The page can speed up only the blocks of the built-in chains, whose parameters it knows. */

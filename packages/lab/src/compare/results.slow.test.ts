@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { scenarioOf } from '../scenario-address.ts'
 import { settingsOf } from '../setting-texts.ts'
 import { comparedIn, settingsFor, withDefaultWorld } from './compared-settings.ts'
-import { resultNotes } from './result-notes.ts'
+import { advisedSeconds, resultNotes, verdictNotes } from './result-notes.ts'
 import { type FinishedRun, resultRows } from './result-rows.ts'
 
 /** The table and the notes that the page shows at this address. */
@@ -31,7 +31,25 @@ test('a value that four nodes decide is one decision, in the table and in the pl
   expect(rows['messages per decision']?.[0]).toBe(String(report.metrics.messages))
   expect(growth.at(-1)?.decisions).toBe(1)
   expect(rows.duration?.join()).toMatch(/^[\d.]+ ms,3 s,3 s,3 s$/)
-  expect(notes).toBe('These protocols do different jobs, so they have different clients.')
+  expect(notes).toMatch(/^These protocols do different jobs, so they have different clients.\n/)
+})
+
+test('an inconclusive verdict has its reason without a flag, and the advised duration decides it', () => {
+  const address = 'compare=gasper,nakamoto&fault=crash:random@2.2s+3s'
+  const { runs } = resultsAt(address)
+  expect(verdictNotes(runs)).toEqual([
+    'The verdict on Gasper is “inconclusive” (progress: the run ended too soon after the last fault: the only client had no answer).',
+  ])
+  const longer = resultsAt(`${address}&for=${advisedSeconds(runs)}s`).runs
+  expect(longer.map(({ outcome }) => outcome.report.verdict)).toEqual(['held', 'held'])
+  expect(advisedSeconds(longer)).toBeUndefined()
+})
+
+test('the page says why a run has no latency', () => {
+  const { notes } = resultsAt('compare=raft,nakamoto&for=1s')
+  expect(notes.match(/no latency.*/g)).toEqual([
+    'no latency for Nakamoto consensus, because no client sent it a request.',
+  ])
 })
 
 test('runs with the same faults need no note', () => {

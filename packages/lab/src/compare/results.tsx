@@ -1,13 +1,24 @@
 import { titleOf } from '../page/scenario/sentence.tsx'
 import { VerdictMark } from '../ui/verdict-mark.tsx'
 import type { Column } from './comparison.ts'
-import { resultNotes } from './result-notes.ts'
+import { advisedSeconds, resultNotes, verdictNotes } from './result-notes.ts'
 import { type FinishedRun, resultRows } from './result-rows.ts'
 
-/** The final results of each run. */
-export function Results({ columns }: { readonly columns: readonly Column[] }) {
+/**
+ * The final results of each run.
+ * @param onRunFor called when the user asks for runs of this duration
+ */
+export function Results({
+  columns,
+  onRunFor,
+}: {
+  readonly columns: readonly Column[]
+  readonly onRunFor: (seconds: number) => void
+}) {
   const runs = columns.map(finishedRunOf)
   const reports = runs.map((run) => run?.outcome.report)
+  const finished = runs.filter((run) => run !== undefined)
+  const seconds = advisedSeconds(finished)
   return (
     <div class="results">
       <table>
@@ -25,7 +36,7 @@ export function Results({ columns }: { readonly columns: readonly Column[] }) {
           <tr>
             <th scope="row">verdict</th>
             {reports.map((report, index) => (
-              <td key={index} title={report?.because}>
+              <td key={index}>
                 {report && <VerdictMark status={report.verdict} />} {report?.verdict}
                 {!report && !columns[index]?.run.refusal.value && <small>simulating…</small>}
               </td>
@@ -41,7 +52,17 @@ export function Results({ columns }: { readonly columns: readonly Column[] }) {
           ))}
         </tbody>
       </table>
-      {resultNotes(runs.filter((run) => run !== undefined)).map((note) => (
+      {[...new Set(verdictNotes(finished))].map((note) => (
+        <p key={note}>{note}</p>
+      ))}
+      {seconds !== undefined && (
+        <p>
+          <button type="button" class="link" onClick={() => onRunFor(seconds)}>
+            Run for {seconds} s to get a verdict
+          </button>
+        </p>
+      )}
+      {resultNotes(finished).map((note) => (
         <p key={note}>{note}</p>
       ))}
     </div>
