@@ -30,8 +30,13 @@ export function recordHistory(checked: CheckedHistory): Recording {
   const { part, order, unplaced, status, caption } = summarize(checked)
   const all = toRecordedOperations(checked, part?.operations ?? [])
   const endTime = unplaced?.return ?? Number.POSITIVE_INFINITY
+  // The next operation of the failing process may have the timestamp of the violation, but it begins afterwards.
+  const isNext = ({ process, call, callLine }: RecordedOperation) =>
+    process === unplaced?.process && call === endTime && callLine > unplaced.callLine
   const selected = unplaced
-    ? all.filter(({ call }) => call <= endTime).slice(-maxOperations)
+    ? all
+        .filter((operation) => operation.call <= endTime && !isNext(operation))
+        .slice(-maxOperations)
     : all.slice(0, maxOperations)
   const shown = [...new Set(unplaced ? [...selected, unplaced] : selected)]
   const processes = [...new Set(shown.map(({ process }) => process))]
@@ -122,19 +127,38 @@ interface Endpoint {
   readonly operation: RecordedOperation
   readonly isReturn: boolean
   readonly time: number
+  /** How many operations of the same process have returned at this timestamp before this operation. */
+  readonly rank: number
 }
 
-/** A call sorts before a return with the same timestamp, because the two operations overlap. */
+/**
+ * A call sorts before a return with the same timestamp, because the two operations overlap. The exception is a
+ * call that follows a return of its own process, because a process runs one operation at a time.
+ */
 function endpointsOf(operations: readonly RecordedOperation[]): Endpoint[] {
-  const calls = operations.map((operation) => ({
-    operation,
-    isReturn: false,
-    time: operation.call,
-  }))
-  const returns = operations.flatMap((operation) =>
-    operation.return === undefined ? [] : [{ operation, isReturn: true, time: operation.return }],
+  const endpoints: Endpoint[] = []
+  const add = (operation: RecordedOperation, isReturn: boolean, time: number) => {
+    const rank = endpoints.filter(
+      (earlier) =>
+        earlier.isReturn &&
+        earlier.time === time &&
+        earlier.operation.process === operation.process,
+    ).length
+    endpoints.push({ operation, isReturn, time, rank })
+  }
+  const byCall = operations.toSorted(
+    (one, other) => one.call - other.call || one.callLine - other.callLine,
   )
-  return [...calls, ...returns].sort((one, other) => one.time - other.time)
+  for (const operation of byCall) {
+    add(operation, false, operation.call)
+    if (operation.return !== undefined) add(operation, true, operation.return)
+  }
+  return endpoints.sort(
+    (one, other) =>
+      one.time - other.time ||
+      one.rank - other.rank ||
+      Number(one.isReturn) - Number(other.isReturn),
+  )
 }
 
 function stepOf(
