@@ -9,6 +9,7 @@ const longerRunAdvice = /; run it with --for (\d+)s to decide/g
 export function verdictNotes(runs: readonly FinishedRun[]): string[] {
   return runs.flatMap(({ title, outcome: { report } }) => {
     if (report.verdict === 'held' || !report.because) return []
+    // oxlint-disable-next-line error-text/no-matching -- only replaces the advice of a flag by a button
     const reason = report.because.replace(longerRunAdvice, '')
     return [`The verdict on ${title} is “${report.verdict}” (${reason}).`]
   })
@@ -17,6 +18,7 @@ export function verdictNotes(runs: readonly FinishedRun[]): string[] {
 /** The duration that would decide every run that was too short for a verdict, or undefined if none was. */
 export function advisedSeconds(runs: readonly FinishedRun[]): number | undefined {
   const advice = runs.flatMap(({ outcome }) => [
+    // oxlint-disable-next-line error-text/no-matching -- only chooses the advice that a button gives
     ...(outcome.report.because ?? '').matchAll(longerRunAdvice),
   ])
   return advice.length > 0 ? maxOf(advice.map(([, seconds]) => Number(seconds))) : undefined
