@@ -24,7 +24,7 @@ export default defineChain({
       if (best) add(`refund:${best.who}`, best.amount)
       state.set('best', { who, amount })
     } else if (verb === 'withdraws') {
-      const refund = state.get(`refund:${who}`) ?? 0
+      const refund = Number(state.get(`refund:${who}`) ?? 0)
       if (refund === 0) return `${who} has no refund`
       state.delete(`refund:${who}`)
       add('escrow', -refund)
