@@ -64,6 +64,7 @@ const labAddresses = [
   'packages/lab/src/scenario-',
   'packages/lab/src/served-files.',
   'packages/lab/src/setting-texts.',
+  'packages/lab/src/transaction-history.',
 ]
 const designCommands = [
   ...everyCommand,

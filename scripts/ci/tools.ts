@@ -37,7 +37,7 @@ const installedTools: { readonly [name: string]: InstalledTool } = {
   'oldest-node': { title: /Node\.js 20\.19/, ci: ['package'], long: ['user-systems', 'package'] },
   'outside-data': {
     title: /outside data/,
-    ci: ['simulator', 'protocols', 'bitcoin'],
+    ci: ['simulator', 'protocols', 'histories', 'bitcoin'],
     long: ['benchmarks'],
   },
   postgresql: { title: /PostgreSQL/, long: ['histories'] },
