@@ -59,7 +59,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
   test('on a phone, the table of four compared protocols breaks no word', async () => {
     const address = '#compare=tendermint,nakamoto,byzantine-generals,hotstuff&for=1s&at=0s'
     const { page } = await open(address, 'mouse', { viewport: { width: 375, height: 740 } })
-    const linesOfWords = await page.locator('.results table').evaluate((table) => {
+    const linesOfWords = await page.locator('.results').evaluate((table) => {
       const walker = document.createTreeWalker(table, NodeFilter.SHOW_TEXT)
       const lines = new Set<number>()
       for (let text = walker.nextNode(); text; text = walker.nextNode())

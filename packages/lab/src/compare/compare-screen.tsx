@@ -18,7 +18,7 @@ import './compare.css'
 import { comparedIn, firstComparison, maxCompared, minCompared } from './compared-settings.ts'
 import { type Column, Comparison } from './comparison.ts'
 import { Growth } from './growth.tsx'
-import { Results } from './results.tsx'
+import { ResultNotes, Results } from './results.tsx'
 
 /** Two to four protocols side by side, under the same network, faults and seed. */
 export default function CompareScreen({ address }: { readonly address: PageAddress }) {
@@ -73,12 +73,13 @@ function SideBySide({ address }: { readonly address: PageAddress }) {
           ))}
         </div>
         <div class="totals">
-          <Results
-            columns={columns}
-            onRunFor={(seconds) => change(comparison, 'for', `${seconds}s`)}
-          />
+          <Results columns={columns} />
           <Growth columns={columns} />
         </div>
+        <ResultNotes
+          columns={columns}
+          onRunFor={(seconds) => change(comparison, 'for', `${seconds}s`)}
+        />
       </main>
       <footer class={player.isTimed.value ? undefined : 'waiting'}>
         <div class="controls shared">
