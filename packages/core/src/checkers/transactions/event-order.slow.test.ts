@@ -129,9 +129,24 @@ describe.each([
     expect(checkText(write(withFields(appendFirst, name, [1, 3, 2, 4]))).verdict).toBe('violated')
   })
 
-  test('indexes decide, whatever the lines and the times say', () => {
-    const timed = withFields(readFirst, name, [1, 2, 3, 4])
+  test('indexes decide, whatever the lines say', () => {
+    const timed = withFields(readFirst, name, [3, 4, 1, 2])
     expect(checkText(write(withFields(timed, 'index', [2, 3, 0, 1]))).verdict).toBe('violated')
+  })
+
+  test('indexes that only number the lines of concatenated logs are refused', () => {
+    const timed = withFields(readFirst, name, [3, 4, 1, 2])
+    expect(() => checkText(write(withFields(timed, 'index', [0, 1, 2, 3])))).toThrow(
+      'but its indexes come later; number the events by time, or remove the timestamps',
+    )
+  })
+
+  test('a log that has both lines of a transaction at its end is refused', () => {
+    const timed = withFields(appendFirst, name, [2, 3, 1, 4])
+    expect(() => checkText(write(timed))).toThrow(
+      'line 3: by its timestamp the transaction began before the transaction of line 1 did',
+    )
+    expect(checkText(write(withFields(timed, 'index', [0, 1, 2, 3]))).verdict).toBe('violated')
   })
 
   test('an index that two logs both use is refused', () => {

@@ -1,5 +1,5 @@
 import { HistoryError } from '../history.ts'
-import { checkLineOrder } from '../linearizability/recorded/line-order.ts'
+import { checkLineOrder, repeatedIndexError } from '../linearizability/recorded/line-order.ts'
 import {
   type EventType,
   eventTypeOf,
@@ -21,7 +21,7 @@ import { ValueCodes } from './storage/value-codes.ts'
 /**
  * Records a history in the order in which its events happened: by time, then by index, and then by arrival.
  *
- * Events go into the table as they arrive, because keeping them as objects would take ten times the memory. If they
+ * Events go into the table as they arrive, because keeping them as objects would take far more memory. If they
  * turn out to be out of order, they are rebuilt from that table, in the right order, and recorded again.
  */
 export class EventOrder {
@@ -104,8 +104,7 @@ export class EventOrder {
     if (!isTimed && areIndexed) this.refuseRepeatedIndex(order)
     if (!isSorted || this.isDeferring) this.recordAgain(order)
     if (isTimed) this.overlapEqualTimes(order)
-    else if (!areIndexed && times.some((time) => !Number.isNaN(time)))
-      checkLineOrder(this.timedEvents())
+    else checkLineOrder(this.timedEvents(order), areIndexed)
     return this.recorder
   }
 
@@ -169,14 +168,12 @@ export class EventOrder {
     const { indexes, lines } = this
     for (let i = 1; i < order.length; i++) {
       const [earlier, later] = [order[i - 1] as number, order[i] as number]
-      if (indexes.get(earlier) !== indexes.get(later)) continue
-      throw new HistoryError(
-        `line ${lines.get(later)} has the index ${indexes.get(later)}, as has line ${lines.get(earlier)}: each event needs one of its own, or none`,
-      )
+      if (indexes.get(earlier) === indexes.get(later))
+        throw repeatedIndexError(indexes.get(later), lines.get(later), lines.get(earlier))
     }
   }
 
-  /** A transaction does not precede those that were invoked at the very time of its completion. */
+  /** A transaction does not precede those that were invoked at the same time as its completion. */
   private overlapEqualTimes(order: readonly number[]): void {
     const { table } = this.recorder
     if (!table.hasInvocations) return
@@ -196,9 +193,10 @@ export class EventOrder {
     }
   }
 
-  private *timedEvents() {
+  private *timedEvents(order: readonly number[]) {
     const { table } = this.recorder
-    for (const [event, time] of this.times.entries()) {
+    for (const event of order) {
+      const time = this.times[event] as number
       const transaction = this.transactions.get(event)
       if (transaction < 0 || Number.isNaN(time)) continue
       const isCompletion = this.isCompletion.get(event) === 1

@@ -264,6 +264,9 @@ describe('input that could be misread', () => {
         'line 4: by its timestamp the read ended before the write of line 2 did',
       )
       expect(() => verdict(text(events(name, [1, 4, 2, 3])))).toThrow('by its timestamp')
+      expect(() => verdict(text(events(name, [2, 3, 1, 4])))).toThrow('the read began before')
+      const numbered = events(name, [3, 4, 1, 2]).map((row, index) => ({ ...row, index }))
+      expect(() => verdict(text(numbered))).toThrow('its indexes come later')
       expect(verdict(text(events(name, [1, 3, 2, 4])))).toBe('violated')
     }
   })

@@ -1,6 +1,6 @@
 import { HistoryError } from '../../history.ts'
 import { type Datum, datumText } from './datum.ts'
-import { checkLineOrder } from './line-order.ts'
+import { checkLineOrder, repeatedIndexError } from './line-order.ts'
 import {
   type Field,
   type RecordedEvent,
@@ -82,9 +82,8 @@ type Begun = { -readonly [Field in keyof RecordedOperation]: RecordedOperation[F
  */
 export function recordedHistory(file: RecordedFile): RecordedHistory {
   const events = inOrder(file)
-  if (!file.isTimed && events.some(({ index }) => index === undefined || index === -1)) {
-    checkLineOrder(events)
-  }
+  const areIndexed = events.every(({ index }) => index !== undefined && index !== -1)
+  if (!file.isTimed) checkLineOrder(events, areIndexed)
   const times = new Positions(file, events)
   const pairing = new Pairing(file.isTimed)
   for (const [index, event] of events.entries()) pairing.event(event, times.ofEvent(event, index))
@@ -121,10 +120,8 @@ function inOrder({ events, isTimed }: RecordedFile): readonly RecordedEvent[] {
   const sorted = [...events].sort((a, b) => (a.index as number) - (b.index as number))
   for (const [position, { index, line }] of sorted.entries()) {
     const before = sorted[position - 1]
-    if (before?.index !== index) continue
-    throw new HistoryError(
-      `line ${line} has the index ${index}, as has line ${before?.line}: each event needs one of its own, or none`,
-    )
+    if (before !== undefined && before.index === index)
+      throw repeatedIndexError(index as number, line, before.line)
   }
   return sorted
 }
