@@ -2,6 +2,7 @@ import { Experiment, type Plan, type RunReport } from '../experiments/index.ts'
 import { explicitFaultsOf } from '../experiments/shrinking/explicit-scenario.ts'
 import type { Micros } from '../model/index.ts'
 import { formatFault } from '../simulator/faults/fault-spec.ts'
+import { whyMissed } from '../simulator/faults/missed-fault.ts'
 import type { LatencyRange } from '../simulator/index.ts'
 import { type MissedFault, missedFaultsOf } from './missed-faults.ts'
 import type { RecordedVerdict } from './recording.ts'
@@ -78,13 +79,14 @@ export class FirstPass {
 
   #outcomeOf(experiment: Experiment): Outcome {
     const { world } = experiment
+    const struck = experiment.faults.injected.filter((fault) => whyMissed(fault) === undefined)
     return {
       report: { ...experiment.report(0) },
       endMicros: world.nowMicros,
       verdicts: verdictsAtEnd(experiment),
       missedFaults: missedFaultsOf(experiment),
       latency: experiment.latency.ranges(),
-      faults: explicitFaultsOf(experiment).map(formatFault),
+      faults: explicitFaultsOf(experiment, struck).map(formatFault),
       growth: [
         ...this.#growth,
         { atMicros: world.nowMicros, decisions: experiment.clusterDecisions },

@@ -58,6 +58,11 @@ test('runs with the same faults need no note', () => {
   expect(notes).toBe('')
 })
 
+test('the restart of a running node is not among the faults that took effect', () => {
+  const { runs } = resultsAt('compare=raft,pbft&for=2s&fault=restart:2@1s')
+  expect(runs.map(({ outcome }) => outcome.faults)).toEqual([[], []])
+})
+
 test('under chaos, the page says that the faults differ, and counts them', () => {
   const { rows, notes } = resultsAt('compare=raft,pbft,nakamoto&chaos&version=2')
   expect(notes).toMatch(/^These runs have different faults.* within its own assumptions/)

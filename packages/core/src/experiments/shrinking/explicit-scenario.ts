@@ -41,8 +41,11 @@ export function explicitScenario(experiment: Experiment): Scenario {
 }
 
 /** The faults of a run as they were injected. */
-export function explicitFaultsOf({ plan, faults }: Experiment): Fault[] {
-  return faults.injected.flatMap((injection) => explicitFaults(injection, plan))
+export function explicitFaultsOf(
+  { plan, faults }: Experiment,
+  injected = faults.injected,
+): Fault[] {
+  return injected.flatMap((injection) => explicitFaults(injection, plan))
 }
 
 /**
