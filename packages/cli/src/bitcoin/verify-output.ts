@@ -88,7 +88,9 @@ function signatureRows(
   if (areScriptsSkipped) return ['skipped with --no-scripts']
   const checked = `verified in ${pluralize(scriptsChecked, 'payment')}`
   if (scriptsChecked === payments || interrupted) return [checked]
-  return [`${checked}; the others spend outputs that this chain does not have, or are not on it`]
+  return [
+    `${checked}; the others are outside the chain, or spend outputs from before its first block`,
+  ]
 }
 
 function failureLine({ height, rule }: BrokenRule): string {

@@ -144,7 +144,7 @@ export function mainRows(comparison: Comparison, maxRegions: number): RowGroup[]
 
 export const afterIdleText = `after ${maxIdleSessionMs / 1000} s idle`
 
-/** The mean latency of idle clients, if it differs from that of active clients in any column. */
+/** The mean latency of idle clients, if any protocol has a separate figure for them. */
 export function idleRows({ protocols }: Comparison): Row[] {
   if (!protocols.some(({ idleClients }) => idleClients)) return []
   const cells = protocols.map((one) => durationText((one.idleClients ?? one).meanLatencyMs))

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { urlToHttpOptions } from 'node:url'
 import { Cluster, Redis } from 'ioredis'
 import { parseRedisAddress, type RedisAddress } from '../input/redis-address.ts'
 import { UsageError } from '../usage-error.ts'
@@ -107,13 +108,15 @@ export class RedisLink {
    * are set here for all.
    */
   #clusterConnection(): Cluster {
-    const { protocol, hostname, port, username, password } = new URL(this.address.url)
+    const url = new URL(this.address.url)
+    const { protocol, port, username, password } = url
     const entry = {
       ...(username === '' ? {} : { username: decodeURIComponent(username) }),
       ...(password === '' ? {} : { password: decodeURIComponent(password) }),
       ...(protocol === 'rediss:' ? { tls: {} } : {}),
     }
-    const host = hostname.replace(/^\[(.*)\]$/, '$1')
+    // Unlike `url.hostname`, this has no brackets around an IPv6 address.
+    const host = urlToHttpOptions(url).hostname as string
     return new Cluster([{ host, port: Number(port || 6379) }], {
       redisOptions: { ...this.#options, ...entry },
       clusterRetryStrategy: () => retryMs,

@@ -41,7 +41,7 @@ export class ResultsFile {
   readonly #program: string
   readonly #header: string
   readonly #end: Content['end']
-  /** Whether earlier results are yet to be set aside. That waits for a new result, since the command may be refused. */
+  /** Whether the file still needs the line that sets earlier results aside. A command that is refused never writes it. */
   #startsOver: boolean
   #file: number | undefined
   /**

@@ -35,7 +35,7 @@ export interface TransactionEvent {
   readonly isTimeAdvisory?: boolean
 }
 
-/** An event does not fit those before it, which a different order of the events may cure. */
+/** An event cannot be paired with the events before it. Sorting the events may fix that. */
 export class PairingError extends HistoryError {}
 
 const expected = 'expected micro-operations such as [["append", 1, 5], ["r", 2, null]]'
@@ -295,7 +295,7 @@ function functionOf(operation: unknown): 'r' | 'w' | 'append' | undefined {
   return f === ':r' || f === ':append' || f === ':w' ? functionOf([withoutColon(f)]) : undefined
 }
 
-/** Whether an event is not a transaction's, unless it completes one. */
+/** Whether an event has another function than `txn`, and no micro-operations. It may still complete a transaction. */
 export function isOtherFunction({ f, value }: TransactionEvent): boolean {
   if (f === 'txn' || f === undefined || f === null || f === ':txn') return false
   return !(Array.isArray(value) && value.some((operation) => functionOf(operation) !== undefined))

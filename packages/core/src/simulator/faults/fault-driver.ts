@@ -25,7 +25,7 @@ export interface InjectedFault extends Fault {
   readonly otherMessages?: readonly MessageName[]
   /** For `reset` and `drop-sent`: the number of messages in flight that were lost. */
   readonly lostMessages?: number
-  /** If the fault asked for what was already so: what that was. */
+  /** Why the fault changed nothing, such as `its target was running` for a restart. */
   readonly redundancy?: string
 }
 

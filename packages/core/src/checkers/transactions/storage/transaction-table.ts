@@ -19,7 +19,7 @@ export class TransactionTable {
   /** False for a history of completions only, which says nothing about real time. */
   hasInvocations = false
   /**
-   * Whether a transaction completed at the very time at which a later one was invoked. Real time then does not order the
+   * Whether a transaction completed at the same time as a later one was invoked. Real time then does not order the
    * two, so it no longer implies the order within a process.
    */
   hasEqualTimes = false

@@ -20,7 +20,7 @@ export class RunningPersistence {
   readonly #values: { save: string; appendonly: string; dbfilename: string }
   #takesSnapshots: boolean
   #hasSavePoint: boolean
-  /** Whether the server has the very save points that the program believes it to have. */
+  /** Whether the server has the save points that a real one would have, instead of one that is never due. */
   #hasRealSavePoints: boolean
 
   constructor(config: Role['config'], hasSnapshot: boolean) {

@@ -9,8 +9,8 @@ interface Request {
 
 /**
  * The native layer of `node:fs`. Its callbacks, promises, streams and synchronous calls all end here, in a few dozen
- * functions. It is not a public API, so hook-check.ts tries it first. Under `--permission`, it must not be
- * asked for, or the import of the library would fail before a job could say why.
+ * functions. It is not a public API, so hook-check.ts tries it first. Under `--permission`,
+ * `process.binding` throws, and the import of the library would fail before a job could say why.
  */
 export const binding: Record<string, NativeCall> =
   (process.permission ? undefined : Reflect.get(process, 'binding')?.('fs')) ?? {}

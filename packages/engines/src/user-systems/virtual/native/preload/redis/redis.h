@@ -24,7 +24,7 @@ int sockets_poll(struct epoll_event *events, int max_events);
 // descriptors.c. False until the server has finished its start, and enters its event loop.
 extern bool has_polled;
 
-// persistence.c. Returns false if the word is none of the orders of snapshot-orders.ts.
+// persistence.c. Returns false if the word is none of the orders of running-persistence.ts.
 bool obey_order(const char *order, char *arguments);
 // Returns false if the server has no save points, and so has another reason to fork.
 bool save_instead_of_fork(void);
