@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
+import { stretchTimersUnderLoad } from './stretched-timers.ts'
 import { type ClusterName, clusters, type Finding, recordCluster, sweep } from './sweep.ts'
 
 function wholeNumber(text: string): number {
@@ -29,6 +30,7 @@ const flags = new Command('npm run storage-sweep --')
   .parse()
   .opts<{ cases: number; seed: number; cluster: ClusterName[]; file?: string; until?: string }>()
 
+stretchTimersUnderLoad()
 const folder = mkdtempSync(join(tmpdir(), 'storage-sweep-'))
 const recorded = await Promise.all(flags.cluster.map((name) => recordCluster(name, folder)))
 let reportedCases = 0
