@@ -39,6 +39,8 @@ const defaults: ProjectConfig = {
   // A guard against what never ends; a busy machine may take ten times as long as a quiet one.
   testTimeout: 3 * minuteMs,
   hookTimeout: 3 * minuteMs,
+  // CI's summary has only the first line of a failed assertion, whose values would be cut after 40 characters.
+  chaiConfig: { truncateThreshold: 600 },
   pool: 'forks',
   // Also for the threads and processes that tests start with `process.execArgv`.
   execArgv: conditions.map((condition) => `--conditions=${condition}`),
