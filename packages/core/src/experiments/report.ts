@@ -24,6 +24,8 @@ export interface PropertyReport {
   }
   /** Why the property is inconclusive: a limit was reached, or the premise of a liveness property was not met. */
   readonly undecided?: string
+  /** If the property is inconclusive because the run was too short: the duration that would decide it. */
+  readonly neededSeconds?: number
   /**
    * Set only for a lemma, which is a property that is merely a step in the protocol's proof. If a lemma is violated
    * while the run is outside the protocol's assumptions, the run continues, and this field equals `witness`.

@@ -1,27 +1,30 @@
 import { durationText } from '@quorate/core/base/quantity'
+import { longerRunAdvice } from '@quorate/core/experiments/verdict/progress'
 import { maxOf } from '@quorate/core/model'
 import type { FinishedRun } from './result-rows.ts'
 
-/** How a report advises a longer run. The advice names a flag of the command line, which this page does not have. */
-const longerRunAdvice = /; run it with --for (\d+)s to decide/g
-
 /** Gives the reason for each verdict other than "held". */
 export function verdictNotes(runs: readonly FinishedRun[]): string[] {
-  return runs.flatMap(({ title, outcome: { report } }) => {
-    if (report.verdict === 'held' || !report.because) return []
-    // oxlint-disable-next-line error-text/no-matching -- only replaces the advice of a flag by a button
-    const reason = report.because.replace(longerRunAdvice, '')
-    return [`The verdict on ${title} is “${report.verdict}” (${reason}).`]
+  return runs.flatMap((run) => {
+    const { verdict, because } = run.outcome.report
+    if (verdict === 'held' || !because) return []
+    // The advice names a flag of the command line. This page has a button instead.
+    const reason = neededSecondsOf(run)
+      .map(longerRunAdvice)
+      .reduce((text, advice) => text.replace(advice, ''), because)
+    return [`The verdict on ${run.title} is “${verdict}” (${reason}).`]
   })
 }
 
 /** The duration that would decide every run that was too short for a verdict, or undefined if none was. */
 export function advisedSeconds(runs: readonly FinishedRun[]): number | undefined {
-  const advice = runs.flatMap(({ outcome }) => [
-    // oxlint-disable-next-line error-text/no-matching -- only chooses the advice that a button gives
-    ...(outcome.report.because ?? '').matchAll(longerRunAdvice),
-  ])
-  return advice.length > 0 ? maxOf(advice.map(([, seconds]) => Number(seconds))) : undefined
+  const needed = runs.flatMap(neededSecondsOf)
+  return needed.length > 0 ? maxOf(needed) : undefined
+}
+
+function neededSecondsOf({ outcome: { report } }: FinishedRun): number[] {
+  if (report.verdict !== 'inconclusive') return []
+  return report.properties.flatMap(({ neededSeconds }) => neededSeconds ?? [])
 }
 
 /** Says where the columns of the table cannot be compared at face value. */

@@ -24,6 +24,7 @@ describe('progress', () => {
     expect(report(progress, 2, 64 * second).undecided).toBe(
       'the run ended too soon after the last fault: 2 of 3 clients had no answer; run it with --for 65s to decide',
     )
+    expect(report(progress, 2, 64 * second).neededSeconds).toBe(65)
   })
 
   test('is violated if a client waits longer than the bound', () => {

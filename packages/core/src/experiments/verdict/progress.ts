@@ -111,8 +111,13 @@ export class Progress {
     const what = isLate
       ? `${late}, when the run ended`
       : `the run ended too soon after ${this.disruption}: ${symptom}`
-    return { ...property, undecided: `${what}; run it with --for ${seconds}s to decide` }
+    return { ...property, undecided: what + longerRunAdvice(seconds), neededSeconds: seconds }
   }
+}
+
+/** The end of the reason why a run was too short to decide a property. */
+export function longerRunAdvice(seconds: number): string {
+  return `; run it with --for ${seconds}s to decide`
 }
 
 function witnessOf(message: string, { node, waiting }: Stall) {
