@@ -42,7 +42,7 @@ import { brokenAssumptionsOf } from './verdict/broken-assumptions.ts'
 import { type GoalWatcher, goalWatchersOf } from './verdict/goal-watcher.ts'
 import { withLemmas } from './verdict/lemma-checker.ts'
 import { obstacleOf } from './verdict/liveness-premise.ts'
-import { missedFaults } from './verdict/missed-faults.ts'
+import { type MissedFault, missedFaultsOf } from './verdict/missed-faults.ts'
 import { nodeStartOf } from './verdict/node-start.ts'
 import { type PaceChecker, paceCheckerOf } from './verdict/pace.ts'
 import { Progress } from './verdict/progress.ts'
@@ -193,6 +193,11 @@ export class Experiment {
   /** @internal Like `decisions`, except that a value counts once, however many nodes decide it. Reports have this number. */
   get clusterDecisions(): number {
     return this.decided.valueCount || this.decisions
+  }
+
+  /** @internal The scenario's faults that have had no effect so far. */
+  get missedFaults(): MissedFault[] {
+    return missedFaultsOf(this.plan, this.faults, this.world.nowMicros)
   }
 
   /** The latencies of all client operations so far, including those that are still waiting. */
@@ -437,7 +442,7 @@ export class Experiment {
     const properties = this.properties()
     const isAboutState = isStateProperty(plan.protocol, mainViolation(properties)?.name)
     const outside = isAboutState ? [] : this.outside()
-    const missed = missedFaults(plan, this.faults)
+    const missed = this.missedFaults.map(({ line }) => line)
     const verdict = verdictOf(properties, outside, plan, this.ending())
     const chain = this.chainReport()
     const { expect } = plan.scenario

@@ -75,9 +75,7 @@ describe('a triggered fault', () => {
 
   test('is reported if its trigger never fires, and changes nothing', () => {
     const report = run({ ...raft, faults: ['crash:it@joint-entered'] }).report(0)
-    expect(report.missed).toEqual([
-      expect.stringContaining('crash:it@joint-entered: the run ended'),
-    ])
+    expect(report.missed).toEqual(['crash:it@joint-entered: its trigger never fired'])
     expect(report.traceHash).toBe(run(raft).report(0).traceHash)
   })
 
@@ -91,6 +89,8 @@ describe('a triggered fault', () => {
     [['crash:2@100ms', 'crash:2@200ms+100ms'], 'its target was already down'],
     [['pause:2@100ms+300ms', 'pause:2@200ms+100ms'], 'its target was already paused'],
     [['heal@100ms'], 'the network had no fault'],
+    [['drop-sent:2>1@100ms'], 'no crashed node had such a message in flight'],
+    [['crash:2@1000s'], 'the run ended before it'],
     [['crash:2@100ms+200ms', 'crash:2@200ms+200ms'], undefined],
     [['crash:2@100ms', 'restart:all@200ms'], undefined],
   ])('of the faults %j, the last is reported as missed because: %s', (faults, reason) => {
@@ -140,9 +140,7 @@ describe('the sides of a partition', () => {
 
   test('are reported if one of them is empty', () => {
     const { missed } = run({ ...raft, faults: ['partition:learners|rest@1s+1s'] }).report(0)
-    expect(missed).toEqual([
-      expect.stringContaining('partition at 1s: its targets left a side empty'),
-    ])
+    expect(missed).toEqual(['partition:learners|rest@1s+1s: one of its sides was empty'])
   })
 
   test('contain each node once, and resolve `rest` last', () => {

@@ -1,10 +1,10 @@
 import { Experiment, type Plan, type RunReport } from '../experiments/index.ts'
 import { explicitFaultsOf } from '../experiments/shrinking/explicit-scenario.ts'
+import type { MissedFault } from '../experiments/verdict/missed-faults.ts'
 import type { Micros } from '../model/index.ts'
 import { formatFault } from '../simulator/faults/fault-spec.ts'
 import { whyMissed } from '../simulator/faults/missed-fault.ts'
 import type { LatencyRange } from '../simulator/index.ts'
-import { type MissedFault, missedFaultsOf } from './missed-faults.ts'
 import type { RecordedVerdict } from './recording.ts'
 import { verdictsAtEnd } from './verdicts.ts'
 
@@ -66,7 +66,7 @@ export class FirstPass {
           ...stopped,
           endMicros: world.nowMicros,
           stoppedMicros: stopped.endMicros,
-          missedFaults: missedFaultsOf(experiment),
+          missedFaults: experiment.missedFaults,
         }
       : this.#outcomeOf(experiment)
     if (this.#playsOn && experiment.playOn()) {
@@ -84,7 +84,7 @@ export class FirstPass {
       report: { ...experiment.report(0) },
       endMicros: world.nowMicros,
       verdicts: verdictsAtEnd(experiment),
-      missedFaults: missedFaultsOf(experiment),
+      missedFaults: experiment.missedFaults,
       latency: experiment.latency.ranges(),
       faults: explicitFaultsOf(experiment, struck).map(formatFault),
       growth: [

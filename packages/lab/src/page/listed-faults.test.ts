@@ -36,6 +36,12 @@ test('a fault that has no effect is listed with the reason, and is not drawn', (
   expect(steps[0]).toBe('crash leader (missed: no node matched its target)')
 })
 
+test('a drop-sent that drops nothing is listed with the reason, and is not drawn', () => {
+  const { drawn, lines } = listed(`${quietRaft}&fault=drop-sent:1>2@4ms`)
+  expect(lines).toEqual([expect.stringMatching(/: no crashed node had such a message in flight$/)])
+  expect(drawn).toEqual([])
+})
+
 test('a fault that chaos has drawn is listed only if it strikes', () => {
   const { lines, steps } = listed('protocol=raft&chaos&version=2&seed=5&for=2s&workload=none')
   expect(steps.join()).toContain('missed')

@@ -1,5 +1,6 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 import { definitionOf } from '../../simulator/faults/fault-table.ts'
+import { dropsNothing } from '../../simulator/faults/missed-fault.ts'
 import { defaultDelayBound, delayPatternOf } from '../../simulator/network/synchrony.ts'
 import { ClusterSizes } from '../../system-model/cluster-sizes.ts'
 import { hasDelayBound } from '../../system-model/delay-bound.ts'
@@ -11,7 +12,6 @@ import type { Plan } from '../plan/plan.ts'
 import { withDrawnSettings } from '../scenario/drawn-settings.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { brokenAssumptionsOf } from '../verdict/broken-assumptions.ts'
-import { dropsNothing } from '../verdict/lost-with-sender.ts'
 
 /** The settings that say which system is tested, as far as the user has set them. */
 export type KeptSettings = { readonly [K in 'nodes' | 'parameters']?: Scenario[K] | undefined }

@@ -2,6 +2,7 @@ import type { Fault, FaultAction } from '../../simulator/faults/fault.ts'
 import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { isMomentary } from '../../simulator/faults/fault-table.ts'
+import { dropsNothing } from '../../simulator/faults/missed-fault.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import { crashModelsOf } from '../../system-model/node-faults.ts'
@@ -9,7 +10,6 @@ import type { Experiment } from '../experiment.ts'
 import { byzantineOf, faultsEndOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { dropsNothing } from '../verdict/lost-with-sender.ts'
 
 /**
  * The scenario of a finished run, with every drawn or derived value made explicit: the injected faults and

@@ -1,50 +1,48 @@
+import type { Micros } from '../../model/index.ts'
+import type { Fault } from '../../simulator/faults/fault.ts'
 import type { FaultDriver, InjectedFault } from '../../simulator/faults/fault-driver.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
-import { whyMissed } from '../../simulator/faults/missed-fault.ts'
-import { formatDuration } from '../../simulator/faults/units.ts'
+import { missedFaultText, whyMissed } from '../../simulator/faults/missed-fault.ts'
 import { formatMessageName } from '../../simulator/in-flight/message-name.ts'
+import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+import { actionsOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
-import { dropsNothing } from './lost-with-sender.ts'
 
-/** A repeating fault may miss many times, for the same reason. */
-const maxRepeats = 3
-
-/**
- * One sentence for each fault that had no effect. Chaos draws triggers without knowing whether they will
- * fire, so unfired triggers are not reported for chaos runs.
- */
-export function missedFaults(plan: Plan, faults: FaultDriver): string[] {
-  const { injected, untriggered, oneSided } = faults
-  if (plan.chaos) return missedMessages(injected)
-  return [
-    ...missedMessages(injected),
-    ...injected
-      .filter(dropsNothing)
-      .slice(0, maxRepeats)
-      .map((fault) => `${formatFault(fault)}: no crashed node had such a message in flight`),
-    ...injected
-      .filter((fault) => !fault.otherMessages && whyMissed(fault))
-      .slice(0, maxRepeats)
-      .map((fault) => `${formatFault(fault)}: ${whyMissed(fault)}`),
-    ...oneSided
-      .slice(0, maxRepeats)
-      .map(
-        ({ action, atMicros }) =>
-          `${action.kind} at ${formatDuration(atMicros)}: its targets left a side empty, so it separated no nodes`,
-      ),
-    ...[...untriggered].map(
-      (fault) => `${formatFault(fault)}: the run ended while it waited for its trigger`,
-    ),
-  ]
+/** A fault of the scenario that had no effect. */
+export interface MissedFault {
+  readonly spec: string
+  readonly text: string
+  /** Undefined if its trigger never fired. */
+  readonly atMicros: Micros | undefined
+  readonly reason: string
+  /** The fault and the reason, as a report gives them. */
+  readonly line: string
 }
 
-/** One sentence for each fault whose target message was not in flight. */
-function missedMessages(injected: readonly InjectedFault[]): string[] {
-  return injected.flatMap((injection) => {
-    const { otherMessages } = injection
-    if (!otherMessages) return []
-    const others = otherMessages.map(formatMessageName).join(', ')
-    const there = others === '' ? 'no message was' : `in flight were ${others}`
-    return [`${formatFault(injection)}: ${whyMissed(injection)}; ${there}`]
+/** The faults that the user gave, and that a run does not have. Chaos draws faults blindly, so its misses are left out. */
+export function missedFaultsOf(plan: Plan, faults: FaultDriver, endMicros: Micros): MissedFault[] {
+  const unlisted = new Set(actionsOf(plan))
+  const reasons: (readonly [Fault, string | undefined])[] = [
+    ...faults.injected.map((fault) => [fault, whyMissed(fault)] as const),
+    ...faults.oneSided.map((fault) => [fault, 'one of its sides was empty'] as const),
+    ...[...faults.untriggered].map((fault) => [fault, 'its trigger never fired'] as const),
+    ...[...plan.faults, ...plan.timedInterventions]
+      .filter(({ chain, atMicros }) => !chain && atMicros > endMicros)
+      .map((fault) => [fault, 'the run ended before it'] as const),
+  ]
+  // A repeating fault is listed only for its first miss.
+  return reasons.flatMap(([fault, reason]) => {
+    if (reason === undefined || !unlisted.delete(fault.action)) return []
+    const text = missedFaultText(fault, rolesOfNodes(plan.protocol, plan.nodes))
+    const atMicros = fault.chain ? undefined : fault.atMicros
+    const spec = formatFault(fault)
+    return { spec, text, atMicros, reason, line: `${spec}: ${reason}${messagesInFlight(fault)}` }
   })
+}
+
+/** If a fault names a message that was not in flight, the messages that were help to correct the name. */
+function messagesInFlight({ otherMessages }: Partial<InjectedFault>): string {
+  if (otherMessages === undefined) return ''
+  const others = otherMessages.map(formatMessageName).join(', ')
+  return others === '' ? '; no message was' : `; in flight were ${others}`
 }

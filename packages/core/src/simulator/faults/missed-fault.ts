@@ -5,14 +5,16 @@ import { definitionOf, faultText } from './fault-table.ts'
 import { formatTarget } from './target-spec.ts'
 
 /** Why a fault had no effect although its time came. Undefined if it struck. */
-export function whyMissed({
-  action,
-  nodes,
-  otherMessages,
-  redundancy,
-}: InjectedFault): string | undefined {
+export function whyMissed(fault: InjectedFault): string | undefined {
+  const { action, nodes, otherMessages, redundancy } = fault
   if (otherMessages) return 'that message was not in flight'
-  return 'target' in action && nodes.length === 0 ? 'no node matched its target' : redundancy
+  if ('target' in action && nodes.length === 0) return 'no node matched its target'
+  return dropsNothing(fault) ? 'no crashed node had such a message in flight' : redundancy
+}
+
+/** Whether a fault is a `drop-sent` whose sender was up, or had no such message in flight. */
+export function dropsNothing({ action, lostMessages }: InjectedFault): boolean {
+  return action.kind === 'drop-sent' && lostMessages === 0
 }
 
 /** Like `faultText`, for a fault that hit no node: `crash leader`. */
