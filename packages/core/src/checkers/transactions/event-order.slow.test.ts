@@ -137,16 +137,25 @@ describe.each([
   test('indexes that only number the lines of concatenated logs are refused', () => {
     const timed = withFields(readFirst, name, [3, 4, 1, 2])
     expect(() => checkText(write(withFields(timed, 'index', [0, 1, 2, 3])))).toThrow(
-      'but its indexes come later; number the events by time, or remove the timestamps',
+      'but its indexes come later; write the events as JSON with a "time" field, or remove the timestamps',
     )
   })
 
-  test('a log that has both lines of a transaction at its end is refused', () => {
-    const timed = withFields(appendFirst, name, [2, 3, 1, 4])
-    expect(() => checkText(write(timed))).toThrow(
-      'line 3: by its timestamp the transaction began before the transaction of line 1 did',
-    )
-    expect(checkText(write(withFields(timed, 'index', [0, 1, 2, 3]))).verdict).toBe('violated')
+  test.each([[[2, 3, 1, 4]], [[0, 5, 1, 6]]])(
+    'the times %j of a log that has both lines of a transaction at its end are refused',
+    (times) => {
+      const timed = withFields(appendFirst, name, times)
+      for (const events of [timed, withFields(timed, 'index', [0, 1, 2, 3])])
+        expect(() => checkText(write(events))).toThrow(
+          'line 3: by its timestamp the transaction began before the transaction of line 2 ended',
+        )
+    },
+  )
+
+  test('a live log is accepted although a client stalled between a timestamp and its line', () => {
+    const events = [...concurrent('ry', 'ry'), ...appendFirst]
+    const times = [1, 2, 3, 4, 6, 7, 5, 8]
+    expect(checkText(write(withFields(events, name, times))).verdict).toBe('violated')
   })
 
   test('an index that two logs both use is refused', () => {

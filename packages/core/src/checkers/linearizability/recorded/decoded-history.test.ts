@@ -253,6 +253,20 @@ describe('input that could be misread', () => {
     expect(verdict(log(1, 2, 2, 3))).toBe('linearizable')
   })
 
+  it('is accepted if a thread of a live log stalled between a timestamp and its line', () => {
+    const log = [
+      '1 0 :invoke :write 1',
+      '2 1 :invoke :write 1',
+      '3 0 :ok :write 1',
+      '4 1 :ok :write 1',
+      '6 0 :invoke :write 2',
+      '7 0 :ok :write 2',
+      '5 1 :invoke :read nil',
+      '8 1 :ok :read 2',
+    ].map((line) => line.replace(/\d/, 'INFO [2026-01-31 12:00:00,00$&] jepsen.util'))
+    expect(verdict(log.join('\n'))).toBe('linearizable')
+  })
+
   it('is rejected if its timestamps and its lines order whole operations differently', () => {
     const events = (name: string, times: number[]) =>
       (forms[0]?.rows(null) ?? []).map((row, index) => ({ ...row, [name]: times[index] }))
@@ -265,6 +279,7 @@ describe('input that could be misread', () => {
       )
       expect(() => verdict(text(events(name, [1, 4, 2, 3])))).toThrow('by its timestamp')
       expect(() => verdict(text(events(name, [2, 3, 1, 4])))).toThrow('the read began before')
+      expect(() => verdict(text(events(name, [0, 5, 1, 6])))).toThrow('the read began before')
       const numbered = events(name, [3, 4, 1, 2]).map((row, index) => ({ ...row, index }))
       expect(() => verdict(text(numbered))).toThrow('its indexes come later')
       expect(verdict(text(events(name, [1, 3, 2, 4])))).toBe('violated')

@@ -4,58 +4,64 @@ import type { RecordedEvent } from './recorded-event.ts'
 type LineEvent = Pick<RecordedEvent, 'line' | 'process' | 'isClient' | 'type' | 'f' | 'time'>
 type Timed = LineEvent & { readonly time: number | bigint }
 
-/** Of the operations that have returned, the invocation and the completion with the latest times. */
-interface Latest {
-  readonly call?: Timed
-  readonly end?: Timed
+/** An operation that has returned. */
+interface Returned {
+  readonly end: Timed
+  /** The time halfway between its invocation and its completion. */
+  readonly middle: number
 }
 
 /**
  * Rejects events whose timestamps contradict their order, as in concatenated logs. A recorder takes a timestamp shortly
- * before it writes the line, so small inversions are normal. But if one operation is recorded wholly after another, it
- * cannot have ended first.
+ * before it writes the line, and may stall in between, so an invocation can be older than the lines before it. That does
+ * not explain these two cases:
  *
- * If it began first, the recorder probably writes both lines of an operation at its end, and the lines hide an overlap.
- * A recorder that stalls looks the same, so indexes are trusted in that case.
+ * - An operation that is recorded wholly after another has ended first.
+ * - The lines hide more overlaps than they show, as when a recorder writes both lines of an operation at its end. An
+ *   overlap counts as hidden if it covers more than half of the earlier operation.
  * @param events in the order of their indexes if `areIndexed`, and otherwise of their lines
- * @throws HistoryError that names both operations
+ * @throws HistoryError that names two operations
  */
 export function checkLineOrder(events: Iterable<LineEvent>, areIndexed: boolean): void {
-  let latest: Latest = {}
-  const open = new Map<string, { readonly call: Timed; readonly before: Latest }>()
+  let latest: Returned | undefined
+  const pending = new Map<string, { readonly call: Timed; readonly before: Returned | undefined }>()
+  let shownOverlaps = 0
+  let hiddenOverlaps = 0
+  let firstHidden: HistoryError | undefined
   for (const event of events) {
-    if (!event.isClient || event.time === undefined) continue
+    if (!event.isClient || !isTimed(event)) continue
     if (event.type === 'invoke') {
-      open.set(event.process, { call: event as Timed, before: latest })
+      if (pending.size > 0) shownOverlaps += 1
+      if (latest && Number(event.time) < latest.middle) {
+        hiddenOverlaps += 1
+        firstHidden ??= contradiction(event, latest.end, areIndexed)
+      }
+      pending.set(event.process, { call: event, before: latest })
       continue
     }
-    const operation = open.get(event.process)
-    open.delete(event.process)
+    const operation = pending.get(event.process)
+    pending.delete(event.process)
     if (operation === undefined || event.type === 'info') continue
     const { call, before } = operation
-    const end = event as Timed
-    refuseIfEarlier(end, before.end, 'ended', areIndexed)
-    if (!areIndexed) refuseIfEarlier(call, before.call, 'began', areIndexed)
-    latest = { call: laterOf(call, latest.call), end: laterOf(end, latest.end) }
+    if (before && event.time < before.end.time) throw contradiction(event, before.end, areIndexed)
+    if (!latest || event.time > latest.end.time)
+      latest = { end: event, middle: (Number(call.time) + Number(event.time)) / 2 }
   }
+  if (firstHidden && hiddenOverlaps > shownOverlaps) throw firstHidden
 }
 
-function laterOf(event: Timed, other: Timed | undefined): Timed {
-  return other === undefined || event.time > other.time ? event : other
+function isTimed(event: LineEvent): event is Timed {
+  return event.time !== undefined
 }
 
-function refuseIfEarlier(
-  event: Timed,
-  before: Timed | undefined,
-  verb: 'began' | 'ended',
-  areIndexed: boolean,
-): void {
-  if (before === undefined || event.time >= before.time) return
-  const [order, remedy] = areIndexed
-    ? ['indexes', 'number the events by time']
-    : ['lines', 'sort the events by time']
-  throw new HistoryError(
-    `line ${event.line}: by its timestamp the ${event.f} ${verb} before the ${before.f} of line ${before.line} did, but its ${order} come later; ${remedy}, or remove the timestamps if the clocks disagree`,
+/** It does not advise sorting the lines, because that gives events with equal times an order that they never had. */
+function contradiction(event: Timed, end: Timed, areIndexed: boolean): HistoryError {
+  const earlier = `the ${end.f} of line ${end.line}`
+  const relation =
+    event.type === 'invoke' ? `began before ${earlier} ended` : `ended before ${earlier} did`
+  const order = areIndexed ? 'indexes' : 'lines'
+  return new HistoryError(
+    `line ${event.line}: by its timestamp the ${event.f} ${relation}, but its ${order} come later; write the events as JSON with a "time" field, or remove the timestamps if the clocks disagree`,
   )
 }
 
