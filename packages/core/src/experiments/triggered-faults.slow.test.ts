@@ -88,6 +88,8 @@ describe('a triggered fault', () => {
     [['restart:2@100ms'], 'its target was running'],
     [['crash:2@100ms', 'crash:2@200ms+100ms'], 'its target was already down'],
     [['pause:2@100ms+300ms', 'pause:2@200ms+100ms'], 'its target was already paused'],
+    [['crash:2@100ms', 'pause:2@200ms+100ms'], 'its target was down'],
+    [['pause:2@100ms+800ms', 'crash:2@200ms+100ms', 'pause:2@400ms+100ms'], undefined],
     [['heal@100ms'], 'the network had no fault'],
     [['drop-sent:2>1@100ms'], 'no crashed node had such a message in flight'],
     [['crash:2@1000s'], 'the run ended before it'],

@@ -163,6 +163,12 @@ export class FaultDriver {
     if (action.kind === 'restart')
       return nodes.every(isRunning) ? 'its target was running' : undefined
     if (action.kind !== 'crash' && action.kind !== 'pause') return undefined
+    const copies = nodes.flatMap((node) => this.world.copiesOf(node))
+    if (action.kind === 'pause') {
+      if (copies.every((host) => !host.node)) return 'its target was down'
+      // A crash ends a pause, although the fault is still active.
+      if (!copies.every((host) => host.paused)) return undefined
+    }
     const state = action.kind === 'crash' ? 'down' : 'paused'
     const outlasting = this.keeping(state).filter((other) => other.endMicros >= endMicros)
     const isKept = (node: NodeId) => outlasting.some((other) => other.nodes.includes(node))
