@@ -251,7 +251,7 @@ test('a sweep of a protocol that reads a file starts over, unless it is told to 
     quorateIn(folder, 'sweep', './p.mjs', '--runs', '3', '--threads', '1', ...more)
   const first = await sweep()
   expect(first.exitCode).toBe(0)
-  const [, path = ''] = /kept in (\S+)\. To resume/.exec(first.stderr) ?? []
+  const [, path = ''] = /interruption, add --results (\S+)/.exec(first.stderr) ?? []
   // A command that is refused sets no results aside.
   const refused = [
     'sweep',

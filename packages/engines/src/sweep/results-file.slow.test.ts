@@ -2,8 +2,11 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Sweep, SweepPlan, sweepRun } from '@quorate/core/experiments'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { Job } from '../job.ts'
+import { buildId } from '../program.ts'
 import { temporaryFolder } from '../testing/temporary-folder.ts'
 import { ResultsFile } from './results-file.ts'
+import { sweepAll } from './sweep.ts'
 import { SweepResults } from './sweep-results.ts'
 
 const sweep: Sweep = { scenario: { protocol: 'paxos' }, vary: { nodes: [3, 5] }, seeds: '1-4' }
@@ -193,4 +196,13 @@ describe('the progress of a sweep', () => {
     const [{ row }] = results as [(typeof results)[0]]
     expect(() => known.keep([{ kind: 'run', row: { ...row, run: 99 } }])).toThrow('no such run 99')
   })
+})
+
+test('a sweep that starts over and is interrupted before its first result leaves no old result to resume', async () => {
+  const options = { results: join(temporaryFolder(), 'results'), threads: 1 }
+  const kept = () => opened(options.results, plan, buildId()).earlier
+  await sweepAll(plan, options, new Job())
+  expect(kept()).toHaveLength(plan.runs)
+  await sweepAll(plan, { ...options, startsOver: true }, new Job({ signal: AbortSignal.abort() }))
+  expect(kept()).toEqual([])
 })

@@ -41,8 +41,7 @@ export class ResultsFile {
   readonly #program: string
   readonly #header: string
   readonly #end: Content['end']
-  /** Whether the file still needs the line that sets earlier results aside. A command that is refused never writes it. */
-  #startsOver: boolean
+  readonly #hadResults: boolean
   #file: number | undefined
   /**
    * Whether the header names this program. Results without a `program` field belong to the program in
@@ -56,7 +55,7 @@ export class ResultsFile {
 
   /**
    * @param program the name of this program: its version and a hash of its code
-   * @param startsOver whether to set this program's earlier results aside, for this sweep and for later ones
+   * @param startsOver whether to ignore this program's earlier results: see `setEarlierResultsAside`
    * @throws UsageError if the file holds something else, or cannot be read; the file is not changed
    */
   constructor(path: string, plan: SweepPlan, program: string, startsOver = false) {
@@ -65,7 +64,7 @@ export class ResultsFile {
     const header = `${JSON.stringify({ schema, version: program, hash: plan.hash, sweep: plan.sweep })}\n`
     this.#header = header
     const { earlier, others, end } = contentOf(path, header, plan, program)
-    this.#startsOver = startsOver && earlier.length > 0
+    this.#hadResults = earlier.length > 0
     this.earlier = startsOver ? [] : earlier
     this.others = others
     this.#end = end
@@ -91,14 +90,17 @@ export class ResultsFile {
     return this.#file
   }
 
+  /** Makes later commands ignore the results that this program has written so far. */
+  setEarlierResultsAside(): void {
+    if (!this.#hadResults) return
+    this.#write(`${JSON.stringify({ ...JSON.parse(this.#header), startsOver: true })}\n`)
+  }
+
   /** @throws UsageError if the disk is full */
   append(results: readonly Kept[]): void {
     if (this.#failure !== undefined) throw this.#failure
     if (results.length === 0) return
     this.begin()
-    if (this.#startsOver)
-      this.#write(`${JSON.stringify({ ...JSON.parse(this.#header), startsOver: true })}\n`)
-    this.#startsOver = false
     const by = this.#isFirst ? {} : { program: this.#program }
     this.#write(results.map((result) => `${JSON.stringify({ ...result, ...by })}\n`).join(''))
     this.#timer ??= setTimeout(() => {

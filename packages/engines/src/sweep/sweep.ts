@@ -124,23 +124,36 @@ export async function sweepAll(
   const results = new SweepResults(plan, file)
   if (file) {
     if (!results.complete) file.begin()
-    const advice = options.startsOver
-      ? '. To resume after an interruption, give that file as --results'
-      : ''
     job.notify(
       results.done === 0
-        ? `Results are kept in ${path}${advice}`
+        ? `Results are kept in ${path}`
         : `${path} has ${results.done} of ${plan.runs} runs`,
     )
     if (file.others > 0)
       job.notify(`Ignoring ${pluralize(file.others, 'result')} from another version of the code`)
   }
   try {
-    if (!results.complete) await runSweep(plan, results, await engineOf(plan, options, job), job)
+    if (!results.complete) {
+      const engine = await engineOf(plan, options, job)
+      // Only now, so that a command that Redis refuses sets no results aside.
+      if (file && options.startsOver) await startOver(file, engine, job)
+      await runSweep(plan, results, engine, job)
+    }
   } finally {
     file?.close()
   }
   return withExplanation(results.report())
+}
+
+async function startOver(file: ResultsFile, engine: Engine, job: Job): Promise<void> {
+  try {
+    file.setEarlierResultsAside()
+    await file.durable()
+  } catch (error) {
+    await engine.close()
+    throw error
+  }
+  job.notify(`To resume after an interruption, add --results ${file.path}`)
 }
 
 function withExplanation(report: SweepReport): SweepResult {
