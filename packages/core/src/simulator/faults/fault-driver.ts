@@ -157,22 +157,30 @@ export class FaultDriver {
   }
 
   /** Why a fault that is about to begin will change nothing, or undefined. */
-  private redundancyOf({ action, nodes, endMicros }: ActiveFault): string | undefined {
-    if (action.kind === 'heal') return this.networkBroken ? undefined : 'the network had no fault'
-    const isRunning = (node: NodeId) => this.world.copiesOf(node).every((host) => host.node)
-    if (action.kind === 'restart')
-      return nodes.every(isRunning) ? 'its target was running' : undefined
-    if (action.kind !== 'crash' && action.kind !== 'pause') return undefined
-    const copies = nodes.flatMap((node) => this.world.copiesOf(node))
-    if (action.kind === 'pause') {
-      if (copies.every((host) => !host.node)) return 'its target was down'
-      // A crash ends a pause, although the fault is still active.
-      if (!copies.every((host) => host.paused)) return undefined
+  private redundancyOf(fault: ActiveFault): string | undefined {
+    const hosts = fault.nodes.flatMap((node) => this.world.copiesOf(node))
+    switch (fault.action.kind) {
+      case 'heal':
+        return this.networkBroken ? undefined : 'the network had no fault'
+      case 'restart':
+        return hosts.every((host) => host.node) ? 'its target was running' : undefined
+      case 'crash':
+        return this.isCovered(fault, 'down') ? 'its target was already down' : undefined
+      case 'pause': {
+        if (hosts.every((host) => !host.node)) return 'its target was down'
+        // A crash ends a node's pause, although the fault that paused it is still active.
+        const isPaused = hosts.every((host) => host.paused) && this.isCovered(fault, 'paused')
+        return isPaused ? 'its target was already paused' : undefined
+      }
+      default:
+        return undefined
     }
-    const state = action.kind === 'crash' ? 'down' : 'paused'
+  }
+
+  /** Whether active faults keep all of a fault's nodes in this state at least until the fault ends. */
+  private isCovered({ nodes, endMicros }: ActiveFault, state: 'down' | 'paused'): boolean {
     const outlasting = this.keeping(state).filter((other) => other.endMicros >= endMicros)
-    const isKept = (node: NodeId) => outlasting.some((other) => other.nodes.includes(node))
-    return nodes.every(isKept) ? `its target was already ${state}` : undefined
+    return nodes.every((node) => outlasting.some((other) => other.nodes.includes(node)))
   }
 
   /** A partition or a cut with its sides resolved to node ids; undefined if it would separate no nodes. */
