@@ -1,7 +1,7 @@
 import { Timers } from '@quorate/cluster/host/timers'
 import { monotonicMicros } from '@quorate/cluster/runtime/monotonic-clock'
 
-/** A vote takes about ten turns of the event loop, and the sweep's election timeouts allow for turns of this length. */
+/** A vote takes several turns of the event loop. The sweep's election timeouts are long enough for turns of this length. */
 const expectedTurnMs = 5
 /** Several elections must still fit into the minute that a client waits. */
 const maxStretch = 30

@@ -44,8 +44,8 @@ queue and exits. A second Ctrl-C ends it at once. No run is ever lost or counted
 twice: if a worker dies, another one takes over its runs after a few seconds.
 
 A worker only serves sweeps and checks that run the same code as it does.
-Restart it after you upgrade Quorate, or change your protocol or a file or an
-environment variable that the protocol reads.
+Restart it after you edit your protocol or upgrade Quorate. Also restart it
+after you change a file or an environment variable that the protocol reads.
 
 Protect the Redis server with a password or a private network.
 

@@ -135,7 +135,7 @@ export async function sweepAll(
   try {
     if (!results.complete) {
       const engine = await engineOf(plan, options, job)
-      // Only now, so that a command that Redis refuses sets no results aside.
+      // This follows the connection to Redis, so that a command that cannot connect keeps the earlier results.
       if (file && options.startsOver) await startOver(file, engine, job)
       await runSweep(plan, results, engine, job)
     }

@@ -44,8 +44,8 @@ export function Results({ columns }: { readonly columns: readonly Column[] }) {
 }
 
 /**
- * What the table leaves unsaid. The notes arrive with the results, so they stand below the table and the plot, which stay
- * in place.
+ * Notes on the results. They appear only when a run has ended, so they are placed below the table and the plot, where
+ * they move nothing.
  * @param onRunFor called when the user asks for runs of this duration
  */
 export function ResultNotes({

@@ -19,7 +19,7 @@ export interface MissedFault {
   readonly line: string
 }
 
-/** The faults that the user gave, and that a run does not have. Chaos draws faults blindly, so its misses are left out. */
+/** The user's faults that had no effect. Faults from chaos are left out, because chaos draws many that cannot strike. */
 export function missedFaultsOf(plan: Plan, faults: FaultDriver, endMicros: Micros): MissedFault[] {
   const unlisted = new Set(actionsOf(plan))
   const reasons: (readonly [Fault, string | undefined])[] = [
@@ -40,7 +40,7 @@ export function missedFaultsOf(plan: Plan, faults: FaultDriver, endMicros: Micro
   })
 }
 
-/** If a fault names a message that was not in flight, the messages that were help to correct the name. */
+/** If a fault names a message that was not in flight, lists similar messages, so that the user can correct the name. */
 function messagesInFlight({ otherMessages }: Partial<InjectedFault>): string {
   if (otherMessages === undefined) return ''
   const others = otherMessages.map(formatMessageName).join(', ')

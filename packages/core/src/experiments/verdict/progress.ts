@@ -115,7 +115,7 @@ export class Progress {
   }
 }
 
-/** The end of the reason why a run was too short to decide a property. */
+/** The advice that a report appends to its reason if the run was too short to decide a property. */
 export function longerRunAdvice(seconds: number): string {
   return `; run it with --for ${seconds}s to decide`
 }

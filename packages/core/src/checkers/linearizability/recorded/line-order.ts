@@ -13,8 +13,8 @@ interface Returned {
 
 /**
  * Rejects events whose timestamps contradict their order, as in concatenated logs. A recorder takes a timestamp shortly
- * before it writes the line, and may stall in between, so an invocation can be older than the lines before it. That does
- * not explain these two cases:
+ * before it writes the line, and may stall in between, so an invocation can be older than the lines before it. A stall
+ * does not explain these two cases, which are rejected:
  *
  * - An operation that is recorded wholly after another has ended first.
  * - The lines hide more overlaps than they show, as when a recorder writes both lines of an operation at its end. An
@@ -54,7 +54,7 @@ function isTimed(event: LineEvent): event is Timed {
   return event.time !== undefined
 }
 
-/** It does not advise sorting the lines, because that gives events with equal times an order that they never had. */
+/** The message advises JSON, because sorting the lines would put events with equal timestamps in an arbitrary order. */
 function contradiction(event: Timed, end: Timed, areIndexed: boolean): HistoryError {
   const earlier = `the ${end.f} of line ${end.line}`
   const relation =
