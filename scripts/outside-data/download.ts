@@ -1,8 +1,10 @@
 /** `npm run data`: downloads the files of `manifest.txt` that are missing or damaged. */
+
 import { hash } from 'node:crypto'
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
+import { writeAndRename } from '../../packages/cluster/src/runtime/write-and-rename.ts'
 import { downloadFolder, outsidePath } from '../../packages/core/src/testing/outside-data.ts'
 
 const requestTimeoutMs = 120_000
@@ -73,14 +75,8 @@ async function fetchOne(url: string): Promise<Uint8Array> {
 
 /** A test never sees a part of a file, even if this process is killed. */
 function writeAtomically(path: string, bytes: Uint8Array): void {
-  const partial = `${path}.${process.pid}.partial`
   mkdirSync(dirname(path), { recursive: true })
-  try {
-    writeFileSync(partial, bytes, { flush: true })
-    renameSync(partial, path)
-  } finally {
-    rmSync(partial, { force: true })
-  }
+  writeAndRename(path, bytes, { flush: true })
 }
 
 if (import.meta.main) {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
-import { existsSync, globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { writeAndRename } from '../../packages/cluster/src/runtime/write-and-rename.ts'
 
 const root = join(import.meta.dirname, '../..')
 const cacheFile = join(root, 'node_modules/.cache/api-pages.json')
@@ -30,10 +31,8 @@ export async function cachedApiPages(): Promise<Record<string, string>> {
   const { apiPages } = await import('./api-reference.ts')
   const pages = Object.fromEntries(await apiPages())
   // Another build may read the cache meanwhile.
-  const unfinished = `${cacheFile}.${process.pid}`
   mkdirSync(dirname(cacheFile), { recursive: true })
-  writeFileSync(unfinished, JSON.stringify({ hash, pages } satisfies Cache))
-  renameSync(unfinished, cacheFile)
+  writeAndRename(cacheFile, JSON.stringify({ hash, pages } satisfies Cache))
   return pages
 }
 

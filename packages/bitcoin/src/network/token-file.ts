@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isPageToken, newPageToken, withToken } from '@quorate/cluster/runtime/page-token'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
-import { writeSecretFile } from '@quorate/cluster/runtime/secret-file'
+import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
 import { syncDirectoryNow } from '@quorate/cluster/storage/directory-sync'
 import { replacementOf } from '../storage/replace-file.ts'
 
@@ -13,8 +12,7 @@ export function ensurePageToken(directory: string): string {
   const stored = readPageToken(directory)
   if (stored !== undefined) return stored
   const [path, token] = [join(directory, fileName), newPageToken()]
-  writeSecretFile(replacementOf(path), `${token}\n`, 'w')
-  renameWithRetrySync(replacementOf(path), path)
+  writeAndRename(path, `${token}\n`, { temporary: replacementOf(path), isSecret: true })
   syncDirectoryNow(directory)
   return token
 }

@@ -1,7 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
-import { writeSecretFile } from '@quorate/cluster/runtime/secret-file'
+import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
 import { DirectoryLock } from '@quorate/cluster/storage/directory-lock'
 import { LogWriter } from '../log-writer.ts'
 import { ChainLog, type ChainLogOptions } from './chain-log.ts'
@@ -60,8 +59,7 @@ export class DataDirectory {
     const path = join(this.path, 'seed')
     if (!existsSync(path)) {
       // A process that is killed here must not leave half a seed.
-      writeSecretFile(`${path}.new`, `${wanted}\n`, 'w')
-      renameWithRetrySync(`${path}.new`, path)
+      writeAndRename(path, `${wanted}\n`, { temporary: `${path}.new`, isSecret: true })
     }
     const kept = readSeed(this.path)
     if (isAsked && kept !== wanted) {
@@ -74,8 +72,7 @@ export class DataDirectory {
   writeCookie(line: string, file = '.cookie'): void {
     const path = resolve(this.path, file)
     // A client that polls for the file must not read half of it.
-    writeFileSync(`${path}.tmp`, line, { mode: 0o600 })
-    renameWithRetrySync(`${path}.tmp`, path)
+    writeAndRename(path, line, { temporary: `${path}.tmp`, mode: 0o600 })
     this.#cookiePath = path
   }
 

@@ -1,6 +1,5 @@
-import { closeSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
 import { syncDirectoryNow } from '@quorate/cluster/storage/directory-sync'
 
 /**
@@ -8,18 +7,7 @@ import { syncDirectoryNow } from '@quorate/cluster/storage/directory-sync'
  * @param contents in parts, if one string may be too long
  */
 export function replaceFile(path: string, contents: string | readonly string[]): void {
-  const file = openSync(replacementOf(path), 'w')
-  try {
-    for (const text of [contents].flat()) writeFileSync(file, text)
-    fsyncSync(file)
-  } catch (error) {
-    // On a full disk, the logs need this room.
-    rmSync(replacementOf(path), { force: true })
-    throw error
-  } finally {
-    closeSync(file)
-  }
-  renameWithRetrySync(replacementOf(path), path)
+  writeAndRename(path, contents, { temporary: replacementOf(path), flush: true })
   syncDirectoryNow(dirname(path))
 }
 

@@ -1,8 +1,10 @@
 // How `quorate chaos --partition` tells `quorate up` to cut links. The request is a file in the cluster's folder, so
 // only a user who could delete the cluster's data can partition it. No port of a node takes such a request.
+
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
 import { plainReason } from '@quorate/core/base/error-text'
 import type { NodeId } from '@quorate/core/model'
 import { ProxiedLinks } from '@quorate/engines/chaos/proxied-links'
@@ -64,10 +66,9 @@ export async function requestPartition(folder: string, sides: Sides): Promise<vo
       `the cluster in '${folder}' cannot be partitioned: it must be a chain that this release of quorate up has started`,
     )
   }
-  const [path, partPath] = [requestPath(folder), `${requestPath(folder)}.${process.pid}`]
+  const path = requestPath(folder)
   try {
-    writeFileSync(partPath, `${JSON.stringify(sides)}\n`)
-    renameSync(partPath, path)
+    writeAndRename(path, `${JSON.stringify(sides)}\n`)
   } catch (error) {
     throw new UsageError(`cannot write '${path}': ${plainReason(error)}`)
   }

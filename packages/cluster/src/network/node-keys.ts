@@ -10,8 +10,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import type { NodeId, Signature } from '@quorate/core/model'
-import { renameWithRetrySync } from '../runtime/rename.ts'
-import { writeSecretFile } from '../runtime/secret-file.ts'
+import { writeAndRename } from '../runtime/write-and-rename.ts'
 import { tempSuffix } from '../storage/atomic-file.ts'
 
 /** A file with keys cannot be used. The message names the file and what it must contain. */
@@ -60,8 +59,7 @@ function hasWrongChecksum(text: string): boolean {
 
 /** A crash or a full disk must not leave half a key. */
 export function writeNodeKey(path: string, pem: string): void {
-  writeSecretFile(path + tempSuffix, pem, 'w')
-  renameWithRetrySync(path + tempSuffix, path)
+  writeAndRename(path, pem, { temporary: path + tempSuffix, isSecret: true })
 }
 
 /** Deletes a key that is damaged, and returns whether there was one. Only for a key that no peer knows. */

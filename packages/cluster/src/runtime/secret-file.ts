@@ -28,7 +28,7 @@ export function writeSecretFile(
 }
 
 /** Windows ignores a file's mode, so there this replaces the access list that it inherits from its folder. */
-function restrictToOwner(path: string): void {
+export function restrictToOwner(path: string): void {
   if (process.platform !== 'win32') return
   const icacls = join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', 'icacls.exe')
   const words = [path, '/inheritance:r', '/grant:r', `${ownerRights}:F`]

@@ -1,6 +1,6 @@
-import { existsSync, realpathSync, writeFileSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
 import { firstLine, plainReason } from '@quorate/core/base/error-text'
 import { wholeNumberIn } from '@quorate/core/settings'
 import { readText } from '../input/text-file.ts'
@@ -78,10 +78,8 @@ export function writeClusterSettings(folder: string, settings: ClusterSettings):
   const path = join(folder, settingsFileName)
   try {
     const file = settings.file && relative(realpathSync(folder), settings.file)
-    writeFileSync(`${path}.part`, `${JSON.stringify({ format, ...settings, file }, null, 2)}\n`, {
-      flush: true,
-    })
-    renameWithRetrySync(`${path}.part`, path)
+    const text = `${JSON.stringify({ format, ...settings, file }, null, 2)}\n`
+    writeAndRename(path, text, { temporary: `${path}.part`, flush: true })
   } catch (error) {
     throw new UsageError(`cannot write '${path}': ${plainReason(error)}`)
   }

@@ -1,7 +1,9 @@
 /** The files in which compiled TypeScript is cached. A cache that cannot be used only costs time. */
-import { createHash, randomUUID } from 'node:crypto'
-import { readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs'
+
+import { createHash } from 'node:crypto'
+import { readFileSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
+import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
 import { cacheFolderPath, userCacheFolder } from './cache-folder.ts'
 
 export class CachedFile {
@@ -28,10 +30,7 @@ export class CachedFile {
 
   write(data: string | Buffer, { flush = false } = {}): void {
     try {
-      const folder = userCacheFolder('typescript')
-      const unfinished = join(folder, randomUUID())
-      writeFileSync(unfinished, data, { flush })
-      renameSync(unfinished, join(folder, this.#name))
+      writeAndRename(join(userCacheFolder('typescript'), this.#name), data, { flush })
     } catch {
       // The user may have no home folder, or a full disk.
     }

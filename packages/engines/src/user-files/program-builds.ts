@@ -1,7 +1,9 @@
 /** The harness's side of `program-files.ts`: a temporary folder with the builds of a test's programs. */
-import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
 import type { Build, BuildRequest } from './build.ts'
 import { buildOf } from './cached-build.ts'
 import { buildName } from './program-files.ts'
@@ -15,8 +17,7 @@ export function writeBuild(folder: string, request: BuildRequest): Build {
   writeFileSync(unfinished, '')
   try {
     const { inputs: _, ...build } = buildOf(request)
-    writeFileSync(unfinished, JSON.stringify(build))
-    renameSync(unfinished, path)
+    writeAndRename(path, JSON.stringify(build), { temporary: unfinished })
     return build
   } finally {
     rmSync(unfinished, { force: true })

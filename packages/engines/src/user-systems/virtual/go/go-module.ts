@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { threadId } from 'node:worker_threads'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
+import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
 import { cacheFolder } from '../../../user-files/cache-folder.ts'
 import type { Unsupported } from '../lockstep/adapter.ts'
 import { type CompiledModule, webAssembly } from '../wasi/web-assembly.ts'
@@ -115,7 +114,6 @@ async function overlayOf(
 /** Writes a file under the hash of its text, and atomically, since tests may run side by side. */
 function cachedFile(text: string, extension: string): string {
   const path = join(cacheFolder('go'), createHash('sha256').update(text).digest('hex') + extension)
-  writeFileSync(`${path}.${process.pid}-${threadId}`, text)
-  renameWithRetrySync(`${path}.${process.pid}-${threadId}`, path)
+  writeAndRename(path, text)
   return path
 }
