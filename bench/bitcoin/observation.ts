@@ -1,10 +1,11 @@
 /** Observes running nodes from outside their processes. */
+
 import { readFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
+import { parseProcStat } from '@quorate/cluster/runtime/proc-stat'
 import type { RunningNode } from './processes.ts'
 
 const timeoutMinutes = 20
-const ticksPerSecond = 100
 
 export const nowSeconds = () => performance.now() / 1_000
 
@@ -33,11 +34,7 @@ export const untilDownloaded = (nodes: readonly RunningNode[]) =>
 
 /** The processor time since the node's start, including threads that have ended. */
 export function processorSecondsOf({ pid }: RunningNode): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    .replace(/^.*\) /, '')
-    .split(' ')
-  const [userTicks, systemTicks] = fields.slice(11)
-  return (Number(userTicks) + Number(systemTicks)) / ticksPerSecond
+  return parseProcStat(readFileSync(`/proc/${pid}/stat`, 'utf8')).processorSeconds
 }
 
 /** The peak of the resident memory since the node's start, in millions of bytes. */

@@ -1,14 +1,12 @@
 /** Measures the processor time of a test worker, together with the processes that its tests start. */
 import { readdirSync, readFileSync } from 'node:fs'
-
-/** The unit of the times in `/proc/PID/stat`. */
-const ticksPerSecond = 100
+import { parseProcStat } from '../../packages/cluster/src/runtime/proc-stat.ts'
 
 interface ProcessStatus {
   readonly pid: number
   readonly parent: number
   /** Its own time, and that of the children that it has waited for. */
-  readonly ticks: number
+  readonly seconds: number
 }
 
 function statusOf(pid: string): ProcessStatus[] {
@@ -19,13 +17,8 @@ function statusOf(pid: string): ProcessStatus[] {
     // The process has ended since the folder was listed, or `hidepid` hides it because it belongs to another user.
     return []
   }
-  // The program's name is the second field, and may contain spaces. See proc_pid_stat(5).
-  const fields = text
-    .slice(text.lastIndexOf(')') + 2)
-    .split(' ', 15)
-    .map(Number)
-  const ticks = fields.slice(11).reduce((total, one) => total + one)
-  return [{ pid: Number(pid), parent: Number(fields[1]), ticks }]
+  const { parentPid, processorSeconds, childrenSeconds } = parseProcStat(text)
+  return [{ pid: Number(pid), parent: parentPid, seconds: processorSeconds + childrenSeconds }]
 }
 
 /** The seconds that this process and its descendants have used. Outside Linux, only this process is counted. */
@@ -38,9 +31,9 @@ function processorSeconds(): number {
     .filter((name) => /^\d+$/.test(name))
     .flatMap(statusOf)
   const childrenOf = (pid: number) => all.filter(({ parent }) => parent === pid)
-  const ticksOf = (processes: readonly ProcessStatus[]): number =>
-    processes.reduce((total, { pid, ticks }) => total + ticks + ticksOf(childrenOf(pid)), 0)
-  return ticksOf(all.filter(({ pid }) => pid === process.pid)) / ticksPerSecond
+  const secondsOf = (processes: readonly ProcessStatus[]): number =>
+    processes.reduce((total, { pid, seconds }) => total + seconds + secondsOf(childrenOf(pid)), 0)
+  return secondsOf(all.filter(({ pid }) => pid === process.pid))
 }
 
 const sampleIntervalMs = 1_000

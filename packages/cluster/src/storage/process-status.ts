@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
+import { parseProcStat } from '../runtime/proc-stat.ts'
 
 /** What tells a process from a later one with the same process id. */
 export interface ProcessStatus {
@@ -20,9 +21,8 @@ function statusInProc(pid: number): ProcessStatus | undefined {
   const status = readIfThere(`/proc/${pid}/stat`)
   const boot = readIfThere('/proc/sys/kernel/random/boot_id')
   if (status === undefined || boot === undefined) return undefined
-  // Fields 3 and 22 are needed. Field 2 is the program's name in parentheses, which may contain spaces.
-  const fields = status.slice(status.lastIndexOf(')') + 2).split(' ')
-  return { isZombie: fields[0] === 'Z', start: `${boot.trim()}:${fields[19]}` }
+  const { state, startTicks } = parseProcStat(status)
+  return { isZombie: state === 'Z', start: `${boot.trim()}:${startTicks}` }
 }
 
 /** For macOS, which has no /proc. The start must not depend on the caller's language or time zone. */

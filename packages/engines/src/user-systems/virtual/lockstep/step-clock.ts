@@ -1,7 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-
-/** Linux reports processor time in hundredths of a second. */
-const ticksPerSecond = 100
+import { parseProcStat } from '@quorate/cluster/runtime/proc-stat'
 
 /**
  * Counts the seconds for which a program has computed or has blocked. It leaves out the time in which the program waits
@@ -34,16 +32,17 @@ function mayBeDebugged(): boolean {
 }
 
 function statusOf(pid: number | undefined) {
+  const statIn = (path: string) => parseProcStat(readFileSync(path, 'latin1'))
   try {
-    const [state, ...fields] = fieldsIn(`/proc/${pid}/stat`)
+    const { state, processorSeconds } = statIn(`/proc/${pid}/stat`)
     const states = readdirSync(`/proc/${pid}/task`).map(
-      (thread) => fieldsIn(`/proc/${pid}/task/${thread}/stat`)[0],
+      (thread) => statIn(`/proc/${pid}/task/${thread}/stat`).state,
     )
     // A node's only child is our compiler.
     const children = `/proc/${pid}/task/${pid}/children`
     const awaitsChild = existsSync(children) && readFileSync(children, 'latin1') !== ''
     return {
-      processorSeconds: (Number(fields[10]) + Number(fields[11])) / ticksPerSecond,
+      processorSeconds,
       // `D` is a wait for the disk, which a busy machine makes longer too.
       isRunnable: awaitsChild || states.some((one) => one === 'R' || one === 'D'),
       isStopped: state === 'T' || state === 't',
@@ -52,10 +51,4 @@ function statusOf(pid: number | undefined) {
     // The process or one of its threads has ended, or this is not Linux.
     return undefined
   }
-}
-
-/** The fields of proc_pid_stat(5) from the state on. The name before it may contain spaces. */
-function fieldsIn(path: string): string[] {
-  const text = readFileSync(path, 'latin1')
-  return text.slice(text.lastIndexOf(')') + 2).split(' ')
 }

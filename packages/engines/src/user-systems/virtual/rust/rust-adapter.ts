@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
+import { parseProcStat } from '@quorate/cluster/runtime/proc-stat'
 import { ProcessGroups } from '../../process-groups.ts'
 import { isExecutable, type NodeCommand } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, Unsupported } from '../lockstep/adapter.ts'
@@ -46,7 +47,7 @@ function isBlocked(pid: number | undefined): boolean {
   try {
     return readdirSync(`/proc/${pid}/task`).every((thread) => {
       const fileOf = (name: string) => readFileSync(`/proc/${pid}/task/${thread}/${name}`, 'utf8')
-      return /\) S /.test(fileOf('stat')) && !/^\d+ 0x3 /.test(fileOf('syscall'))
+      return parseProcStat(fileOf('stat')).state === 'S' && !/^\d+ 0x3 /.test(fileOf('syscall'))
     })
   } catch {
     // The process has ended, or the kernel does not tell.
