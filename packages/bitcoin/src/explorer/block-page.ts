@@ -5,10 +5,10 @@ import type { ChainView } from './chain-view.ts'
 import type { Page } from './page.ts'
 import {
   blockLink,
+  dateTimeText,
   detailList,
   listing,
   pluralize,
-  timeText,
   transactionColumns,
 } from './page-parts.ts'
 
@@ -49,7 +49,7 @@ export function blockPage(view: ChainView, entry: BlockEntry, query: URLSearchPa
         Hash: html`<code>${id}</code>`,
         'Mined by': view.minerLabel?.(entry),
         'Builds on': parent && blockLink(parent),
-        Time: `${timeText(header.time)} UTC`,
+        Time: `${dateTimeText(header.time)} UTC`,
         'Merkle root': html`<code>${header.merkleRoot}</code>`,
         Nonce: header.nonce,
         Size:

@@ -3,7 +3,7 @@ import type { RegtestNode } from '../node/regtest-node.ts'
 import { blockStateOf, blockTree } from './block-tree.ts'
 import type { ChainView } from './chain-view.ts'
 import type { Page } from './page.ts'
-import { blockLink, listing, pluralize, timeText, transactionColumns } from './page-parts.ts'
+import { blockLink, dateTimeText, listing, pluralize, transactionColumns } from './page-parts.ts'
 
 /** The home page: the tip, recent forks and the mempool. */
 export function chainPage(view: ChainView, query: URLSearchParams): Page {
@@ -37,7 +37,7 @@ export function chainPage(view: ChainView, query: URLSearchParams): Page {
           const entry = machine.entry(id)
           return [
             blockLink(entry),
-            timeText(entry.header.time),
+            dateTimeText(entry.header.time),
             machine.bodyOf(entry)?.transactions.length,
           ]
         },

@@ -50,7 +50,7 @@ function onePerClock(peers: readonly PeerStatus[]): PeerStatus[] {
 export function futureChainNotice(aheadSeconds: number): Notice | undefined {
   const waitSeconds = aheadSeconds - fast.futureLimitSeconds
   if (waitSeconds <= 0) return undefined
-  const text = `Some of the network's blocks are dated ${offsetText(aheadSeconds)} this computer's clock, so this node cannot follow or extend their chain for another ${secondsText(waitSeconds)}. If this clock is right, the miners' clocks were fast: wait, or start a new network.`
+  const text = `Some of the network's blocks are dated ${offsetText(aheadSeconds)} this computer's clock, so this node cannot follow or extend their chain for another ${roundedDurationText(waitSeconds)}. If this clock is right, the miners' clocks were fast: wait, or start a new network.`
   return { kind: 'clock', text }
 }
 
@@ -67,9 +67,9 @@ export function offsetOfMajority(peers: readonly PeerStatus[]): number | undefin
 export function slowBlocksNotice(pace: Pace): Notice {
   const { recentSpacingSeconds = 0, targetSpacingSeconds, blocksUntilRetarget } = pace
   const text = [
-    `Blocks are slow: they take about ${secondsText(recentSpacingSeconds)} instead of ${secondsText(targetSpacingSeconds)}.`,
+    `Blocks are slow: they take about ${roundedDurationText(recentSpacingSeconds)} instead of ${roundedDurationText(targetSpacingSeconds)}.`,
     'The difficulty was set for more hash power than now mines this chain, as happens when miners leave or are cut off.',
-    `The next retarget is at height ${formatInteger(pace.retargetHeight)}, in ${pluralize(blocksUntilRetarget, 'block')} or about ${secondsText(pace.secondsUntilRetarget)}.`,
+    `The next retarget is at height ${formatInteger(pace.retargetHeight)}, in ${pluralize(blocksUntilRetarget, 'block')} or about ${roundedDurationText(pace.secondsUntilRetarget)}.`,
     'A higher hash rate gets there sooner.',
   ].join(' ')
   return { kind: 'slow-blocks', text }
@@ -97,9 +97,9 @@ export const takeBackNotice: Notice = {
 }
 
 function offsetText(seconds: number): string {
-  return `${secondsText(Math.abs(seconds))} ${seconds > 0 ? 'ahead of' : 'behind'}`
+  return `${roundedDurationText(Math.abs(seconds))} ${seconds > 0 ? 'ahead of' : 'behind'}`
 }
 
-function secondsText(seconds: number): string {
+function roundedDurationText(seconds: number): string {
   return durationText(Math.max(1, Math.round(seconds)) * 1_000)
 }

@@ -2,7 +2,7 @@ import { styleText } from 'node:util'
 import { capitalize, numberInWords } from '@quorate/core/captions/caption-text'
 import { type Compared, type Comparison, pluralize } from '@quorate/core/experiments'
 import { placedNodesOf } from '@quorate/engines/comparison/placed-nodes'
-import { inColumns, labelled, shortened, wrapped } from '@quorate/engines/output/text-layout'
+import { cutAtWord, inColumns, labelled, wrapped } from '@quorate/engines/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
 import { withNpx } from '../output/with-npx.ts'
 import { overviewSentences } from './overview-sentences.ts'
@@ -41,7 +41,7 @@ function headOf({ title, verdict }: Compared): string {
 /** One line, so that the overview fits a screen. `--details` has the whole reason. */
 function failureLine({ title, verdict, because }: Compared, width: number): string[] {
   if (verdict === 'held') return []
-  return [styledAs(verdict, shortened(`${verdictWords[verdict]}: ${title}: ${because}`, width))]
+  return [styledAs(verdict, cutAtWord(`${verdictWords[verdict]}: ${title}: ${because}`, width))]
 }
 
 function nextSteps(): string {

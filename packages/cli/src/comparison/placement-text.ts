@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
+import { columnWidths } from '@quorate/core/base/column-widths'
 import type { Compared, Comparison } from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
 import { doubtsOf } from '@quorate/engines/comparison/conclusions'
 import {
   lossLegend,
@@ -44,18 +44,16 @@ export function placementParagraphs(
       ]),
     ],
     linesOf(latencySentences(comparison, column)),
-    [...tableLines(lossTable(column, maxLosses), width), ...linesOf([lossLegend(column)])],
-    ...(others ? [[...tableLines(others, width), ...linesOf([runnerUpLegend])]] : []),
+    [...placementTable(lossTable(column, maxLosses), width), ...linesOf([lossLegend(column)])],
+    ...(others ? [[...placementTable(others, width), ...linesOf([runnerUpLegend])]] : []),
   ].map((lines) => lines.join('\n'))
 }
 
 const minNameWidth = 16
 
 /** Only the first column wraps, so that a figure stays with its unit. */
-function tableLines(table: Table, width: number): string[] {
-  const [nameWidth = 0, ...widths] = table[0].map(
-    (_, column) => 2 + maxOf(table.map((row) => row[column]?.length ?? 0)),
-  )
+function placementTable(table: Table, width: number): string[] {
+  const [nameWidth = 0, ...widths] = columnWidths(table).map((longest) => 2 + longest)
   const room = Math.max(minNameWidth, width + 2 - widths.reduce((sum, one) => sum + one, 0))
   const firstWidth = Math.min(nameWidth, room)
   return table.flatMap(([name = '', ...cells], index) => {

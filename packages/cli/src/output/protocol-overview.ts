@@ -1,5 +1,6 @@
 import { styleText } from 'node:util'
-import { type DefinedProtocol, maxOf } from '@quorate/core/model'
+import { columnWidths } from '@quorate/core/base/column-widths'
+import type { DefinedProtocol } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 import { networkProfiles } from '@quorate/core/simulator'
 import { labelled, wrapped } from '@quorate/engines/output/text-layout'
@@ -60,9 +61,9 @@ export function overviewText(columns: number): string {
         boundText(one),
         descriptions[one.name] ?? one.summary,
       ])
-      return tableLines(heading, rows, columns)
+      return tableWithHeading(heading, rows, columns)
     }),
-    tableLines(
+    tableWithHeading(
       'networks, for --network',
       networkProfiles.map(({ name, summary }) => [name, summary]),
       columns,
@@ -73,12 +74,12 @@ export function overviewText(columns: number): string {
 }
 
 /** The last cell of a row is wrapped. In a narrow terminal, it starts a line of its own. */
-function tableLines(heading: string, rows: readonly string[][], columns: number): string[] {
-  const widthOf = (column: number) => maxOf(rows.map((cells) => cells[column]?.length ?? 0))
+function tableWithHeading(heading: string, rows: readonly string[][], columns: number): string[] {
+  const widths = columnWidths(rows)
   const lines = rows.map((cells) => {
     const label = `  ${cells
       .slice(0, -1)
-      .map((cell, i) => cell.padEnd(widthOf(i) + 2))
+      .map((cell, i) => cell.padEnd((widths[i] ?? 0) + 2))
       .join('')}`
     const text = cells.at(-1) ?? ''
     return columns - label.length < 24

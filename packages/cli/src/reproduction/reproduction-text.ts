@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
+import { columnWidths } from '@quorate/core/base/column-widths'
 import { formatInteger, type Row, wallTime } from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
 import { labelled, wrapped } from '@quorate/engines/output/text-layout'
 import { shortNumber } from '@quorate/engines/pictures/number-text'
 import {
@@ -20,7 +20,7 @@ export function reproductionText(
     [
       `${styleText('bold', title)}  ${name}`,
       ...wrapped(source, columns),
-      ...tableLines(rows, columns),
+      ...figureTable(rows, columns),
     ].join('\n'),
   )
   return `${blocks.join('\n\n')}\n\n${summary(results, wallSeconds)}\n`
@@ -34,13 +34,12 @@ const narrowestTolerance = 18
  * A table whose columns are as wide as their content. If that is too wide, names and tolerances are
  * wrapped.
  */
-function tableLines(rows: readonly Row[], columns: number): string[] {
+function figureTable(rows: readonly Row[], columns: number): string[] {
   const cells = [['', 'theirs', 'ours', '', 'tolerance'], ...rows.map(cellsOf)]
-  const widthOf = (column: number) => maxOf(cells.map((line) => line[column]?.length ?? 0))
-  const [theirs, ours, error] = [widthOf(1), widthOf(2), widthOf(3)]
+  const [longestName = 0, theirs = 0, ours = 0, error = 0] = columnWidths(cells)
   const between = 6 + theirs + 2 + ours + (error === 0 ? 0 : error + 1) + 2
   const room = columns - between - narrowestTolerance
-  const name = Math.min(widthOf(0), Math.max(narrowestName, room))
+  const name = Math.min(longestName, Math.max(narrowestName, room))
   const last = Math.max(narrowestTolerance, columns - between - name)
   const linesOf = (line: readonly string[], mark: string) => {
     const names = wrapped(line[0] ?? '', name)

@@ -9,7 +9,7 @@ import {
 import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
 import { examined, statusOf } from '@quorate/core/model/verdict'
 import { type SummaryItem, type SummaryOf, shortList } from '@quorate/engines/output/summary'
-import { shortened } from '@quorate/engines/output/text-layout'
+import { cutAtWord } from '@quorate/engines/output/text-layout'
 import { transactionNotes } from '@quorate/engines/output/transaction-notes'
 import { notTriedRows } from './not-tried.ts'
 import {
@@ -34,7 +34,7 @@ export function runSummary(report: RunReport, experiment: Experiment): SummaryOf
   const doubt = unexercised ? `, but ${unexercisedText(unexercised)}${cause}` : ''
   const title = scenario.title === undefined ? [] : [scenario.title]
   return (maxItems) => {
-    const clipped = (text: string) => shortened(text, Math.max(maxItems, 2) * lengthPerItem)
+    const clipped = (text: string) => cutAtWord(text, Math.max(maxItems, 2) * lengthPerItem)
     const rows = [
       ...figuresOf(report, experiment),
       ...listRow('faults', faultTexts(experiment), Math.max(maxItems, 3)),

@@ -17,7 +17,7 @@ import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
 import { examined, statusOf } from '@quorate/core/model/verdict'
 import { type Summary, type SummaryItem, shortList } from '@quorate/engines/output/summary'
 import { fitsWhole, maxSummaryLines, summaryText } from '@quorate/engines/output/summary-text'
-import { shortened } from '@quorate/engines/output/text-layout'
+import { cutAtWord } from '@quorate/engines/output/text-layout'
 import { shortNumber } from '@quorate/engines/pictures/number-text'
 import { allColumns, rateSentences } from '@quorate/engines/sweep/sweep-columns'
 import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
@@ -81,7 +81,7 @@ function summaryOf(
     ['Faults', faultKinds, Math.max(maxItems, 5)],
     // Without faults, `Not tried` gives the reason.
     ['Not reached', faultKinds.length > 0 ? unreached : [], maxItems],
-    ['Never ran', linesNeverRunText(linesNeverRun).map((one) => shortened(one, 56)), maxItems],
+    ['Never ran', linesNeverRunText(linesNeverRun).map((one) => cutAtWord(one, 56)), maxItems],
   ]
   const hidden = report.points.length - points
   const more = hidden > 0 ? `${pluralize(hidden, 'more point')}, ` : ''
@@ -123,7 +123,7 @@ function notesOf(report: SweepReport, maxItems: number): string[] {
     ...point,
     rates: (point.rates ?? []).filter(({ violated }) => violated > 0),
   }))
-  const note = report.note ? [shortened(`Note that ${report.note}.`, maxItems * 76)] : []
+  const note = report.note ? [cutAtWord(`Note that ${report.note}.`, maxItems * 76)] : []
   return [...rateSentences({ ...report, points }).slice(0, maxItems), ...note]
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { durationText, percentText } from './quantity.ts'
+import { durationText, percentText, timeText } from './quantity.ts'
 
 test.each([
   [0, undefined, '0%'],
@@ -31,4 +31,12 @@ test.each([
 
 test('a small percentage or duration is not shown as zero', () => {
   expect([percentText(0.000_04), durationText(0.004)]).toEqual(['0.004%', '0.004 ms'])
+})
+
+test('timeText keeps trailing zeros, and is empty without a time', () => {
+  expect([timeText(250_000), timeText(1, 6), timeText(undefined)]).toEqual([
+    '0.250 s',
+    '0.000001 s',
+    '',
+  ])
 })

@@ -71,6 +71,11 @@ export function secondsText(micros: number, precision?: Precision): string {
   return `${numberText(micros / 1_000_000, precision)} s`
 }
 
+/** A time on a run's clock: `0.250 s`. The text is empty for an event that has no time. */
+export function timeText(micros: number | undefined, decimals = 3): string {
+  return micros === undefined ? '' : secondsText(micros, { decimals })
+}
+
 /** `200 µs`, `5 ms`, `1 s`. */
 export function timeSpan(micros: number): string {
   if (micros < 1_000) return `${formatNumber(micros)} µs`

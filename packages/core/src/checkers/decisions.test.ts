@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { Checker } from '../model/index.ts'
 import { decisionChecker } from './specification/decision-monitors.ts'
 import { Unanimity } from './unanimity.ts'
-import { valueText } from './value-text.ts'
+import { opaqueText } from './value-text.ts'
 
 const bytes = (text: string) => Uint8Array.from(text, (character) => character.charCodeAt(0))
 const proposalOf = (command: unknown) => command as Uint8Array | undefined
@@ -113,6 +113,6 @@ describe('validity', () => {
 })
 
 test('a value is shown as text, or else as bytes', () => {
-  expect(valueText(bytes('attack'))).toBe("'attack'")
-  expect(valueText(Uint8Array.of(0xff, 0x01))).toBe('ff01')
+  expect(opaqueText(bytes('attack'))).toBe("'attack'")
+  expect(opaqueText(Uint8Array.of(0xff, 0x01))).toBe('ff01')
 })

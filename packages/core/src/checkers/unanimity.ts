@@ -1,7 +1,7 @@
 import type { Checker, Moment, NodeId, Output, RequestId, Violation } from '../model/index.ts'
 import { equalBytes } from '../model/index.ts'
 import { type Examined, examined } from '../model/verdict.ts'
-import { valueText } from './value-text.ts'
+import { opaqueText } from './value-text.ts'
 
 interface RecordedValue {
   readonly node: NodeId
@@ -56,7 +56,7 @@ export class Unanimity implements Checker {
     if (!other) return
     this.violation = {
       property: this.property,
-      message: `all correct nodes proposed ${valueText(proposal.value)}, and node ${other.node} decided ${valueText(other.value)}`,
+      message: `all correct nodes proposed ${opaqueText(proposal.value)}, and node ${other.node} decided ${opaqueText(other.value)}`,
       nodes: [other.node],
       events: [proposal.event, other.event],
     }

@@ -8,7 +8,7 @@ import { commandText } from './operation-text.ts'
 const maxTextLength = 20
 
 /** A value or a command in the message of a violation, as diagrams print it. */
-export function valueText(value: Uint8Array): string {
+export function opaqueText(value: Uint8Array): string {
   return value.length === 0 ? '""' : commandWords(toHex(value))
 }
 

@@ -9,11 +9,11 @@ import { stateIfAny } from '../user-chains/state/state-node.ts'
 import {
   blockAtHeight,
   itemsText,
+  jsonOrAbsent,
   keyText,
   opaqueTransactionText,
   stateText,
   transactionText,
-  valueText,
 } from '../user-chains/state/state-words.ts'
 import type { FieldChange } from './message-diagram.ts'
 
@@ -92,7 +92,7 @@ const withNoun = (name: string) => `block ${name}`
 function stateChanges({ state: old }: ChainSnapshot, { state }: ChainSnapshot): FieldChange[] {
   const changes: FieldChange[] = []
   for (const { key, before, after } of old && state ? differences(old.value, state.value) : []) {
-    changes.push({ field: keyText(key), before: valueText(before), after: valueText(after) })
+    changes.push({ field: keyText(key), before: jsonOrAbsent(before), after: jsonOrAbsent(after) })
     if (changes.length === 4 * maxKeys) break
   }
   return changes

@@ -19,12 +19,14 @@ export function element(
 ): string {
   const written = Object.entries(attributes)
     .filter(([, value]) => value !== undefined)
-    .map(([attribute, value]) => ` ${attribute}="${escaped(shortened(value as string | number))}"`)
+    .map(
+      ([attribute, value]) => ` ${attribute}="${escaped(attributeText(value as string | number))}"`,
+    )
     .join('')
   return `<${name}${written}>${content}</${name}>`
 }
 
 /** Coordinates to a hundredth of a pixel. */
-function shortened(value: string | number): string {
+function attributeText(value: string | number): string {
   return typeof value === 'number' ? String(Math.round(value * 100) / 100) : value
 }

@@ -1,4 +1,4 @@
-import { secondsText } from '../base/quantity.ts'
+import { timeText } from '../base/quantity.ts'
 import { maxOf } from '../model/index.ts'
 import { type DescribedStep, stepParagraphs } from './described-steps.ts'
 import type { Lane } from './message-diagram.ts'
@@ -19,15 +19,13 @@ export function stepsText(
   columns: number,
   glyphs: Glyphs,
 ): string[] {
-  const timeOf = ({ timeMicros }: DescribedStep) =>
-    timeMicros === undefined ? '' : secondsText(timeMicros, { decimals: 3 })
   const widthOf = (texts: readonly string[]) =>
     maxOf(
       texts.map(({ length }) => length),
       0,
     )
   const numberWidth = widthOf(steps.map(({ number }) => String(number)))
-  const timeWidth = widthOf(steps.map(timeOf))
+  const timeWidth = widthOf(steps.map((step) => timeText(step.timeMicros)))
   const highlightWidth = steps.some(({ highlight }) => highlight) ? 2 : 0
   const margin = (number = '', time = '', highlight = '') =>
     gap +
@@ -49,7 +47,7 @@ export function stepsText(
   const rows = steps.flatMap((step) => {
     const [first, rest] = hasLanes ? laneTexts(step, head.columns, glyphs) : ['', '']
     const highlight = step.highlight && glyphs.highlights[step.highlight]
-    const start = margin(String(step.number), timeOf(step), highlight)
+    const start = margin(String(step.number), timeText(step.timeMicros), highlight)
     return textsOf(step).map((text, i) => (i === 0 ? start + first + text : margin() + rest + text))
   })
   return [

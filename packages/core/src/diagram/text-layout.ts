@@ -1,10 +1,12 @@
-import { secondsText } from '../base/quantity.ts'
+import { timeText } from '../base/quantity.ts'
 import { maxOf } from '../model/index.ts'
 import type { Row } from './diagram-rows.ts'
 import { type DiagramMoment, type MessageDiagram, outagesOf } from './message-diagram.ts'
 import { asciiGlyphs, boxGlyphs, type Glyphs } from './text-glyphs.ts'
 import { drawArrow, drawMarks, evenColumns, laneRow } from './text-row.ts'
 import { wordsOf } from './words.ts'
+
+const timeDecimals = 6
 
 /** The width at which the text is comfortable to read. */
 const easyTextWidth = 56
@@ -49,7 +51,7 @@ export function rowDrawer(
         drawArrow(row, arrow, columns, glyphs)
       drawMarks(row, marks, columns, glyphs)
     }
-    const first = margin(layout, String(number), timeText(timeMicros)) + row.join('')
+    const first = margin(layout, String(number), timeText(timeMicros, timeDecimals)) + row.join('')
     if (!beside) return [first.trimEnd(), ...paragraphs.flatMap((text) => indented(text, layout))]
     const texts = paragraphs.flatMap((text) => wrappedText(glyphs.words(text), textWidth))
     return (texts.length === 0 ? [''] : texts).map((text, i) =>
@@ -81,7 +83,9 @@ export function layoutOf(
   const { lanes, moments, arrows } = diagram
   const numberWidth = String(moments.at(-1)?.number ?? 0).length
   const timed = moments.some(({ timeMicros }) => timeMicros !== undefined)
-  const timeWidth = timed ? maxOf(moments.map(({ timeMicros }) => timeText(timeMicros).length)) : 0
+  const timeWidth = timed
+    ? maxOf(moments.map(({ timeMicros }) => timeText(timeMicros, timeDecimals).length))
+    : 0
   const glyphs = ascii ? asciiGlyphs : boxGlyphs
   const left = numberWidth + gap + (timed ? timeWidth + gap : 0)
   const maxLabelLength = maxOf(
@@ -104,10 +108,6 @@ export function layoutOf(
   const fits = narrowestLane * lanes.length <= columns - left
   const laneWidth = fits ? narrowestLane : 0
   return { ...common, laneWidth, textWidth: Math.max(1, columns - 2 * gap), beside: false }
-}
-
-function timeText(micros: number | undefined): string {
-  return micros === undefined ? '' : secondsText(micros, { decimals: 6 })
 }
 
 /** The columns to the left of the lanes. */

@@ -46,7 +46,7 @@ export function asRepeated(words: ViewWords, first: number | undefined): ViewWor
 
 /** A value without its signatures. If it is too long, the middle of lists goes first, and then nested fields. */
 export function valueWords(view: View, maxLength: number): string {
-  return fitted((extent) => valueText(view, extent), maxLength)
+  return fitted((extent) => nestedWords(view, extent), maxLength)
 }
 
 /** One value by itself, or several as a list. */
@@ -102,17 +102,17 @@ function fieldsText(fields: ViewFields, extent: Extent): string {
   return elementsText(
     entries,
     extent,
-    ([key, value]) => `${keyWords(key)}:\u00a0${valueText(value, extent)}`,
+    ([key, value]) => `${keyWords(key)}:\u00a0${nestedWords(value, extent)}`,
   )
 }
 
 /** A no-break space keeps a name and its value on one line. */
 function fieldText(name: string, value: View, extent: Extent): string {
   if (value === null || (Array.isArray(value) && value.length === 0)) return `no\u00a0${name}`
-  return `${name}\u00a0${valueText(value, extent)}`
+  return `${name}\u00a0${nestedWords(value, extent)}`
 }
 
-function valueText(value: View, extent: Extent): string {
+function nestedWords(value: View, extent: Extent): string {
   if (value === null) return 'none'
   if (typeof value === 'string') return value === '' ? '""' : stringWords(value)
   if (typeof value !== 'object') return String(value)
@@ -124,7 +124,7 @@ function valueText(value: View, extent: Extent): string {
   const name = typeof kind === 'string' ? kind : ''
   if (!only) return name || '()'
   // What is left of a signed value, such as its signer, needs no name.
-  if (name === '' && !second && Object.keys(fields).length > 1) return valueText(only[1], extent)
+  if (name === '' && !second && Object.keys(fields).length > 1) return nestedWords(only[1], extent)
   const inside = inner.depth < 0 ? '…' : fieldsText(fields, inner)
   return name === '' ? `(${inside})` : `${name}\u00a0(${inside})`
 }
@@ -133,10 +133,11 @@ function listText(values: readonly View[], extent: Extent): string {
   const isFlat = values.every((value) => typeof value !== 'object')
   if (extent.depth < 0 && !isFlat) return `[…\u00a0${values.length}\u00a0in\u00a0all]`
   // Signers and other short lists of numbers cost less than the words that would replace them.
-  const isShort = (value: View) => typeof value !== 'object' || valueText(value, extent).length < 4
+  const isShort = (value: View) =>
+    typeof value !== 'object' || nestedWords(value, extent).length < 4
   const all = values.length <= 10 && values.every(isShort)
   const shown = all ? { ...extent, elements: values.length } : extent
-  return `[${elementsText(values, shown, (value) => valueText(value, extent))}]`
+  return `[${elementsText(values, shown, (value) => nestedWords(value, extent))}]`
 }
 
 /** The first element and the last ones, since logs and chains differ at their ends. */

@@ -1,4 +1,4 @@
-import { timeSpan } from '../base/quantity.ts'
+import { timeSpan, timeText } from '../base/quantity.ts'
 import type { Operation } from '../checkers/history.ts'
 import { keyValueModel } from '../checkers/linearizability/key-value-model.ts'
 import { commandText, resultText } from '../checkers/operation-text.ts'
@@ -36,7 +36,6 @@ import { MonitorEvents, monitorOf } from './monitor-events.ts'
 import { assumptionsNeededByRun } from './needed-assumptions.ts'
 import { lossRemarksOnRun } from './needed-loss.ts'
 import { subjectOf, withRoleNames } from './protocol-names.ts'
-import { timeText } from './sections.ts'
 
 const notShrunk =
   'This run is not shrunk, so the violation may need only a few of its faults and steps.'

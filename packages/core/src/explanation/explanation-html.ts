@@ -1,4 +1,4 @@
-import { pluralize } from '../base/quantity.ts'
+import { pluralize, timeText } from '../base/quantity.ts'
 import type { DescribedStep } from '../diagram/described-steps.ts'
 import { type Content, type Html, html } from '../diagram/html.ts'
 import type { Lane } from '../diagram/message-diagram.ts'
@@ -6,14 +6,7 @@ import { keyEntries, type SymbolKind } from '../diagram/symbol-key.ts'
 import { boxGlyphs } from '../diagram/text-glyphs.ts'
 import { maxOf } from '../model/index.ts'
 import type { ExplainedEvent, ExplainedOperation, Explanation } from './explanation.ts'
-import {
-  headings,
-  intervalText,
-  noFaultsText,
-  operationText,
-  timeText,
-  whenText,
-} from './sections.ts'
+import { headings, intervalText, noFaultsText, operationText, whenText } from './sections.ts'
 
 /** The style of `explanationHtml`. It takes its colours from the page's variables. */
 export const explanationStyle = `

@@ -1,3 +1,4 @@
+import { columnWidths } from '../base/column-widths.ts'
 import { stepsText } from '../diagram/steps-text.ts'
 import { asciiGlyphs, boxGlyphs, type Glyphs } from '../diagram/text-glyphs.ts'
 import { wrappedText } from '../diagram/text-layout.ts'
@@ -34,7 +35,7 @@ export function explanationLines(
 ): string[] {
   const { operations, events, states, faults, lanes, steps, waits, finalStates } = explanation
   const glyphs = ascii ? asciiGlyphs : boxGlyphs
-  const rows = (cells: readonly (readonly string[])[]) => inColumns(cells, columns, glyphs)
+  const rows = (cells: readonly (readonly string[])[]) => indentedTable(cells, columns, glyphs)
   const listed = (texts: readonly string[]) => rows(texts.map((text) => [text]))
   const timed = (list: readonly ExplainedEvent[]) =>
     rows(list.map((event) => [...whenText(event), event.text]))
@@ -97,15 +98,13 @@ function operationCells(operations: readonly ExplainedOperation[], glyphs: Glyph
 }
 
 /** Indented rows whose cells are aligned. The last cell wraps, and a column that is empty takes no room. */
-function inColumns(
+function indentedTable(
   rows: readonly (readonly string[])[],
   columns: number,
   glyphs: Glyphs,
 ): string[] {
   const cells = rows.map((row) => row.map((cell) => glyphs.words(cell)))
-  const widths = (cells[0] ?? [])
-    .slice(0, -1)
-    .map((_, column) => maxOf(cells.map((row) => row[column]?.length ?? 0)))
+  const widths = columnWidths(cells).slice(0, -1)
   return cells.flatMap((row) => {
     const padded = widths.flatMap((width, column) => {
       const cell = row[column] ?? ''

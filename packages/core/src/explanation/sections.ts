@@ -1,4 +1,4 @@
-import { pluralize, secondsText } from '../base/quantity.ts'
+import { pluralize, timeText } from '../base/quantity.ts'
 import type { ExplainedEvent, ExplainedOperation, Explanation } from './explanation.ts'
 
 /** The headings of an explanation's parts, which every drawing of it shares. */
@@ -18,10 +18,6 @@ export const headings = {
 export function noFaultsText({ hasLateMessages, hasUndeliveredMessages }: Explanation): string {
   if (!hasLateMessages) return 'none'
   return `none, but some messages arrive late${hasUndeliveredMessages ? ', or not before the run ends' : ''}`
-}
-
-export function timeText(micros: number | undefined): string {
-  return micros === undefined ? '' : secondsText(micros, { decimals: 3 })
 }
 
 /** `get(key: 'a') → 14`. */

@@ -1,7 +1,7 @@
 import type { AnyNode, AnyNodeClass } from '../model/index.ts'
 import type { FieldObject, Type } from '../model/schema/type.ts'
 import type { RecordedChange } from './recording.ts'
-import { shownSizeOf, sizeText, valueText } from './value-text.ts'
+import { nodeFieldText, shownSizeOf, sizeText } from './value-text.ts'
 
 /** Replaces a collection of which only the size is shown. Copying the collection at every step would be too slow. */
 class Counted {
@@ -62,5 +62,5 @@ function isSame(type: Type<unknown>, kept: unknown, value: unknown): boolean {
 }
 
 function keptText(type: Type<unknown>, kept: unknown): string {
-  return kept instanceof Counted ? sizeText(kept.size) : valueText(type, kept)
+  return kept instanceof Counted ? sizeText(kept.size) : nodeFieldText(type, kept)
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { text } from '../model/index.ts'
-import { valueText } from './value-text.ts'
+import { nodeFieldText } from './value-text.ts'
 
 test.for([
   ['', 'none'],
@@ -10,5 +10,5 @@ test.for([
   [`${'ab'.repeat(32)}:1`, 'abababab…:1'],
   ['x'.repeat(61), `${'x'.repeat(59)}…`],
 ])('%j is shown as %j', ([value, shown]) => {
-  expect(valueText(text, value)).toBe(shown)
+  expect(nodeFieldText(text, value)).toBe(shown)
 })

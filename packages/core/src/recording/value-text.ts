@@ -12,20 +12,20 @@ const maxBytes = 1_000
 const maxTextLength = 60
 
 /** The value of a node's field as short text: `3`, `none`, `2 3 4`, `5 entries`. */
-export function valueText(type: Type<unknown>, value: unknown): string {
+export function nodeFieldText(type: Type<unknown>, value: unknown): string {
   if (value === undefined) return 'none'
   if (typeof value === 'boolean') return value ? 'yes' : 'no'
-  if (typeof value === 'string') return shortened(value)
+  if (typeof value === 'string') return abbreviated(value)
   if (typeof value === 'number' || typeof value === 'bigint') return String(value)
-  if (value instanceof Uint8Array) return bytesText(value)
+  if (value instanceof Uint8Array) return hexOrLength(value)
   if (Array.isArray(value)) return listText(value.length, value)
   if (isSet(value)) return listText(value.size, value)
   if (isMap(value)) return sizeText(value.size)
   const size = type.size(value)
-  return size > maxBytes ? `${size} bytes` : shortened(viewText(type.view(value)))
+  return size > maxBytes ? `${size} bytes` : abbreviated(viewText(type.view(value)))
 }
 
-function bytesText(bytes: Uint8Array): string {
+function hexOrLength(bytes: Uint8Array): string {
   if (bytes.length === 0) return 'none'
   return bytes.length > maxBytes ? `${bytes.length} bytes` : hexText(toHex(bytes))
 }
@@ -38,7 +38,7 @@ function listText(size: number, values: Iterable<unknown>): string {
   return (isSet(values) ? elements.sort((a, b) => a - b) : elements).join(' ')
 }
 
-/** A collection's size, if that is all that `valueText` would show of it. */
+/** A collection's size, if that is all that `nodeFieldText` would show of it. */
 export function shownSizeOf(value: unknown): number | undefined {
   if (Array.isArray(value)) {
     const { length } = value
@@ -52,7 +52,7 @@ export function sizeText(size: number): string {
   return size === 1 ? '1 entry' : `${size} entries`
 }
 
-function shortened(whole: string): string {
+function abbreviated(whole: string): string {
   if (whole === '') return 'none'
   // Eight digits distinguish hashes, once the leading zeros of a proof of work are removed.
   const text = whole.replace(

@@ -8,7 +8,7 @@ import { lineChart } from '../pictures/line-chart.ts'
 import { shortNumber } from '../pictures/number-text.ts'
 import { figure, figures, page, type Section, table } from '../pictures/page.ts'
 import { assumptionRows, throughputRows } from './assumption-rows.ts'
-import { bytesText, comparisonRows, isChain } from './comparison-rows.ts'
+import { bytesOrDash, comparisonRows, isChain } from './comparison-rows.ts'
 import { conclusions } from './conclusions.ts'
 import { placementSections } from './placement-sections.ts'
 import { isAboutPlacement, placementHeadline, regionWarnings } from './region-sentences.ts'
@@ -112,7 +112,7 @@ function busiestBars({ protocols }: Comparison): string {
   const bars = protocols.map(({ title, busiestNodeBytes: value }, hue) => ({
     name: title,
     value,
-    text: bytesText(value),
+    text: bytesOrDash(value),
     hue,
   }))
   const title = 'The busiest node’s bytes'

@@ -54,9 +54,9 @@ export function comparisonRows(comparison: Comparison): RowGroup[] {
   const load = [
     row('throughput', throughputText),
     row('limited by', limit),
-    row('busiest node', ({ busiestNodeBytes }) => `${bytesText(busiestNodeBytes)} per request`),
+    row('busiest node', ({ busiestNodeBytes }) => `${bytesOrDash(busiestNodeBytes)} per request`),
     row('messages', messages),
-    row('bytes', (column) => `${bytesText(column.alone.bytesPerDecision)} ${each(column)}`),
+    row('bytes', (column) => `${bytesOrDash(column.alone.bytesPerDecision)} ${each(column)}`),
     row('delays', delays),
   ]
   const clientRow: typeof row = (name, cell) =>
@@ -320,7 +320,7 @@ function delays({ alone, family }: Compared): string {
 }
 
 /** A protocol that has decided nothing has none. */
-export function bytesText(value: number): string {
+export function bytesOrDash(value: number): string {
   return Number.isFinite(value) ? byteCount(value) : '–'
 }
 

@@ -2,7 +2,7 @@ import { durationText, percentText } from '@quorate/core/base/quantity'
 import { element, escaped } from '@quorate/core/diagram/markup'
 import type { Comparison } from '@quorate/core/experiments'
 import { maxOf } from '@quorate/core/model'
-import { shortened } from '../output/text-layout.ts'
+import { cutAtWord } from '../output/text-layout.ts'
 import { figure } from '../pictures/page.ts'
 import { type PlacedNodes, placedNodesOf, rolesText } from './placed-nodes.ts'
 
@@ -145,8 +145,8 @@ function boxOf(
         rx: 6,
         class: hasLeader ? 'location leads' : 'location',
       }),
-      element('text', { x: x + 10, y: y + 21, class: 'value' }, escaped(shortened(name, letters))),
-      element('text', { x: x + 10, y: y + 40 }, escaped(shortened(contentsText(row), 35))),
+      element('text', { x: x + 10, y: y + 21, class: 'value' }, escaped(cutAtWord(name, letters))),
+      element('text', { x: x + 10, y: y + 40 }, escaped(cutAtWord(contentsText(row), 35))),
       ...marks,
     ].join(''),
   )

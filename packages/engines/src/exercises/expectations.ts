@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ExerciseRule, ExerciseStep } from '@quorate/core'
 import type { AnyNode, NodeId } from '@quorate/core/model'
-import { valueText } from './value-text.ts'
+import { literalText } from './value-text.ts'
 
 /** What a step did with a timer. One that has `stopped` was cancelled, or has fired. */
 export type TimerEffect = 'restarted' | 'left running' | 'stopped' | 'not running'
@@ -75,7 +75,7 @@ class Expectations {
     this.#expect(holds, () => [expected, happened])
   }
 
-  expectEqual<T>(name: string, actual: T, expected: T, text: (value: T) => string = valueText) {
+  expectEqual<T>(name: string, actual: T, expected: T, text: (value: T) => string = literalText) {
     this.#expect(isDeepStrictEqual(actual, expected), () => [
       `${name} is ${text(expected)}`,
       `${name} is ${text(actual)}`,
@@ -92,8 +92,8 @@ class Expectations {
       const before = fieldsOf(this.#step.before)[name]
       const after = fieldsOf(this.#step.after)[name]
       this.#expect(isDeepStrictEqual(after, before), () => [
-        `${name} stays ${valueText(before)}`,
-        `${name} is now ${valueText(after)}`,
+        `${name} stays ${literalText(before)}`,
+        `${name} is now ${literalText(after)}`,
       ])
     }
   }
@@ -149,5 +149,5 @@ export function messageText(message: unknown, names?: readonly string[]): string
   const shown = (names ?? Object.keys(fields)).map((name) => [name, fields[name]])
   return shown.length === 0
     ? String(kind)
-    : `${String(kind)} ${valueText(Object.fromEntries(shown))}`
+    : `${String(kind)} ${literalText(Object.fromEntries(shown))}`
 }

@@ -2,7 +2,7 @@ import { operationText } from '@quorate/core/checkers/history-text'
 import { datumText } from '@quorate/core/checkers/linearizability'
 import { element, escaped } from '@quorate/core/diagram/markup'
 import { maxOf } from '@quorate/core/model'
-import { shortened } from '../output/text-layout.ts'
+import { cutAtWord } from '../output/text-layout.ts'
 import type { Bar, FaultMark, HistoryLayout } from './history-layout.ts'
 
 const laneHeight = 48
@@ -165,6 +165,6 @@ function faultMark({ fault, label, x }: FaultMark, height: number): string {
 /** A label, shortened if it is too long. */
 export function short(text: string, length: number): string {
   return text.length > length
-    ? `${shortened(text.slice(0, length), length - 1).replace(/…$/, '')}…`
+    ? `${cutAtWord(text.slice(0, length), length - 1).replace(/…$/, '')}…`
     : text
 }

@@ -1,6 +1,6 @@
 import { listText } from '@quorate/core/captions/caption-text'
 import type { PropertyStatus, Verdict } from '@quorate/core/model/verdict'
-import { shortened } from './text-layout.ts'
+import { cutAtWord } from './text-layout.ts'
 
 /** A result that has no violation to explain, as the terminal and the HTML report show it. */
 export interface Summary {
@@ -53,7 +53,7 @@ export function shortPhrases(phrases: readonly string[], maxItems: number): stri
 
 /** A text of any length, such as a user's, cut in proportion to the room that the summary has. */
 export function shortText(text: string, maxItems: number): string {
-  return shortened(text, 50 * maxItems)
+  return cutAtWord(text, 50 * maxItems)
 }
 
 /**

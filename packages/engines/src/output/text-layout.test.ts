@@ -7,7 +7,7 @@ import {
   wallTime,
 } from '@quorate/core/experiments'
 import { describe, expect, test } from 'vitest'
-import { labelled, labelledCommand, noBreakSpace, shortened, wrapped } from './text-layout.ts'
+import { cutAtWord, labelled, labelledCommand, noBreakSpace, wrapped } from './text-layout.ts'
 
 describe('text', () => {
   test('wraps at word boundaries', () => {
@@ -23,7 +23,7 @@ describe('text', () => {
     'keeps the number and the unit of %s on one line',
     (figure) => {
       expect(wrapped(`about ${figure} more`, 8)).toEqual(['about', figure, 'more'])
-      expect(shortened(`about ${figure} more`, 6 + figure.length)).toBe('about…')
+      expect(cutAtWord(`about ${figure} more`, 6 + figure.length)).toBe('about…')
     },
   )
 
@@ -32,11 +32,11 @@ describe('text', () => {
   })
 
   test('is truncated at a word boundary, with an ellipsis', () => {
-    expect(shortened('one two three', 13)).toBe('one two three')
-    expect(shortened('one two, three', 13)).toBe('one two…')
-    expect(shortened('one two three', 8)).toBe('one two…')
-    expect(shortened('extraordinarily', 7)).toBe('extrao…')
-    expect(shortened('one two', Number.POSITIVE_INFINITY)).toBe('one two')
+    expect(cutAtWord('one two three', 13)).toBe('one two three')
+    expect(cutAtWord('one two, three', 13)).toBe('one two…')
+    expect(cutAtWord('one two three', 8)).toBe('one two…')
+    expect(cutAtWord('extraordinarily', 7)).toBe('extrao…')
+    expect(cutAtWord('one two', Number.POSITIVE_INFINITY)).toBe('one two')
   })
 
   test('after a label wraps with a hanging indent', () => {

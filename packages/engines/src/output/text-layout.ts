@@ -1,3 +1,4 @@
+import { columnWidths } from '@quorate/core/base/column-widths'
 import { wordsOf } from '@quorate/core/diagram/words'
 import { visibleText } from '@quorate/core/settings'
 
@@ -20,7 +21,7 @@ export function wrapped(text: string, width: number): string[] {
 }
 
 /** A text on one line. If it is longer than `width`: its first words and an ellipsis. */
-export function shortened(given: string, width: number): string {
+export function cutAtWord(given: string, width: number): string {
   const text = visibleText(given)
   if (text.length <= width) return text
   const [first = ''] = broken(wordsOf(text), width - 1)
@@ -69,12 +70,8 @@ function broken(parts: readonly string[], width: number): string[] {
 
 /** Rows as lines, with their cells in columns. The last cell of a row may be of any width. */
 export function inColumns(rows: readonly (readonly string[])[]): string {
-  const widths: number[] = []
   const visibleRows = rows.map((row) => row.map((cell) => visibleText(cell)))
-  for (const row of visibleRows) {
-    for (const [column, cell] of row.slice(0, -1).entries())
-      widths[column] = Math.max(widths[column] ?? 0, cell.length)
-  }
+  const widths = columnWidths(visibleRows.map((row) => row.slice(0, -1)))
   return visibleRows
     .map((row) =>
       row

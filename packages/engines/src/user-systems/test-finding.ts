@@ -1,4 +1,4 @@
-import { secondsText, timeSpan } from '@quorate/core/base/quantity'
+import { secondsText, timeSpan, timeText } from '@quorate/core/base/quantity'
 import { nodesText } from '@quorate/core/captions/caption-text'
 import { pluralize } from '@quorate/core/experiments'
 import type { Explanation } from '@quorate/core/explanation/explanation'
@@ -287,7 +287,7 @@ export function warnings(finding: Finding, leftOut?: 'exceptions' | 'half-open')
     exits.some((role) => role.uncaughtExceptions.some((one) => one.text.startsWith(text)))
   const silent = report.silentNodes.map(
     ({ node, sinceSeconds }) =>
-      `${node} has printed no message since a request at ${secondsText(sinceSeconds * 1e6, { decimals: 3 })}: it may hang or spin`,
+      `${node} has printed no message since a request at ${timeText(sinceSeconds * 1e6)}: it may hang or spin`,
   )
   const thrown = report.exceptions
     .filter(({ text }) => leftOut !== 'exceptions' && !isUncaught(text))

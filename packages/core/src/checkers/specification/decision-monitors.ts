@@ -11,7 +11,7 @@ import {
 import { examined } from '../../model/verdict.ts'
 import { compared } from '../compared.ts'
 import { meaningOf } from '../request-meaning.ts'
-import { valueText } from '../value-text.ts'
+import { opaqueText } from '../value-text.ts'
 import { MonitorChecker } from './monitor-checker.ts'
 import type { StandardMonitor } from './running-monitor.ts'
 
@@ -89,7 +89,7 @@ function validity(proposed: Proposed): StandardMonitor<Proposals & { deciders: S
       if (output.kind !== 'decided' || isOpen) return undefined
       deciders.add(node)
       if (proposals.has(toHex(output.value))) return undefined
-      return `node ${node} decided ${valueText(output.value)}, which nobody proposed`
+      return `node ${node} decided ${opaqueText(output.value)}, which nobody proposed`
     },
     examined: ({ deciders, isOpen }) =>
       examined(deciders.size, 'decision', isOpen ? 'known proposals' : undefined),
@@ -116,8 +116,8 @@ function agreement(
       const other = [...decided].find(([, its]) => !equalBytes(its, value))
       if (!other) return undefined
       if (other[0] === node)
-        return `node ${node} decided ${valueText(other[1])}, and then ${valueText(value)}`
-      const message = `node ${other[0]} decided ${valueText(other[1])} and node ${node} decided ${valueText(value)}`
+        return `node ${node} decided ${opaqueText(other[1])}, and then ${opaqueText(value)}`
+      const message = `node ${other[0]} decided ${opaqueText(other[1])} and node ${node} decided ${opaqueText(value)}`
       return { message, nodes: [other[0], node] }
     },
     examined({ decided, proposals, isOpen }) {
@@ -149,8 +149,8 @@ const integrity: StandardMonitor<{
     const { value } = output
     const earlier = decided.get(node)
     if (earlier && !equalBytes(earlier.value, value))
-      return `node ${node} decided ${valueText(earlier.value)}, and then ${valueText(value)}`
-    if (earlier && !earlier.mayRepeat) return `node ${node} decided ${valueText(value)} twice`
+      return `node ${node} decided ${opaqueText(earlier.value)}, and then ${opaqueText(value)}`
+    if (earlier && !earlier.mayRepeat) return `node ${node} decided ${opaqueText(value)} twice`
     decided.set(node, { value, mayRepeat: false })
     return undefined
   },
@@ -171,7 +171,7 @@ function repliesMatch(
       if (!proposals.has(toHex(result))) return undefined
       if (!decision) early.add(toHex(result))
       else if (!equalBytes(decision, result))
-        return `node ${node} tells client ${client} ${valueText(result)}, but ${valueText(decision)} was decided`
+        return `node ${node} tells client ${client} ${opaqueText(result)}, but ${opaqueText(decision)} was decided`
       return undefined
     },
     output(state, { node, output }) {
@@ -181,7 +181,7 @@ function repliesMatch(
       state.early.clear()
       return (
         told &&
-        `node ${node} decided ${valueText(output.value)}, but a client was told ${valueText(told)}`
+        `node ${node} decided ${opaqueText(output.value)}, but a client was told ${opaqueText(told)}`
       )
     },
   }

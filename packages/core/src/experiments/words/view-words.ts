@@ -20,10 +20,10 @@ export interface ViewWords {
 /** `requestVote` and `term 1, lastLogIndex 0`. What is left out is marked by an ellipsis. */
 function wordsOf(view: View, read: ReadBytes = hexText): ViewWords {
   if (typeof view !== 'object' || view === null || Array.isArray(view)) {
-    return { label: valueText(view, 0, read), detail: '' }
+    return { label: nestedDetail(view, 0, read), detail: '' }
   }
   const { kind, ...fields } = view
-  const detail = shortened(fieldsText(fields, 0, read))
+  const detail = cutAtComma(fieldsText(fields, 0, read))
   if (typeof kind !== 'string') return { label: detail, detail: '' }
   return { label: kind, detail }
 }
@@ -48,10 +48,10 @@ function fieldText(name: string, value: View, depth: number, read: ReadBytes): s
   if (value === null) return `no\u00a0${name}`
   if (Array.isArray(value) && value.length === 0) return `no\u00a0${name}`
   // A name and its value stay on one line.
-  return `${name}\u00a0${valueText(value, depth, read)}`
+  return `${name}\u00a0${nestedDetail(value, depth, read)}`
 }
 
-function valueText(value: View, depth: number, read: ReadBytes): string {
+function nestedDetail(value: View, depth: number, read: ReadBytes): string {
   if (typeof value === 'string') return value === '' ? '""' : read(value)
   if (typeof value !== 'object' || value === null) return String(value)
   if (depth === maxDepth) return '…'
@@ -63,12 +63,12 @@ function valueText(value: View, depth: number, read: ReadBytes): string {
 }
 
 function listText(values: readonly View[], depth: number, read: ReadBytes): string {
-  const shown = values.slice(0, maxElements).map((value) => valueText(value, depth + 1, read))
+  const shown = values.slice(0, maxElements).map((value) => nestedDetail(value, depth + 1, read))
   if (shown.length < values.length) shown.push(`… ${values.length} in all`)
   return `[${shown.join(', ')}]`
 }
 
-function shortened(text: string): string {
+function cutAtComma(text: string): string {
   if (text.length <= maxDetailLength) return text
   const cut = text.lastIndexOf(', ', maxDetailLength)
   return `${text.slice(0, cut > 0 ? cut : maxDetailLength)}, …`

@@ -15,7 +15,7 @@ import { CommutingOnStack } from './commuting-on-stack.ts'
 import type { ExplorationResult, ExploredViolation, SearchProgress } from './exploration.ts'
 import { type Finding, PropertyChecker } from './property-checker.ts'
 import { expanded, left, SearchStack, waiting } from './search-stack.ts'
-import { shortened } from './shortened-path.ts'
+import { minimized } from './shortened-path.ts'
 import { stackPath } from './stack-path.ts'
 
 /** Options for one of several searches that share a visited set. */
@@ -271,7 +271,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   #violationOf({ property, message, nodes, state, last }: Finding): ExploredViolation {
     const steps = state < 0 ? [] : stackPath(this.#space, this.#stack, state)
     const path = last ? [...steps, last] : steps
-    return shortened(this.#options, { property, message, nodes, path })
+    return minimized(this.#options, { property, message, nodes, path })
   }
 }
 

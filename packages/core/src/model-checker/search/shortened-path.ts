@@ -17,7 +17,7 @@ const maxStates = 50_000
  * it. (A shorter path with other steps may exist.) The original path is first replayed in a fresh world.
  * @throws Error if that replay does not violate the property
  */
-export function shortened<N extends AnyNode>(
+export function minimized<N extends AnyNode>(
   options: ExploreOptions<N>,
   violation: ExploredViolation,
 ): ExploredViolation {

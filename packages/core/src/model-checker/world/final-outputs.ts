@@ -1,7 +1,7 @@
 import { toHex } from '../../base/hex.ts'
 import { compared } from '../../checkers/compared.ts'
 import { orderFlaw } from '../../checkers/prefix-order.ts'
-import { valueText } from '../../checkers/value-text.ts'
+import { opaqueText } from '../../checkers/value-text.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import { examined } from '../../model/verdict.ts'
@@ -104,7 +104,7 @@ function finalOutputOf(output: Committed): { readonly index: number; readonly en
   const { index, term, command, request, applied } = output
   const where = `at index ${index} in term ${term ?? 0}`
   if (!request) {
-    const text = `committed an internal entry${command.length > 0 ? ` ${valueText(command)}` : ''} ${where}`
+    const text = `committed an internal entry${command.length > 0 ? ` ${opaqueText(command)}` : ''} ${where}`
     return {
       index,
       entry: { key: `${toHex(command)} ${where}`, text, value: undefined, ran: undefined },
@@ -113,7 +113,7 @@ function finalOutputOf(output: Committed): { readonly index: number; readonly en
   const name = `request ${request.sequence} of client ${request.client}`
   const what = `${applied ? 'run' : 'skipped'} ${name}`
   const key = `${what}, ${toHex(command)}, ${where}`
-  const text = `${what}, ${valueText(command)}, ${where}`
+  const text = `${what}, ${opaqueText(command)}, ${where}`
   const value = requestKey(command, request)
   return { index, entry: { key, text, value, ran: applied ? name : undefined } }
 }

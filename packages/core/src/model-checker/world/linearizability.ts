@@ -1,6 +1,6 @@
 import { fromHex, toHex } from '../../base/hex.ts'
 import type { Meaning } from '../../checkers/request-meaning.ts'
-import { valueText } from '../../checkers/value-text.ts'
+import { opaqueText } from '../../checkers/value-text.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Outcome, Reply } from '../../model/output.ts'
 import { DecodeError, decode, equalBytes, mixText } from '../../model/schema/index.ts'
@@ -82,10 +82,10 @@ export function wrongWriteResult(
   const isRight = ({ kind, body }: Operation) =>
     kind !== 'write' || equalBytes(body, outcome.result)
   if (!own[0] || [...own, ...later].some(isRight)) return undefined
-  return `answers the write ${valueText(own[0].body)} of client ${request.client} with ${valueText(outcome.result)}, which its state machine does not return for it`
+  return `answers the write ${opaqueText(own[0].body)} of client ${request.client} with ${opaqueText(outcome.result)}, which its state machine does not return for it`
 }
 
-const shown = (hex: string) => valueText(fromHex(hex))
+const shown = (hex: string) => opaqueText(fromHex(hex))
 
 export const sameRequest = (left: RequestId, right: RequestId) =>
   left.client === right.client && left.sequence === right.sequence
@@ -171,7 +171,7 @@ class LinearizabilityChecker {
     // A client accepts only the first reply.
     if (!progress || progress.returned) return undefined
     const { kind, body, request } = this.#operations[index] as Operation
-    const subject = `${kind === 'read' ? 'the read' : `the write ${valueText(body)}`} of client ${request.client}`
+    const subject = `${kind === 'read' ? 'the read' : `the write ${opaqueText(body)}`} of client ${request.client}`
     if (outcome.kind === 'refused') {
       if (this.#isRetried[index]) return undefined
       operations[index] = null

@@ -8,7 +8,7 @@ import { type State, withChanges } from './block-states.ts'
 import { deleted } from './draft.ts'
 import { differences, valueAt } from './persistent-map.ts'
 import { StateTransition } from './state-transition.ts'
-import { blockAtHeight, keyText, transactionText, valueText } from './state-words.ts'
+import { blockAtHeight, jsonOrAbsent, keyText, transactionText } from './state-words.ts'
 import { impurityCause, trapVariants, withTraps } from './traps.ts'
 
 /** What a block has done to its parent's state. */
@@ -113,7 +113,7 @@ function differenceOf(rules: Rules, execution: Execution): string | undefined {
         (one) => one.get(key) ?? valueAt(before, key) ?? deleted,
       )
       if (first !== now)
-        return `${keyText(key)} is ${valueText(now)} afterwards, but was ${valueText(first)} the first time`
+        return `${keyText(key)} is ${jsonOrAbsent(now)} afterwards, but was ${jsonOrAbsent(first)} the first time`
     }
   return undefined
 }

@@ -10,15 +10,15 @@ import { quoted, quotedTransaction, textOf } from './state-transition.ts'
 const maxValueCharacters = 120
 
 export function transactionText(transaction: Uint8Array): string {
-  return bytesText(transaction, quotedTransaction)
+  return quotedOrLength(transaction, quotedTransaction)
 }
 
 /** A chain without a state strips no nonce, so all the bytes of a transaction are its text. */
 export function opaqueTransactionText(transaction: Uint8Array): string {
-  return bytesText(transaction, quoted)
+  return quotedOrLength(transaction, quoted)
 }
 
-function bytesText(transaction: Uint8Array, quote: (text: string) => string): string {
+function quotedOrLength(transaction: Uint8Array, quote: (text: string) => string): string {
   const text = textOf(transaction)
   return text === undefined ? `${transaction.length} bytes` : quote(text)
 }
@@ -28,7 +28,7 @@ export function keyText(key: string): string {
 }
 
 /** @param json undefined or empty if the state lacks the key */
-export function valueText(json: string | undefined): string {
+export function jsonOrAbsent(json: string | undefined): string {
   return json ? shortened(json, maxValueCharacters) : 'absent'
 }
 
@@ -47,7 +47,7 @@ export function changesText(changes: Iterable<Difference<string>>, max: number):
   return itemsText(
     changes,
     max,
-    ({ key, before, after }) => `${keyText(key)} ${valueText(before)} → ${valueText(after)}`,
+    ({ key, before, after }) => `${keyText(key)} ${jsonOrAbsent(before)} → ${jsonOrAbsent(after)}`,
   )
 }
 
@@ -57,7 +57,9 @@ export function stateText(state: State, max: number): string {
 }
 
 export function entriesText(entries: Iterable<readonly [string, string]>, max: number): string {
-  return itemsText(entries, max, ([key, json]) => `${keyText(key)} ${valueText(json)}`) || 'no keys'
+  return (
+    itemsText(entries, max, ([key, json]) => `${keyText(key)} ${jsonOrAbsent(json)}`) || 'no keys'
+  )
 }
 
 /** `block 4da1faef at height 2` */

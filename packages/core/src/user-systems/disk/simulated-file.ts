@@ -70,7 +70,7 @@ export class SimulatedFile {
       const torn = index === cut && random?.bernoulli(0.6) ? this.#torn(change, random) : undefined
       if (torn && 'data' in change) {
         this.#persist({ offset: change.offset, data: change.data.subarray(0, torn) })
-        sentences.push(`tore ${changeText(change)} after ${bytesText(torn)}`)
+        sentences.push(`tore ${changeText(change)} after ${exactByteCount(torn)}`)
       } else if (isInOrder ? index < cut : random?.bernoulli(0.5)) this.#persist(change)
       else lost.push(change)
     }
@@ -114,10 +114,10 @@ function partOf(change: Change, start: number, end: number): Change[] {
 
 function changeText(change: Change): string {
   return 'size' in change
-    ? `the truncation to ${bytesText(change.size)}`
-    : `the write of ${bytesText(change.data.length)} at offset ${change.offset}`
+    ? `the truncation to ${exactByteCount(change.size)}`
+    : `the write of ${exactByteCount(change.data.length)} at offset ${change.offset}`
 }
 
-function bytesText(count: number): string {
+function exactByteCount(count: number): string {
   return count === 1 ? '1 byte' : `${count} bytes`
 }

@@ -1,7 +1,7 @@
 import type { Micros } from '../../model/index.ts'
 import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
-import { isClient, type Message, shortened } from './message.ts'
+import { excerptOf, isClient, type Message } from './message.ts'
 import type { Timeline, Timer } from './timeline.ts'
 
 export type Outcome = JsonObject | RequestFailed | MalformedReply
@@ -85,7 +85,7 @@ export class ClientCalls {
       this.#overdue.delete(`${dest} ${id}`)
       overdue?.done(outcomeOf(body, overdue.type))
     } else if (call)
-      call.hint = `the node sent ${shortened(jsonText(body))}, but a reply needs "in_reply_to":${call.id}`
+      call.hint = `the node sent ${excerptOf(jsonText(body))}, but a reply needs "in_reply_to":${call.id}`
   }
 }
 
@@ -94,15 +94,15 @@ function outcomeOf(body: JsonObject, requestType: string): Outcome {
   if (type === `${requestType}_ok`) return fields
   if (type !== 'error')
     return new MalformedReply(
-      `the reply to ${requestType} must have "type":"${requestType}_ok" or "error", but is ${shortened(jsonText(body))}`,
+      `the reply to ${requestType} must have "type":"${requestType}_ok" or "error", but is ${excerptOf(jsonText(body))}`,
     )
   if (!Number.isInteger(fields.code))
     return new MalformedReply(
-      `an error must have an integer "code", but this is ${shortened(jsonText(body))}`,
+      `an error must have an integer "code", but this is ${excerptOf(jsonText(body))}`,
     )
   const Failure = fields.refused === true ? ConnectionRefused : RequestFailed
   return new Failure(
     fields.code as number,
-    typeof fields.text === 'string' ? shortened(fields.text) : '',
+    typeof fields.text === 'string' ? excerptOf(fields.text) : '',
   )
 }

@@ -1,4 +1,4 @@
-import { shortened } from './message.ts'
+import { excerptOf } from './message.ts'
 import { parseReplicaFact, ReplicaFacts, type ReportTime } from './replica-facts.ts'
 import type { OperatorKind } from './test-fault.ts'
 
@@ -61,7 +61,7 @@ export class Facts {
     const [, kind, truth, rest = ''] =
       /^(always|sometimes) ([Tt]rue|[Ff]alse) (.+)$/.exec(text) ?? []
     const holds = truth?.toLowerCase() === 'true'
-    const name = shortened(rest)
+    const name = excerptOf(rest)
     if (kind === 'sometimes') this.sometimes.set(name, holds || this.sometimes.get(name) === true)
     else if (kind === 'always' && holds) {
       this.always.add(name)
@@ -69,7 +69,7 @@ export class Facts {
     } else if (kind === 'always') return { property: name, why: 'reported that this is false' }
     else
       return {
-        why: `reported a malformed fact: ${shortened(text)}. The forms are ${forms}, where indexes and terms are integers from 0`,
+        why: `reported a malformed fact: ${excerptOf(text)}. The forms are ${forms}, where indexes and terms are integers from 0`,
       }
     return { triggers: [] }
   }

@@ -1,4 +1,4 @@
-import { shortened as shortenedTo } from '../../base/shortened-text.ts'
+import { shortened } from '../../base/shortened-text.ts'
 import type { Micros } from '../../model/index.ts'
 import { isObject, type JsonObject, parseJson } from '../protocol/json.ts'
 
@@ -45,7 +45,7 @@ export function parseLine(
     value = parseJson(line)
   } catch {
     const what =
-      line.trim() === '' ? 'an empty line' : `a line that is not JSON: ${shortened(line)}`
+      line.trim() === '' ? 'an empty line' : `a line that is not JSON: ${excerptOf(line)}`
     return `printed ${what}. Standard output is only for messages, one per line; write logs to standard error`
   }
   if (
@@ -54,16 +54,16 @@ export function parseLine(
     typeof value.dest !== 'string' ||
     !isObject(value.body)
   )
-    return `printed JSON that is not a message: ${shortened(line)}. A message has the texts "src" and "dest" and the object "body"`
+    return `printed JSON that is not a message: ${excerptOf(line)}. A message has the texts "src" and "dest" and the object "body"`
   const { src, dest, body } = value
   const unknown = exists(dest) ? (exists(src) ? undefined : 'src') : 'dest'
   if (unknown)
-    return `sent a message whose "${unknown}" is not a node, a client or a service: ${shortened(line)}`
+    return `sent a message whose "${unknown}" is not a node, a client or a service: ${excerptOf(line)}`
   return { src, dest, body }
 }
 
-export function shortened(text: string): string {
-  return shortenedTo(text, maxQuotedLength)
+export function excerptOf(text: string): string {
+  return shortened(text, maxQuotedLength)
 }
 
 export function typeOf({ body: { type } }: Pick<Message, 'body'>): string {

@@ -1,4 +1,4 @@
-import { secondsText } from '../../base/quantity.ts'
+import { timeText } from '../../base/quantity.ts'
 import type { Micros } from '../../model/index.ts'
 import type { LoadedData } from '../protocol/lockstep.ts'
 import type { TestTrace } from './test-trace.ts'
@@ -30,7 +30,7 @@ export class RestoredData {
   }
 
   loaded(node: string, loaded: LoadedData): void {
-    const saved = secondsText(this.#savedMicros.get(node) ?? 0, { decimals: 3 })
+    const saved = timeText(this.#savedMicros.get(node) ?? 0)
     const what = {
       snapshot: `restarts from its snapshot of ${saved}`,
       'append-only file': 'restarts from its append-only file',

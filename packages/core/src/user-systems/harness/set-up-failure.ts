@@ -1,7 +1,7 @@
 import { secondsText } from '../../base/quantity.ts'
 import { microsPerSecond } from '../../model/index.ts'
 import { errorCodes, RequestFailed } from '../maelstrom/errors.ts'
-import { shortened } from './message.ts'
+import { excerptOf } from './message.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 
 export const setUpTimeoutMicros = 10 * microsPerSecond
@@ -30,7 +30,7 @@ export function setUpFailure(
   const what = `did not answer ${type} within ${secondsText(setUpTimeoutMicros)}`
   const kind = 'silent set-up'
   if (unfinishedLine !== '')
-    return { why: `${what}. It printed ${shortened(unfinishedLine)} without a line break`, kind }
+    return { why: `${what}. It printed ${excerptOf(unfinishedLine)} without a line break`, kind }
   const hint =
     error.text === ''
       ? '. Does it read its standard input, and flush its standard output?'

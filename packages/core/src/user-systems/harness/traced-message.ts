@@ -1,7 +1,7 @@
 import type { Micros } from '../../model/index.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
 import type { SegmentWords } from './connections/segment-words.ts'
-import { isClient, type Message, shortened, typeOf } from './message.ts'
+import { excerptOf, isClient, type Message, typeOf } from './message.ts'
 
 /** A larger body is not kept. */
 const maxKeptLength = 2_000
@@ -30,7 +30,7 @@ export class TracedMessage {
     this.dest = message.dest
     this.sentMicros = message.sentMicros
     this.sentIn = message.sentIn
-    this.#type = shortened(typeOf(message))
+    this.#type = excerptOf(typeOf(message))
     this.#words = message.segment?.words
     const segment = message.segment?.event.type
     this.isHandshake = segment === 'accept' || segment === 'connected'
@@ -63,6 +63,6 @@ export class TracedMessage {
         !value.includes(' ')
       return `${name} ${isEncoded || (isLarge && typeof value === 'object') ? '…' : jsonText(value)}`
     })
-    return shortened(fields.join(', '))
+    return excerptOf(fields.join(', '))
   }
 }

@@ -9,7 +9,7 @@ import { type JsonObject, jsonText } from '../protocol/json.ts'
 import type { Client, HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
 import { type ClientCalls, ConnectionRefused, type Outcome } from './client-calls.ts'
 import { withoutLateReplies } from './late-replies.ts'
-import { shortened } from './message.ts'
+import { excerptOf } from './message.ts'
 import type { PlannedRequest } from './plan.ts'
 import { hostsOf, type TestSettings } from './settings.ts'
 import type { TestTrace } from './test-trace.ts'
@@ -273,7 +273,7 @@ export class WorkloadClients {
     trace.add({
       kind: 'propose',
       who: name,
-      operation: value === null ? f : `${f} ${shortened(jsonText(value))}`,
+      operation: value === null ? f : `${f} ${excerptOf(jsonText(value))}`,
     })
     const { process, node } = worker
     const operation = { f, value, process, node, sender: name, steps: client({ f, value }), sent }

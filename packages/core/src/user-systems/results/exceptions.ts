@@ -1,5 +1,5 @@
 import { withoutColours } from '../harness/colours.ts'
-import { shortened } from '../harness/message.ts'
+import { excerptOf } from '../harness/message.ts'
 
 /** An exception in a node's log, whether or not it ended the node. */
 export interface LoggedException {
@@ -28,7 +28,7 @@ export function exceptionsIn(node: string, log: string): LoggedException[] {
   const plain = withoutColours(log)
   for (const pattern of patterns) {
     for (const [, message = ''] of plain.matchAll(pattern)) {
-      const text = shortened(message.replace(/\s+/g, ' ').trim())
+      const text = excerptOf(message.replace(/\s+/g, ' ').trim())
       counts.set(text, (counts.get(text) ?? 0) + 1)
     }
   }

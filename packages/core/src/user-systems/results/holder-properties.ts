@@ -1,4 +1,4 @@
-import { pluralize, secondsText } from '../../base/quantity.ts'
+import { pluralize, secondsText, timeText } from '../../base/quantity.ts'
 import { listText } from '../../captions/caption-text.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
 import type { Holders } from '../harness/holders/holders.ts'
@@ -119,7 +119,7 @@ function eventualAcquisition(holders: Holders, when: string): TestProperty {
   if (holders.isLockAcquiredAgain) return propertyResult(name, examined(1, 'acquisition'))
   const { lastLock } = holders
   const last = lastLock
-    ? `The last holder was ${lastLock.host}, from ${secondsText(lastLock.acquired.micros, { decimals: 3 })}`
+    ? `The last holder was ${lastLock.host}, from ${timeText(lastLock.acquired.micros)}`
     : 'No host ever did'
   const detail = `no host called acquired() in the ${when}. ${last}`
   return { name, verdict: 'violated', detail }

@@ -1,4 +1,4 @@
-import { secondsText } from '../../base/quantity.ts'
+import { timeText } from '../../base/quantity.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 
@@ -13,7 +13,7 @@ export function hungRequestOf({
   const firstFaultMicros = injector.struck[0]?.atMicros ?? Number.POSITIVE_INFINITY
   const hung = clients.history.find(({ code }) => code === errorCodes.timeout)
   if (!hung || hung.timeMicros >= firstFaultMicros) return undefined
-  const time = secondsText(hung.timeMicros, { decimals: 3 })
+  const time = timeText(hung.timeMicros)
   const fact = `${hung.node} never got a reply to the ${hung.f} that timed out at ${time}, although no fault had struck`
   return plan.settings.availability === 1
     ? fact

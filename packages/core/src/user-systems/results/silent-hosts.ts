@@ -1,4 +1,4 @@
-import { secondsText } from '../../base/quantity.ts'
+import { timeText } from '../../base/quantity.ts'
 import { listText } from '../../captions/caption-text.ts'
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import { isClient } from '../harness/message.ts'
@@ -200,8 +200,4 @@ function connectionOf({ message }: Exchange): string {
 
 function sentNothingSince(host: string, { message }: Exchange): string {
   return `${host} has sent nothing since ${timeText(message.sentMicros)}`
-}
-
-function timeText(micros: Micros): string {
-  return secondsText(micros, { decimals: 3 })
 }

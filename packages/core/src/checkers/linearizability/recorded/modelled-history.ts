@@ -235,14 +235,14 @@ function registers(
     history: entries.map(([command, recorded], index) =>
       timed(recorded, command, registerResult(operations[index] as Known)),
     ),
-    model: registerModelFrom(valueText(initial), (value) => value ?? 'nil'),
+    model: registerModelFrom(storedText(initial), (value) => value ?? 'nil'),
     recorded: new Map(entries),
     initial: datumText(initial),
   }
 }
 
 /** A value as a cell stores it; `nil` is absent. */
-function valueText(value: Datum): string | undefined {
+function storedText(value: Datum): string | undefined {
   return value === null ? undefined : datumText(value)
 }
 
@@ -251,9 +251,9 @@ function registerCommand(operation: Known): RegisterCommand {
     case 'read':
       return { kind: 'read' }
     case 'write':
-      return { kind: 'write', value: valueText(operation.value) }
+      return { kind: 'write', value: storedText(operation.value) }
     case 'cas': {
-      const [expected, value] = [valueText(operation.expected), valueText(operation.next)]
+      const [expected, value] = [storedText(operation.expected), storedText(operation.next)]
       return { kind: 'compareAndSwap', expected, value }
     }
     default:
@@ -264,7 +264,7 @@ function registerCommand(operation: Known): RegisterCommand {
 function registerResult(operation: Known): RegisterResult {
   switch (operation.action) {
     case 'read':
-      return { kind: 'read', value: valueText(operation.result) }
+      return { kind: 'read', value: storedText(operation.result) }
     case 'cas':
       return { kind: 'compareAndSwap', swapped: operation.swapped }
     default:

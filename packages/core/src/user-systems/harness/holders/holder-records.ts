@@ -1,4 +1,4 @@
-import { secondsText } from '../../../base/quantity.ts'
+import { timeText } from '../../../base/quantity.ts'
 import type { Micros } from '../../../model/index.ts'
 
 /** A point in a run. */
@@ -44,7 +44,7 @@ export interface HolderViolation {
 }
 
 export function timeOf({ micros }: Pick<Moment, 'micros'>): string {
-  return secondsText(micros, { decimals: 3 })
+  return timeText(micros)
 }
 
 /** `acquired 'job' with token 7`, or `won 'job'`. */

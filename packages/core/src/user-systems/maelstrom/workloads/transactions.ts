@@ -1,5 +1,5 @@
 import { didYouMean } from '../../../base/nearest-name.ts'
-import { secondsText } from '../../../base/quantity.ts'
+import { timeText } from '../../../base/quantity.ts'
 import { listText } from '../../../captions/caption-text.ts'
 import {
   type AnomalyExample,
@@ -123,7 +123,7 @@ function sentenceOf(example: AnomalyExample, history: readonly HistoryEvent[]): 
   for (const { name, invocationLine } of transactions) {
     const invocation = history[(invocationLine ?? 0) - 1]
     if (!invocation) continue
-    const time = secondsText(invocation.timeMicros, { decimals: 3 })
+    const time = timeText(invocation.timeMicros)
     sentence = sentence.replace(
       new RegExp(`\\b${name}\\b`),
       `${name} (${invocation.node}, ${time})`,
