@@ -2,10 +2,9 @@
 
 import { analyzeMiniscript, compileMiniscript, satisfier } from '@bitcoinerlab/miniscript'
 import { hash160, op, pushOf } from '@quorate/core/bitcoin-rules/script'
-import { fromHex, toHex } from '@quorate/core/model'
+import { equalBytes, fromHex, toHex } from '@quorate/core/model'
 import { xOnly } from '../keys/output-scripts.ts'
 import type { HashFunction, ScriptPath, Secrets, Solution } from '../keys/spending-conditions.ts'
-import { areEqual } from '../keys/spending-conditions.ts'
 import {
   type DerivedKey,
   DescriptorError,
@@ -83,7 +82,7 @@ export function scriptPathOf(
   if (asm === undefined || !analyzeMiniscript(template, { tapscript: isTapscript }).issane)
     return undefined
   const path = pathOf(template, isTapscript, asm, publicKeys)
-  return areEqual(path.script, script) ? path : undefined
+  return equalBytes(path.script, script) ? path : undefined
 }
 
 function pathOf(

@@ -13,12 +13,11 @@ import {
   taprootTweak,
   witnessSighash,
 } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+import { equalBytes, toHex } from '@quorate/core/model'
 import { taprootKey, xOnly } from './output-scripts.ts'
 import { satisfactionByScript } from './script-paths.ts'
 import type { ScriptPath } from './spending-conditions.ts'
 import {
-  areEqual,
   conditionsOf,
   dataIn,
   hasSatisfaction,
@@ -99,13 +98,13 @@ export class Signer {
     const digest = this.#digest(index, conditions, type)
     const signatures = new Map<string, Uint8Array>()
     const isWanted = (signer: Uint8Array) =>
-      conditions.publicKeys.some((key) => areEqual(key, signer))
+      conditions.publicKeys.some((key) => equalBytes(key, signer))
     for (const { publicKey, privateKey } of keys) {
       if (digest === undefined || privateKey === undefined) continue
       // A leaf and `rawtr()` use a key as it is. Any other taproot output has a tweaked key.
       const plain = isTaproot ? xOnly(publicKey) : publicKey
       const isTweaked = isTaproot && conditions.leafHash === undefined && !isWanted(plain)
-      if (isTweaked && internalKey && !areEqual(plain, internalKey)) continue
+      if (isTweaked && internalKey && !equalBytes(plain, internalKey)) continue
       const signer = isTweaked ? taprootKey(plain, merkleRoot).publicKey : plain
       if (!isWanted(signer) || signatures.has(toHex(signer))) continue
       const secret = isTweaked ? taprootPrivateKey(privateKey, merkleRoot) : privateKey

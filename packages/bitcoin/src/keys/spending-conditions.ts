@@ -1,6 +1,6 @@
 import type { TransactionInput } from '@quorate/core/bitcoin-rules'
 import { instructionsOf, payToPublicKeyHash, pushOf } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+import { equalBytes, toHex } from '@quorate/core/model'
 import { inScriptHash, inWitnessScriptHash, outputScript } from './output-scripts.ts'
 import { multisigOf, scriptKind } from './script-kind.ts'
 
@@ -89,7 +89,7 @@ export function conditionsOf(
     known.redeemScript,
     known.witnessScript && inWitnessScriptHash(known.witnessScript),
     ...known.keys.map(({ publicKey }) => outputScript('bech32', publicKey)),
-  ].find((script) => script && areEqual(inScriptHash(script), scriptPubKey))
+  ].find((script) => script && equalBytes(inScriptHash(script), scriptPubKey))
   const conditions = redeemScript && witnessConditions(redeemScript, known)
   return conditions && { ...conditions, redeemScript }
 }
@@ -99,7 +99,7 @@ function witnessConditions(script: Uint8Array, known: SigningData): SpendingCond
     return keyConditions('witness', payToPublicKeyHash(script.subarray(2)), known)
   }
   const { witnessScript } = known
-  if (witnessScript && areEqual(inWitnessScriptHash(witnessScript), script)) {
+  if (witnessScript && equalBytes(inWitnessScriptHash(witnessScript), script)) {
     const conditions = keyConditions('witness', witnessScript, known)
     return conditions && { ...conditions, witnessScript }
   }
@@ -113,7 +113,7 @@ function keyConditions(
 ): SpendingConditions | undefined {
   const form = scriptKind(code)
   if (form === 'pubkeyhash') {
-    const key = keys.find(({ publicKey }) => areEqual(outputScript('legacy', publicKey), code))
+    const key = keys.find(({ publicKey }) => equalBytes(outputScript('legacy', publicKey), code))
     return key && { version, form, code, publicKeys: [key.publicKey], needed: 1 }
   }
   if (form === 'pubkey') return { version, form, code, publicKeys: dataIn(code), needed: 1 }
@@ -167,8 +167,4 @@ export function hasSatisfaction({ unlockingScript, witness }: Satisfaction): boo
 export function dataIn(script: Uint8Array): Uint8Array[] {
   const pushed = Array.from(instructionsOf(script), ({ data, end }) => script.subarray(data, end))
   return pushed.filter(({ length }) => length > 0)
-}
-
-export function areEqual(one: Uint8Array, other: Uint8Array): boolean {
-  return Buffer.compare(one, other) === 0
 }

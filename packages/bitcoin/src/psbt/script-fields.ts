@@ -1,14 +1,13 @@
 /** The fields of a PSBT for taproot trees (BIP371) and miniscript. */
 
 import { hashOfLeaf, tapscriptLeaf } from '@quorate/core/bitcoin-rules/script'
-import { fromHex, toHex } from '@quorate/core/model'
+import { equalBytes, fromHex, toHex } from '@quorate/core/model'
 import type { DescribedScript } from '../descriptors/described-script.ts'
 import type { DerivedKey } from '../descriptors/key-expression.ts'
 import { scriptPathOf } from '../descriptors/miniscript.ts'
 import { inScriptHash, inWitnessScriptHash, xOnly } from '../keys/output-scripts.ts'
 import { scriptKind } from '../keys/script-kind.ts'
-import type { ScriptPath, Secrets } from '../keys/spending-conditions.ts'
-import { areEqual, type SigningData } from '../keys/spending-conditions.ts'
+import type { ScriptPath, Secrets, SigningData } from '../keys/spending-conditions.ts'
 import { countedBytes, int32Bytes, listBytes } from '../wire-bytes.ts'
 import { type Fields, fieldsOfType, inputField, type outputField } from './fields.ts'
 
@@ -79,8 +78,8 @@ export function signingDataIn(
   const witnessScript = fields.get(inputField.witnessScript)
   if (witnessScript === undefined) return known
   const program = inWitnessScriptHash(witnessScript)
-  const isNested = areEqual(inScriptHash(program), scriptPubKey)
-  if (!isNested && !areEqual(program, scriptPubKey)) return known
+  const isNested = equalBytes(inScriptHash(program), scriptPubKey)
+  if (!isNested && !equalBytes(program, scriptPubKey)) return known
   const named = keysIn(fields, [inputField.partialSig, inputField.bip32Derivation], 33)
   const path = scriptPathOf(witnessScript, false, [...named, ...publicKeys])
   return { ...known, redeemScript: isNested ? program : undefined, paths: path && [path] }

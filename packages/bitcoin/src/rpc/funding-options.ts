@@ -1,9 +1,10 @@
 /** The options of the methods that fund a transaction. */
 
 import { maxBlockWeight, type Outpoint, type Transaction } from '@quorate/core/bitcoin-rules'
+import { equalBytes } from '@quorate/core/model'
 import { descriptorsOf, scriptsOf } from '../descriptors/descriptor.ts'
 import { inScriptHash, inWitnessScriptHash } from '../keys/output-scripts.ts'
-import { areEqual, type SigningData } from '../keys/spending-conditions.ts'
+import type { SigningData } from '../keys/spending-conditions.ts'
 import { RpcError, rpcCodes } from '../rpc-error.ts'
 import { type Funded, fund, type PaymentRequest, type WalletCoin } from '../wallet/funding.ts'
 import type { Wallet } from '../wallet/wallet.ts'
@@ -180,11 +181,11 @@ function solvingDataFrom(options: RpcArguments): (scriptPubKey: Uint8Array) => S
   const keys = data.texts('pubkeys', []).map((hex) => ({ publicKey: publicKeyFrom(hex) }))
   const scripts = data.texts('scripts', []).map((hex) => bytesFrom(hex, 'script'))
   const inner = (wrap: typeof inScriptHash, outer: Uint8Array) =>
-    scripts.find((script) => areEqual(wrap(script), outer))
+    scripts.find((script) => equalBytes(wrap(script), outer))
   return (scriptPubKey) => {
     const redeemScript = inner(inScriptHash, scriptPubKey)
     const witnessScript = inner(inWitnessScriptHash, redeemScript ?? scriptPubKey)
-    const known = described.find((script) => areEqual(script.scriptPubKey, scriptPubKey))
+    const known = described.find((script) => equalBytes(script.scriptPubKey, scriptPubKey))
     return known ?? { keys, redeemScript, witnessScript }
   }
 }

@@ -1,3 +1,4 @@
+import { quantile } from '../base/intervals.ts'
 import type { NodeId } from '../model/index.ts'
 import type { Judgement } from '../model/verdict.ts'
 import { maxDurationMicros } from '../simulator/faults/units.ts'
@@ -221,6 +222,6 @@ function inProportion(latencies: readonly number[][], { clients }: Deployment): 
 
 export function quantilesMs(micros: readonly number[]): Quantiles {
   const sorted = micros.toSorted((left, right) => left - right)
-  const at = (share: number) => (sorted[Math.ceil(share * sorted.length) - 1] ?? Number.NaN) / 1000
-  return { p50: at(0.5), p99: at(0.99) }
+  if (sorted.length === 0) return { p50: Number.NaN, p99: Number.NaN }
+  return { p50: quantile(sorted, 0.5) / 1000, p99: quantile(sorted, 0.99) / 1000 }
 }

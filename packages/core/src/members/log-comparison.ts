@@ -1,3 +1,4 @@
+import { equalBytes } from '../base/equal-bytes.ts'
 import { lacksRequests, type RequestRun } from '../machines/lost-sessions.ts'
 import {
   bool,
@@ -9,7 +10,6 @@ import {
   option,
   struct,
 } from '../model/index.ts'
-import { equalBytes } from '../model/schema/scalars.ts'
 import { EntryId } from './entry-id.ts'
 
 /**

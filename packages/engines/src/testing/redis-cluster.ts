@@ -1,6 +1,7 @@
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'
 import { freePort, RedisServer } from './redis-server.ts'
 
@@ -26,8 +27,7 @@ export async function redisCluster(): Promise<readonly RedisServer[]> {
   await first.call('CLUSTER', 'MEET', '127.0.0.1', portOf(servers[1]), String(busPorts[1]))
   // A server reports `ok` only when both halves of the keys are served.
   for (const client of [first, second])
-    while (!String(await client.cluster('INFO')).includes('cluster_state:ok'))
-      await new Promise((next) => setTimeout(next, 50))
+    while (!String(await client.cluster('INFO')).includes('cluster_state:ok')) await sleep(50)
   for (const client of clients) client.disconnect()
   return servers
 }

@@ -2,6 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
 
 /** Debian's package is `redis-server`; `valkey-server` would do as well. */
@@ -51,7 +52,7 @@ export class RedisServer {
       cwd: tmpdir(),
       stdio: 'ignore',
     })
-    while (!(await answers(port))) await new Promise((next) => setTimeout(next, 20))
+    while (!(await answers(port))) await sleep(20)
   }
 
   /** Kills the server; its data is lost. */

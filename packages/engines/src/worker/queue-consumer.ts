@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type Job, WaitingError, Worker } from 'bullmq'
 import { performTrialJob } from '../check/bullmq/trial-job.ts'
 import { trialThreads } from '../check/trial-runners.ts'
@@ -109,7 +110,7 @@ export class QueueConsumer {
     try {
       while (!signal.aborted && !this.#failure) {
         await Promise.race([this.#look().catch((error) => this.#onError(error)), stopped])
-        await Promise.race([new Promise((next) => setTimeout(next, pollMs)), stopped])
+        await Promise.race([sleep(pollMs), stopped])
       }
       if (this.#failure) throw this.#failure
     } finally {

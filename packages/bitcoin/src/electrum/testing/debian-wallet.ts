@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 
 /** The suffix for a suite's name if Electrum is not installed; empty if it is. */
 export const withoutElectrum = (process.env.PATH ?? '')
@@ -75,7 +76,7 @@ export class DebianWallet {
         await this.ask('getinfo', {})
         return
       } catch {
-        await new Promise((resolve) => setTimeout(resolve, 100))
+        await sleep(100)
       }
     }
     throw new Error('electrum ended at once')

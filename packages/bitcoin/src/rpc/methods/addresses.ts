@@ -1,5 +1,5 @@
 import { isUnspendable, payToWitnessProgram } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+import { equalBytes, toHex } from '@quorate/core/model'
 import { withChecksum } from '../../descriptors/checksum.ts'
 import type { Descriptor } from '../../descriptors/described-script.ts'
 import {
@@ -14,7 +14,7 @@ import { inScriptHash, inWitnessScriptHash, outputScript } from '../../keys/outp
 import { decodePrivateKey } from '../../keys/private-key.ts'
 import { hasValidOps, scriptKind } from '../../keys/script-kind.ts'
 import { signerOf, signMessage } from '../../keys/signed-message.ts'
-import { areEqual, dataIn } from '../../keys/spending-conditions.ts'
+import { dataIn } from '../../keys/spending-conditions.ts'
 import { RpcError } from '../../rpc-error.ts'
 import { bytesFrom, publicKeyFrom, scriptFrom } from '../argument-decoding.ts'
 import { checkedTextsFrom, rangeFrom } from '../descriptor-arguments.ts'
@@ -104,7 +104,7 @@ export const addressMethods: Methods = {
       if (!/^([a-z\d+/]{4})*([a-z\d+/]{2}==|[a-z\d+/]{3}=)?$/i.test(args.text('signature')))
         throw new RpcError('typeError', 'Malformed base64 encoding')
       const signer = signerOf(args.text('message'), args.text('signature'))
-      return signer !== undefined && areEqual(outputScript('legacy', signer), scriptPubKey)
+      return signer !== undefined && equalBytes(outputScript('legacy', signer), scriptPubKey)
     },
   },
 }

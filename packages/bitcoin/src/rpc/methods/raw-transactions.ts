@@ -1,8 +1,9 @@
+import { equalBytes } from '@quorate/core/model'
 import { inScriptHash, inWitnessScriptHash } from '../../keys/output-scripts.ts'
 import { decodePrivateKey } from '../../keys/private-key.ts'
 import { scriptKind } from '../../keys/script-kind.ts'
 import { signed, withSignaturesOf } from '../../keys/signing.ts'
-import { areEqual, type SigningData } from '../../keys/spending-conditions.ts'
+import type { SigningData } from '../../keys/spending-conditions.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { RpcError } from '../../rpc-error.ts'
 import { Amount, satoshisOf } from '../amount.ts'
@@ -76,7 +77,7 @@ function signDraft(
     (outpoint) => prevouts.find((coin) => coin.outpoint === outpoint) ?? node.coin(outpoint),
   )
   const known = (script: Uint8Array) => ({
-    ...prevouts.find(({ lockingScript }) => areEqual(lockingScript, script)),
+    ...prevouts.find(({ lockingScript }) => equalBytes(lockingScript, script)),
     ...signingDataOf(script),
   })
   return signingResult(signed(transaction, spent, known, hashTypeFrom(args)), spent)
@@ -91,10 +92,10 @@ function checkInnerScripts(args: RpcArguments): void {
   const script = witnessScript ?? redeemScript
   if (script === undefined || !scriptKind(scriptPubKey).endsWith('scripthash')) return
   const program = inWitnessScriptHash(script)
-  if (redeemScript && ![script, program].some((one) => areEqual(one, redeemScript)))
+  if (redeemScript && ![script, program].some((one) => equalBytes(one, redeemScript)))
     throw new RpcError('invalidParameter', 'redeemScript does not correspond to witnessScript')
   const forms = [program, inScriptHash(program), inScriptHash(script)]
-  if (!forms.some((one) => areEqual(one, scriptPubKey)))
+  if (!forms.some((one) => equalBytes(one, scriptPubKey)))
     throw new RpcError('invalidParameter', 'redeemScript/witnessScript does not match scriptPubKey')
 }
 
@@ -107,7 +108,9 @@ function prevoutFrom(node: RegtestNode, args: RpcArguments) {
   const value = args.has('amount') ? satoshisOf(args.value('amount')) : node.coin(outpoint)?.value
   // Only legacy signatures do not commit to the amount.
   const inner =
-    redeemScript && areEqual(inScriptHash(redeemScript), scriptPubKey) ? redeemScript : scriptPubKey
+    redeemScript && equalBytes(inScriptHash(redeemScript), scriptPubKey)
+      ? redeemScript
+      : scriptPubKey
   if (value === undefined && /witness|scripthash/.test(scriptKind(inner)))
     throw new RpcError('typeError', `Missing amount for ${outpoint}`)
   // `createmultisig` calls a witness script `redeemScript` too.

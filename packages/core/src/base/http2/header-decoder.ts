@@ -1,5 +1,6 @@
 // Decodes the header compression of HTTP/2 (HPACK, RFC 7541).
 
+import { equalBytes } from '../equal-bytes.ts'
 import { type HeaderField, huffmanLengths, staticFields } from './hpack-tables.ts'
 
 interface Limits {
@@ -51,7 +52,7 @@ export class HeaderDecoder {
    * @throws HpackError
    */
   decode(block: Uint8Array): readonly HeaderField[] {
-    if (this.#last && areEqual(this.#last.block, block)) return this.#last.fields
+    if (this.#last && equalBytes(this.#last.block, block)) return this.#last.fields
     this.#hasTableChanged = false
     const fields = this.#fieldsOf(block)
     this.#last = this.#hasTableChanged ? undefined : { block: new Uint8Array(block), fields }
@@ -165,10 +166,4 @@ function latin1Text(bytes: Uint8Array): string {
   let text = ''
   for (const byte of bytes) text += String.fromCharCode(byte)
   return text
-}
-
-function areEqual(one: Uint8Array, other: Uint8Array): boolean {
-  if (one.length !== other.length) return false
-  for (let index = 0; index < one.length; index += 1) if (one[index] !== other[index]) return false
-  return true
 }

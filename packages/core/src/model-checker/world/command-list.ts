@@ -1,5 +1,6 @@
+import { equalBytes } from '../../base/equal-bytes.ts'
 import { decode, encode, list } from '../../model/schema/index.ts'
-import { bytes, equalBytes } from '../../model/schema/scalars.ts'
+import { bytes } from '../../model/schema/scalars.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
 
 /** The result of a read of a `CommandList`. */

@@ -1,3 +1,4 @@
+export { equalBytes } from '../../base/equal-bytes.ts'
 export { ascendingNodes, byNode, map, nodeSet, perNode, set } from './collections.ts'
 export {
   type Kinds,
@@ -14,18 +15,7 @@ export { checkNoFieldForgotten, checkNothingForgotten, ForgottenPart } from './f
 export { finish, mix, mixBytes, mixNumber, mixText } from './hash.ts'
 export { Reader } from './reader.ts'
 
-export {
-  bigNatural,
-  bool,
-  bytes,
-  equalBytes,
-  int,
-  natural,
-  nodeId,
-  oneOf,
-  padding,
-  text,
-} from './scalars.ts'
+export { bigNatural, bool, bytes, int, natural, nodeId, oneOf, padding, text } from './scalars.ts'
 export { durable, immutable, type SharedType, type SharedValue, shared } from './shared.ts'
 export {
   decode,

@@ -1,3 +1,4 @@
+import { equalBytes } from '../../base/equal-bytes.ts'
 import { toHex } from '../../base/hex.ts'
 import { DecodeError } from './decode-error.ts'
 import { mix, mixBytes, mixNumber, mixText } from './hash.ts'
@@ -123,14 +124,6 @@ export const bytes: Type<Uint8Array> = {
   freeze: nothing,
   view: toHex,
   rename: unchanged,
-}
-
-/** Whether two byte arrays have the same contents. */
-export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
-  if (left === right) return true
-  if (left.length !== right.length) return false
-  for (let i = 0; i < left.length; i += 1) if (left[i] !== right[i]) return false
-  return true
 }
 
 /**

@@ -1,3 +1,4 @@
+import { median } from '../../../base/intervals.ts'
 import { formatInteger, formatNumber } from '../../../base/quantity.ts'
 import { decimalSign, isBare, msIn } from './latency-cell.ts'
 import { completed, isMeasured, type MeasuredNetwork } from './measured-network.ts'
@@ -74,19 +75,17 @@ function networkOf(pairs: readonly Pair[], notify?: (sentence: string) => void):
     else samples[from]?.set(to, [durationMs])
     if (samplesMs && samplesMs[0] !== durationMs) example ??= { pair, samplesMs }
   }
-  const medians = samples.map((row) => new Map([...row].map(([to, all]) => [to, median(all)])))
+  const medians = samples.map((row) => new Map([...row].map(([to, all]) => [to, medianOf(all)])))
   const network = completed(regions, medians)
   if (example) notify?.(medianNotice(example.pair, example.samplesMs))
   return network
 }
 
-function median(values: readonly number[]): number {
-  const sorted = Float64Array.from(values).sort()
-  const middle = (sorted.length - 1) / 2
-  return ((sorted[Math.floor(middle)] as number) + (sorted[Math.ceil(middle)] as number)) / 2
+function medianOf(values: readonly number[]): number {
+  return median(values.toSorted((left, right) => left - right)).value
 }
 
 function medianNotice({ from, to }: Pair, samplesMs: readonly number[]): string {
-  const example = `${formatNumber(median(samplesMs))} ms from '${from}' to '${to}', of ${formatInteger(samplesMs.length)} samples`
+  const example = `${formatNumber(medianOf(samplesMs))} ms from '${from}' to '${to}', of ${formatInteger(samplesMs.length)} samples`
   return `the table has repeated samples, so each direction gets their median, such as ${example}`
 }
