@@ -11,7 +11,7 @@ import { referenceModels } from '@quorate/core/model-checker/models/reference-mo
 import { protocolNamed } from '@quorate/core/protocols'
 import { isTiny, sized } from './size.ts'
 
-interface World {
+interface BenchmarkWorld {
   readonly name: string
   readonly options: ExploreOptions
   readonly uniqueStates: number
@@ -26,7 +26,7 @@ const [paxos, raft] = ['paxos', 'raft'].map((name) => protocolNamed(name) as Pro
 ]
 const whole = (value: number): string => Math.round(value).toLocaleString('en-US')
 
-function modelWorld(name: string, parameters: { readonly [name: string]: number }): World {
+function modelWorld(name: string, parameters: { readonly [name: string]: number }): BenchmarkWorld {
   const model = referenceModels.find((one) => one.name === name)
   const uniqueStates = model?.expectedStates(parameters)
   if (!model || uniqueStates === undefined) throw new Error(`nobody has counted ${name}`)
@@ -34,7 +34,7 @@ function modelWorld(name: string, parameters: { readonly [name: string]: number 
   return { name: `${name}, ${value} ${what}`, options: model.options(parameters), uniqueStates }
 }
 
-function ownWorld(name: string, uniqueStates: number): World {
+function ownWorld(name: string, uniqueStates: number): BenchmarkWorld {
   const world = paxos.worlds?.find((one) => one.name === name)
   if (!world) throw new Error(`Paxos has no world '${name}'`)
   const options = worldOptions(paxos, world)
@@ -47,7 +47,7 @@ const raftElections = {
   bounds: { timeouts: { election: 2 } },
 } satisfies ExploreOptions
 
-const worlds: readonly World[] = [
+const worlds: readonly BenchmarkWorld[] = [
   modelWorld('paxos-register', { clients: 2 }),
   modelWorld('paxos-register', { clients: 3 }),
   modelWorld('two-phase-commit', { managers: 5 }),
@@ -61,7 +61,7 @@ function occupiedBytes(): number {
   return arrayBuffers + heapUsed
 }
 
-function explored({ options, name, uniqueStates }: World): Exploration<AnyNode> {
+function explored({ options, name, uniqueStates }: BenchmarkWorld): Exploration<AnyNode> {
   const exploration = new Exploration(options)
   exploration.advance(Number.POSITIVE_INFINITY)
   const result = exploration.result()
@@ -73,7 +73,7 @@ function explored({ options, name, uniqueStates }: World): Exploration<AnyNode> 
 }
 
 /** The fastest of a few explorations, in seconds of processor time and of wall time. */
-function fastest(world: World): { readonly processor: number; readonly wall: number } {
+function fastest(world: BenchmarkWorld): { readonly processor: number; readonly wall: number } {
   let processor = Number.POSITIVE_INFINITY
   let wall = Number.POSITIVE_INFINITY
   for (let i = 0; i < repetitions; i += 1) {
@@ -87,7 +87,7 @@ function fastest(world: World): { readonly processor: number; readonly wall: num
   return { processor, wall }
 }
 
-function measure(world: World): void {
+function measure(world: BenchmarkWorld): void {
   const before = occupiedBytes()
   const exploration = explored(world)
   const bytes = occupiedBytes() - before
@@ -109,4 +109,4 @@ if (chosen === undefined) {
     const { status } = spawnSync(process.execPath, again, { stdio: 'inherit' })
     if (status !== 0) process.exitCode = 1
   }
-} else measure(worlds[Number(chosen)] as World)
+} else measure(worlds[Number(chosen)] as BenchmarkWorld)

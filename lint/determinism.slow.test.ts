@@ -79,7 +79,7 @@ plant(inCore, 'a host may import the model', "export { toHex } from '../base/hex
 plant(
   'packages/core/src/model/testing',
   'tests may import from every floor',
-  "export { World } from '../../simulator/world.ts'",
+  "export { Simulator } from '../../simulator/simulator.ts'",
 )
 
 const exactMath = 'quorate(exact-math-only)'

@@ -65,7 +65,7 @@ test.for(recordedIn<{ readonly link: string }>('0.8.0/links/sandbox.json'))(
     for (const action of shared.actions) network.act(action)
     const { bank, microsUntilFinal, nodes } = network.snapshot()
     const balances = nodes.map((node) => node?.balances ?? null)
-    const traceHash = network.world.trace.hash
+    const traceHash = network.simulator.trace.hash
     expect({ traceHash, bank, microsUntilFinal, balances }).toEqual(recorded)
   },
 )

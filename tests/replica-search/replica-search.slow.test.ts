@@ -64,7 +64,7 @@ test('a release that computes another result is stopped', async () => {
 })
 
 /** Requests of the kinds that the search draws, in an order that triggers a bug with any seed. */
-interface Scenario {
+interface BugTrigger {
   readonly name: string
   readonly bug: PlantedBug
   readonly requests: readonly Request[]
@@ -74,7 +74,7 @@ interface Scenario {
   readonly safeguard: Case
 }
 
-const scenarios: Scenario[] = [
+const scenarios: BugTrigger[] = [
   {
     name: 'a restore beside a running cluster',
     bug: restoredDirectoryIgnoresPeers,

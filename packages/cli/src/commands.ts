@@ -9,10 +9,10 @@ interface CommandEntry {
   /** Whether an argument may name a protocol in a file, which is then run as code. */
   readonly loadsProtocols?: true
   /**
-   * Present if the command may run a user's code. A server gets no supervisor, since other programs know it by its
-   * process. `linearizable` has a process for its model, and the commands for stored data only load the file.
+   * Present if the command may run a user's code. A server stays in the same process, since other programs know it by
+   * that process. `linearizable` has a process for its model, and the commands for stored data only load the file.
    */
-  readonly usersCode?: 'supervised' | 'unsupervised'
+  readonly usersCode?: 'child-process' | 'same-process'
   readonly load: () => Promise<(program: Command) => void>
 }
 
@@ -29,21 +29,21 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     group: learn,
     description: 'list the protocols, their guarantees and the available faults',
     loadsProtocols: true,
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/list.ts')).addList,
   },
   lab: {
     group: learn,
     description: 'open the book, the lab and the manual in the browser',
     loadsProtocols: true,
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/lab.ts')).addLab,
   },
   compare: {
     group: learn,
     description: 'compare protocols on the same network and workload',
     loadsProtocols: true,
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/compare.ts')).addCompare,
   },
   reproduce: {
@@ -55,14 +55,14 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     group: test,
     description: 'run one deterministic simulation and check its properties',
     loadsProtocols: true,
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/run.ts')).addRun,
   },
   sweep: {
     group: test,
     description: 'simulate many seeds and settings, and shrink the failures',
     loadsProtocols: true,
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/sweep.ts')).addSweep,
   },
   check: {
@@ -70,26 +70,26 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     description:
       'find bugs in a protocol: simulate it, model-check small configurations, and sample larger ones',
     loadsProtocols: true,
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/check.ts')).addCheck,
   },
   incentives: {
     group: test,
     description: 'test your own chain: its pace, when cheating pays, and when a payment is safe',
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/incentives.ts')).addIncentives,
   },
   replay: {
     group: test,
     description: 'replay or inspect a recorded trace or a counterexample',
     loadsProtocols: true,
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/replay.ts')).addReplay,
   },
   linearizable: {
     group: test,
     description: 'check a recorded history for linearizability',
-    usersCode: 'unsupervised',
+    usersCode: 'same-process',
     load: async () => (await import('./commands/linearizable.ts')).addLinearizable,
   },
   transactions: {
@@ -101,7 +101,7 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     group: test,
     description:
       'test ordinary Node.js servers, or nodes in any language with Maelstrom’s workloads',
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/test.ts')).addTest,
   },
   new: {
@@ -113,13 +113,13 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     group: test,
     description: 'do the work of distributed sweeps and checks',
     loadsProtocols: true,
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/worker.ts')).addWorker,
   },
   up: {
     group: operate,
     description: 'start a local cluster, with one process per node',
-    usersCode: 'unsupervised',
+    usersCode: 'same-process',
     load: async () => (await import('./commands/up.ts')).addUp,
   },
   down: {
@@ -130,7 +130,7 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   node: {
     group: operate,
     description: 'run one node of a cluster',
-    usersCode: 'unsupervised',
+    usersCode: 'same-process',
     load: async () => (await import('./commands/node.ts')).addNode,
   },
   etcd: {
@@ -151,19 +151,19 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   backup: {
     group: operate,
     description: 'save the store to a file',
-    usersCode: 'unsupervised',
+    usersCode: 'same-process',
     load: async () => (await import('./commands/backup.ts')).addBackup,
   },
   restore: {
     group: operate,
     description: "create a new cluster's data from a backup",
-    usersCode: 'unsupervised',
+    usersCode: 'same-process',
     load: async () => (await import('./commands/restore.ts')).addRestore,
   },
   recover: {
     group: operate,
     description: 'create a new cluster from the survivors after a majority is lost',
-    usersCode: 'unsupervised',
+    usersCode: 'same-process',
     load: async () => (await import('./commands/recover.ts')).addRecover,
   },
   certificates: {
@@ -174,7 +174,7 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   chaos: {
     group: operate,
     description: 'inject crashes, partitions and disk faults into real processes',
-    usersCode: 'supervised',
+    usersCode: 'child-process',
     load: async () => (await import('./commands/chaos.ts')).addChaos,
   },
   get: {

@@ -11,14 +11,14 @@ import { withTypedFlag } from './input/typed-flag.ts'
 import { mistakenCommand, quotingHint, typingHint } from './input/typing-hints.ts'
 import { guardStandardStreams } from './output/standard-streams.ts'
 import { stripControlSequences } from './output/terminal-output.ts'
-import { Interrupted } from './process/interrupted.ts'
 import {
   ignoresSignals,
-  isSupervised,
-  supervisorFd,
-  useSupervisorsStandardError,
-} from './process/supervised.ts'
-import { needsSupervisor, supervise } from './process/supervisor.ts'
+  isChildProcess,
+  parentFd,
+  useParentsStandardError,
+} from './process/child-process.ts'
+import { Interrupted } from './process/interrupted.ts'
+import { needsChildProcess, runInChildProcess } from './process/parent-process.ts'
 import { protocolHint } from './user-files/protocol-hint.ts'
 
 const program = new Command('quorate')
@@ -48,7 +48,7 @@ Examples:
   quorate list raft`,
   )
 
-if (isSupervised) useSupervisorsStandardError()
+if (isChildProcess) useParentsStandardError()
 setProtocolHint(protocolHint)
 stripControlSequences(process.stdout)
 stripControlSequences(process.stderr)
@@ -81,7 +81,8 @@ const called = words.find((word) => !word.startsWith('-') && word !== 'help')
 
 const { loadsProtocols, usersCode } = commands[called ?? ''] ?? {}
 
-if (usersCode === 'supervised' && !isSupervised && needsSupervisor(words)) await supervise()
+if (usersCode === 'child-process' && !isChildProcess && needsChildProcess(words))
+  await runInChildProcess()
 else await runCommand()
 
 async function runCommand(): Promise<void> {
@@ -104,7 +105,7 @@ async function runCommand(): Promise<void> {
 async function startWatchdog(command: Command): Promise<void> {
   const { watchProcess } = await import('@quorate/engines/process/watchdog/watchdog')
   const { takeCallLimit } = await import('./process/call-limit-flag.ts')
-  watchProcess(takeCallLimit(command), exitWith, isSupervised ? supervisorFd : undefined)
+  watchProcess(takeCallLimit(command), exitWith, isChildProcess ? parentFd : undefined)
 }
 
 function exitWith(error: unknown): void {

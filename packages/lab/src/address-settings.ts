@@ -1,7 +1,7 @@
 import type { Micros } from '@quorate/core/model'
 import { parseDuration } from '@quorate/core/simulator'
 import { localFileSetting, recordingSetting } from './served-files.ts'
-import { type Setting, textOf } from './setting-texts.ts'
+import { type SettingText, textOf } from './setting-texts.ts'
 
 /** Each of these determines the whole screen, so it allows no other setting. */
 const completeSettings = ['map', 'file', recordingSetting, localFileSetting]
@@ -9,7 +9,7 @@ const completeSettings = ['map', 'file', recordingSetting, localFileSetting]
 const pageSettings = [...completeSettings, 'at', 'compare', 'challenge', 'exact', 'drawn']
 
 /** @throws RangeError for a setting that would have no effect */
-export function checkPageSettings(settings: readonly Setting[]): void {
+export function checkPageSettings(settings: readonly SettingText[]): void {
   const names = settings.map(([name]) => name)
   const repeated = pageSettings.find((name) => names.indexOf(name) !== names.lastIndexOf(name))
   if (repeated !== undefined) throw new RangeError(`${repeated} is given twice: give it once`)
@@ -23,7 +23,7 @@ export function checkPageSettings(settings: readonly Setting[]): void {
  * Parses the `at` setting: a duration such as `400ms`, or a number of seconds.
  * @throws RangeError if it is neither
  */
-export function momentOf(settings: readonly Setting[]): Micros | undefined {
+export function momentOf(settings: readonly SettingText[]): Micros | undefined {
   const at = textOf(settings, 'at')
   if (at === undefined) return undefined
   const isSeconds = /^(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?s?$/.test(at)

@@ -1,7 +1,7 @@
 import { replayCommand, withDrawnSettings } from '@quorate/core/experiments'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { fragmentOf, type Setting, scenarioOf, settingsOf } from './scenario-address.ts'
+import { fragmentOf, type SettingText, scenarioOf, settingsOf } from './scenario-address.ts'
 
 const scenarioAt = (fragment: string) => scenarioOf(settingsOf(fragment))
 
@@ -55,7 +55,7 @@ describe('a scenario in an address', () => {
     const name = fc.string({ unit: letter, minLength: 1, maxLength: 9 })
     const text = fc.string({ unit: letter, maxLength: 9 })
     fc.assert(
-      fc.property(fc.array(fc.tuple(name, text), { maxLength: 5 }), (settings: Setting[]) => {
+      fc.property(fc.array(fc.tuple(name, text), { maxLength: 5 }), (settings: SettingText[]) => {
         expect(settingsOf(`#${fragmentOf(settings)}`)).toEqual(settings)
       }),
     )

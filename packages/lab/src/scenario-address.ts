@@ -15,16 +15,16 @@ import {
   settingFields,
   settingFrom,
 } from '@quorate/core/settings'
-import { type Setting, textOf } from './setting-texts.ts'
+import { type SettingText, textOf } from './setting-texts.ts'
 
-export { fragmentOf, type Setting, settingsOf } from './setting-texts.ts'
+export { fragmentOf, type SettingText, settingsOf } from './setting-texts.ts'
 
 /**
  * Converts settings to a scenario. As on the command line, a chaos run draws the missing settings from its
  * seed, unless `exact` is given. If `drawn` states what the seed drew, the run has those settings instead.
  * @throws ScenarioError if a setting is invalid
  */
-export function scenarioOf(settings: readonly Setting[]): Scenario {
+export function scenarioOf(settings: readonly SettingText[]): Scenario {
   const scenario: { [field: string]: unknown } = {}
   for (const [name, text] of settings) {
     if (name === 'exact' || name === 'drawn') continue

@@ -3,7 +3,7 @@ import { statedScenario } from '@quorate/core/experiments/plan/derived-settings'
 import { expect, test } from 'vitest'
 import { fragmentOf, scenarioOf, settingsOf } from './scenario-address.ts'
 import { exactSettings, withStatedDraws } from './scenario-settings.ts'
-import { type Setting, withSetting } from './setting-texts.ts'
+import { type SettingText, withSetting } from './setting-texts.ts'
 
 test.for([
   { protocol: 'raft', nodes: 3, faults: ['loss:5%@0s'], parameters: { heartbeatMs: 40 } },
@@ -27,8 +27,8 @@ test('an injected fault is added to the interventions of a file', () => {
   ])
 })
 
-const stated = (settings: readonly Setting[]) => statedScenario(planOf(scenarioOf(settings)))
-const linkOf = (settings: readonly Setting[]) =>
+const stated = (settings: readonly SettingText[]) => statedScenario(planOf(scenarioOf(settings)))
+const linkOf = (settings: readonly SettingText[]) =>
   settingsOf(fragmentOf(withStatedDraws(settings, stated(settings))))
 
 test.for([

@@ -1,14 +1,14 @@
 import type { Scenario } from '@quorate/core/experiments'
 import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/core/settings'
-import { fragmentOf, type Setting, textOf, withSetting, withVersion } from './setting-texts.ts'
+import { fragmentOf, type SettingText, textOf, withSetting, withVersion } from './setting-texts.ts'
 
 /** The settings of a scenario that have a flag on the command line. */
-function settingsIn(scenario: Partial<Scenario>): Setting[] {
+function settingsIn(scenario: Partial<Scenario>): SettingText[] {
   return settingFields.flatMap((field) => {
     const name = nameOf(field)
     const value = scenario[field]
     if (name === undefined || value === undefined || value === false) return []
-    return settingTexts(field, value).map((text): Setting => [name, text])
+    return settingTexts(field, value).map((text): SettingText => [name, text])
   })
 }
 
@@ -22,7 +22,7 @@ export function linkOf(scenario: Scenario): string {
  * value holds, as JSON, the fields that no flag can express.
  * @param scenario of the current version
  */
-export function exactSettings(scenario: Scenario): readonly Setting[] {
+export function exactSettings(scenario: Scenario): readonly SettingText[] {
   const { steps, interventions = [], byzantine, faults, chaos, inexactClocks } = scenario
   const unsaid = {
     ...(steps && { steps }),
@@ -44,9 +44,9 @@ export function exactSettings(scenario: Scenario): readonly Setting[] {
  * @param scenario the scenario that these settings gave
  */
 export function withStatedDraws(
-  settings: readonly Setting[],
+  settings: readonly SettingText[],
   scenario: Scenario,
-): readonly Setting[] {
+): readonly SettingText[] {
   const named = withSetting(settings, 'protocol', scenario.protocol)
   if (textOf(settings, 'chaos') === undefined || !scenario.chaos) return named
   const isDrawn = (field: SettingField) => {

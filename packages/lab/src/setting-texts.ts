@@ -1,11 +1,11 @@
 /** One setting of a scenario as text: the name of its command-line flag, and its value. */
-export type Setting = readonly [name: string, text: string]
+export type SettingText = readonly [name: string, text: string]
 
 /**
  * The settings in the fragment of a page's address: `#protocol=raft&nodes=5&chaos&seed=7`.
  * @throws RangeError if the address has an invalid escape
  */
-export function settingsOf(fragment: string): Setting[] {
+export function settingsOf(fragment: string): SettingText[] {
   const parts = fragment
     .replace(/^#/, '')
     .split('&')
@@ -27,7 +27,7 @@ function decoded(text: string): string {
 }
 
 /** The fragment of these settings, without `#`. It escapes only what an address must escape. */
-export function fragmentOf(settings: readonly Setting[]): string {
+export function fragmentOf(settings: readonly SettingText[]): string {
   const parts = settings.map(([name, text]) => {
     const encodedName = encodeURIComponent(name.toWellFormed())
     return text === '' ? encodedName : `${encodedName}=${readablyEncoded(text)}`
@@ -42,18 +42,18 @@ function readablyEncoded(text: string): string {
 }
 
 /** The text of the first setting with this name. */
-export function textOf(settings: readonly Setting[], name: string): string | undefined {
+export function textOf(settings: readonly SettingText[], name: string): string | undefined {
   return settings.find(([other]) => other === name)?.[1]
 }
 
 /** Replaces one setting in its position, or removes it if the text is empty. */
 export function withSetting(
-  settings: readonly Setting[],
+  settings: readonly SettingText[],
   name: string,
   text: string,
-): readonly Setting[] {
+): readonly SettingText[] {
   const index = settings.findIndex(([other]) => other === name)
-  const changed: readonly Setting[] = text === '' ? [] : [[name, text]]
+  const changed: readonly SettingText[] = text === '' ? [] : [[name, text]]
   if (index < 0) return [...settings, ...changed]
   return [
     ...settings.slice(0, index),
@@ -63,8 +63,8 @@ export function withSetting(
 }
 
 /** Adds the version of the format if a link of 0.8 with the same settings would mean another run. */
-export function withVersion(settings: readonly Setting[]): readonly Setting[] {
-  const isNeeded = ([name, text]: Setting) =>
+export function withVersion(settings: readonly SettingText[]): readonly SettingText[] {
+  const isNeeded = ([name, text]: SettingText) =>
     name === 'chaos' || name === 'exact' || (name === 'fault' && /@[0.]+(?![\d.])/.test(text))
   return settings.some(isNeeded) ? withSetting(settings, 'version', '2') : settings
 }

@@ -26,7 +26,7 @@ export interface State {
   readonly used: { readonly [event: string]: number }
 }
 
-export interface Setting {
+export interface ClusterConfig {
   readonly table: Table
   readonly parameter: number
   /** When a record is durable. With `after the step`, an eager message still leaves before the messages that wait. */
@@ -60,7 +60,7 @@ export function stopped(size: number): State {
 }
 
 export function afterInput(
-  { table, parameter, durable, draw }: Setting,
+  { table, parameter, durable, draw }: ClusterConfig,
   state: State,
   self: number,
   input: Input,

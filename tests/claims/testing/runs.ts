@@ -5,8 +5,8 @@ import {
   afterCrash,
   afterInput,
   afterSync,
+  type ClusterConfig,
   nodeAt,
-  type Setting,
   type State,
   stopped,
   withoutMessage,
@@ -47,8 +47,8 @@ function requestedValue(request: Claim['requests'][number]): string {
 export class Runs {
   readonly #table: Table
   readonly #claim: Claim
-  /** One setting for each value that `random` may return. */
-  readonly #settings: readonly Setting[]
+  /** One configuration for each value that `random` may return. */
+  readonly #configs: readonly ClusterConfig[]
 
   constructor(table: Table, claim: Claim) {
     const { conditions, parameters } = claim
@@ -57,8 +57,8 @@ export class Runs {
     this.#table = table
     this.#claim = claim
     const durable = conditions.instantDisk ? 'after the step' : 'at any later time'
-    const setting = { table, parameter: parameters.mode ?? 0, durable } as const
-    this.#settings = (conditions.draws ?? [0, 0.5, 0.99]).map((draw) => ({ ...setting, draw }))
+    const config = { table, parameter: parameters.mode ?? 0, durable } as const
+    this.#configs = (conditions.draws ?? [0, 0.5, 0.99]).map((draw) => ({ ...config, draw }))
   }
 
   /** The state after the opening. During the opening, no record stays unsynced, and every draw has the first value. */
@@ -68,19 +68,19 @@ export class Runs {
     // takes it to be older, unless the disk is instant and the channels reorder.
     const durable =
       conditions.instantDisk && this.#table.channels.reorder ? 'at once' : 'after the step'
-    const setting: Setting = {
+    const config: ClusterConfig = {
       draw: 0,
       parameter: 0,
-      ...this.#settings[0],
+      ...this.#configs[0],
       table: this.#table,
       durable,
     }
     let state = stopped(nodes)
-    for (let id = 0; id < nodes; id++) state = afterInput(setting, state, id, { kind: 'start' })
+    for (let id = 0; id < nodes; id++) state = afterInput(config, state, id, { kind: 'start' })
     // No table sends a message when it starts, so `started` and `settled` are the same.
     for (const event of typeof conditions.opening === 'object' ? conditions.opening : []) {
       if ('timeout' in event)
-        state = afterInput(setting, state, event.node, {
+        state = afterInput(config, state, event.node, {
           kind: event.timeout === 'tick' ? 'tick' : 'tock',
         })
       else if ('crash' in event) state = afterCrash(state, event.crash)
@@ -90,11 +90,11 @@ export class Runs {
         const id = event.node ?? request?.nodes[0]
         if (!request || id === undefined)
           throw new Error(`the opening sends request ${event.put}, which the claim lacks`)
-        state = afterInput(setting, state, id, { kind: 'request', value: requestedValue(request) })
+        state = afterInput(config, state, id, { kind: 'request', value: requestedValue(request) })
         state = { ...state, used: { ...state.used, [`request ${event.put}`]: 1 } }
       } else if ('settle' in event && event.settle === 'all') {
         for (let [message] = state.network; message; [message] = state.network)
-          state = afterInput(setting, withoutMessage(state, 0), message.to, message)
+          state = afterInput(config, withoutMessage(state, 0), message.to, message)
       } else throw new NotModelled('an event of the opening')
     }
     return state
@@ -131,10 +131,9 @@ export class Runs {
 
   *#inputs(states: readonly State[], id: number, input: Input, remark = ''): Generator<Move> {
     const event = `${id}: ${input.kind}${'value' in input ? ` ${input.value}` : ''}${remark}`
-    const settings =
-      input.kind === this.#table.drawsOn ? this.#settings : this.#settings.slice(0, 1)
+    const settings = input.kind === this.#table.drawsOn ? this.#configs : this.#configs.slice(0, 1)
     for (const state of states)
-      for (const setting of settings) yield [event, afterInput(setting, state, id, input)]
+      for (const config of settings) yield [event, afterInput(config, state, id, input)]
   }
 
   *#requests(state: State, id: number): Generator<Move> {

@@ -79,13 +79,13 @@ export async function sweep(
   options: SweepOptions,
 ): Promise<SweepResult> {
   const result: SweepResult = { cases: 0, outcomes: {}, damages: new Set(), findings: [] }
-  const plans = planTrials(recorded, options)
+  const damageCases = drawDamageCases(recorded, options)
   const isOver = () =>
     result.cases >= options.cases || result.findings.some((finding) => options.stopsAt?.(finding))
   const work = async (worker: number) => {
     const workspace = await Workspace.create(join(options.folder, `trials-${worker}`))
     while (!isOver()) {
-      await runTrial(plans.next().value, workspace, result, options.folder)
+      await runTrial(damageCases.next().value, workspace, result, options.folder)
       workspace.clear()
       options.progress?.(result)
     }
@@ -94,7 +94,7 @@ export async function sweep(
   return result
 }
 
-interface Plan {
+interface DamageCase {
   readonly cluster: RecordedCluster
   readonly intact: CrashState
   readonly damaged: CrashState
@@ -104,10 +104,10 @@ interface Plan {
 }
 
 /** Goes through each cluster, kind of file and kind of damage, again and again. The rest of a trial is random. */
-function* planTrials(
+function* drawDamageCases(
   recorded: readonly RecordedCluster[],
   { seed, file }: SweepOptions,
-): Generator<Plan, never> {
+): Generator<DamageCase, never> {
   const random = mulberry32(seed)
   const combinations = recorded.flatMap((cluster) => {
     const names = cluster.own.states.flatMap(({ directories }) =>
@@ -131,17 +131,17 @@ function* planTrials(
       .map((one) => ({ ...one, rank: random() }))
       .sort((left, right) => left.rank - right.rank)
     for (const { cluster, name, kind } of shuffled) {
-      const plan = planTrial(cluster, { name, kind }, mulberry32(below(2 ** 32, random)))
-      if (plan) yield plan
+      const damageCase = drawDamageCase(cluster, { name, kind }, mulberry32(below(2 ** 32, random)))
+      if (damageCase) yield damageCase
     }
   }
 }
 
-function planTrial(
+function drawDamageCase(
   cluster: RecordedCluster,
   first: Omit<Damage, 'member'>,
   random: Random,
-): Plan | undefined {
+): DamageCase | undefined {
   const { states } = cluster.own
   const locations = states.flatMap(({ directories }, time) =>
     directories.flatMap(({ files }, member) =>
@@ -163,17 +163,17 @@ function planTrial(
     }
     return withDamage(state, one, sources, random)
   }
-  const plan = { cluster, intact, damaged: intact, damages: [], random }
-  if (random() < 0.05) return plan
+  const damageCase = { cluster, intact, damaged: intact, damages: [], random }
+  if (random() < 0.05) return damageCase
   const one = { ...file, kind: first.kind }
   const once = damage(intact, one)
   if (once === undefined) return undefined
   const other = secondDamage(once, one, random)
   const twice = other && damage(once, other)
   return twice
-    ? { ...plan, damaged: twice, damages: [one, other] }
+    ? { ...damageCase, damaged: twice, damages: [one, other] }
     : {
-        ...plan,
+        ...damageCase,
         damaged: once,
         damages: [one],
         earlier: lastStateBefore(once, one, states.slice(0, time + 1)),
@@ -215,12 +215,12 @@ function secondDamage(
 }
 
 async function runTrial(
-  plan: Plan,
+  damageCase: DamageCase,
   workspace: Workspace,
   result: SweepResult,
   folder: string,
 ): Promise<void> {
-  const { cluster, damaged, damages, random } = plan
+  const { cluster, damaged, damages, random } = damageCase
   const count = (use: Use, outcome: Outcome) => {
     const counts = result.outcomes[use] ?? {}
     result.outcomes[use] = { ...counts, [outcome]: (counts[outcome] ?? 0) + 1 }
@@ -228,7 +228,7 @@ async function runTrial(
   }
   for (const { name, kind } of damages) result.damages.add(`${kindOf(name)}: ${kind}`)
   const trial = new Trial({
-    ...plan,
+    ...damageCase,
     subject: cluster.subject,
     backup: cluster.own.backup,
     workspace,

@@ -61,7 +61,7 @@ async function mineFirstBlocks(
   const { host, machine } = node
   node.start()
   for (const { name, seed } of turns) {
-    machine.plan.name = name
+    machine.policy.name = name
     const payTo = keyOfSeed(seed).scriptPubKey
     const header = await solve(host.step(() => machine.template({ payTo })))
     host.step(() => machine.mined(header))

@@ -27,7 +27,7 @@ import type { Rejection } from '../policy/rejection.ts'
 import { withName } from './miner-name.ts'
 
 /** What the node's owner has decided about mining. */
-interface MiningPlan {
+interface MiningPolicy {
   name: string
   isMining: boolean
   /** The next block's reward script. During an attack, also its parent and its transactions. */
@@ -38,7 +38,7 @@ interface MiningPlan {
 
 /** Nakamoto consensus on a private network: it mines all the time, and its peers are strangers. */
 export class NetworkMachine extends RegtestMachine {
-  get plan(): MiningPlan {
+  get policy(): MiningPolicy {
     return inArena(this, 'mining plan', () => ({ name: '', isMining: false, order: () => ({}) }))
   }
 
@@ -54,27 +54,27 @@ export class NetworkMachine extends RegtestMachine {
   // Mining.
 
   override mines(): boolean {
-    return this.plan.isMining
+    return this.policy.isMining
   }
 
   override mineOn(tip: BlockEntry): void {
-    super.mineOn(this.plan.order().parent ?? tip)
+    super.mineOn(this.policy.order().parent ?? tip)
   }
 
-  override template(order = this.plan.order()): Uint8Array {
+  override template(order = this.policy.order()): Uint8Array {
     return super.template(order)
   }
 
   override mined(header: Uint8Array): void {
     super.mined(header)
     const entry = this.entryOf(decodeHeader(header).id)
-    if (entry !== undefined) this.plan.mined?.(entry)
+    if (entry !== undefined) this.policy.mined?.(entry)
     // A block beside the active chain changes no tip, but the next one may need another difficulty.
     this.mineOn(this.tip)
   }
 
   override coinbase(height: number, fees: number, payTo?: Uint8Array): Transaction {
-    return withName(super.coinbase(height, fees, payTo), this.plan.name)
+    return withName(super.coinbase(height, fees, payTo), this.policy.name)
   }
 
   override commitsToWitnesses(_parent: BlockEntry, chosen: readonly Transaction[]): boolean {

@@ -22,8 +22,8 @@ export class NodeMiner {
       },
     })
     host.miner = this.#work
-    machine.plan.order = () => ({ payTo: stored.key.scriptPubKey, ...this.#takeBack?.order })
-    machine.plan.mined = (entry) => {
+    machine.policy.order = () => ({ payTo: stored.key.scriptPubKey, ...this.#takeBack?.order })
+    machine.policy.mined = (entry) => {
       this.#takeBack?.extend(entry)
       log(`Mined block ${entry.height}${machine.isActive(entry) ? '' : ' of a secret branch'}.`)
     }
@@ -54,8 +54,8 @@ export class NodeMiner {
   restart(): void {
     const { node, settings } = this.#stored
     const { host, machine } = node
-    machine.plan.name = settings.name
-    machine.plan.isMining = settings.hasChain && this.#hashesPerSecond > 0
+    machine.policy.name = settings.name
+    machine.policy.isMining = settings.hasChain && this.#hashesPerSecond > 0
     host.stopMining()
     host.step(() => machine.mineOn(machine.tip))
   }

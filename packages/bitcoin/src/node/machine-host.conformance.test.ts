@@ -3,10 +3,10 @@
  * joins several hosts, and supplies what lies outside the class: node ids, the network and the log.
  */
 import {
+  type HostConfig,
   type HostListener,
   type HostUnderTest,
   hostConformance,
-  type Setting,
   type SystemUnderTest,
 } from '@quorate/core/conformance/testing'
 import type { AnyNode, AnyNodeClass, Micros, NodeId, Outcome, RequestId } from '@quorate/core/model'
@@ -26,14 +26,14 @@ class MachineHosts implements SystemUnderTest {
   readonly #running = new Map<NodeId, { host: MachineHost; node: AnyNode }>()
   readonly #disks: NakamotoRecord[][]
   readonly #nodeClass: AnyNodeClass
-  readonly #setting: Setting
+  readonly #config: HostConfig
   readonly #audience: HostListener
 
-  constructor(nodeClass: AnyNodeClass, setting: Setting, audience: HostListener) {
+  constructor(nodeClass: AnyNodeClass, config: HostConfig, audience: HostListener) {
     this.#nodeClass = nodeClass
-    this.#setting = setting
+    this.#config = config
     this.#audience = audience
-    this.#ids = Array.from({ length: setting.nodes }, (_, id) => id)
+    this.#ids = Array.from({ length: config.nodes }, (_, id) => id)
     this.#disks = this.#ids.map(() => [])
     for (const id of this.#ids) this.restart(id)
   }
@@ -43,7 +43,7 @@ class MachineHosts implements SystemUnderTest {
       policy: defaultPolicy,
       chain: regtestChain(),
       clock: new NodeClock(),
-      random: new SeededRandom(`${this.#setting.seed} ${id}`),
+      random: new SeededRandom(`${this.#config.seed} ${id}`),
       output: (output) => this.#audience.output(id, output),
       pooled: () => {},
     })
@@ -94,7 +94,7 @@ class MachineHosts implements SystemUnderTest {
     setTimeout(() => {
       const receiver = this.#running.get(to)
       if (receiver !== undefined) action(receiver.host, receiver.node)
-    }, this.#setting.linkMicros / 1_000)
+    }, this.#config.linkMicros / 1_000)
   }
 
   #attachLog(id: NodeId, host: MachineHost): void {
@@ -107,7 +107,7 @@ class MachineHosts implements SystemUnderTest {
           if (this.#running.get(id)?.host !== host) return
           log.durable = disk.push(record)
           host.becameDurable(log.durable)
-        }, this.#setting.syncMicros / 1_000)
+        }, this.#config.syncMicros / 1_000)
         log.appended += 1
         return log.appended
       },
@@ -149,7 +149,7 @@ const machineHost: HostUnderTest = {
     signatures: 'keys belong to wallets',
     work: 'blocks are mined on demand',
   },
-  start: (nodeClass, setting, audience) => new MachineHosts(nodeClass, setting, audience),
+  start: (nodeClass, config, audience) => new MachineHosts(nodeClass, config, audience),
 }
 
 /** Tests that need no particular ability, and still do not apply. */

@@ -42,7 +42,7 @@ export async function extendBackdated(
 ): Promise<void> {
   let time = 0
   const { node, key, save, close } = await openStoredNode(directory, () => time)
-  Object.assign(node.machine.plan, { name, order: () => ({ payTo: key.scriptPubKey }) })
+  Object.assign(node.machine.policy, { name, order: () => ({ payTo: key.scriptPubKey }) })
   for (let i = 0; i < blocks; i += 1) {
     time = node.tip.header.time + slowdown * node.chain.targetSpacingSeconds
     mineAtOnce(node)

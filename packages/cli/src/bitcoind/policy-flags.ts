@@ -4,10 +4,10 @@ import type { MempoolPolicy } from '@quorate/bitcoin'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Settings } from './settings.ts'
 
-type Setting = keyof MempoolPolicy
+type PolicyKey = keyof MempoolPolicy
 
 /** In BTC per 1,000 virtual bytes. */
-const feeRateFlags: { readonly [flag: string]: Setting } = {
+const feeRateFlags: { readonly [flag: string]: PolicyKey } = {
   minrelaytxfee: 'minRelayFeeRate',
   incrementalrelayfee: 'incrementalRelayFeeRate',
   dustrelayfee: 'dustRelayFeeRate',
@@ -15,7 +15,7 @@ const feeRateFlags: { readonly [flag: string]: Setting } = {
 }
 
 /** Each with the factor from the flag's unit to the setting's. */
-const integerFlags: { readonly [flag: string]: readonly [Setting, number] } = {
+const integerFlags: { readonly [flag: string]: readonly [PolicyKey, number] } = {
   limitancestorcount: ['maxAncestors', 1],
   limitancestorsize: ['maxAncestorVbytes', 1_000],
   limitdescendantcount: ['maxDescendants', 1],

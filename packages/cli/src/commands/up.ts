@@ -19,7 +19,7 @@ import {
 } from '@quorate/engines/service/cluster-folder'
 import type { ClusterProtocol } from '@quorate/engines/service/cluster-protocol'
 import { openFolder } from '@quorate/engines/service/empty-folder'
-import { supervisedNodes } from '@quorate/engines/service/supervised-nodes'
+import { nodeProgramOptions } from '@quorate/engines/service/node-program'
 import { UsageError } from '@quorate/engines/usage-error'
 import type { Command } from 'commander'
 import { findNetwork } from '../bitcoin/local-network.ts'
@@ -172,7 +172,7 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
     const run = (links?: ProxiedLinks) =>
       untilInterrupted(async ({ signal }) => {
         const cluster = await Supervisor.start({
-          ...supervisedNodes(
+          ...nodeProgramOptions(
             loaded,
             (node) => [
               ...nodeFlags,

@@ -1,4 +1,4 @@
-// The side of a command that runs as the child of `supervisor.ts`.
+// The side of a command that runs as the child of `parent-process.ts`.
 
 import { writeSync } from 'node:fs'
 import { Writable } from 'node:stream'
@@ -8,21 +8,21 @@ import { interruptibleLoops } from '@quorate/engines/process/watchdog/v8-flags'
 /** Signals that ask a command to end and to report what is known so far. */
 export const interruptions = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-export const supervisedVariable = 'QUORATE_SUPERVISED'
+export const childVariable = 'QUORATE_SUPERVISED'
 const standardErrorFd = 3
-/** A socket to the supervisor. */
-export const supervisorFd = 4
+/** A socket to the parent. */
+export const parentFd = 4
 
-export const isSupervised = process.env[supervisedVariable] !== undefined
+export const isChildProcess = process.env[childVariable] !== undefined
 // A user's code may start another command.
-delete process.env[supervisedVariable]
+delete process.env[childVariable]
 // Node.js refuses V8's flags for a thread, to which a user's code may pass these arguments.
-if (isSupervised) process.execArgv.splice(0, interruptibleLoops.length)
+if (isChildProcess) process.execArgv.splice(0, interruptibleLoops.length)
 
 let hasAcknowledged = false
 
-/** Makes `process.stderr` write to the supervisor's standard error, in order with the standard output. */
-export function useSupervisorsStandardError(): void {
+/** Makes `process.stderr` write to the parent's standard error, in order with the standard output. */
+export function useParentsStandardError(): void {
   const stream = isatty(standardErrorFd)
     ? new WriteStream(standardErrorFd)
     : new Writable({ write: (chunk: Uint8Array, _encoding, done) => done(writeAll(chunk)) })
@@ -44,13 +44,13 @@ function writeAll(chunk: Uint8Array): Error | undefined {
   return undefined
 }
 
-/** Tells the supervisor, if there is one, that the command is ending by itself. */
+/** Tells the parent, if there is one, that the command is ending by itself. */
 export function acknowledgeInterruption(): void {
-  if (!isSupervised || hasAcknowledged) return
+  if (!isChildProcess || hasAcknowledged) return
   hasAcknowledged = true
-  // One Ctrl-C arrives twice: from the terminal, and from the supervisor, which also deals with a second Ctrl-C.
+  // One Ctrl-C arrives twice: from the terminal, and from the parent, which also deals with a second Ctrl-C.
   for (const signal of interruptions) process.on(signal, () => {})
-  writeSync(supervisorFd, '\n')
+  writeSync(parentFd, '\n')
 }
 
 /** Whether the process no longer ends on a signal, so that it must not wait for what a user's code has left running. */

@@ -10,7 +10,7 @@ import { stopText } from '@quorate/engines/process/watchdog/code-stopped'
 import { heapDumpStart } from '@quorate/engines/process/watchdog/heap-dump'
 import { interruptibleLoops } from '@quorate/engines/process/watchdog/v8-flags'
 import { exitCodes } from '../exit-codes.ts'
-import { interruptions, supervisedVariable, supervisorFd } from './supervised.ts'
+import { childVariable, interruptions, parentFd } from './child-process.ts'
 
 /** A child that has not reacted to a signal after this long is blocked in a system call, and is killed. */
 const maxReactionMs = 10_000
@@ -20,7 +20,7 @@ const sameSignalMs = 500
 const maxDrainMs = 200
 
 /** @param words the command line. Only a path in it can lead to a user's code, perhaps through a scenario or a trace. */
-export function needsSupervisor(words: readonly string[]): boolean {
+export function needsChildProcess(words: readonly string[]): boolean {
   // Windows cannot pass a signal on, a debugger would attach to the wrong process, and the child has other descriptors.
   if (process.platform === 'win32' || isDebugged()) return false
   if (words.some((word) => /\/dev\/(fd\/|stderr)|\/proc\/self\//.test(word))) return false
@@ -35,12 +35,12 @@ function isDebugged(): boolean {
 }
 
 /** Runs this command in a child process, and ends as the child ends. */
-export async function supervise(): Promise<void> {
+export async function runInChildProcess(): Promise<void> {
   const child = spawn(
     process.execPath,
     [...interruptibleLoops, ...process.execArgv, ...process.argv.slice(1)],
     {
-      env: { ...process.env, [supervisedVariable]: '1' },
+      env: { ...process.env, [childVariable]: '1' },
       // V8 writes to descriptor 2, so the command gets the real standard error as descriptor 3.
       stdio: [0, 1, 'pipe', 2, 'pipe'],
     },
@@ -79,7 +79,7 @@ function relayUntilDump(stream: Readable): () => Promise<string> {
 
 /** The first signal asks the child to end. A second Ctrl-C or SIGTERM kills it, and so does silence. */
 function relaySignals(child: ChildProcess) {
-  const channel = (child.stdio[supervisorFd] as Socket).on('error', () => {})
+  const channel = (child.stdio[parentFd] as Socket).on('error', () => {})
   let timer: NodeJS.Timeout | undefined
   let killedFor: NodeJS.Signals | undefined
   let hasAnswered = false

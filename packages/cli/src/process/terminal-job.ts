@@ -1,7 +1,7 @@
 import { Job } from '@quorate/engines/job'
 import { stoppable } from '@quorate/engines/process/watchdog/watchdog'
+import { acknowledgeInterruption, interruptions } from './child-process.ts'
 import { Interrupted } from './interrupted.ts'
-import { acknowledgeInterruption, interruptions } from './supervised.ts'
 
 /** A command that takes longer than this shows its progress. */
 const quietSeconds = 2

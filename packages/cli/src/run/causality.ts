@@ -44,11 +44,15 @@ export interface ConcurrencyDocument {
   readonly pairs: PairCount
 }
 
-export function pastOf({ world }: Experiment, order: CausalOrder, event: number): PastDocument {
+export function pastOf(
+  { world: simulator }: Experiment,
+  order: CausalOrder,
+  event: number,
+): PastDocument {
   const { events, chain, messages } = order.past(event)
   return {
     schema: 'quorate.past/1',
-    event: world.trace.at(event),
+    event: simulator.trace.at(event),
     causalDepth: chain.length,
     longestChain: chain,
     messageDelays: messages.length,
@@ -58,27 +62,30 @@ export function pastOf({ world }: Experiment, order: CausalOrder, event: number)
 }
 
 export function orderOf(
-  { world }: Experiment,
+  { world: simulator }: Experiment,
   order: CausalOrder,
   [a, b]: readonly [number, number],
 ): OrderDocument {
   const messages = order.messagesBetween(a, b) ?? order.messagesBetween(b, a) ?? []
   return {
     schema: 'quorate.order/1',
-    events: [world.trace.at(a), world.trace.at(b)],
+    events: [simulator.trace.at(a), simulator.trace.at(b)],
     order: order.order(a, b),
     messages,
   }
 }
 
-export function concurrencyOf({ world }: Experiment, order: CausalOrder): ConcurrencyDocument {
-  const { nodes, clients } = world.options
+export function concurrencyOf(
+  { world: simulator }: Experiment,
+  order: CausalOrder,
+): ConcurrencyDocument {
+  const { nodes, clients } = simulator.options
   return { schema: 'quorate.concurrency/1', nodes, clients, pairs: order.pairs() }
 }
 
 export function pastText(document: PastDocument, experiment: Experiment): string {
   const { event, past, causalDepth, messages } = document
-  const { world, plan } = experiment
+  const { world: simulator, plan } = experiment
   const lines = [titled(event, plan)]
   if (past.length === 0) lines.push('Nothing happened before it.')
   else {
@@ -96,7 +103,7 @@ export function pastText(document: PastDocument, experiment: Experiment): string
       lines.push(
         `  … ${formatInteger(past.length - shown.length)} earlier events (--json has them all)`,
       )
-    const events = shown.map((number) => world.trace.at(number))
+    const events = shown.map((number) => simulator.trace.at(number))
     addAll(
       lines,
       eventLines(events, eventNamesOfPlan(plan)).map((line) => `  ${line}`),
@@ -148,14 +155,14 @@ function titled(event: TraceEvent, plan: Plan): string {
 /** Each message with the event that sent it and the event that received it. */
 function messageLines(
   messages: readonly SentMessage[],
-  { world, plan }: Experiment,
+  { world: simulator, plan }: Experiment,
 ): readonly string[] {
   const width = String(messages.at(-1)?.receivedIn ?? '').length
   const shown = messages.slice(-maxShown)
   const left = messages.length - shown.length
   const lines = shown.map(({ sentIn, receivedIn }) => {
     const [from, to] = [sentIn, receivedIn].map((event) => String(event).padStart(width))
-    return `  ${from} → ${to}  ${eventText(world.trace.at(receivedIn), eventNamesOfPlan(plan))}`
+    return `  ${from} → ${to}  ${eventText(simulator.trace.at(receivedIn), eventNamesOfPlan(plan))}`
   })
   return left === 0
     ? lines

@@ -24,14 +24,14 @@ export interface NodeMoment {
   readonly state?: { readonly [name: string]: unknown }
 }
 
-export function momentOf({ world, plan }: Experiment): MomentDocument {
-  const alive = world.alive()
+export function momentOf({ world: simulator, plan }: Experiment): MomentDocument {
+  const alive = simulator.alive()
   return {
     schema: 'quorate.moment/1',
-    event: world.trace.length,
-    virtualSeconds: world.nowMicros / 1_000_000,
-    now: plan.protocol.narrate(alive, faultStateOf(world)),
-    nodes: world.hosts.map(({ self }) => {
+    event: simulator.trace.length,
+    virtualSeconds: simulator.nowMicros / 1_000_000,
+    now: plan.protocol.narrate(alive, faultStateOf(simulator)),
+    nodes: simulator.hosts.map(({ self }) => {
       const node = alive.get(self)
       if (!node) return { node: self, role: 'down' }
       const state = plan.node.state.view(node as never)

@@ -58,21 +58,21 @@ export async function compared(
   { events, toEnd }: Part,
   experiment: Experiment,
 ): Promise<Replayed | number> {
-  const { world, plan } = experiment
+  const { world: simulator, plan } = experiment
   // A list of steps refers to events that may be long past, so these must be kept.
-  const mayForget = !world.causes && !plan.steps
+  const mayForget = !simulator.causes && !plan.steps
   let same = 0
   const isDifferent = (): boolean => {
-    const until = Math.min(events, world.trace.length)
-    while (same < until && isSame(recorded.at(same), world.trace.at(same))) same++
-    if (mayForget) world.trace.forget(same)
+    const until = Math.min(events, simulator.trace.length)
+    while (same < until && isSame(recorded.at(same), simulator.trace.at(same))) same++
+    if (mayForget) simulator.trace.forget(same)
     return same < until
   }
   const ended = await untilInterrupted((job) =>
     runToEnd(experiment, job, toEnd ? events + 1 : events, isDifferent),
   )
   const different = isDifferent() || (!ended.interrupted && same < events)
-  const longer = same === recorded.events && world.trace.length > same && toEnd
+  const longer = same === recorded.events && simulator.trace.length > same && toEnd
   if (!different && !longer) return { ...ended, experiment }
   process.stderr.write(`quorate: ${differenceText(recorded, experiment, same)}\n`)
   return exitCodes.violated
@@ -89,9 +89,13 @@ function isSame(then: TraceEvent, now: TraceEvent): boolean {
   )
 }
 
-function differenceText(recorded: RecordedRun, { plan, world }: Experiment, event: number): string {
+function differenceText(
+  recorded: RecordedRun,
+  { plan, world: simulator }: Experiment,
+  event: number,
+): string {
   const then = event < recorded.events ? eventText(recorded.at(event), recorded.names) : nothing
-  const now = event < world.trace.length ? textNow(world.trace.at(event), plan) : nothing
+  const now = event < simulator.trace.length ? textNow(simulator.trace.at(event), plan) : nothing
   const what = then === now ? `its payload at ${then}` : `now ${now}, recorded ${then}`
   return `the replay differs from the recording at event ${event} (${what}): another version recorded it, or it was changed; --events lists what was recorded`
 }

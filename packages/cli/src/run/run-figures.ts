@@ -126,8 +126,8 @@ export function latencyRows({ metrics }: RunReport): Figure[] {
 }
 
 /** What Byzantine miners have gained, next to what honest mining would have given them. */
-function attackerRows(chain: ChainReport, { plan, world }: Experiment): Figure[] {
-  const miners = [...plan.byzantine.keys()].filter((node) => world.mining.hasMined[node])
+function attackerRows(chain: ChainReport, { plan, world: simulator }: Experiment): Figure[] {
+  const miners = [...plan.byzantine.keys()].filter((node) => simulator.mining.hasMined[node])
   if (miners.length === 0 || chain.height === 0) return []
   const theirShare = (shares: readonly number[]) =>
     percentText(miners.reduce((sum, node) => sum + (shares[node] ?? 0), 0))

@@ -7,7 +7,7 @@ import { ticketOffice } from '@quorate/core/user-protocols/testing/ticket-office
 import { describe, expect, test } from 'vitest'
 import {
   fragmentOf,
-  type Setting,
+  type SettingText,
   scenarioOf as scenarioAt,
   settingsOf,
 } from '../../../lab/src/scenario-address.ts'
@@ -81,7 +81,7 @@ describe.each(settingFields)('the setting %s', (field) => {
       const { protocol, ...others } = given
       const texts = Object.entries(others).flatMap(([key, value]) =>
         settingTexts(key as SettingField, value).map(
-          (text): Setting => [nameOf(key as SettingField) as string, text],
+          (text): SettingText => [nameOf(key as SettingField) as string, text],
         ),
       )
       const words = texts.flatMap(([name, text]) =>

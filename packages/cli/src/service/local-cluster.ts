@@ -24,7 +24,7 @@ export const ownerPidFileName = 'up.pid'
 
 type Processes = Pick<NodeProcesses, keyof NodeProcesses>
 
-interface SupervisionOptions {
+interface KeepRunningOptions {
   readonly folder: string
   /** Whether a node that ends is started again. */
   readonly restart: boolean
@@ -102,7 +102,7 @@ export async function checkAccepted(cluster: Processes): Promise<void> {
 }
 
 /** Supervises the nodes, with a pid file for each, until the signal aborts or no node is left. */
-export async function keepRunning(cluster: Processes, options: SupervisionOptions): Promise<void> {
+export async function keepRunning(cluster: Processes, options: KeepRunningOptions): Promise<void> {
   const stop = () => {
     for (const node of cluster.nodes) cluster.signal(node, 'SIGTERM')
     setTimeout(() => void cluster.stop(), stopMs).unref()
@@ -115,7 +115,7 @@ export async function keepRunning(cluster: Processes, options: SupervisionOption
 async function keepNode(
   cluster: Processes,
   node: NodeId,
-  { folder, restart, signal }: SupervisionOptions,
+  { folder, restart, signal }: KeepRunningOptions,
 ): Promise<void> {
   const report = (text: string) => signal.aborted || process.stderr.write(`${text}\n`)
   const path = join(folder, `node-${node}`)

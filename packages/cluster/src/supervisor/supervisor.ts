@@ -42,7 +42,10 @@ export interface SupervisorOptions {
 
 const loopback = '127.0.0.1'
 
-/** Runs a local cluster, with one child process per node. The children exit when their parent does. */
+/**
+ * Runs a real cluster of Quorate's nodes on this machine, with one child process per node. The children exit when
+ * their parent does.
+ */
 export class Supervisor {
   readonly #options: SupervisorOptions
   readonly #ports: readonly number[]

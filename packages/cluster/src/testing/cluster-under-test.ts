@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
+  type HostConfig,
   type HostListener,
   type HostUnderTest,
   probeProtocol,
-  type Setting,
   type SystemUnderTest,
 } from '@quorate/core/conformance/testing'
 import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '@quorate/core/model'
@@ -54,7 +54,7 @@ interface Life {
 /** Several process hosts in one process, with real clocks, files and keys. Timeouts simulate the network. */
 class ClusterUnderTest implements SystemUnderTest {
   readonly #nodeClass: AnyNodeClass
-  readonly #setting: Setting
+  readonly #config: HostConfig
   readonly #audience: HostListener
   readonly #directories: readonly string[]
   readonly #keys: readonly NodeKeys[]
@@ -64,10 +64,10 @@ class ClusterUnderTest implements SystemUnderTest {
   #waiting: { readonly life: Life; readonly untilMicros: Micros; go(): void }[] = []
   #failure: Error | undefined
 
-  constructor(nodeClass: AnyNodeClass, setting: Setting, audience: HostListener) {
-    const { nodes } = setting
+  constructor(nodeClass: AnyNodeClass, config: HostConfig, audience: HostListener) {
+    const { nodes } = config
     this.#nodeClass = nodeClass
-    this.#setting = setting
+    this.#config = config
     this.#audience = audience
     this.#directories = Array.from({ length: nodes }, () => temporaryDirectory())
     const publicKeys = `${temporaryDirectory()}/public-keys`
@@ -79,7 +79,7 @@ class ClusterUnderTest implements SystemUnderTest {
 
   async propose(node: NodeId, command: unknown, request: RequestId): Promise<void> {
     const life = this.#lives[node]
-    await waitMicros(this.#setting.linkMicros)
+    await waitMicros(this.#config.linkMicros)
     if (!life || life.over) return
     life.host?.propose(command, request, (outcome) => {
       if (!life.over) this.#audience.replied(request, outcome)
@@ -107,7 +107,7 @@ class ClusterUnderTest implements SystemUnderTest {
   }
 
   async restart(node: NodeId): Promise<void> {
-    const { nodes, syncMicros } = this.#setting
+    const { nodes, syncMicros } = this.#config
     const directory = this.#directories[node] as string
     const disk = new TimedDisk(directory, syncMicros, (micros) => this.#passed(life, micros))
     const life: Life = { disk, host: undefined, over: false }
@@ -162,7 +162,7 @@ class ClusterUnderTest implements SystemUnderTest {
     setTimeout(() => {
       const receiver = this.#lives[to]
       if (receiver && !receiver.over) receiver.host?.receive(from, frame)
-    }, this.#setting.linkMicros / microsPerMillisecond)
+    }, this.#config.linkMicros / microsPerMillisecond)
   }
 
   /** Resolves after this much time. A node that has crashed or is still starting does not wait. */
@@ -186,9 +186,9 @@ export const clusterUnderTest: HostUnderTest = {
     passing: 'messages are always encoded',
     pause: 'a process cannot pause itself',
   },
-  async start(nodeClass, setting, audience) {
-    const cluster = new ClusterUnderTest(nodeClass, setting, audience)
-    for (let node = 0; node < setting.nodes; node += 1) await cluster.restart(node)
+  async start(nodeClass, config, audience) {
+    const cluster = new ClusterUnderTest(nodeClass, config, audience)
+    for (let node = 0; node < config.nodes; node += 1) await cluster.restart(node)
     return cluster
   },
 }

@@ -26,8 +26,8 @@ const contextAt = (height: number): LedgerContext => ({
 /** Lists all coins, in an order that does not depend on insertion order. */
 const sorted = (coins: Coins) => [...coins].sort(([a], [b]) => (a < b ? -1 : 1))
 
-/** The plan for a fuzzed block. Its numbers select among the available coins. */
-interface Plan {
+/** The choices that make a fuzzed block. The numbers select among the available coins. */
+interface BlockChoices {
   readonly payments: readonly {
     readonly pick: number
     readonly split: number
@@ -35,7 +35,7 @@ interface Plan {
   }[]
   readonly claim: number
 }
-const anyPlan: fc.Arbitrary<Plan> = fc.record({
+const anyBlock: fc.Arbitrary<BlockChoices> = fc.record({
   payments: fc.array(
     fc.record({ pick: fc.nat(), split: fc.integer({ min: 0, max: 100 }), to: fc.nat(5) }),
     { maxLength: 6 },
@@ -43,8 +43,8 @@ const anyPlan: fc.Arbitrary<Plan> = fc.record({
   claim: fc.integer({ min: 0, max: 100 }),
 })
 
-/** Builds a valid block at this height from the plan. Its payments spend older coins, or each other's outputs. */
-function blockBy(plan: Plan, coins: Coins, height: number): Block {
+/** Builds a valid block at this height from the choices. Its payments spend older coins, or each other's outputs. */
+function blockBy(choices: BlockChoices, coins: Coins, height: number): Block {
   const spendable = sorted(coins)
     .filter(([, coin]) => !coin.coinbase || height - coin.height >= chain.coinbaseMaturity)
     .map(([outpoint, { value, lockingScript }]) => ({
@@ -54,7 +54,7 @@ function blockBy(plan: Plan, coins: Coins, height: number): Block {
     }))
   const payments: Transaction[] = []
   let fees = 0
-  for (const { pick, split, to } of plan.payments) {
+  for (const { pick, split, to } of choices.payments) {
     const [coin] = spendable.splice(pick % Math.max(spendable.length, 1), 1)
     if (coin === undefined) break
     const first = Math.floor((coin.value * split) / 100)
@@ -67,7 +67,7 @@ function blockBy(plan: Plan, coins: Coins, height: number): Block {
     spendable.push({ outpoint: one, by: to, value: first })
     spendable.push({ outpoint: two, by: to + 1, value: second })
   }
-  const reward = Math.floor(((subsidyAt(height, chain) + fees) * plan.claim) / 100)
+  const reward = Math.floor(((subsidyAt(height, chain) + fees) * choices.claim) / 100)
   return blockOf([coinbaseAt(height, [payTo(height % 7, reward)], height), ...payments])
 }
 
@@ -80,26 +80,26 @@ function connect(coins: Coins, block: Block, height: number): BlockUndo {
   return result.undo
 }
 
-/** Returns the UTXO set after these plans, one block each. */
-function ledgerBy(plans: readonly Plan[]): { coins: Coins; height: number } {
+/** Returns the UTXO set after the blocks that these choices make. */
+function ledgerBy(blockChoices: readonly BlockChoices[]): { coins: Coins; height: number } {
   const coins: Coins = new Map()
-  plans.forEach((plan, i) => {
-    connect(coins, blockBy(plan, coins, i + 1), i + 1)
+  blockChoices.forEach((choices, i) => {
+    connect(coins, blockBy(choices, coins, i + 1), i + 1)
   })
-  return { coins, height: plans.length }
+  return { coins, height: blockChoices.length }
 }
 
 describe('connecting and disconnecting', () => {
-  const anyPlans = fc.array(anyPlan, { minLength: 1, maxLength: 12 })
+  const anyBlocks = fc.array(anyBlock, { minLength: 1, maxLength: 12 })
 
   test('disconnecting restores the previous state exactly, block by block', () => {
     let spends = 0
     fc.assert(
-      fc.property(anyPlans, (plans) => {
+      fc.property(anyBlocks, (blockChoices) => {
         const coins: Coins = new Map()
-        const history = plans.map((plan, i) => {
+        const history = blockChoices.map((choices, i) => {
           const before = sorted(coins)
-          const block = blockBy(plan, coins, i + 1)
+          const block = blockBy(choices, coins, i + 1)
           const undo = connect(coins, block, i + 1)
           spends += undo.spent.length
           return { before, block, undo }
@@ -116,11 +116,11 @@ describe('connecting and disconnecting', () => {
 
   test('money is conserved: the total is the amount created, less the amount burnt or unclaimed', () => {
     fc.assert(
-      fc.property(anyPlans, (plans) => {
+      fc.property(anyBlocks, (blockChoices) => {
         const coins: Coins = new Map()
         let supply = 0
-        plans.forEach((plan, i) => {
-          const block = blockBy(plan, coins, i + 1)
+        blockChoices.forEach((choices, i) => {
+          const block = blockBy(choices, coins, i + 1)
           const result = connectBlock(coins, block, contextAt(i + 1))
           if (result.kind === 'violation') throw new Error(result.message)
           supply += result.supplyChange
@@ -128,7 +128,7 @@ describe('connecting and disconnecting', () => {
           expect(result.supplyChange).toBeLessThanOrEqual(subsidyAt(i + 1, chain))
           expect(result.fees).toBeGreaterThanOrEqual(0)
         })
-        expect(supply).toBeLessThanOrEqual(maxSupplyAt(plans.length, chain))
+        expect(supply).toBeLessThanOrEqual(maxSupplyAt(blockChoices.length, chain))
       }),
     )
   })
@@ -137,10 +137,10 @@ describe('connecting and disconnecting', () => {
     const fault = fc.constantFrom('double-spend', 'coin-exists', 'coinbase-value', 'signature')
     let tried = 0
     fc.assert(
-      fc.property(anyPlans, anyPlan, fault, (plans, plan, rule) => {
-        const { coins, height } = ledgerBy(plans)
+      fc.property(anyBlocks, anyBlock, fault, (blockChoices, choices, rule) => {
+        const { coins, height } = ledgerBy(blockChoices)
         const before = sorted(coins)
-        const good = blockBy(plan, coins, height + 1).transactions
+        const good = blockBy(choices, coins, height + 1).transactions
         const [coinbase, ...payments] = good as [Transaction, ...Transaction[]]
         const last = payments.at(-1)
         const bad = {

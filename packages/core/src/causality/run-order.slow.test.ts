@@ -82,17 +82,17 @@ describe('the causal order of a run', () => {
       byzantine: ['3=twins', '5=corrupting'],
     }
     for (const scenario of [...campaigns, { ...campaigns[0], passing: 'encoded' }, withByzantine]) {
-      const { world } = ran(scenario as Scenario)
-      const order = causalOrderOf(world)
+      const { world: simulator } = ran(scenario as Scenario)
+      const order = causalOrderOf(simulator)
       const stepKinds = ['start', 'deliver', 'timeout', 'durable', 'propose', 'restart']
       const wrong: number[] = []
       let received = 0
       for (let event = 0; event < order.events; event += 1) {
-        const { kind, peer } = world.trace.at(event)
+        const { kind, peer } = simulator.trace.at(event)
         const sentIn = order.sentIn(event)
         if (kind !== 'deliver' && kind !== 'lost') continue
         received += 1
-        const sending = sentIn >= 0 && sentIn < event ? world.trace.at(sentIn) : undefined
+        const sending = sentIn >= 0 && sentIn < event ? simulator.trace.at(sentIn) : undefined
         if (!sending || sending.node !== peer || !stepKinds.includes(sending.kind))
           wrong.push(event)
       }
@@ -102,14 +102,19 @@ describe('the causal order of a run', () => {
   })
 
   test('uses the step that sends, not the sync that releases the message', () => {
-    const { world, plan } = ran({ protocol: 'raft', nodes: 3, for: '3s', thinkTime: '50ms' })
-    const order = causalOrderOf(world)
+    const { world: simulator, plan } = ran({
+      protocol: 'raft',
+      nodes: 3,
+      for: '3s',
+      thinkTime: '50ms',
+    })
+    const order = causalOrderOf(simulator)
     const { kinds } = plan.node.schema.message
     const sendingsOf = (kind: string) =>
       eventsOf(order)
-        .map((event) => world.trace.at(event))
+        .map((event) => simulator.trace.at(event))
         .filter((event) => event.kind === 'deliver' && kinds[event.detail] === kind)
-        .map(({ event }) => world.trace.at(order.sentIn(event)).kind)
+        .map(({ event }) => simulator.trace.at(order.sentIn(event)).kind)
     // A candidate persists its term, and a voter its vote, before they send it.
     expect(new Set(sendingsOf('requestVote'))).toEqual(new Set(['deliver']))
     expect(new Set(sendingsOf('requestVoteReply'))).toEqual(new Set(['deliver']))
@@ -117,23 +122,29 @@ describe('the causal order of a run', () => {
   })
 
   test('passes through clients: a request follows the responses that its client already got', () => {
-    const { world } = ran({ protocol: 'raft', nodes: 3, clients: 2, for: '4s', thinkTime: '50ms' })
-    const order = causalOrderOf(world)
+    const { world: simulator } = ran({
+      protocol: 'raft',
+      nodes: 3,
+      clients: 2,
+      for: '4s',
+      thinkTime: '50ms',
+    })
+    const order = causalOrderOf(simulator)
     const answered = new Map<number, number>()
     let asked = 0
     for (const event of eventsOf(order)) {
-      const { kind, node, peer } = world.trace.at(event)
+      const { kind, node, peer } = simulator.trace.at(event)
       const client = peer % 2
       if (kind === 'propose') {
         const sentIn = order.sentIn(event)
         if (sentIn !== noEvent) {
           asked += 1
-          expect(world.trace.at(sentIn)).toMatchObject({ kind: 'reply', peer: client })
+          expect(simulator.trace.at(sentIn)).toMatchObject({ kind: 'reply', peer: client })
           expect(order.order(sentIn, event)).toBe('before')
         }
       }
       if (kind === 'reply') {
-        expect(world.trace.at(order.sentIn(event)).node).toBe(node)
+        expect(simulator.trace.at(order.sentIn(event)).node).toBe(node)
         const last = answered.get(peer)
         if (last !== undefined) expect(order.previousOf(event)).toBe(last)
         answered.set(peer, event)
@@ -156,8 +167,10 @@ describe('the causal order of a run', () => {
   })
 
   test('is rejected for a run that was not recorded', () => {
-    const { world } = new Experiment(planOf({ protocol: 'raft', for: '1s' }), { recordTrace: true })
-    expect(() => causalOrderOf(world)).toThrow('the run was not recorded')
+    const { world: simulator } = new Experiment(planOf({ protocol: 'raft', for: '1s' }), {
+      recordTrace: true,
+    })
+    expect(() => causalOrderOf(simulator)).toThrow('the run was not recorded')
   })
 })
 

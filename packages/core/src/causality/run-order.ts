@@ -1,5 +1,5 @@
+import type { Simulator } from '../simulator/simulator.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
-import type { World } from '../simulator/world.ts'
 import { CausalOrder, noProcess } from './causal-order.ts'
 
 /**
@@ -9,10 +9,10 @@ import { CausalOrder, noProcess } from './causal-order.ts'
  * crash and a restart are steps of their node, so they keep its earlier and later steps ordered. Faults are external,
  * and belong to no process. The loss of a message belongs to no process either. The only direct cause of a loss is the
  * step that sent the message.
- * @throws RangeError if the world does not record a trace with causes
+ * @throws RangeError if the simulator does not record a trace with causes
  */
-export function causalOrderOf(world: World): CausalOrder {
-  const { trace, causes, options } = world
+export function causalOrderOf(simulator: Simulator): CausalOrder {
+  const { trace, causes, options } = simulator
   if (!causes || !trace.recorded)
     throw new RangeError('the run was not recorded: enable its trace and its causes')
   const processOf = new Int32Array(trace.length)

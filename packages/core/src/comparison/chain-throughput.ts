@@ -121,24 +121,28 @@ interface MinedBlock {
 }
 
 /** Counts the blocks, the replies and the busiest node's bytes in a period of a run. */
-function countBetween({ world, clients }: Experiment, startMicros: Micros, endMicros: number) {
+function countBetween(
+  { world: simulator, clients }: Experiment,
+  startMicros: Micros,
+  endMicros: number,
+) {
   const counts = { mined: [] as MinedBlock[], replies: 0, busiestBytes: () => Number.NaN }
-  const isCounted = () => world.nowMicros >= startMicros && world.nowMicros < endMicros
-  const { onOutput } = world
-  world.onOutput = (node, output) => {
+  const isCounted = () => simulator.nowMicros >= startMicros && simulator.nowMicros < endMicros
+  const { onOutput } = simulator
+  simulator.onOutput = (node, output) => {
     onOutput?.(node, output)
     if (output.kind === 'mined' && isCounted())
-      counts.mined.push({ ...output, atMicros: world.nowMicros })
+      counts.mined.push({ ...output, atMicros: simulator.nowMicros })
   }
   if (clients.transactions) {
     clients.transactions.onReply = () => {
       if (isCounted()) counts.replies++
     }
   }
-  world.at(startMicros, () => {
-    counts.busiestBytes = watchBusiestNode(world)
+  simulator.at(startMicros, () => {
+    counts.busiestBytes = watchBusiestNode(simulator)
   })
-  world.at(Math.round(endMicros), () => {
+  simulator.at(Math.round(endMicros), () => {
     const bytes = counts.busiestBytes()
     counts.busiestBytes = () => bytes
   })
@@ -153,9 +157,12 @@ function wins(mined: readonly MinedBlock[], intervalMicros: Micros): number {
 }
 
 /** How many of these blocks are on the chain of every node. */
-function onEveryChain({ world, plan }: Experiment, mined: readonly MinedBlock[]): number {
+function onEveryChain(
+  { world: simulator, plan }: Experiment,
+  mined: readonly MinedBlock[],
+): number {
   const { protocol } = plan
-  const chains = [...world.alive().values()].flatMap((node) =>
+  const chains = [...simulator.alive().values()].flatMap((node) =>
     protocol.chainOf ? [new Set(protocol.chainOf(node))] : [],
   )
   return mined.filter(({ block }) => chains.every((chain) => chain.has(block))).length

@@ -55,14 +55,14 @@ export function decisionCostOf(
     for: '300s',
   })
   const experiment = new Experiment({ ...plan, ...sizes, costs: noCosts })
-  const { world } = experiment
-  const { transmission } = world
+  const { world: simulator } = experiment
+  const { transmission } = simulator
   const committedAt: Micros[] = []
-  const { onOutput } = world
-  world.onOutput = (node, output) => {
+  const { onOutput } = simulator
+  simulator.onOutput = (node, output) => {
     const before = experiment.decisions
     onOutput?.(node, output)
-    if (experiment.decisions > before) committedAt.push(world.nowMicros)
+    if (experiment.decisions > before) committedAt.push(simulator.nowMicros)
   }
   while (experiment.decisions < warmUp && !experiment.advance(1));
   const from = { messages: transmission.messages, bytes: transmission.bytes }
@@ -83,8 +83,8 @@ export function decisionCostOf(
   }
 }
 
-function roundOf({ plan, world }: Experiment): number | undefined {
-  const node = world.hosts[0]?.node
+function roundOf({ plan, world: simulator }: Experiment): number | undefined {
+  const node = simulator.hosts[0]?.node
   return node && plan.protocol.executedBatches?.(node).batches
 }
 

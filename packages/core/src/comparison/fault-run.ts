@@ -50,12 +50,12 @@ export function runTrial(trial: Trial, fault?: string, length?: 'until it recove
   const { deployment, struckMicros } = trial
   const plan = planWith(trial, fault)
   const experiment = deployment.protocol.shape === 'chain' ? startChainRun(plan) : startRun(plan)
-  const { world, clients } = experiment
-  const outages = new Outages(() => clients.waits(world))
+  const { world: simulator, clients } = experiment
+  const outages = new Outages(() => clients.waits(simulator))
   const replies: ClientReply[] = []
   // An elected witness is about to transfer the leadership.
   const leaderNow = () =>
-    [...world.alive()].find(
+    [...simulator.alive()].find(
       ([id, node]) =>
         plan.protocol.roleOf(node) === plan.protocol.leader &&
         deployment.roleOfNode[id] === 'voter',
@@ -65,7 +65,7 @@ export function runTrial(trial: Trial, fault?: string, length?: 'until it recove
   const enoughReplies = sampleSize(deployment, recoveredReplies, 6)
   let repliesDuringFault = 0
   watchReplies(experiment, trial, (from, waitedMicros, isFinal) => {
-    const atMicros = world.nowMicros
+    const atMicros = simulator.nowMicros
     replies.push({ atMicros, waitedMicros, from, isFinal })
     if (isFinal && atMicros >= struckMicros)
       outages.ended(atMicros - struckMicros, waitedMicros, false)
@@ -76,19 +76,19 @@ export function runTrial(trial: Trial, fault?: string, length?: 'until it recove
       repliesDuringFault >= enoughReplies &&
       deployment.roleOfNode[from] !== 'witness'
     )
-      world.stopped = true
+      simulator.stopped = true
   })
   let leader: NodeId | undefined
-  world.at(struckMicros - 1, () => {
+  simulator.at(struckMicros - 1, () => {
     leader = leaderNow()
   })
   const report = experiment.complete().report(0)
   const hasRecovered = mayEndEarly && repliesDuringFault >= enoughReplies
-  const isCutShort = world.nowMicros < plan.endMicros && !hasRecovered
+  const isCutShort = simulator.nowMicros < plan.endMicros && !hasRecovered
   const early = replies.filter(({ atMicros, isFinal }) => isFinal && atMicros < struckMicros)
   return {
     replies,
-    outageMicros: outages.longestOutageMicros(Math.max(0, world.nowMicros - struckMicros)),
+    outageMicros: outages.longestOutageMicros(Math.max(0, simulator.nowMicros - struckMicros)),
     leader,
     laterLeader: hasRecovered ? leaderNow() : undefined,
     hasRecovered,

@@ -181,7 +181,7 @@ function sampleLatencies(
     confirmsSession: isIdle,
   }
   const experiment = startRun({ ...plan, clients, clientSettings, endMicros: maxDurationMicros })
-  const { world } = experiment
+  const { world: simulator } = experiment
   const workload = experiment.clients.keyValue as KeyValueWorkload
   let lacking = (kinds === 'apart' ? 2 : 1) * regions.length
   const latencies = Array.from({ length: lacking }, (): number[] => [])
@@ -190,17 +190,18 @@ function sampleLatencies(
     const ofRegion = latencies[offset + (client % regions.length)] as number[]
     // Every region has as many requests, however long they take.
     if (ofRegion.length < perRegion && ofRegion.push(micros) === perRegion) lacking--
-    if (lacking === 0) world.stopped = true
+    if (lacking === 0) simulator.stopped = true
   }
   let before = -1
-  while (workload.completed > before && !world.stopped) {
+  while (workload.completed > before && !simulator.stopped) {
     before = workload.completed
-    world.advance(world.nowMicros + Math.ceil((maxPauses * 1_000_000) / rate))
+    simulator.advance(simulator.nowMicros + Math.ceil((maxPauses * 1_000_000) / rate))
   }
-  world.observers.look()
+  simulator.observers.look()
   const judgement = {
     ...safetyOf(experiment),
-    ...(!world.violation && doubtOf(lacking > 0, hasStableLeader(plan.protocol) && !leads(world))),
+    ...(!simulator.violation &&
+      doubtOf(lacking > 0, hasStableLeader(plan.protocol) && !leads(simulator))),
   }
   return { latencies, judgement }
 }

@@ -3,8 +3,8 @@ import type { Micros } from '../model/index.ts'
 import type { Judgement } from '../model/verdict.ts'
 import { LatencyHistogram } from '../simulator/latency-histogram.ts'
 import { defaultDelayBound } from '../simulator/network/synchrony.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 import type { KeyValueWorkload } from '../simulator/workload/key-value.ts'
-import type { World } from '../simulator/world.ts'
 import { busyMicros, fullSizePlan, tuningOf } from './deployed-plan.ts'
 import { type Deployment, sampleSize, votingNodesOf } from './deployment.ts'
 import { startRun } from './placed-leader.ts'
@@ -80,36 +80,37 @@ export function measureLoad(deployment: Deployment, load: Load, isScaled = true)
   const experiment = startRun(isScaled ? scaledPlan : plan)
   const { clients: simulated, requestBytes = 1, costs } = experiment.plan
   const { requestWeight: scale = 1 } = costs
-  const { world } = experiment
+  const { world: simulator } = experiment
   const workload = experiment.clients.keyValue as KeyValueWorkload
   const { warmUp, measured } = roundsOf(deployment, load, scaledPlan)
   const latencies = new LatencyHistogram()
   const byRegion = new RegionalLatencies(deployment)
   const perRound = simulated * requestsPerRoundOf(deployment, load)
+  const maxSilenceMicros = maxTimeouts * timeoutMicros
   const complete = (rounds: number, onLatency?: LatencyListener) =>
-    runUntilCompleted(world, workload, rounds * perRound, maxTimeouts * timeoutMicros, onLatency)
-  const pace = new ReplicaPace(world, votingNodesOf(deployment))
+    runUntilCompleted(simulator, workload, rounds * perRound, maxSilenceMicros, onLatency)
+  const pace = new ReplicaPace(simulator, votingNodesOf(deployment))
   // The warm-up lasts until all clients have started, which takes more rounds if the latency was overestimated.
   const { startMicros = 0, rampUpMicros = 0 } = plan.clientSettings ?? {}
   let isGoing = complete(warmUp)
-  while (isGoing && world.nowMicros < startMicros + rampUpMicros) isGoing = complete(1)
-  const [fromMicros, before] = [world.nowMicros, workload.completed]
-  const busiestBytes = watchBusiestNode(world)
-  const utilisation = watchUtilisation(world)
+  while (isGoing && simulator.nowMicros < startMicros + rampUpMicros) isGoing = complete(1)
+  const [fromMicros, before] = [simulator.nowMicros, workload.completed]
+  const busiestBytes = watchBusiestNode(simulator)
+  const utilisation = watchUtilisation(simulator)
   pace.begin()
   const record: LatencyListener = (client, micros, isRead) => {
     latencies.record(micros)
     byRegion.record(client, micros, isRead)
   }
   const isLong = () =>
-    world.nowMicros - fromMicros >= sustainedBounds * defaultDelayBound(plan.network)
+    simulator.nowMicros - fromMicros >= sustainedBounds * defaultDelayBound(plan.network)
   isGoing = complete(measured, record)
   while (isGoing && load.mustBeSustained && !isLong()) isGoing = complete(1, record)
   // Stale reads alone leave distant nodes nothing to keep up with.
   const isAllLocal = deployment.readFrom === 'nearest' && deployment.readShare === 1
   const isSustained = isLong() || !isGoing || isAllLocal
   const completed = workload.completed - before
-  const elapsedMicros = world.nowMicros - fromMicros
+  const elapsedMicros = simulator.nowMicros - fromMicros
   const perSecond = (completed * 1_000_000) / elapsedMicros
   const busiestNodeBytes = (busiestBytes() / completed) * (deployment.requestBytes / requestBytes)
   const used = { busiestNodeBytes, utilisation: utilisation() }
@@ -194,28 +195,28 @@ function tunedPlan(deployment: Deployment, load: Load) {
  * @returns false if it ended early
  */
 function runUntilCompleted(
-  world: World,
+  simulator: Simulator,
   workload: KeyValueWorkload,
   count: number,
   maxSilenceMicros: Micros,
   onLatency?: LatencyListener,
 ): boolean {
-  const { nodes } = world.options
+  const { nodes } = simulator.options
   // Several times the events of a protocol that needs all-to-all rounds for each of the first thousand requests.
   const lastEvent =
-    world.trace.length + 20 * nodes * count + 10 * nodes * nodes * Math.min(count + 100, 1_000)
+    simulator.trace.length + 20 * nodes * count + 10 * nodes * nodes * Math.min(count + 100, 1_000)
   const target = workload.completed + count
   workload.onCompleted = (client, micros, isRead) => {
     onLatency?.(client, micros, isRead)
-    if (workload.completed >= target) world.stopped = true
+    if (workload.completed >= target) simulator.stopped = true
   }
   let before = -1
-  while (workload.completed > before && world.trace.length < lastEvent && !world.stopped) {
+  while (workload.completed > before && simulator.trace.length < lastEvent && !simulator.stopped) {
     before = workload.completed
-    world.advance(world.nowMicros + maxSilenceMicros, lastEvent - world.trace.length)
+    simulator.advance(simulator.nowMicros + maxSilenceMicros, lastEvent - simulator.trace.length)
   }
   workload.onCompleted = undefined
-  world.observers.look()
-  world.stopped = world.violation !== undefined
-  return workload.completed >= target && !world.stopped
+  simulator.observers.look()
+  simulator.stopped = simulator.violation !== undefined
+  return workload.completed >= target && !simulator.stopped
 }

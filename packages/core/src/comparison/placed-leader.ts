@@ -2,7 +2,7 @@ import { Experiment, type ExperimentOptions } from '../experiments/experiment.ts
 import type { Plan } from '../experiments/plan/plan.ts'
 import type { Micros, Protocol } from '../model/index.ts'
 import { defaultDelayBound } from '../simulator/network/synchrony.ts'
-import type { World } from '../simulator/world.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 
 /** If node 0 is not elected in this time, the others may compete. */
 const maxHeadStartMicros = 60_000_000
@@ -24,21 +24,23 @@ export function startRun(plan: Plan, options?: ExperimentOptions): Experiment {
 
 /** When node 0 leads in a run of this plan, and all nodes know it. */
 export function electedMicrosOf(plan: Plan): Micros {
-  const { world } = startRun({ ...plan, workload: 'none', clients: 0, faults: [] })
-  while (!leads(world) && world.nowMicros < maxHeadStartMicros && !world.stopped)
-    world.advance(world.nowMicros + pollMicros)
-  return world.nowMicros === 0 ? 0 : world.nowMicros + defaultDelayBound(plan.network) + pollMicros
+  const { world: simulator } = startRun({ ...plan, workload: 'none', clients: 0, faults: [] })
+  while (!leads(simulator) && simulator.nowMicros < maxHeadStartMicros && !simulator.stopped)
+    simulator.advance(simulator.nowMicros + pollMicros)
+  return simulator.nowMicros === 0
+    ? 0
+    : simulator.nowMicros + defaultDelayBound(plan.network) + pollMicros
 }
 
 /** Whether node 0 is the leader. */
-export function leads({ hosts, options: { protocol } }: World): boolean {
+export function leads({ hosts, options: { protocol } }: Simulator): boolean {
   const node = hosts[0]?.node
   return node !== undefined && protocol.roleOf(node) === protocol.leader
 }
 
-function giveHeadStart(world: World): void {
-  const held = world.hosts.slice(1).flatMap(({ timers }) =>
-    world.options.node.schema.timers.flatMap((name) => {
+function giveHeadStart(simulator: Simulator): void {
+  const held = simulator.hosts.slice(1).flatMap(({ timers }) =>
+    simulator.options.node.schema.timers.flatMap((name) => {
       const delayMicros = timers.dueMicros(name)
       if (delayMicros === undefined) return []
       timers.set(name, maxHeadStartMicros + delayMicros)
@@ -46,12 +48,12 @@ function giveHeadStart(world: World): void {
     }),
   )
   const poll = () => {
-    if (world.nowMicros >= maxHeadStartMicros) return
-    if (!leads(world)) return world.at(world.nowMicros + pollMicros, poll)
+    if (simulator.nowMicros >= maxHeadStartMicros) return
+    if (!leads(simulator)) return simulator.at(simulator.nowMicros + pollMicros, poll)
     for (const { timers, name, delayMicros } of held) {
       // A node that has heard from the leader may have set its timer again.
       if (timers.dueMicros(name) === maxHeadStartMicros + delayMicros)
-        timers.set(name, world.nowMicros + delayMicros)
+        timers.set(name, simulator.nowMicros + delayMicros)
     }
   }
   poll()

@@ -1,5 +1,5 @@
 import type { Micros } from '../model/index.ts'
-import type { World } from '../simulator/world.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 
 /** A replica's progress through the entries that are measured. */
 interface Replica {
@@ -19,7 +19,7 @@ interface Replica {
  * faster by letting the others fall behind. No deployment can go on like that.
  */
 export class ReplicaPace {
-  readonly #world: World
+  readonly #simulator: Simulator
   readonly #replicas: Replica[]
   #fromIndex = Number.POSITIVE_INFINITY
   #toIndex = Number.POSITIVE_INFINITY
@@ -27,9 +27,9 @@ export class ReplicaPace {
   #hasBegun = false
 
   /** @param votingNodes only the first so many nodes count, since no quorum ever waits for a non-voter */
-  constructor(world: World, votingNodes: number) {
-    this.#world = world
-    this.#replicas = world.hosts.slice(0, votingNodes).map(() => ({
+  constructor(simulator: Simulator, votingNodes: number) {
+    this.#simulator = simulator
+    this.#replicas = simulator.hosts.slice(0, votingNodes).map(() => ({
       index: 0,
       committedMicros: 0,
       fromMicros: undefined,
@@ -37,15 +37,15 @@ export class ReplicaPace {
       committed: 0,
       hasSkipped: false,
     }))
-    const { onOutput } = world
-    world.onOutput = (node, output) => {
+    const { onOutput } = simulator
+    simulator.onOutput = (node, output) => {
       onOutput?.(node, output)
       if (output.kind !== 'committed' || node >= votingNodes) return
       const replica = this.#replicas[node] as Replica
       if (this.#hasBegun && output.index > replica.index + 1) replica.hasSkipped = true
       if (this.#hasBegun && this.#toIndex === Number.POSITIVE_INFINITY) replica.committed++
       replica.index = output.index
-      replica.committedMicros = world.nowMicros
+      replica.committedMicros = simulator.nowMicros
       this.#mark(replica)
     }
   }
@@ -53,7 +53,7 @@ export class ReplicaPace {
   /** Starts the measurement at the last entry that any replica has committed. */
   begin(): void {
     this.#hasBegun = true
-    this.#beganMicros = this.#world.nowMicros
+    this.#beganMicros = this.#simulator.nowMicros
     this.#fromIndex = this.#lastIndex()
     for (const replica of this.#replicas) this.#mark(replica)
   }
@@ -63,17 +63,17 @@ export class ReplicaPace {
    * @returns the slowest replica's rate as a share of the clients' rate, at most 1
    */
   end(): number {
-    const world = this.#world
-    const elapsedMicros = world.nowMicros - this.#beganMicros
+    const simulator = this.#simulator
+    const elapsedMicros = simulator.nowMicros - this.#beganMicros
     this.#toIndex = this.#lastIndex()
     const entries = this.#toIndex - this.#fromIndex
     if (entries === 0) return 1
     for (const replica of this.#replicas) this.#mark(replica)
-    const deadlineMicros = world.nowMicros + elapsedMicros
+    const deadlineMicros = simulator.nowMicros + elapsedMicros
     const isBehind = ({ toMicros }: Replica) => toMicros === undefined
-    const lastEvent = 2 * world.trace.length
-    while (this.#replicas.some(isBehind) && world.trace.length < lastEvent) {
-      if (world.advance(deadlineMicros, 100) !== 'events') break
+    const lastEvent = 2 * simulator.trace.length
+    while (this.#replicas.some(isBehind) && simulator.trace.length < lastEvent) {
+      if (simulator.advance(deadlineMicros, 100) !== 'events') break
     }
     return this.#replicas.reduce((slowest, { fromMicros, toMicros, committed, hasSkipped }) => {
       // Timing the same entries is more exact than counting in the same period, which cuts through batches.

@@ -1,10 +1,10 @@
 import type { NodeId } from '../model/index.ts'
-import type { World } from '../simulator/world.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 
 /** Counts the bytes that each node sends to the others from now on. The result gives the greatest count so far. */
-export function watchBusiestNode(world: World): () => number {
-  const sent = new Float64Array(world.options.nodes)
-  world.deliveryListeners.push((_to: NodeId, from: NodeId, { bytes }) => {
+export function watchBusiestNode(simulator: Simulator): () => number {
+  const sent = new Float64Array(simulator.options.nodes)
+  simulator.deliveryListeners.push((_to: NodeId, from: NodeId, { bytes }) => {
     sent[from] = (sent[from] as number) + bytes
   })
   return () => sent.reduce((max, bytes) => Math.max(max, bytes), 0)
@@ -20,22 +20,22 @@ export interface Utilisation {
 }
 
 /** Starts to measure the nodes' use of their resources. The result gives it for the time since. */
-export function watchUtilisation(world: World): () => Utilisation {
-  const { hosts, network, options } = world
+export function watchUtilisation(simulator: Simulator): () => Utilisation {
+  const { hosts, network, options } = simulator
   const busyMicros = () =>
     hosts.map(({ self, cpu, disk }) => ({
       uplink: network.uplinkBusyMicros[self] as number,
       processor: cpu.spentMicros,
       disk: (disk.appendedBytes * 1_000_000) / options.disk.bytesPerSecond,
     }))
-  const [before, fromMicros] = [busyMicros(), world.nowMicros]
+  const [before, fromMicros] = [busyMicros(), simulator.nowMicros]
   const takeTurns = options.protocol.axes?.proposer === 'rotating leader'
   return () => {
     const after = busyMicros()
     const share = (resource: keyof Utilisation, combine: (a: number, b: number) => number) => {
       const micros = after.map((used, node) => used[resource] - (before[node]?.[resource] ?? 0))
       const combined = micros.reduce((all, one) => combine(all, one), 0)
-      return Math.min(1, combined / Math.max(1, world.nowMicros - fromMicros))
+      return Math.min(1, combined / Math.max(1, simulator.nowMicros - fromMicros))
     }
     return {
       uplink: share('uplink', takeTurns ? (sum, one) => sum + one : Math.max),

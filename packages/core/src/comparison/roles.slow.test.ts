@@ -65,10 +65,10 @@ describe('two regions with two voters each, and a witness in a third', () => {
       const deployment = deploymentOf('raft', { ...settings, seed })
       const run = { faults: ['crash:0,1@3s'], rate: 10, for: '10s' }
       const experiment = startRun(deployedPlan(deployment, run))
-      const { world, plan } = experiment
+      const { world: simulator, plan } = experiment
       const leaders: number[] = []
-      world.deliveryListeners.push((to) => {
-        const node = world.hosts[to]?.node
+      simulator.deliveryListeners.push((to) => {
+        const node = simulator.hosts[to]?.node
         if (node && plan.protocol.roleOf(node) === 'leader' && leaders.at(-1) !== to)
           leaders.push(to)
       })

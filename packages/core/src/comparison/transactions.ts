@@ -40,7 +40,7 @@ export function transactionLatency(
     for: scenarioDuration(blocks * intervalMicros),
   })
   const experiment = startChainRun(plan)
-  const { world } = experiment
+  const { world: simulator } = experiment
   const { transactions } = experiment.clients
   const included = new LatencyHistogram()
   const final = new LatencyHistogram()
@@ -48,7 +48,7 @@ export function transactionLatency(
   if (transactions) {
     transactions.awaitsOf = (client) => (client < finalClients ? 'final' : 'included')
     transactions.onReply = (client, _from, waitedMicros) => {
-      if (world.nowMicros - waitedMicros < warmUpShare * plan.endMicros) return
+      if (simulator.nowMicros - waitedMicros < warmUpShare * plan.endMicros) return
       if (client >= finalClients) return included.record(waitedMicros)
       final.record(waitedMicros)
       byRegion[client % regions.length]?.[1].record(waitedMicros)

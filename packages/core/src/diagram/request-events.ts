@@ -1,7 +1,7 @@
 import type { PropertyReport } from '../experiments/index.ts'
 import { noEvent } from '../simulator/causes.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
-import type { World } from '../simulator/world.ts'
 
 /** The events of the requests that a violation is about. */
 export interface RequestEvents {
@@ -16,32 +16,35 @@ const maxSteps = 12
 
 /**
  * Follows the requests that a violation is about: those whose replies it names, or those of a client that waits.
- * @param world must have recorded its trace and causes
+ * @param simulator must have recorded its trace and causes
  */
-export function requestEventsOf(world: World, witness: PropertyReport['witness']): RequestEvents {
+export function requestEventsOf(
+  simulator: Simulator,
+  witness: PropertyReport['witness'],
+): RequestEvents {
   if (witness?.stalled) {
     const { client, sinceMicros } = witness.stalled
-    const attempts = attemptsOf(world, client).filter((one) => one.timeMicros >= sinceMicros)
+    const attempts = attemptsOf(simulator, client).filter((one) => one.timeMicros >= sinceMicros)
     const arrivals = typicalAttempts(attempts)
-    const steps = arrivals.flatMap((arrival) => effectsOf(world, arrival))
+    const steps = arrivals.flatMap((arrival) => effectsOf(simulator, arrival))
     return { arrivals: new Set(arrivals), steps: new Set(steps) }
   }
   const arrivals = new Set<number>()
   const steps = new Set<number>()
   for (const event of witness?.events ?? []) {
-    const reply = world.trace.at(event)
+    const reply = simulator.trace.at(event)
     if (reply.kind !== 'reply') continue
-    const attempts = attemptsOf(world, reply.peer).filter((one) => one.event < event)
+    const attempts = attemptsOf(simulator, reply.peer).filter((one) => one.event < event)
     const arrival = attempts.findLast(({ node }) => node === reply.node) ?? attempts.at(-1)
     if (!arrival) continue
     arrivals.add(arrival.event)
-    for (const step of causesOf(world, reply, arrival.event)) steps.add(step)
+    for (const step of causesOf(simulator, reply, arrival.event)) steps.add(step)
   }
   return { arrivals, steps }
 }
 
 /** The events in which a client's requests reach a node. */
-function attemptsOf({ trace, options }: World, client: number): TraceEvent[] {
+function attemptsOf({ trace, options }: Simulator, client: number): TraceEvent[] {
   const attempts: TraceEvent[] = []
   for (let event = 0; event < trace.length; event += 1) {
     const one = trace.at(event)
@@ -61,7 +64,7 @@ function typicalAttempts(attempts: readonly TraceEvent[]): number[] {
 }
 
 /** The deliveries and losses of the messages and replies that follow from an event, and the syncs that they wait for. */
-function effectsOf({ trace, causes }: World, start: number): number[] {
+function effectsOf({ trace, causes }: Simulator, start: number): number[] {
   const found = new Set([start])
   /** The nodes whose latest step is among the effects. */
   const active = new Set([trace.at(start).node])
@@ -80,7 +83,7 @@ function effectsOf({ trace, causes }: World, start: number): number[] {
  * The chain of messages that ends in a reply, and the last messages that the replying node received before it. The
  * chain alone has only the message that completed a quorum.
  */
-function causesOf({ trace, causes }: World, reply: TraceEvent, arrival: number): number[] {
+function causesOf({ trace, causes }: Simulator, reply: TraceEvent, arrival: number): number[] {
   const causeOf = (event: number) => causes?.of(event) ?? noEvent
   const chain: number[] = []
   for (let event = causeOf(reply.event); event > arrival; event = causeOf(event)) chain.push(event)

@@ -10,8 +10,8 @@ import { ProtocolError } from '../model/protocol-error.ts'
 import type { NodeRoles } from '../model/roles.ts'
 import type { Type } from '../model/schema/type.ts'
 import { noEvent } from '../simulator/causes.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
-import type { World } from '../simulator/world.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import type { Wording } from './chain-words.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
@@ -59,38 +59,38 @@ export function diagramOfRun(
 ): MessageDiagram {
   refuseRemovedMembers('diagramOptions', options)
   const broken = brokenIn(experiment)
-  const world = recordedWorld(experiment)
+  const simulator = recordedSimulator(experiment)
   const { shown, maxEvents } = options
   if (shown || maxEvents !== undefined || !broken?.witness) {
     const limit = maxEvents ?? defaultMaxEvents
-    const events = shown ?? defaultEvents(world.trace.length, broken, limit)
-    const selection = selectEvents(world, events, limit)
+    const events = shown ?? defaultEvents(simulator.trace.length, broken, limit)
+    const selection = selectEvents(simulator, events, limit)
     const watched = new WatchedRun(experiment.plan, selection.events)
-    const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
+    const effects = effectsOfRun(watched.experiment, simulator.trace, selection.events)
     return effects.addedTo(diagramOfWatched(watched, selection, broken))
   }
-  const violation = drawnViolation(experiment.plan, world, broken)
+  const violation = drawnViolation(experiment.plan, simulator, broken)
   if (!violation)
     throw new ProtocolError(
       'the run does not repeat, so it cannot be drawn: take time and randomness from the host',
     )
   const { diagram, selection, diagramOf } = violation
   if (diagram.moments.length <= defaultMaxEvents) return diagram
-  const events = relevantEvents(diagram, world, selection.events)
+  const events = relevantEvents(diagram, simulator, selection.events)
   const omitted = `${events.length} of ${(events.at(-1) ?? 0) + 1} events: those that say most about the violation.`
   return diagramOf({ events, omitted })
 }
 
 /**
  * Replays a run, and draws the events that may explain a violation.
- * @param world the same run, with its trace and causes
+ * @param simulator the same run, with its trace and causes
  * @returns undefined if the replay ends early, as it may if the protocol is not deterministic
  */
-export function drawnViolation(plan: Plan, world: World, broken: PropertyReport) {
-  const requests = requestEventsOf(world, broken.witness)
-  const selection = candidateEvents(world, broken.witness?.events ?? [], requests)
+export function drawnViolation(plan: Plan, simulator: Simulator, broken: PropertyReport) {
+  const requests = requestEventsOf(simulator, broken.witness)
+  const selection = candidateEvents(simulator, broken.witness?.events ?? [], requests)
   const watched = new WatchedRun(plan, selection.events)
-  const effects = effectsOfRun(watched.experiment, world.trace, selection.events)
+  const effects = effectsOfRun(watched.experiment, simulator.trace, selection.events)
   if (watched.experiment.world.trace.length <= (selection.events.at(-1) ?? -1)) return undefined
   if (broken.kind === 'liveness') noteTimers(effects, watched.experiment)
   const diagramOf = (chosen: Selection) =>
@@ -113,9 +113,9 @@ export function eventsToDraw(
   { shown, maxEvents = defaultMaxEvents }: RunDiagramOptions = {},
 ): Selection {
   if (shown?.kind === 'range') return selectRange(shown, experiment.world.trace.length, maxEvents)
-  const world = recordedWorld(experiment)
-  const byDefault = () => defaultEvents(world.trace.length, brokenIn(experiment), maxEvents)
-  return selectEvents(world, shown ?? byDefault(), maxEvents)
+  const simulator = recordedSimulator(experiment)
+  const byDefault = () => defaultEvents(simulator.trace.length, brokenIn(experiment), maxEvents)
+  return selectEvents(simulator, shown ?? byDefault(), maxEvents)
 }
 
 /**
@@ -135,18 +135,18 @@ export function brokenIn(experiment: Experiment): PropertyReport | undefined {
   return mainViolation(experiment.properties())
 }
 
-/** The world of a run with its trace and causes, which are recorded again if it did not keep them. */
-function recordedWorld({ plan, world }: Experiment): World {
-  if (world.causes && world.trace.recorded) return world
+/** The simulator of a run with its trace and causes, which are recorded again if it did not keep them. */
+function recordedSimulator({ plan, world: simulator }: Experiment): Simulator {
+  if (simulator.causes && simulator.trace.recorded) return simulator
   const again = new Experiment(plan, { recordTrace: true, recordCauses: true })
-  advanceTo(again, world.trace.length)
+  advanceTo(again, simulator.trace.length)
   return again.world
 }
 
 /** The events of a diagram that say most about its violation. */
 function relevantEvents(
   diagram: MessageDiagram,
-  { trace }: World,
+  { trace }: Simulator,
   events: readonly number[],
 ): number[] {
   const numbers = rankedRows(diagram, singleRowsOf(diagram)).flatMap(({ moments }) =>
@@ -176,9 +176,9 @@ function drawn(
   { events, omitted }: Selection,
   broken: PropertyReport | undefined,
 ): MessageDiagram {
-  const { world } = watched.experiment
-  const traced = events.map((event) => world.trace.at(event))
-  const lanes = new RunLanes(plan, world.options.clients, traced)
+  const { world: simulator } = watched.experiment
+  const traced = events.map((event) => simulator.trace.at(event))
+  const lanes = new RunLanes(plan, simulator.options.clients, traced)
   const drawing = new RunDrawing(plan, watched, lanes)
   for (const event of traced) drawing.add(event)
   const { witness, name = '' } = broken ?? {}
@@ -190,8 +190,8 @@ function drawn(
   const diagram = drawing.builder.build(title, omitted)
   // A reply is wrong already in the step that sends it.
   const witnesses = (witness?.events ?? []).flatMap((event) =>
-    event <= last && world.trace.at(event).kind === 'reply'
-      ? [event, world.causes?.of(event)]
+    event <= last && simulator.trace.at(event).kind === 'reply'
+      ? [event, simulator.causes?.of(event)]
       : [event],
   )
   const moments = diagram.moments.map((moment) => ({

@@ -41,7 +41,7 @@ export function effectsOfRun(
   recorded: Trace,
   events: readonly number[],
 ): NodeEffects {
-  const { world, plan } = experiment
+  const { world: simulator, plan } = experiment
   const type = plan.node.schema.record as Type<unknown>
   const effects = new NodeEffects(wordingOfRun(plan).shown)
   const drawn = new Set(events)
@@ -49,7 +49,7 @@ export function effectsOfRun(
   for (const { event, kind, node } of stepsToObserve(recorded, events)) {
     if (plan.byzantine.has(node)) continue
     advanceTo(experiment, event + 1)
-    const host = world.hostOf(node)
+    const host = simulator.hostOf(node)
     const after = logEndOf(host.disk)
     const before = logs.get(node) ?? after
     logs.set(node, after)
@@ -67,9 +67,9 @@ export function effectsOfRun(
 }
 
 /** Notes the timers that are set now. */
-export function noteTimers(effects: NodeEffects, { world, plan }: Experiment): void {
+export function noteTimers(effects: NodeEffects, { world: simulator, plan }: Experiment): void {
   const names: readonly string[] = plan.node.schema.timers
-  for (const { self, timers } of names.length > 0 ? world.hosts : [])
+  for (const { self, timers } of names.length > 0 ? simulator.hosts : [])
     effects.timers.set(
       self,
       names.filter((name) => timers.dueMicros(name) !== undefined),

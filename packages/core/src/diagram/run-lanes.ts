@@ -17,7 +17,7 @@ export class RunLanes {
   readonly #clients = new Map<number, number>()
   readonly #clientCount: number
 
-  /** @param clients how many clients the world has */
+  /** @param clients how many clients the simulator has */
   constructor(plan: Plan, clients: number, events: readonly TraceEvent[]) {
     this.#clientCount = clients
     const nodes = new Set<number>()

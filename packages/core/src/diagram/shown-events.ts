@@ -1,7 +1,7 @@
 import { causalOrderOf } from '../causality/index.ts'
 import { maxOf } from '../model/index.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
-import type { World } from '../simulator/world.ts'
 import type { RequestEvents } from './request-events.ts'
 
 /** Selects the events of a run to draw. */
@@ -29,15 +29,19 @@ const eventsAround = 100
 
 /**
  * Selects the events to draw.
- * @param world must have recorded its trace and causes
+ * @param simulator must have recorded its trace and causes
  * @param maxEvents draw at most this many events, from the end
  * @throws RangeError for events that do not exist
  */
-export function selectEvents(world: World, shown: ShownEvents, maxEvents: number): Selection {
-  const { length } = world.trace
+export function selectEvents(
+  simulator: Simulator,
+  shown: ShownEvents,
+  maxEvents: number,
+): Selection {
+  const { length } = simulator.trace
   if (shown.kind === 'range') return selectRange(shown, length, maxEvents)
   for (const event of shown.of) mustExist(event, length)
-  const past = pastOf(world, shown.of)
+  const past = pastOf(simulator, shown.of)
   const before = (past.at(-1) ?? 0) + 1
   const notes =
     past.length < before
@@ -53,16 +57,16 @@ export function selectEvents(world: World, shown: ShownEvents, maxEvents: number
  * @param conflicting the events that the violation names; none for a stall
  */
 export function candidateEvents(
-  world: World,
+  simulator: Simulator,
   conflicting: readonly number[],
   { arrivals, steps }: RequestEvents,
 ): Selection {
-  const { trace } = world
+  const { trace } = simulator
   const length = conflicting.length === 0 ? trace.length : maxOf(conflicting) + 1
   const { events, omitted } =
     length <= defaultMaxEvents || conflicting.length === 0
       ? selectRange({ kind: 'range', from: 0, to: length - 1 }, trace.length, length)
-      : selectEvents(world, { kind: 'past', of: conflicting }, length)
+      : selectEvents(simulator, { kind: 'past', of: conflicting }, length)
   const faults = events.filter((event) => trace.at(event).kind === 'fault')
   const centres = new Set([
     ...faults.slice(-maxFaultsOrLosses),
@@ -120,13 +124,13 @@ function lastOf(
   return { events: drawn, omitted: omitted === '' ? undefined : omitted }
 }
 
-function pastOf(world: World, ends: readonly number[]): number[] {
-  const order = causalOrderOf(world)
+function pastOf(simulator: Simulator, ends: readonly number[]): number[] {
+  const order = causalOrderOf(simulator)
   const past = new Set(ends)
   for (const end of ends) {
     for (const event of order.past(end).events) past.add(event)
   }
-  for (const event of faultsAndLossesOf(world, past, maxOf(ends))) past.add(event)
+  for (const event of faultsAndLossesOf(simulator, past, maxOf(ends))) past.add(event)
   return [...past].sort((left, right) => left - right)
 }
 
@@ -135,7 +139,7 @@ function pastOf(world: World, ends: readonly number[]): number[] {
  * why something did not happen.
  */
 function faultsAndLossesOf(
-  { trace, causes }: World,
+  { trace, causes }: Simulator,
   past: ReadonlySet<number>,
   last: number,
 ): number[] {

@@ -54,10 +54,10 @@ export class WatchedRun {
         this.sent.set(taken.sentIn, sent)
       },
     })
-    const { world } = this.experiment
-    const { onOutput } = world
-    world.onOutput = (node, output) => {
-      const event = world.trace.current
+    const { world: simulator } = this.experiment
+    const { onOutput } = simulator
+    simulator.onOutput = (node, output) => {
+      const event = simulator.trace.current
       if (wanted.has(event)) outputs.set(event, [...(outputs.get(event) ?? []), output])
       onOutput?.(node, output)
     }

@@ -9,7 +9,7 @@ import type { Fault } from '../simulator/faults/fault.ts'
 import { FaultDriver } from '../simulator/faults/fault-driver.ts'
 import { LatencyHistogram } from '../simulator/latency-histogram.ts'
 import { stormDescription } from '../simulator/network/backlog.ts'
-import { World } from '../simulator/world.ts'
+import { Simulator } from '../simulator/simulator.ts'
 import { ClientHistoryCheck } from './clients/client-history-check.ts'
 import { Clients } from './clients/clients.ts'
 import { ScriptedRequests } from './clients/scripted-requests.ts'
@@ -34,7 +34,7 @@ import {
 } from './plan/derived-settings.ts'
 import type { Plan } from './plan/plan.ts'
 import { triggerWatcherOf } from './plan/run-triggers.ts'
-import { type ExperimentOptions, worldOptionsOf } from './plan/world-options.ts'
+import { type ExperimentOptions, simulatorOptionsOf } from './plan/simulator-options.ts'
 import type { PropertyReport, RunReport } from './report.ts'
 import { replayCommand } from './scenario/replay-command.ts'
 import { RememberedForms } from './scenario/request-text.ts'
@@ -75,8 +75,8 @@ const withReplay = lateProperty('replay')
  */
 export class Experiment {
   readonly plan: Plan
-  /** The simulator. `world.alive()` returns the running nodes. */
-  readonly world: World
+  /** The simulator of this run, which is unrelated to a `CheckWorld`. `world.alive()` returns the running nodes. */
+  readonly world: Simulator
   /** @internal */
   readonly clients: Clients
   /** @internal */
@@ -159,7 +159,7 @@ export class Experiment {
     this.submissions = this.chains && submissionsOf(plan, this.chains)
     if (this.submissions) observers.push(this.submissions)
     if (this.clients.store) this.clients.store.triggers = triggers
-    this.world = new World(worldOptionsOf(plan, observers, options), this.clients.all)
+    this.world = new Simulator(simulatorOptionsOf(plan, observers, options), this.clients.all)
     this.stalls = new StallDetector(
       plan,
       this.world,
@@ -220,9 +220,9 @@ export class Experiment {
 
   /** Once the faults are over, starts to track which clients make progress. */
   private scheduleProgressCheck(): void {
-    const { progress, world } = this
+    const { progress, world: simulator } = this
     const { sinceMicros } = progress
-    world.at(sinceMicros, () => {
+    simulator.at(sinceMicros, () => {
       if (progress.sinceMicros !== sinceMicros) return
       this.stalls.demandProgress()
       this.stopOnceAllDecided()
@@ -290,11 +290,11 @@ export class Experiment {
 
   /** Stops the run once every correct node has decided, its client has the reply, and no fault is pending. */
   private stopOnceAllDecided(): void {
-    const { plan, progress, world, clients, decided } = this
+    const { plan, progress, world: simulator, clients, decided } = this
     if (!this.endsWithDecision) return
-    if (world.nowMicros < progress.sinceMicros || this.interventionsLeft > 0) return
+    if (simulator.nowMicros < progress.sinceMicros || this.interventionsLeft > 0) return
     if (decided.count < plan.nodes - plan.byzantine.size) return
-    if (!clients.proposals?.waitsFor(world.correct())) world.stopped = true
+    if (!clients.proposals?.waitsFor(simulator.correct())) simulator.stopped = true
   }
 
   /**
@@ -302,18 +302,20 @@ export class Experiment {
    * @returns true once the run is over
    */
   advance(maxEvents: number): boolean {
-    const { world } = this
-    const target = world.trace.length + maxEvents
-    while (!this.isOver && this.halted === undefined && world.trace.length < target) {
+    const { world: simulator } = this
+    const target = simulator.trace.length + maxEvents
+    while (!this.isOver && this.halted === undefined && simulator.trace.length < target) {
       const intervention = this.plan.interventions[this.nextIntervention]
-      const left = target - world.trace.length
-      const until = intervention ? Math.min(left, intervention.event - world.trace.length) : left
+      const left = target - simulator.trace.length
+      const until = intervention
+        ? Math.min(left, intervention.event - simulator.trace.length)
+        : left
       if (intervention && until <= 0) {
         this.intervene(intervention.fault)
         this.nextIntervention++
         continue
       }
-      const ended = world.advance(this.limitMicros, until)
+      const ended = simulator.advance(this.limitMicros, until)
       if (ended === 'stopped') this.endUnlessGoalsAreOpen()
       else if (ended === 'time') this.atLimit()
     }
@@ -333,12 +335,13 @@ export class Experiment {
    * @returns false if the run cannot go on
    */
   playOn(): boolean {
-    const { world } = this
-    if (!this.chains || !this.stoppedBy || world.outlastsViolations) return false
-    if (world.observers.hasNodeFailed || world.backlog.storm || this.isComplete) return false
-    if (world.nowMicros >= this.limitMicros) return false
-    world.outlastsViolations = true
-    world.stopped = false
+    const { world: simulator } = this
+    if (!this.chains || !this.stoppedBy || simulator.outlastsViolations) return false
+    if (simulator.observers.hasNodeFailed || simulator.backlog.storm || this.isComplete)
+      return false
+    if (simulator.nowMicros >= this.limitMicros) return false
+    simulator.outlastsViolations = true
+    simulator.stopped = false
     this.isOver = false
     return true
   }
@@ -366,8 +369,8 @@ export class Experiment {
 
   /** While a goal is open, the run goes on in short slices, and its clients start nothing new. */
   private endUnlessGoalsAreOpen(): void {
-    const { world, goals } = this
-    const isDemanded = goals.length > 0 && !world.violation && this.obstacle() === undefined
+    const { world: simulator, goals } = this
+    const isDemanded = goals.length > 0 && !simulator.violation && this.obstacle() === undefined
     const micros = isDemanded
       ? maxOf(
           goals.map((goal) => goal.remainingMicros()),
@@ -377,8 +380,8 @@ export class Experiment {
     if (micros === 0) return this.end()
     this.livenessBeforeGoals ??= this.stalls.liveness(this.isComplete, true)
     this.clients.stop()
-    world.stopped = false
-    this.limitMicros = world.nowMicros + Math.min(micros, goalSliceMicros)
+    simulator.stopped = false
+    this.limitMicros = simulator.nowMicros + Math.min(micros, goalSliceMicros)
   }
 
   /** Whether the run has reached the scenario's `until`. */
@@ -436,9 +439,9 @@ export class Experiment {
    * @param wallSeconds the wall-clock time that the run took, for the metrics
    */
   report(wallSeconds: number): RunReport {
-    const { plan, world, clients, clusterDecisions: decisions } = this
-    const { latency, stillWaiting } = withWaiting(this.waited, clients.waits(world))
-    const outageMicros = this.outages.longestOutageMicros(world.nowMicros)
+    const { plan, world: simulator, clients, clusterDecisions: decisions } = this
+    const { latency, stillWaiting } = withWaiting(this.waited, clients.waits(simulator))
+    const outageMicros = this.outages.longestOutageMicros(simulator.nowMicros)
     const properties = this.properties()
     const isAboutState = isStateProperty(plan.protocol, mainViolation(properties)?.name)
     const outside = isAboutState ? [] : this.outside()
@@ -446,7 +449,7 @@ export class Experiment {
     const verdict = verdictOf(properties, outside, plan, this.ending())
     const chain = this.chainReport()
     const { expect } = plan.scenario
-    const events = world.trace.length
+    const events = simulator.trace.length
     const asExpected = !!expect && isAsExpected(expect, verdict.verdict, properties)
     // A shrunk run that shows its violation needs no advice.
     const note = asExpected && verdict.verdict === 'violated' ? undefined : this.startNote
@@ -455,12 +458,12 @@ export class Experiment {
       protocol: plan.scenario.protocol,
       nodes: plan.nodes,
       ...(reportsPlacement(plan) && {
-        placement: regionNames(plan, (node) => world.network.regionOf(node)),
+        placement: regionNames(plan, (node) => simulator.network.regionOf(node)),
       }),
       seed: plan.seed,
       scenario: plan.scenario,
       ...(plan.byzantine.size > 0 ? { byzantine: byzantineOf(plan) } : {}),
-      virtualSeconds: world.nowMicros / 1_000_000,
+      virtualSeconds: simulator.nowMicros / 1_000_000,
       ...verdict,
       ...(outside.length > 0 ? { outside } : {}),
       ...(missed.length > 0 ? { missed } : {}),
@@ -471,9 +474,9 @@ export class Experiment {
       properties: properties.map((one) => ({ ...one, status: outcomeOf(one).status })),
       metrics: {
         decisions,
-        messages: world.transmission.messages,
-        messagesPerDecision: decisions === 0 ? null : world.transmission.messages / decisions,
-        bytes: world.transmission.bytes,
+        messages: simulator.transmission.messages,
+        messagesPerDecision: decisions === 0 ? null : simulator.transmission.messages / decisions,
+        bytes: simulator.transmission.bytes,
         latencyMs: latencyMetrics(latency),
         givenUp: (clients.served ?? clients.commands)?.givenUp ?? 0,
         stillWaiting,
@@ -483,21 +486,21 @@ export class Experiment {
         wallSeconds,
         eventsPerSecond: wallSeconds > 0 ? Math.round(events / wallSeconds) : 0,
       },
-      ...deliveredRateOf(plan, clients.keyValue, world, this.faults.injected.length),
+      ...deliveredRateOf(plan, clients.keyValue, simulator, this.faults.injected.length),
       ...(plan.protocol.shape === 'decision' ? { decided: this.decided.report() } : {}),
       ...(chain && { chain }),
-      traceHash: world.trace.hash,
+      traceHash: simulator.trace.hash,
     }
     // Computed lazily: it takes longer than a short run, and sweeps rarely need it.
     return withReplay(report, () => replayCommand(plan.scenario))
   }
 
   private chainReport(): RunReport['chain'] {
-    const { chain, plan, world } = this
+    const { chain, plan, world: simulator } = this
     if (!chain) return undefined
-    const report = chain.report(longestChainOf(world, this.chains), world)
-    const pace = chainPaceOf(plan, world, chain.height, this.pace)
-    return { ...report, ...pace, ...chainStateReportOf(world, this.clients) }
+    const report = chain.report(longestChainOf(simulator, this.chains), simulator)
+    const pace = chainPaceOf(plan, simulator, chain.height, this.pace)
+    return { ...report, ...pace, ...chainStateReportOf(simulator, this.clients) }
   }
 
   private unexercised(
@@ -535,15 +538,15 @@ export class Experiment {
    * @param withLinearizability pass false to skip the slow linearizability check
    */
   properties(withLinearizability = true): PropertyReport[] {
-    const { world, plan } = this
+    const { world: simulator, plan } = this
     const obstacle = this.isOver ? this.obstacle() : undefined
     const reports = this.checkers.map((checker): PropertyReport => {
       const wasCutShort = this.stoppedBy && this.stoppedBy !== checker.violation
       const report = reportOf(checker, obstacle ?? (wasCutShort ? endedByViolation : undefined))
-      const examined = checker.examined ?? world.observers.seenBy(checker, plan.nodes)
+      const examined = checker.examined ?? simulator.observers.seenBy(checker, plan.nodes)
       return { ...report, examined }
     })
-    const assertion = world.violation
+    const assertion = simulator.violation
     if (assertion && !reports.some((report) => report.name === assertion.property))
       reports.push(assertionReportOf(assertion, isSelected(this.plan, assertion.property)))
     if (withLinearizability) while (!this.decide());

@@ -119,16 +119,16 @@ describe('the fast path gives the same run as the protocol class', () => {
   test('in the data for diagrams', () => {
     const recorded = (fastPath: boolean) => {
       const told: unknown[] = []
-      const { world } = new Experiment(planOf(scenarioWith({ nodes: 6 })), {
+      const { world: simulator } = new Experiment(planOf(scenarioWith({ nodes: 6 })), {
         fastPath,
         recordTrace: true,
         recordCauses: true,
         onContent: (event, content) => told.push(event, content),
         onTaken: (taken) => told.push(taken),
       }).complete()
-      const events = Array.from({ length: world.trace.length }, (_, event) => [
-        world.trace.at(event),
-        world.causes?.of(event),
+      const events = Array.from({ length: simulator.trace.length }, (_, event) => [
+        simulator.trace.at(event),
+        simulator.causes?.of(event),
       ])
       return JSON.stringify([events, told])
     }
@@ -151,23 +151,26 @@ describe('the fast path gives the same run as the protocol class', () => {
   test('for a caller that reads a node in the middle of its step', () => {
     const seen = (fastPath: boolean) => {
       const experiment = new Experiment(planOf(base), { fastPath })
-      const { world } = experiment
+      const { world: simulator } = experiment
       const tips: string[] = []
-      world.onOutput = (id) => tips.push((world.hostOf(id).node as Nakamoto).activeTip)
+      simulator.onOutput = (id) => tips.push((simulator.hostOf(id).node as Nakamoto).activeTip)
       experiment.complete()
-      return [tips, world.trace.hash]
+      return [tips, simulator.trace.hash]
     }
     expect(seen(true)).toEqual(seen(false))
   })
 
   test('for a caller that holds a node while the run continues', () => {
     const chain = (fastPath: boolean) => {
-      const { world } = new Experiment(planOf(scenarioWith({ parameters: { miners: 15 } })), {
-        fastPath,
-      })
-      const kept = world.hostOf(15).node as Nakamoto
+      const { world: simulator } = new Experiment(
+        planOf(scenarioWith({ parameters: { miners: 15 } })),
+        {
+          fastPath,
+        },
+      )
+      const kept = simulator.hostOf(15).node as Nakamoto
       return [30, 60, 90].map((seconds) => {
-        world.advance(seconds * 1_000_000)
+        simulator.advance(seconds * 1_000_000)
         return kept.activeChain.length
       })
     }
@@ -178,11 +181,11 @@ describe('the fast path gives the same run as the protocol class', () => {
 describe('the protocol class handles', () => {
   function shareOfClass(protocol: string, options: ExperimentOptions = {}): number {
     const receive = vi.spyOn(Nakamoto.prototype, 'receive')
-    const { world } = new Experiment(
+    const { world: simulator } = new Experiment(
       planOf({ protocol, nodes: 16, network: 'bitcoin', until: 40 }),
       options,
     ).complete()
-    return receive.mock.calls.length / world.transmission.messages
+    return receive.mock.calls.length / simulator.transmission.messages
   }
 
   test('few messages of a quiet network', () => {

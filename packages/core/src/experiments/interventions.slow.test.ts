@@ -16,8 +16,8 @@ function run(scenario: Scenario): Experiment {
   return new Experiment(planOf(scenario), { recordTrace: true }).complete()
 }
 
-function eventsOf({ world }: Experiment): TraceEvent[] {
-  return Array.from({ length: world.trace.length }, (_, event) => world.trace.at(event))
+function eventsOf({ world: simulator }: Experiment): TraceEvent[] {
+  return Array.from({ length: simulator.trace.length }, (_, event) => simulator.trace.at(event))
 }
 
 /** Returns the times at which node 3 received a vote request from node 2, in microseconds. */

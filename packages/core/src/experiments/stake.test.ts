@@ -197,12 +197,12 @@ describe('the simulator’s', () => {
   })
 
   test('keys are erased when they expire, unless their node was already Byzantine', () => {
-    const { world } = experimentOf({ nodes: 7, byzantine: ['1=silent@5s'] })
-    world.advance(10_000_000)
+    const { world: simulator } = experimentOf({ nodes: 7, byzantine: ['1=silent@5s'] })
+    simulator.advance(10_000_000)
     const signs = (node: NodeId, seconds: number) =>
-      expiringKeysOf(world.hostOf(node)).sign(seconds * 1_000_000, seed)
+      expiringKeysOf(simulator.hostOf(node)).sign(seconds * 1_000_000, seed)
     expect([signs(0, 9), signs(1, 4)]).toEqual([undefined, undefined])
-    const keys = expiringKeysOf(world.hostOf(2))
+    const keys = expiringKeysOf(simulator.hostOf(2))
     expect([
       keys.verify(0, 11e6, seed, signs(0, 11) ?? seed),
       keys.verify(1, 6e6, seed, signs(1, 6) ?? seed),
@@ -211,23 +211,27 @@ describe('the simulator’s', () => {
   })
 
   test('attackers share memory and keys, see every node, and choose when a message arrives', () => {
-    const { world } = experimentOf({
+    const { world: simulator } = experimentOf({
       nodes: 7,
       byzantine: ['0=silent', '1=silent'],
       faults: ['partition:0,1|2,3,4,5,6@0s'],
     })
-    const [first, second] = [0, 1].map((node) => coalitionOf<unknown, AnyNode>(world.hostOf(node)))
+    const [first, second] = [0, 1].map((node) =>
+      coalitionOf<unknown, AnyNode>(simulator.hostOf(node)),
+    )
     first?.memory.set('plan', 'wait')
     expect(second?.memory.get('plan')).toBe('wait')
-    expect(first?.observe(4)).toBe(world.alive().get(4))
-    expect(world.hostOf(4).verify(1, seed, first?.signAs(1, seed) ?? seed)).toBe(true)
+    expect(first?.observe(4)).toBe(simulator.alive().get(4))
+    expect(simulator.hostOf(4).verify(1, seed, first?.signAs(1, seed) ?? seed)).toBe(true)
     expect(() => first?.signAs(4, seed)).toThrow('only a Byzantine node shares its key')
-    expect(() => coalitionOf(world.hostOf(4))).toThrow('only a Byzantine node')
+    expect(() => coalitionOf(simulator.hostOf(4))).toThrow('only a Byzantine node')
     const arrivals: number[] = []
-    world.deliveryListeners.push((_to, from) => from === 0 && arrivals.push(world.nowMicros))
-    world.advance(100_000)
+    simulator.deliveryListeners.push(
+      (_to, from) => from === 0 && arrivals.push(simulator.nowMicros),
+    )
+    simulator.advance(100_000)
     first?.deliverAfter(4, { kind: 'won', slot: 0, proof: seed }, 23_456)
-    world.advance(500_000)
+    simulator.advance(500_000)
     expect(arrivals).toEqual([123_456])
   })
 })

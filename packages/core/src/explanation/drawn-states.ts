@@ -4,7 +4,7 @@ import type { AnyNode, NodeId } from '../model/index.ts'
 import { type NodeRoles, nodeName } from '../model/roles.ts'
 import type { FieldObject } from '../model/schema/type.ts'
 import type { ExploreOptions } from '../model-checker/setup/options.ts'
-import { settingOf } from '../model-checker/setup/setting.ts'
+import { searchSetupOf } from '../model-checker/setup/search-setup.ts'
 import { worldOptions } from '../model-checker/setup/world-options.ts'
 import { fieldsWords, nodeLines, typesOf } from './node-fields.ts'
 
@@ -34,7 +34,7 @@ function startsOf(optionsOf: () => ExploreOptions): Map<NodeId, Starts> {
   try {
     const options = optionsOf()
     if (extendsBuiltIn(options.nodeClass ?? options.protocol?.node ?? null)) return new Map()
-    const { nodes, byzantine, startChoices } = settingOf(options, true)
+    const { nodes, byzantine, startChoices } = searchSetupOf(options, true)
     return new Map(
       nodes.flatMap((node, slot): [NodeId, Starts][] => {
         const all = node.starts().flatMap(({ next }) => node.node(next) ?? [])

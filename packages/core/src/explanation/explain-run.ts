@@ -18,8 +18,8 @@ import { faultText } from '../simulator/faults/fault-table.ts'
 import { whyMissed } from '../simulator/faults/missed-fault.ts'
 import type { DelayPattern } from '../simulator/network/extreme-delays.ts'
 import { defaultDelayBound, delayPatternOf } from '../simulator/network/synchrony.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 import type { Answers } from '../simulator/workload/answers.ts'
-import type { World } from '../simulator/world.ts'
 import { brokenByDuplicate } from '../system-model/assumptions.ts'
 import { rolesOfNodes } from '../system-model/role-assignment.ts'
 import { explanationOf, withReadFields } from './assembly.ts'
@@ -53,12 +53,13 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
   const { protocol } = plan
   const { name, kind, witness } = broken
   const roles = rolesOfNodes(protocol, plan.nodes)
-  const { world, monitored } = recordedAgain(experiment, name)
-  if (world.trace.length <= original.length && world.trace.hash !== original.hash) return undefined
-  const history = name === 'linearizability' ? historyEvidence(experiment, world) : undefined
+  const { simulator, monitored } = recordedAgain(experiment, name)
+  if (simulator.trace.length <= original.length && simulator.trace.hash !== original.hash)
+    return undefined
+  const history = name === 'linearizability' ? historyEvidence(experiment, simulator) : undefined
   const steps = history?.steps ?? (monitored.length > 0 ? monitored.map(stepOf) : witness.events)
   const shown: PropertyReport = { ...broken, witness: { ...witness, events: steps } }
-  const drawn = drawnViolation(plan, world, shown)
+  const drawn = drawnViolation(plan, simulator, shown)
   if (!drawn) return undefined
   const { diagram, replayed } = drawn
   const invariant = protocol.invariants.find(({ property }) => property === name)
@@ -82,7 +83,7 @@ export function explainRun(experiment: Experiment): Explanation | undefined {
     events: hasEvidence ? monitored : witnessEvents(diagram, witness.events),
     states: states?.texts ?? ofChain ?? [],
     drawnStates: drawnInRun(plan, roles),
-    faults: [...faultsOf(experiment, world.trace.at(last).timeMicros), ...duplicates].sort(
+    faults: [...faultsOf(experiment, simulator.trace.at(last).timeMicros), ...duplicates].sort(
       (left, right) => (left.timeMicros ?? -1) - (right.timeMicros ?? -1),
     ),
     diagram: states ? withReadFields(diagram, states.fields) : diagram,
@@ -127,7 +128,7 @@ function waitingClient({ stalled }: NonNullable<PropertyReport['witness']>): str
 const stepOf = ({ step }: ExplainedEvent) => step as number
 
 /** Repeats a run with its trace and causes, and with the events that the property's monitor needs to fail. */
-function recordedAgain({ plan, world }: Experiment, property: string) {
+function recordedAgain({ plan, world: simulator }: Experiment, property: string) {
   const monitor = monitorOf(plan.protocol, property)
   let again: Experiment | undefined
   const events =
@@ -140,8 +141,8 @@ function recordedAgain({ plan, world }: Experiment, property: string) {
     )
   const observers = events ? [events.observer] : []
   again = new Experiment(plan, { recordTrace: true, recordCauses: true, observers })
-  advanceTo(again, world.trace.length)
-  return { world: again.world, monitored: events?.fewest(true) ?? [] }
+  advanceTo(again, simulator.trace.length)
+  return { simulator: again.world, monitored: events?.fewest(true) ?? [] }
 }
 
 /** The events that a checker names, by their outputs and replies if they have any. */
@@ -167,10 +168,13 @@ const maxOutputs = 3
 type TimedOperation = Operation<unknown, unknown>
 
 /** The fewest operations of the clients' history that are not linearizable, and the steps that show them. */
-function historyEvidence({ clients }: Experiment, world: World) {
+function historyEvidence({ clients }: Experiment, simulator: Simulator) {
   const { keyValue, commands, listed } = clients
   const withSteps = (evidence: OperationEvidence<TimedOperation> | undefined, answers: Answers) =>
-    evidence && { ...evidence, steps: withRoomForCauses(stepsOf(evidence.given, answers, world)) }
+    evidence && {
+      ...evidence,
+      steps: withRoomForCauses(stepsOf(evidence.given, answers, simulator)),
+    }
   const model = commands?.model
   if (commands && model) {
     const evidence = linearizabilityEvidence({
@@ -213,8 +217,12 @@ function timed(
 }
 
 /** For each operation, the event of its reply. For one without a reply, the event in which it first reached a node. */
-function stepsOf(operations: readonly TimedOperation[], answers: Answers, world: World): number[] {
-  const { trace, options } = world
+function stepsOf(
+  operations: readonly TimedOperation[],
+  answers: Answers,
+  simulator: Simulator,
+): number[] {
+  const { trace, options } = simulator
   const arrivalOf = ({ client, call }: TimedOperation) => {
     for (let event = 0; event < trace.length; event += 1) {
       const { kind, peer, timeMicros } = trace.at(event)

@@ -110,8 +110,8 @@ describe('the fields that nodes draw as they start', () => {
 
   test('are shown for a simulation', () => {
     const scenario = { protocol: 'tossers', nodes: 5, for: '1s' }
-    const { world } = new Experiment(planOf(scenario)).complete()
-    const coins = [...world.correct()].map(
+    const { world: simulator } = new Experiment(planOf(scenario)).complete()
+    const coins = [...simulator.correct()].map(
       ([id, node]) => `node ${id}: coin ${(node as unknown as Tosser).coin}`,
     )
     expect(explained(scenario).drawnStates).toEqual(coins)

@@ -18,7 +18,7 @@ export interface Stage {
 }
 
 /** The events that the adversary schedules, and their result. */
-interface Plan {
+interface ChosenEvents {
   readonly before: Schedule
   readonly event: ScheduleEvent | undefined
   readonly witnesses: Witnesses
@@ -73,8 +73,8 @@ export class Adversary {
    */
   extend(effort: Effort): Stage | undefined {
     const process = this.stages % this.#system.nodes.length
-    const plan = this.#plan(process, effort)
-    return plan && this.#execute(process, plan)
+    const chosen = this.#choose(process, effort)
+    return chosen && this.#execute(process, chosen)
   }
 
   /** Runs one stage without trying to stay bivalent. */
@@ -94,14 +94,14 @@ export class Adversary {
     return due.sort((left, right) => since(left) - since(right))
   }
 
-  #execute(process: NodeId, plan: Plan): Stage {
+  #execute(process: NodeId, chosen: ChosenEvents): Stage {
     const { configuration } = this
-    const before = plan.before.filter((event) => this.#take(event))
-    const sentAt = plan.event && this.#system.since(configuration, plan.event)
-    const event = plan.event && this.#take(plan.event) ? plan.event : undefined
+    const before = chosen.before.filter((event) => this.#take(event))
+    const sentAt = chosen.event && this.#system.since(configuration, chosen.event)
+    const event = chosen.event && this.#take(chosen.event) ? chosen.event : undefined
     const waitedSteps = event && sentAt !== undefined ? configuration.steps - 1 - sentAt : 0
     this.stages += 1
-    this.witnesses = this.#lookAhead.witnesses(configuration, 'quick', plan.witnesses)
+    this.witnesses = this.#lookAhead.witnesses(configuration, 'quick', chosen.witnesses)
     return { process, before, event, waitedSteps, witnesses: this.witnesses }
   }
 
@@ -119,13 +119,13 @@ export class Adversary {
     return true
   }
 
-  #plan(process: NodeId, effort: Effort): Plan | undefined {
+  #choose(process: NodeId, effort: Effort): ChosenEvents | undefined {
     const due = this.#due(process)
     const efforts: readonly Effort[] = effort === 'thorough' ? ['quick', 'thorough'] : ['quick']
     for (const how of efforts) {
       for (const event of due) {
-        const plan = this.#planAlong(event, how)
-        if (plan) return plan
+        const chosen = this.#chooseAlong(event, how)
+        if (chosen) return chosen
         // A timer may wait a little longer. A message must be received before younger ones.
         if (this.#system.isReceipt(event)) break
       }
@@ -136,7 +136,7 @@ export class Adversary {
   }
 
   /** Lemma 3, along the witnesses of both values. */
-  #planAlong(event: ScheduleEvent, effort: Effort): Plan | undefined {
+  #chooseAlong(event: ScheduleEvent, effort: Effort): ChosenEvents | undefined {
     for (const [value, witness] of this.witnesses.entries()) {
       const ahead = this.configuration.copy()
       for (let length = 0; ; length += 1) {

@@ -17,7 +17,7 @@ import {
   timeout,
 } from '../model-checker/node/local-event.ts'
 import type { StepOutcome } from '../model-checker/node/step-outcome.ts'
-import { type Setting, settingOf } from '../model-checker/setup/setting.ts'
+import { type SearchSetup, searchSetupOf } from '../model-checker/setup/search-setup.ts'
 import type { Step } from '../model-checker/world/step.ts'
 import { Configuration, unarmed } from './configuration.ts'
 
@@ -82,7 +82,7 @@ const draws = [0.25, 0.75]
 export class AsynchronousSystem {
   readonly nodes: readonly NodeId[]
   readonly values: readonly [string, string]
-  readonly #setting: Setting<AnyNode>
+  readonly #setup: SearchSetup<AnyNode>
   readonly #valueBytes: readonly Uint8Array[]
   readonly #message: Type<unknown>
   /** @throws RangeError for a protocol that takes no proposals */
@@ -92,7 +92,7 @@ export class AsynchronousSystem {
     this.values = values
     this.#valueBytes = values.map(utf8Bytes)
     this.#message = nodeClass.schema.message as Type<unknown>
-    this.#setting = settingOf({
+    this.#setup = searchSetupOf({
       protocol,
       nodeClass,
       nodes,
@@ -105,16 +105,16 @@ export class AsynchronousSystem {
       positions: 'counted',
       draws,
     })
-    this.nodes = this.#setting.world.nodes
+    this.nodes = this.#setup.world.nodes
   }
 
   get hasTimers(): boolean {
-    return this.#setting.world.timers.length > 0
+    return this.#setup.world.timers.length > 0
   }
 
   /** The initial configuration in which process i proposes `values[proposals[i]]`. */
   initial(proposals: readonly number[], coin: Coin): Configuration {
-    const { timers } = this.#setting.world
+    const { timers } = this.#setup.world
     const configuration = new Configuration(
       proposals,
       [],
@@ -124,7 +124,7 @@ export class AsynchronousSystem {
       this.nodes.map(() => undefined),
       0,
     )
-    for (const node of this.#setting.nodes) {
+    for (const node of this.#setup.nodes) {
       const started = node.start()
       configuration.locals.push(started.next)
       this.#enter(configuration, node.self, started)
@@ -138,11 +138,11 @@ export class AsynchronousSystem {
 
   /** The recipient and the sender of a message. */
   to(message: number): NodeId {
-    return this.#setting.world.envelopes.to(message)
+    return this.#setup.world.envelopes.to(message)
   }
 
   from(message: number): NodeId {
-    return this.#setting.world.envelopes.from(message)
+    return this.#setup.world.envelopes.from(message)
   }
 
   receipt(message: number): ScheduleEvent {
@@ -199,7 +199,7 @@ export class AsynchronousSystem {
 
   /** An event as data that can be printed and replayed. */
   view({ node, local }: ScheduleEvent): Step {
-    const { world } = this.#setting
+    const { world } = this.#setup
     const argument = argumentOf(local)
     if (kindOf(local) === 'timeout') {
       return { kind: 'timeout', node, timer: world.timers[argument] as string }
@@ -211,7 +211,7 @@ export class AsynchronousSystem {
   /** The state of each process, read-only. */
   processes(configuration: Configuration): Map<NodeId, AnyNode> {
     return new Map(
-      this.#setting.nodes.map((node) => [
+      this.#setup.nodes.map((node) => [
         node.self,
         node.node(configuration.locals[node.self] as number) as AnyNode,
       ]),
@@ -219,7 +219,7 @@ export class AsynchronousSystem {
   }
 
   #step(configuration: Configuration, { node, local }: ScheduleEvent, coin: Coin): void {
-    const explored = this.#setting.nodes[node]
+    const explored = this.#setup.nodes[node]
     const outcomes = explored?.step(configuration.locals[node] as number, local) ?? []
     const index = outcomes.length === 1 ? 0 : coin(outcomes.length)
     const outcome = outcomes[index] as StepOutcome
@@ -245,7 +245,7 @@ export class AsynchronousSystem {
 
   #recordTimers(configuration: Configuration, node: NodeId, local: number): void {
     const armedAt = configuration.armedAt[node] as number[]
-    const armed = this.#setting.nodes[node]?.ownEvents(local) ?? []
+    const armed = this.#setup.nodes[node]?.ownEvents(local) ?? []
     for (let timer = 0; timer < armedAt.length; timer += 1) {
       if (!armed.includes(localEvent(timeout, timer))) armedAt[timer] = unarmed
       else if (armedAt[timer] === unarmed) armedAt[timer] = configuration.steps

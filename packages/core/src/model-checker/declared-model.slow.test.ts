@@ -9,7 +9,7 @@ import { pathOf, shrunk } from './deep/shrinking.ts'
 import { strategyOf } from './deep/strategies.ts'
 import { type ExploreOptions, explore, replay } from './index.ts'
 import { DepthFirst } from './search/depth-first.ts'
-import { settingOf } from './setup/setting.ts'
+import { searchSetupOf } from './setup/search-setup.ts'
 import { type NaiveRole, naiveModelCheck } from './testing/naive-model-checker.ts'
 import { randomProtocol } from './testing/random-protocol.ts'
 
@@ -102,9 +102,9 @@ for (const seeds of [30, 100])
       for (let seed = 1; seed <= seeds; seed += 1) {
         const { options, naive } = randomSystem(seed)
         const random = new Random(seed)
-        const runner = new Runner(settingOf(options))
+        const runner = new Runner(searchSetupOf(options))
         const rounds = new Rounds(runner, random, 1, () => {})
-        for (const style of strategyOf(runner.setting, 0, random).styles) {
+        for (const style of strategyOf(runner.setup, 0, random).styles) {
           const run = runner.initial.copy()
           rounds.continue(run, 12, style, () => {})
           const half = shrunk(runner, run, ({ depth }) => 2 * depth >= run.depth)

@@ -195,15 +195,15 @@ function factorial(count: number): number {
  * search. A Byzantine node may fall silent, so its steps and its messages do not count.
  */
 function statesWithout(exploration: Exploration<AnyNode>): number {
-  const { setting, space } = exploration.graph()
+  const { setup, space } = exploration.graph()
   const states = Array.from({ length: space.states.count }, (_, state) => state)
   const needsTwin = () => {
     const [slot, event] = space.localStep()
     if (typeof event === 'string') return false
     const sender =
-      kindOf(event) === 'deliver' ? setting.world.envelopes.from(argumentOf(event)) : undefined
-    return [setting.nodes[slot]?.self, sender].some(
-      (node) => node !== undefined && setting.twins.isTwin(node),
+      kindOf(event) === 'deliver' ? setup.world.envelopes.from(argumentOf(event)) : undefined
+    return [setup.nodes[slot]?.self, sender].some(
+      (node) => node !== undefined && setup.twins.isTwin(node),
     )
   }
   const successors = states.map((state) => {
@@ -216,9 +216,9 @@ function statesWithout(exploration: Exploration<AnyNode>): number {
   })
   const hopeful = states.map((state) => {
     const live = new Map<NodeId, AnyNode>()
-    for (const [index, node] of setting.nodes.entries()) {
+    for (const [index, node] of setup.nodes.entries()) {
       const fields = node.node(space.local(state, index))
-      if (fields && !setting.twins.isTwin(node.self)) live.set(node.self, fields)
+      if (fields && !setup.twins.isTwin(node.self)) live.set(node.self, fields)
     }
     return isCalm(live)
   })

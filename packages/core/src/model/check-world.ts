@@ -76,8 +76,8 @@ export type OpeningEvent =
   | { readonly settle: readonly NodeId[] | 'all'; readonly others?: 'lost' | 'late' }
 
 /**
- * A small configuration for the model checker, as plain data: the nodes, the client requests, and bounds
- * on timeouts and faults.
+ * A small configuration in which the model checker explores every run, whereas a `Scenario` describes a single run.
+ * It is plain data: the nodes, the client requests, and bounds on timeouts and faults.
  */
 export interface CheckWorld {
   /** A short description, such as `two candidates`. */

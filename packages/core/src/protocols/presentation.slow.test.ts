@@ -29,10 +29,10 @@ test.each(catalogue.filter(({ presentation }) => presentation !== undefined))(
 )
 
 test('the narration is the title of the caption, for the faults that are known', () => {
-  const { world, plan } = new Experiment(planOf({ protocol: 'raft', nodes: 3, seed: 1 }))
-  world.advance(2_000_000)
+  const { world: simulator, plan } = new Experiment(planOf({ protocol: 'raft', nodes: 3, seed: 1 }))
+  simulator.advance(2_000_000)
   const { protocol } = plan
-  const live = world.alive()
+  const live = simulator.alive()
   const leader = [...live].filter(([, node]) => protocol.roleOf(node) === 'leader')
   const lost = 'The leader has lost its majority.'
   expect(protocol.narrate(live)).toMatch(/^Server \d leads term \d+\.$/)

@@ -1,14 +1,14 @@
 import type { FaultState, NodeId } from '../model/index.ts'
-import type { World } from '../simulator/world.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 
 /**
- * The faults that are currently in effect in a simulated world.
+ * The faults that are currently in effect in a simulation.
  * @param isCut pass false if no link is cut, because finding the partitions is slow with many nodes
  */
-export function faultStateOf(world: World, isCut = true): FaultState {
-  const { hosts, options, nowMicros } = world
+export function faultStateOf(simulator: Simulator, isCut = true): FaultState {
+  const { hosts, options, nowMicros } = simulator
   return {
-    sides: isCut ? sidesOf(world) : [hosts.map(({ self }) => self)],
+    sides: isCut ? sidesOf(simulator) : [hosts.map(({ self }) => self)],
     down: hosts.filter(({ node }) => node === undefined).map(({ self }) => self),
     paused: hosts.filter(({ paused }) => paused).map(({ self }) => self),
     byzantine: [...options.byzantine]
@@ -18,7 +18,7 @@ export function faultStateOf(world: World, isCut = true): FaultState {
 }
 
 /** The groups of nodes that can reach each other in both directions. Groups may overlap. */
-function sidesOf({ hosts, network }: World): readonly (readonly NodeId[])[] {
+function sidesOf({ hosts, network }: Simulator): readonly (readonly NodeId[])[] {
   const nodes = hosts.map(({ self }) => self)
   const sides = new Map<string, readonly NodeId[]>()
   for (const node of nodes) {

@@ -51,12 +51,12 @@ export class FirstPass {
   advance(events: number): void {
     const experiment = this.#experiment
     if (!experiment) return
-    const { world } = experiment
+    const { world: simulator } = experiment
     for (let done = 0; done < events && !experiment.isOver; done += 1) {
       experiment.advance(1)
-      this.nowMicros = world.nowMicros
-      while (world.trace.length >= this.#windowStarts.length * this.#eventsInWindow)
-        this.#windowStarts.push(world.nowMicros)
+      this.nowMicros = simulator.nowMicros
+      while (simulator.trace.length >= this.#windowStarts.length * this.#eventsInWindow)
+        this.#windowStarts.push(simulator.nowMicros)
       this.#sample(experiment.clusterDecisions)
     }
     if (!experiment.isOver || !experiment.decide()) return
@@ -64,7 +64,7 @@ export class FirstPass {
     const outcome = stopped
       ? {
           ...stopped,
-          endMicros: world.nowMicros,
+          endMicros: simulator.nowMicros,
           stoppedMicros: stopped.endMicros,
           missedFaults: experiment.missedFaults,
         }
@@ -78,18 +78,18 @@ export class FirstPass {
   }
 
   #outcomeOf(experiment: Experiment): Outcome {
-    const { world } = experiment
+    const { world: simulator } = experiment
     const struck = experiment.faults.injected.filter((fault) => whyMissed(fault) === undefined)
     return {
       report: { ...experiment.report(0) },
-      endMicros: world.nowMicros,
+      endMicros: simulator.nowMicros,
       verdicts: verdictsAtEnd(experiment),
       missedFaults: experiment.missedFaults,
       latency: experiment.latency.ranges(),
       faults: explicitFaultsOf(experiment, struck).map(formatFault),
       growth: [
         ...this.#growth,
-        { atMicros: world.nowMicros, decisions: experiment.clusterDecisions },
+        { atMicros: simulator.nowMicros, decisions: experiment.clusterDecisions },
       ],
     }
   }

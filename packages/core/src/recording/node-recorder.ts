@@ -1,7 +1,7 @@
 import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
 import type { AnyNode, Micros, NodeId, NodeSummary, Presentation } from '../model/index.ts'
 import type { SimulatedNode } from '../simulator/node/simulated-node.ts'
-import type { World } from '../simulator/world.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 import { FieldChanges } from './field-changes.ts'
 import type { HeadColours } from './head-colours.ts'
 import { LogChanges } from './log-changes.ts'
@@ -13,7 +13,7 @@ type Shown = Pick<RecordedNodeState, 'summary' | 'twin'>
 export class NodeRecorder {
   nodeStates: RecordedNodeState[] = []
   readonly log = new LogChanges()
-  readonly #world: World
+  readonly #simulator: Simulator
   readonly #host: SimulatedNode
   readonly #presentation: Presentation
   readonly #colours: HeadColours | undefined
@@ -23,12 +23,12 @@ export class NodeRecorder {
   /** `#last` as JSON, for comparison with the next summary. */
   #text = ''
 
-  constructor(world: World, id: NodeId, presentation: Presentation, colours?: HeadColours) {
+  constructor(simulator: Simulator, id: NodeId, presentation: Presentation, colours?: HeadColours) {
     this.#colours = colours
-    this.#world = world
-    this.#host = world.hostOf(id)
+    this.#simulator = simulator
+    this.#host = simulator.hostOf(id)
     this.#presentation = presentation
-    this.#fields = world.options.protocol.presentation && new FieldChanges()
+    this.#fields = simulator.options.protocol.presentation && new FieldChanges()
   }
 
   get id(): NodeId {
@@ -89,7 +89,7 @@ export class NodeRecorder {
 
   /** The node's Byzantine strategy, if one is active. */
   #strategyAt(atMicros: Micros): string | undefined {
-    const strategy = this.#world.options.byzantine.get(this.id)
+    const strategy = this.#simulator.options.byzantine.get(this.id)
     if (!strategy) return undefined
     const { sinceMicros = 0, ...active } = strategy
     return sinceMicros <= atMicros ? formatStrategy(active) : undefined
@@ -98,7 +98,7 @@ export class NodeRecorder {
   /** The summaries of the node and its twin. Returns the same object while they are unchanged, to save memory. */
   #shown(): Shown {
     const summary = this.#host.node && this.#summaryOf(this.#host.node, `${this.id}`)
-    const [, second] = this.#world.copiesOf(this.id)
+    const [, second] = this.#simulator.copiesOf(this.id)
     const twin = second?.node && this.#summaryOf(second.node, `${this.id} twin`)
     const text = JSON.stringify([summary, twin])
     if (text === this.#text) return this.#last

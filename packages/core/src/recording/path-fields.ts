@@ -64,12 +64,12 @@ export class PathFields {
 }
 
 function monitorStatesOf({ options, steps }: CounterexampleReplay): (readonly unknown[])[] {
-  const { setting, space, replay } = takeSteps(
+  const { setup, space, replay } = takeSteps(
     options,
     steps.map(({ step }) => step),
   )
   return [0, ...replay.steps.map(({ state }) => state)].map((state) => {
-    const history = setting.specification && setting.histories?.at(space.history(state))
+    const history = setup.specification && setup.histories?.at(space.history(state))
     return history ? specificationStateIn(history).states : []
   })
 }

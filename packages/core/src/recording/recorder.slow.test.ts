@@ -31,8 +31,8 @@ test.each([
   { protocol: 'nakamoto', nodes: 10, until: 3 },
   { protocol: 'ben-or', seed: 3 },
 ] satisfies Scenario[])('recording does not change a run: $protocol', (scenario) => {
-  const { world } = new Experiment(planOf(scenario)).complete()
-  expect(recordingOf(scenario).traceHash).toBe(world.trace.hash)
+  const { world: simulator } = new Experiment(planOf(scenario)).complete()
+  expect(recordingOf(scenario).traceHash).toBe(simulator.trace.hash)
 })
 
 test('the causes of an election are its votes', () => {

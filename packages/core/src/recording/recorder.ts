@@ -120,22 +120,22 @@ export class Recorder {
       },
       onTaken: (taken) => Number.isFinite(taken.arrivesMicros) && this.#taken.push(taken),
     })
-    const { world } = this.experiment
-    const { onOutput } = world
-    world.onOutput = (node, output) => {
-      this.#recordOutput(world.trace.current, output)
+    const { world: simulator } = this.experiment
+    const { onOutput } = simulator
+    simulator.onOutput = (node, output) => {
+      this.#recordOutput(simulator.trace.current, output)
       onOutput?.(node, output)
     }
     const colours = HeadColours.of(this.#presentation)
-    this.#nodes = world.hosts.map(({ self }) => {
-      return new NodeRecorder(world, self, this.#presentation, colours)
+    this.#nodes = simulator.hosts.map(({ self }) => {
+      return new NodeRecorder(simulator, self, this.#presentation, colours)
     })
     this.#faults = new FaultRecorder(
-      world.hosts.map(({ self }) => self),
-      (node) => world.network.regionOf(node),
+      simulator.hosts.map(({ self }) => self),
+      (node) => simulator.network.regionOf(node),
       this.#roles,
     )
-    this.#faultState = faultStateOf(world, false)
+    this.#faultState = faultStateOf(simulator, false)
     this.#begin(0)
     this.#observe()
   }
@@ -162,10 +162,10 @@ export class Recorder {
    */
   skip(events: number): void {
     const { experiment } = this
-    const { world } = experiment
-    const end = world.trace.length + events
+    const { world: simulator } = experiment
+    const end = simulator.trace.length + events
     this.#isSkipping = true
-    while (!experiment.isOver && world.trace.length < end) {
+    while (!experiment.isOver && simulator.trace.length < end) {
       this.#advanceOne()
       if (this.#contents.size === 0) continue
       this.#recordFaults()
@@ -173,19 +173,19 @@ export class Recorder {
     }
     this.#isSkipping = false
     this.#fields?.skip()
-    this.#seen = world.trace.length
-    this.#messages.forgetArrived(world.nowMicros)
+    this.#seen = simulator.trace.length
+    this.#messages.forgetArrived(simulator.nowMicros)
     for (const taken of this.#taken.splice(0))
-      if (taken.arrivesMicros >= world.nowMicros) this.#messages.take(taken)
-    this.#faultState = faultStateOf(world, this.#faults.isCut(world.nowMicros))
-    this.#begin(world.nowMicros)
+      if (taken.arrivesMicros >= simulator.nowMicros) this.#messages.take(taken)
+    this.#faultState = faultStateOf(simulator, this.#faults.isCut(simulator.nowMicros))
+    this.#begin(simulator.nowMicros)
   }
 
   /** Returns the current window, and starts the next one. */
   takeWindow(): Recording {
     const { experiment } = this
-    const { plan, world, isOver } = experiment
-    const { nowMicros } = world
+    const { plan, world: simulator, isOver } = experiment
+    const { nowMicros } = simulator
     for (const { id, isDown } of this.#nodes) if (isDown) this.#messages.wasDown(id, nowMicros)
     const recording: Recording = {
       protocol: this.#protocol,
@@ -280,11 +280,11 @@ export class Recorder {
   }
 
   #recordFaults(): void {
-    const { faults, world } = this.experiment
-    const { nowMicros } = world
+    const { faults, world: simulator } = this.experiment
+    const { nowMicros } = simulator
     for (const injection of this.#faults.note(faults.injected)) this.#messages.reached(injection)
     if ([...this.#contents.values()].includes('heal for good')) this.#faults.endAll(nowMicros)
-    this.#faultState = faultStateOf(world, this.#faults.isCut(nowMicros))
+    this.#faultState = faultStateOf(simulator, this.#faults.isCut(nowMicros))
     for (const node of this.#nodes) node.observe(nowMicros)
   }
 
@@ -358,12 +358,12 @@ export class Recorder {
   }
 
   #titleOf(event: TraceEvent, content: unknown, received: number | undefined): string {
-    const { plan, world } = this.experiment
+    const { plan, world: simulator } = this.experiment
     const message =
       received === undefined
         ? event.kind === 'deliver' && this.#presentation.message(content).text
         : this.#messages.recorded[received]?.summary.text
-    return eventTitle(event, content, message || '', plan, world.options.clients)
+    return eventTitle(event, content, message || '', plan, simulator.options.clients)
   }
 
   /** The events that caused this one. A timeout has none, because it is caused by the absence of events. */

@@ -3,8 +3,8 @@ import { clientsOf } from '../experiments/clients/clients.ts'
 import type { Plan } from '../experiments/index.ts'
 import type { Checker, Reply, RequestId } from '../model/index.ts'
 import type { Type, View } from '../model/schema/type.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
-import type { World } from '../simulator/world.ts'
 import { ClientRecorder } from './client-recorder.ts'
 import type { FieldRecording } from './field-recording.ts'
 import { MonitorFields } from './monitor-fields.ts'
@@ -59,9 +59,9 @@ export class RunFields {
   }
 
   /** Starts a new window. */
-  begin(world: World): void {
-    this.#monitors ??= monitorsIn(world)
-    for (const [id, fields] of this.#nodes.entries()) fields.begin(world.hostOf(id).node)
+  begin(simulator: Simulator): void {
+    this.#monitors ??= monitorsIn(simulator)
+    for (const [id, fields] of this.#nodes.entries()) fields.begin(simulator.hostOf(id).node)
     for (const { state, fields } of this.#monitors) fields.begin(state)
     this.#clients.begin()
   }
@@ -73,9 +73,9 @@ export class RunFields {
   }
 
   /** Records the fields after a step of a node, and returns what the step changed. */
-  observe(world: World, node: number, step: number): RecordedChange[] {
+  observe(simulator: Simulator, node: number, step: number): RecordedChange[] {
     for (const { state, fields } of this.#monitors ?? []) fields.observe(state, step)
-    return this.#nodes[node]?.observe(world.hostOf(node).node, step) ?? []
+    return this.#nodes[node]?.observe(simulator.hostOf(node).node, step) ?? []
   }
 
   /** Records the requests and replies of an event, and returns the replies that its node sends. */
@@ -98,7 +98,7 @@ export class RunFields {
 }
 
 /** The declared monitors that the run checks, with their live states. */
-function monitorsIn({ options: { protocol, checkers } }: World) {
+function monitorsIn({ options: { protocol, checkers } }: Simulator) {
   return (protocol.monitors ?? []).flatMap((monitor) => {
     const checker = checkers.find(({ property }) => property === monitor.property)
     return checker instanceof MonitorChecker

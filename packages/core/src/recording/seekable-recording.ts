@@ -52,12 +52,12 @@ export class SeekableRecording {
       this.#fromMicros = 0
     }
     const recorder = this.#recorder
-    const { world } = recorder.experiment
+    const { world: simulator } = recorder.experiment
     // Record the previous window too, to learn when timers were set and who has voted.
-    const ahead = (window - 1) * this.#eventsInWindow - world.trace.length
+    const ahead = (window - 1) * this.#eventsInWindow - simulator.trace.length
     if (ahead > 0 && !this.showsWholePast) {
       recorder.skip(Math.min(ahead, maxEvents * skippingSpeed))
-      this.#fromMicros = world.nowMicros
+      this.#fromMicros = simulator.nowMicros
       return undefined
     }
     if (!recorder.advance(maxEvents)) return undefined

@@ -3,7 +3,7 @@ import type { AttackerHost, Checker, NodeId } from '../model/index.ts'
 import { natural, withFields } from '../model/index.ts'
 import type { ByzantineStrategy } from './adversary.ts'
 import { type Action, Script, script } from './testing/script.protocol.ts'
-import { ScriptWorld } from './testing/script-world.ts'
+import { ScriptSimulation } from './testing/script-simulation.ts'
 
 const send = (to: NodeId, value: string): Action => ({ kind: 'send', to, value })
 
@@ -11,18 +11,19 @@ function byzantine(...strategies: [NodeId, ByzantineStrategy][]) {
   return { byzantine: new Map(strategies) }
 }
 
-const copies = (world: ScriptWorld, id: NodeId): Script[] =>
-  world.world.copiesOf(id).map((host) => host.node as unknown as Script)
+const copies = (simulation: ScriptSimulation, id: NodeId): Script[] =>
+  simulation.simulator.copiesOf(id).map((host) => host.node as unknown as Script)
 
 const twins = { kind: 'twins', periodMicros: 10_000 } as const
 
 describe('twins', () => {
   test('are two copies under one identity, each of which sees part of the network', () => {
     const nodes = 40
-    const world = new ScriptWorld({ nodes, ...byzantine([0, twins]) })
-    for (let node = 1; node < nodes; node++) world.perform(node, 5_000, send(0, `from ${node}`))
-    world.until(8_000)
-    const heard = copies(world, 0).map(
+    const simulation = new ScriptSimulation({ nodes, ...byzantine([0, twins]) })
+    for (let node = 1; node < nodes; node++)
+      simulation.perform(node, 5_000, send(0, `from ${node}`))
+    simulation.until(8_000)
+    const heard = copies(simulation, 0).map(
       ({ log }) =>
         new Set(log.filter((line) => line.includes('from')).map((line) => line.split(' ')[2])),
     )
@@ -36,22 +37,22 @@ describe('twins', () => {
 
   test('each send only to the nodes that they see', () => {
     const nodes = 40
-    const world = new ScriptWorld({ nodes, ...byzantine([0, twins]) })
+    const simulation = new ScriptSimulation({ nodes, ...byzantine([0, twins]) })
     const actions = Array.from({ length: nodes - 1 }, (_, i) => send(i + 1, 'hello'))
-    world.perform(0, 5_000, ...actions).until(8_000)
-    const got = Array.from({ length: nodes - 1 }, (_, i) => world.log(i + 1).length)
+    simulation.perform(0, 5_000, ...actions).until(8_000)
+    const got = Array.from({ length: nodes - 1 }, (_, i) => simulation.log(i + 1).length)
     expect(got.every((count) => count === 1 || count === 2)).toBe(true)
     expect(got.filter((count) => count === 2).length).toBeLessThan(12)
   })
 
   test('are visible to different nodes in different periods', () => {
     const nodes = 40
-    const world = new ScriptWorld({ nodes, ...byzantine([0, twins]) })
+    const simulation = new ScriptSimulation({ nodes, ...byzantine([0, twins]) })
     const sees = (atMicros: number): string => {
-      const before = copies(world, 0)[0]?.log.length ?? 0
-      for (let node = 1; node < nodes; node++) world.perform(node, atMicros, send(0, 'x'))
-      world.until(atMicros + 3_000)
-      const log = copies(world, 0)[0]?.log.slice(before) ?? []
+      const before = copies(simulation, 0)[0]?.log.length ?? 0
+      for (let node = 1; node < nodes; node++) simulation.perform(node, atMicros, send(0, 'x'))
+      simulation.until(atMicros + 3_000)
+      const log = copies(simulation, 0)[0]?.log.slice(before) ?? []
       return log.map((line) => line.split(' ').at(-1)).join(' ')
     }
     const first = sees(5_000)
@@ -59,22 +60,22 @@ describe('twins', () => {
   })
 
   test('of one side see each other, and crash and restart together', () => {
-    const world = new ScriptWorld({ nodes: 4, ...byzantine([0, twins], [1, twins]) })
-    world.perform(0, 5_000, send(1, 'psst')).until(8_000)
+    const simulation = new ScriptSimulation({ nodes: 4, ...byzantine([0, twins], [1, twins]) })
+    simulation.perform(0, 5_000, send(1, 'psst')).until(8_000)
     expect(
-      copies(world, 1).map(({ log }) => log.filter((line) => line.includes('psst')).length),
+      copies(simulation, 1).map(({ log }) => log.filter((line) => line.includes('psst')).length),
     ).toEqual([1, 1])
-    for (const host of world.world.copiesOf(0)) host.crash()
-    expect(copies(world, 0)).toEqual([undefined, undefined])
-    for (const host of world.world.copiesOf(0)) host.restart()
-    expect(copies(world, 0).every((copy) => copy !== undefined)).toBe(true)
+    for (const host of simulation.simulator.copiesOf(0)) host.crash()
+    expect(copies(simulation, 0)).toEqual([undefined, undefined])
+    for (const host of simulation.simulator.copiesOf(0)) host.restart()
+    expect(copies(simulation, 0).every((copy) => copy !== undefined)).toBe(true)
   })
 })
 
 describe('a node that corrupts messages', () => {
-  const world = (probability: number) => {
+  const simulationWith = (probability: number) => {
     const strategy = { kind: 'corrupting', probability } as const
-    const all = new ScriptWorld(byzantine([0, strategy]))
+    const all = new ScriptSimulation(byzantine([0, strategy]))
     for (let i = 0; i < 200; i++) all.perform(0, 5_000 + i * 10, send(1, 'honest words'))
     return all.until(50_000)
   }
@@ -82,18 +83,18 @@ describe('a node that corrupts messages', () => {
     log.map((line) => line.replace(/^\d+ /, '').replace(/ from 0$/, ''))
 
   test('flips bits, and messages that no longer decode are dropped', () => {
-    const got = words(world(1).log(1))
+    const got = words(simulationWith(1).log(1))
     expect(got).not.toContain('honest words')
     expect(got.length).toBeGreaterThan(50)
     expect(got.length).toBeLessThan(200)
   })
 
   test('leaves its other messages unchanged', () => {
-    const got = words(world(0.25).log(1))
+    const got = words(simulationWith(0.25).log(1))
     const honest = got.filter((word) => word === 'honest words').length
     expect(honest).toBeGreaterThan(110)
     expect(honest).toBeLessThan(190)
-    expect(words(world(0).log(1))).toEqual(new Array(200).fill('honest words'))
+    expect(words(simulationWith(0).log(1))).toEqual(new Array(200).fill('honest words'))
   })
 })
 
@@ -109,12 +110,12 @@ describe('an attack', () => {
   const strategy = { kind: 'attack', name: 'shout' } as const
 
   test('runs only on the Byzantine node, with extra fields and the list of its accomplices', () => {
-    const world = new ScriptWorld({
+    const simulation = new ScriptSimulation({
       protocol: { ...script, attacks },
       ...byzantine([1, strategy], [2, { kind: 'silent' }]),
     })
-    world.perform(0, 5_000, send(1, 'a'), send(1, 'b')).until(20_000)
-    expect(world.log(2).map((line) => line.replace(/^\d+ /, ''))).toEqual([
+    simulation.perform(0, 5_000, send(1, 'a'), send(1, 'b')).until(20_000)
+    expect(simulation.log(2).map((line) => line.replace(/^\d+ /, ''))).toEqual([
       '1 of 1+2 from 1',
       '2 of 1+2 from 1',
     ])
@@ -134,17 +135,19 @@ test('checkers do not see a Byzantine node, and its failures are not violations'
     crashed: (id) => seen.push(`crashed ${id}`),
     finished: (nodes) => seen.push(`finished ${[...nodes.keys()].join('+')}`),
   }
-  const world = new ScriptWorld(byzantine([0, { kind: 'delayed', delayMicros: 5 }]), [checker])
+  const simulation = new ScriptSimulation(byzantine([0, { kind: 'delayed', delayMicros: 5 }]), [
+    checker,
+  ])
   const all: Action[] = [{ kind: 'record', value: 'r' }, { kind: 'reply' }, { kind: 'fail' }]
-  world.perform(0, 5_000, ...all).until(20_000)
-  world.world.hostOf(0).crash()
-  world.world.finish()
+  simulation.perform(0, 5_000, ...all).until(20_000)
+  simulation.simulator.hostOf(0).crash()
+  simulation.simulator.finish()
   expect(seen.some((what) => what.endsWith(' 0'))).toBe(false)
   expect(seen.at(-1)).toBe('finished 1+2')
-  expect(world.world.violation).toBeUndefined()
-  expect(world.answers.got.length).toBeLessThanOrEqual(1)
-  const honest = new ScriptWorld({}, [checker])
+  expect(simulation.simulator.violation).toBeUndefined()
+  expect(simulation.answers.got.length).toBeLessThanOrEqual(1)
+  const honest = new ScriptSimulation({}, [checker])
   honest.perform(0, 5_000, ...all).until(20_000)
   expect(seen).toContain('proposed 0')
-  expect(honest.world.violation?.property).toBe('assertion')
+  expect(honest.simulator.violation?.property).toBe('assertion')
 })

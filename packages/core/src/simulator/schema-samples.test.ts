@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { ForgottenPart } from '../model/index.ts'
 import { type Action, Script } from './testing/script.protocol.ts'
-import { ScriptWorld, send } from './testing/script-world.ts'
+import { ScriptSimulation, send } from './testing/script-simulation.ts'
 
 /** Sends a message with an undeclared field. */
 class SendsUndeclaredField extends Script {
@@ -21,13 +21,13 @@ class KeepsMore extends Script {
 
 describe('a run of a class with data that its schema omits', () => {
   test('fails if a message has an undeclared field', () => {
-    const world = new ScriptWorld({ node: SendsUndeclaredField }).perform(
+    const simulation = new ScriptSimulation({ node: SendsUndeclaredField }).perform(
       0,
       1_000,
       send(1, 'hello'),
     )
-    expect(() => world.until(5_000)).toThrow(ForgottenPart)
-    const again = new ScriptWorld({ node: SendsUndeclaredField }).perform(
+    expect(() => simulation.until(5_000)).toThrow(ForgottenPart)
+    const again = new ScriptSimulation({ node: SendsUndeclaredField }).perform(
       0,
       1_000,
       send(1, 'hello'),
@@ -36,15 +36,15 @@ describe('a run of a class with data that its schema omits', () => {
   })
 
   test('fails at the end if a state has an undeclared field', () => {
-    const { world } = new ScriptWorld({ node: KeepsMore })
+    const { simulator } = new ScriptSimulation({ node: KeepsMore })
       .perform(0, 1_000, send(1, 'x'))
       .until(5_000)
-    expect(() => world.finish()).toThrow('the schema does not declare state.notes[kept]')
+    expect(() => simulator.finish()).toThrow('the schema does not declare state.notes[kept]')
   })
 
   test('runs normally if the schema is complete', () => {
-    const { world } = new ScriptWorld().perform(0, 1_000, send(1, 'hello')).until(5_000)
-    world.finish()
-    expect(world.violation).toBe(undefined)
+    const { simulator } = new ScriptSimulation().perform(0, 1_000, send(1, 'hello')).until(5_000)
+    simulator.finish()
+    expect(simulator.violation).toBe(undefined)
   })
 })

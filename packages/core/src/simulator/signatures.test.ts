@@ -18,7 +18,7 @@ test('a signature is valid only for its signer and its bytes', () => {
   )
 })
 
-test('a modified, truncated or extended signature is invalid, as is one from another world', () => {
+test('a modified, truncated or extended signature is invalid, as is one from another simulator', () => {
   const message = Uint8Array.of(1, 2, 3)
   const signature = signatures.sign(2, message)
   for (let bit = 0; bit < signature.length * 8; bit++) {

@@ -6,7 +6,7 @@ import { mix, mixBytes } from '../model/schema/hash.ts'
 const neededBytes = 12
 
 /**
- * Ideal signatures: a keyed hash under a secret that only the world has, so that no node can forge another's.
+ * Ideal signatures: a keyed hash under a secret that only the simulator has, so that no node can forge another's.
  * This holds against protocols and attacks, which see only the bytes. It is not real cryptography.
  */
 export class IdealSignatures {

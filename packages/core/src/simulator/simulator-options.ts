@@ -16,8 +16,8 @@ import type { Costs } from './node/costs.ts'
 import type { DiskModel } from './node/disk.ts'
 import type { Schedule } from './steps/schedule.ts'
 
-/** The configuration of a simulated world. */
-export interface WorldOptions {
+/** The configuration of a simulation. */
+export interface SimulatorOptions {
   readonly protocol: Protocol
   /** The class to run: the protocol's own, or one of its mutants. */
   readonly node: AnyNodeClass
@@ -57,7 +57,7 @@ export interface WorldOptions {
   /** Records everything that is sent, so that the run can be turned into a list of steps. */
   readonly recordSendings?: boolean
   /**
-   * The steps that the run must follow; nothing else happens. A run consumes its schedule, so each world
+   * The steps that the run must follow; nothing else happens. A run consumes its schedule, so each simulator
    * needs its own.
    */
   readonly schedule?: Schedule | undefined

@@ -35,29 +35,29 @@ import type { SimulatedNode } from './node/simulated-node.ts'
 import { hostProperties, Observers } from './observers.ts'
 import { SchemaSamples } from './schema-samples.ts'
 import { IdealSignatures } from './signatures.ts'
+import type { SimulatorOptions } from './simulator-options.ts'
 import { Journal } from './steps/journal.ts'
 import { Streams } from './streams.ts'
 import { eventCode, Trace } from './trace.ts'
-import type { WorldOptions } from './world-options.ts'
 
-export type { WorldOptions }
+export type { SimulatorOptions }
 
-/** Drives a world's clients. It receives their replies and their timeouts. */
+/** Drives a simulator's clients. It receives their replies and their timeouts. */
 export interface Workload {
-  start(world: World): void
+  start(simulator: Simulator): void
   /** @param from the node that replied */
-  replied(world: World, client: number, reply: Reply, from: NodeId): void
+  replied(simulator: Simulator, client: number, reply: Reply, from: NodeId): void
   /** Called at the time that was last set for this client with `wakeAt`. */
-  woken(world: World, client: number): void
+  woken(simulator: Simulator, client: number): void
 }
 
 /**
  * The deterministic discrete-event simulator: one protocol with its nodes, clients, network, disks and
  * clocks, all driven by one seed. It implements the `Host` contract from parts that each model one thing.
  */
-export class World {
+export class Simulator {
   /** @internal */
-  readonly options: WorldOptions
+  readonly options: SimulatorOptions
   /** @internal */
   readonly wheel = new TimingWheel()
   /** @internal */
@@ -98,7 +98,7 @@ export class World {
   nowMicros: Micros = 0
   /** @internal Set to end `advance` after the current event. */
   stopped = false
-  /** @internal If set, a violation stops the world only if a node has failed. */
+  /** @internal If set, a violation stops the simulator only if a node has failed. */
   outlastsViolations = false
   /** @internal Called with every output of a node. */
   onOutput: ((node: NodeId, output: Output) => void) | undefined = undefined
@@ -111,7 +111,7 @@ export class World {
   readonly #alarms: readonly Timer[]
 
   /** @internal */
-  constructor(options: WorldOptions, workload?: Workload) {
+  constructor(options: SimulatorOptions, workload?: Workload) {
     this.options = options
     this.#workload = workload
     // A message that takes exactly Δ is in time for a timeout of Δ.
@@ -201,7 +201,7 @@ export class World {
 
   /**
    * Runs until the time `limitMicros`, for at most `maxEvents` events, or until a finished workload, a
-   * violation or a message storm stops the world.
+   * violation or a message storm stops the simulator.
    * @internal
    */
   advance(
@@ -355,7 +355,7 @@ export class World {
     return this.observers.moment()
   }
 
-  /** @internal Schedules an action, such as the start or end of a fault. The action must depend only on the world. */
+  /** @internal Schedules an action, such as the start or end of a fault. It must depend only on the simulator. */
   at(timeMicros: Micros, action: () => void): void {
     this.wheel.schedule(timeMicros, queuedKind.action, 0, 0, 0, action)
   }

@@ -1,12 +1,12 @@
 import type { Random, RandomState } from '../base/random.ts'
 
-/** Creates the random streams of a world, and tracks them so that all can be reseeded at once. */
+/** Creates the random streams of a simulator, and tracks them so that all can be reseeded at once. */
 export class Streams {
   readonly #name: Random
   /** Every stream that was made, in order. */
   readonly #all: Random[]
 
-  /** @param all the streams of the world so far */
+  /** @param all the streams of the simulator so far */
   constructor(name: Random, all: Random[] = []) {
     this.#name = name
     this.#all = all
@@ -32,7 +32,7 @@ export class Streams {
     return this.#all.map((stream) => stream.state())
   }
 
-  /** Restores the states that `states()` returned in an identical world. */
+  /** Restores the states that `states()` returned in an identical simulator. */
   become(states: readonly RandomState[]): void {
     for (const [i, stream] of this.#all.entries()) stream.become(states[i] as RandomState)
   }

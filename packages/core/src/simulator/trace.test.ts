@@ -42,7 +42,7 @@ describe('the trace hash', () => {
     )
   })
 
-  test('distinguishes all kinds, nodes, peers and details of a small world', () => {
+  test('distinguishes all kinds, nodes, peers and details of a small simulation', () => {
     const hashes = new Set<string>()
     let events = 0
     for (let kind = 0; kind < eventKinds.length; kind++) {

@@ -14,7 +14,8 @@ function experimentOf(rules: Declared, settings: Omit<Scenario, 'protocol'> = {}
   return new Experiment(planOf({ protocol: name, network: 'lan', ...settings })).complete()
 }
 
-const nodesOf = ({ world }: Experiment) => [...world.correct().values()] as unknown as RulesNode[]
+const nodesOf = ({ world: simulator }: Experiment) =>
+  [...simulator.correct().values()] as unknown as RulesNode[]
 const violationOf = (rules: Declared, settings?: Omit<Scenario, 'protocol'>) =>
   experimentOf(rules, settings)
     .report(0)

@@ -1,6 +1,5 @@
 /** The harness that tests a user's system. */
 export type { NodeProcess, NodeUnderTest } from './harness/node-under-test.ts'
-export { drawPlan, type PlannedRequest, type TestPlan } from './harness/plan.ts'
 export {
   type FaultKind,
   faultKinds,
@@ -8,6 +7,7 @@ export {
   type TestSettings,
   workloadNamed,
 } from './harness/settings.ts'
+export { drawPlan, type PlannedRequest, type SystemTestPlan } from './harness/system-test-plan.ts'
 export { parseTestFault } from './harness/test-fault.ts'
 export { type RunListeners, TestRun } from './harness/test-run.ts'
 export { EscapedAdapter, runInVirtualTime } from './harness/virtual-time.ts'

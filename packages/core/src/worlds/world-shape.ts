@@ -156,7 +156,7 @@ export const worldShape: JsonShape = {
 }
 
 /**
- * Validates the shape of a world from untrusted input. `worldOptions` and `settingOf` later check the names
+ * Validates the shape of a world from untrusted input. `worldOptions` and `searchSetupOf` later check the names
  * in it against the protocol.
  * @throws RangeError with the location and what was expected
  */

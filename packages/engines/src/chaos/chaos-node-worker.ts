@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline'
 import { runNode } from '@quorate/cluster/run-node'
 import { isChainOutput } from '@quorate/core/checkers/chain/reported-chain'
 import { loadReferenced } from '../service/cluster-protocol.ts'
-import type { WorkerSettings } from '../service/supervised-nodes.ts'
+import type { WorkerSettings } from '../service/node-program.ts'
 import type { OutputLine } from './chain-outputs.ts'
 import { FaultyDisk } from './faulty-disk.ts'
 

@@ -177,6 +177,6 @@ export class CounterexampleFiles {
 }
 
 function traceOf(scenario: Scenario) {
-  const { world } = new Experiment(planOf(scenario), { recordTrace: true }).complete()
-  return traceFilePieces(scenario, world.trace, true)
+  const { world: simulator } = new Experiment(planOf(scenario), { recordTrace: true }).complete()
+  return traceFilePieces(scenario, simulator.trace, true)
 }

@@ -50,7 +50,7 @@ export function mergedProperties(
   const declared = protocol ? goalsOf(protocol).map(({ property }) => property) : []
   if (protocol && promisesResults(protocol)) declared.push('progress')
   const isAsked = (name: string) =>
-    search?.plan.liveness && !protocol?.eventually && !declared.includes(name)
+    search?.inputs.liveness && !protocol?.eventually && !declared.includes(name)
   const safety = protocol
     ? standardPropertiesOf(protocol).flatMap(({ kind, name }) =>
         kind === 'safety' ? checkedName(protocol, name) : [],

@@ -312,7 +312,7 @@ function totalsOf(worlds: readonly CheckedWorldReport[]) {
 }
 
 function isSelection({ deep }: CheckSubject): boolean {
-  return deep !== undefined && userSettingsOf(deep.plan).properties !== undefined
+  return deep !== undefined && userSettingsOf(deep.inputs).properties !== undefined
 }
 
 /** Samples prove nothing, so `held` needs a world that is explored in full, and that has exercised a property. */
@@ -328,7 +328,7 @@ function unproved(
     return `no violation was found, but every world that exercises a property is too large for a quick proof: add --world ${number} to explore the first of them in full, which may take minutes and gigabytes`
   }
   if (properties.every(({ examined }) => !examined?.count)) return undefined
-  if (worlds.length === 0 && (deep?.plan.nodes ?? protocol?.defaultNodes ?? 0) > maxSearchedNodes)
+  if (worlds.length === 0 && (deep?.inputs.nodes ?? protocol?.defaultNodes ?? 0) > maxSearchedNodes)
     return `no violation was found, but a cluster of more than ${maxSearchedNodes} nodes is only simulated: for a proof, check a smaller one, or allow one with minNodes`
   // A chain without finality promises only liveness, which no world of it can exercise.
   if (protocol?.shape === 'chain') return undefined

@@ -38,7 +38,7 @@ export async function checkWorlds(
       : undefined
   const isOver = () => job.signal.aborted || worlds.hasFailed || random?.current.hasFailed
   const search = async () => {
-    if (random && choice.isDefault && !subject.deep?.plan.onlyOwnWorlds) {
+    if (random && choice.isDefault && !subject.deep?.inputs.onlyOwnWorlds) {
       await random.run('runFirstSimulations')
       // Even after a failed simulation, since a shortest counterexample is easier to read than a shrunk run.
       if (!random.current.hasFailed) await worlds.exploreBriefly(false)
@@ -109,17 +109,17 @@ function keptSettings(
 ): ShrinkOptions['keep'] {
   return (
     deep && {
-      nodes: deep.plan.nodes,
-      parameters: { ...needed, ...userSettingsOf(deep.plan).parameters },
+      nodes: deep.inputs.nodes,
+      parameters: { ...needed, ...userSettingsOf(deep.inputs).parameters },
     }
   )
 }
 
 function withoutSkipped(deep: DeepSubject, { skipped }: ExhaustiveSearches): DeepSubject {
-  const ownWorlds = deep.plan.ownWorlds.filter(
+  const ownWorlds = deep.inputs.ownWorlds.filter(
     ({ name }) => !skipped.some((world) => world.name === name),
   )
-  return { ...deep, plan: { ...deep.plan, ownWorlds } }
+  return { ...deep, inputs: { ...deep.inputs, ownWorlds } }
 }
 
 /** A world that the user has chosen gets only a short deep search, which collects the evidence. */
@@ -129,7 +129,7 @@ const livenessSteps = 500_000
 
 function deepStepsOf({ deep, worlds }: CheckSubject, choice: SearchChoice): number {
   if (!deep) return 0
-  const { liveness, protocol, onlyOwnWorlds } = deep.plan
+  const { liveness, protocol, onlyOwnWorlds } = deep.inputs
   if (choice.name === 'deep') return choice.steps ?? defaultDeepSteps(protocol)
   if (!choice.isDefault) return 0
   if (choice.steps !== undefined) return choice.steps

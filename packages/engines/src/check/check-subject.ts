@@ -4,11 +4,11 @@ import { pluralize } from '@quorate/core/experiments'
 import type { Goal, LivenessGoal, Protocol } from '@quorate/core/model'
 import { type CheckWorld, type ExploreOptions, worldOptions } from '@quorate/core/model-checker'
 import { hasDerivedWorlds } from '@quorate/core/model-checker/deep/deep-worlds'
-import type { TrialPlan } from '@quorate/core/model-checker/deep/trials'
+import type { TrialInputs } from '@quorate/core/model-checker/deep/trials'
 import { withClocksIfRead } from '@quorate/core/model-checker/deep/trials'
 import { livenessPropertiesOf } from '@quorate/core/model-checker/liveness/progress'
 import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
-import { settingOf } from '@quorate/core/model-checker/setup/setting'
+import { searchSetupOf } from '@quorate/core/model-checker/setup/search-setup'
 import { hasSafetyProperty } from '@quorate/core/model-checker/setup/world-options'
 import { displayName, worldWithCurrentNames } from '@quorate/core/names/display-name'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
@@ -74,7 +74,7 @@ export interface CheckSubject {
 /** What the deep search looks at. */
 export interface DeepSubject {
   readonly name: string
-  readonly plan: Omit<TrialPlan, 'seed'>
+  readonly inputs: Omit<TrialInputs, 'seed'>
 }
 
 /** Which worlds of a protocol are checked. */
@@ -109,7 +109,7 @@ export function protocolSubject(typedName: string, typed: WorldChoice): CheckSub
   const given = listed.map(({ unchanged }) => unchanged)
   const worlds = listed.map(({ checked }) => checked)
   const title = mutant ? `${protocol.title} with ${mutant.name}` : protocol.title
-  const plan = {
+  const inputs = {
     protocol,
     node: variant.node,
     ownWorlds: isExplicit
@@ -129,7 +129,7 @@ export function protocolSubject(typedName: string, typed: WorldChoice): CheckSub
     ({ options, goal, goals, progress }) =>
       isExplicit || goal || goals?.length || progress || hasSafetyProperty(options),
   )
-  return { name, title, protocol, worlds: useful, deep: { name, plan } }
+  return { name, title, protocol, worlds: useful, deep: { name, inputs } }
 }
 
 /**
@@ -172,12 +172,12 @@ const isSameWorld = (left: object, right: object | undefined) =>
 /** A further world for the subject's protocol. Undefined if the protocol refuses it, such as for its size. */
 export function derivedWorld({ deep }: CheckSubject, given: CheckWorld): CheckedWorld | undefined {
   if (!deep) return undefined
-  const { protocol, node } = deep.plan
+  const { protocol, node } = deep.inputs
   if (refusesSize(protocol, given)) return undefined
   const world = withWorldDefaults(protocol, given)
   try {
     const options = worldOptions(protocol, world, node)
-    settingOf(options)
+    searchSetupOf(options)
     return {
       name: world.name,
       what: worldText(protocol, world),

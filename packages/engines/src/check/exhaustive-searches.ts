@@ -156,7 +156,7 @@ export class ExhaustiveSearches {
   ): Promise<void> {
     const { parameters: _, ...world } = data as CheckWorld
     const tooLarge = { ...world, ...(givenParameters && { parameters: givenParameters }) }
-    const sizes = new ClusterSizes(protocol, this.#subject.deep?.plan.nodes)
+    const sizes = new ClusterSizes(protocol, this.#subject.deep?.inputs.nodes)
     for (const work of [smallerWork, cappedWork])
       for (const smaller of smallerWorlds(protocol, sizes, tooLarge))
         if (this.#isOver || (await this.#addIf(isProof, smaller, work))) return

@@ -21,8 +21,8 @@ const maxEvents = 150_000
 
 /** The parameters for which the random searches of this subject guess, each with the values that they try. */
 export function possibleGuesses({ protocol, deep }: CheckSubject): Map<string, number[]> {
-  if (!protocol || !deep || deep.plan.onlyOwnWorlds) return new Map()
-  return new Map(guessedParameters(protocol, userSettingsOf(deep.plan).parameters ?? {}))
+  if (!protocol || !deep || deep.inputs.onlyOwnWorlds) return new Map()
+  return new Map(guessedParameters(protocol, userSettingsOf(deep.inputs).parameters ?? {}))
 }
 
 /** The values of a run that the check may have guessed. The protocol may also have chosen such a value itself. */
@@ -73,7 +73,7 @@ function neededInTrial(
   { property, path: steps }: ExploredViolation,
 ): Promise<Values> {
   const protocol = subject.protocol as Protocol
-  const given = subject.deep && userSettingsOf(subject.deep.plan).parameters
+  const given = subject.deep && userSettingsOf(subject.deep.inputs).parameters
   const declared = only(world.parameters ?? {}, (parameter, value) =>
     protocol.node.schema.parameters[parameter]?.valuesToTry?.includes(value),
   )

@@ -82,7 +82,7 @@ export class RandomSearches {
   withoutGuesses(): RandomSearches {
     const subject = () => ({
       ...this.#subject,
-      plan: { ...this.#subject.plan, withoutGuesses: true },
+      inputs: { ...this.#subject.inputs, withoutGuesses: true },
     })
     const { budgetSeconds: total } = this.#choice
     const choice = { ...this.#choice, budgetSeconds: total && total - this.#seconds }
@@ -151,10 +151,10 @@ export class RandomSearches {
   }
 
   #batch(batch: number): SimulationTask {
-    const { name: protocol, plan } = this.#subject
-    const { parameters = {}, properties } = userSettingsOf(plan)
+    const { name: protocol, inputs } = this.#subject
+    const { parameters = {}, properties } = userSettingsOf(inputs)
     const { seed } = this.#choice
-    const { nodes, withoutGuesses } = plan
+    const { nodes, withoutGuesses } = inputs
     const first = batch * runsPerBatch
     return { protocol, nodes, parameters, properties, withoutGuesses, seed, first, work: batchWork }
   }
@@ -168,7 +168,7 @@ export class RandomSearches {
     if (isUsedUp || (maxMs !== undefined && maxMs <= 0)) return undefined
     // A healed network would storm too, and its fair runs would fill the memory.
     const withoutHealing = this.simulated[0]?.storm !== undefined
-    this.#planned ??= trialsOf({ ...this.#subject.plan, withoutHealing, seed: this.#choice.seed })
+    this.#planned ??= trialsOf({ ...this.#subject.inputs, withoutHealing, seed: this.#choice.seed })
     this.#upcoming ??= this.#planned.next().value
     if (!this.#upcoming) return undefined
     const steps = Math.min(this.#upcoming.steps, this.#stepsLeft)

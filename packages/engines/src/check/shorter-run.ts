@@ -33,7 +33,7 @@ const fewEvents = 12
  * size and kinds of fault. It runs in this thread and counts steps, so its result is the same on every machine.
  */
 export async function shorterRun(
-  { name: protocol, plan }: DeepSubject,
+  { name: protocol, inputs }: DeepSubject,
   shrunk: Shrunk,
   { kind }: { readonly kind: 'safety' | 'liveness' },
   seed: number,
@@ -46,7 +46,7 @@ export async function shorterRun(
   let stepsLeft = maxSteps
   if (events <= fewEvents) return undefined
   try {
-    for (const trial of guidedTrials({ ...plan, seed }, outline, stepsPerTrial)) {
+    for (const trial of guidedTrials({ ...inputs, seed }, outline, stepsPerTrial)) {
       const search = searchOf({ ...trial, protocol })
       await job.inSlices(
         () => !search.advance(stepsPerSlice),

@@ -33,7 +33,7 @@ export function trialThreads<T extends Task = Task, R extends TaskResult = TaskR
 const fewSteps = 1_000_000
 
 export async function runnerFor(
-  { name, plan }: DeepSubject,
+  { name, inputs }: DeepSubject,
   steps: number,
   { threads, redis }: SearchChoice,
   job: Job,
@@ -46,7 +46,7 @@ export async function runnerFor(
   // Coverage slows down the thread that collects it for good, so a user's file always runs in another one.
   if (protocolFile(name) !== undefined) return threadRunner(steps < fewSteps ? 1 : threads, job)
   const isWorthThreads =
-    catalogue.some((one) => one === plan.protocol) && threads > 1 && steps >= fewSteps
+    catalogue.some((one) => one === inputs.protocol) && threads > 1 && steps >= fewSteps
   return isWorthThreads ? threadRunner(threads, job) : localRunner(job)
 }
 

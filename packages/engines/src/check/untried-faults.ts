@@ -16,7 +16,7 @@ export function untriedFaults(
 ): DeclaredFault[] {
   if (!protocol) return []
   const tried = new Set(searches.flatMap(({ faults = [] }) => faults))
-  const untried = declaredFaultsOf(protocol, deep?.plan.nodes).filter((one) => !tried.has(one))
+  const untried = declaredFaultsOf(protocol, deep?.inputs.nodes).filter((one) => !tried.has(one))
   return untried.includes('crash') ? untried.filter((one) => !kindsOfCrash.includes(one)) : untried
 }
 

@@ -41,7 +41,7 @@ export function checkedParameters(
   ]
   const batches = random.flatMap(({ simulations }) => simulations?.batches ?? [])
   const declarations = Object.entries<ParameterDeclaration>(protocol.node.schema.parameters)
-  const fixed = (subject.deep && userSettingsOf(subject.deep.plan).parameters) ?? {}
+  const fixed = (subject.deep && userSettingsOf(subject.deep.inputs).parameters) ?? {}
   return declarations.map(([name, { initial, valuesToTry = [] }]) => {
     const seen = new Set([
       ...worlds.map(({ parameters }) => parameters?.[name] ?? initial),

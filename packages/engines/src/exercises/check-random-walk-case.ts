@@ -50,7 +50,7 @@ export async function checkRandomWalkCase(
 }
 
 function walk(run: MonitoredRun, random: Random, steps: number): void {
-  const { world, commands } = run.cluster.setting
+  const { world, commands } = run.cluster.setup
   const { protocol } = run.cluster.options
   // Calm walks build long logs, and stormy ones change leaders often.
   const storm = random.pick([0.3, 1, 2])

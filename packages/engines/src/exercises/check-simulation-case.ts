@@ -104,20 +104,20 @@ async function shrunkFailure(
 }
 
 function shownRun(experiment: Experiment, { describeNode }: Exercise): ShownRun {
-  const { plan, world, isOver } = experiment
-  const nodes = world.correct()
+  const { plan, world: simulator, isOver } = experiment
+  const nodes = simulator.correct()
   return {
     // An exercise describes the final states in its own words.
     diagram: { ...diagramOfRun(experiment), finalStates: [] },
-    finalStates: world.hosts.map(({ self }) => {
+    finalStates: simulator.hosts.map(({ self }) => {
       const node = nodes.get(self)
       return `node ${self}: ${node ? describeNode(node) : 'down'}`
     }),
     // The lab would never finish a run that had to be stopped.
     replay:
-      isOver && !world.backlog.storm
+      isOver && !simulator.backlog.storm
         ? { kind: 'run', scenario: plan.scenario }
-        : { kind: 'recording', record: () => recordedEnd(plan, world.trace.length) },
+        : { kind: 'recording', record: () => recordedEnd(plan, simulator.trace.length) },
   }
 }
 

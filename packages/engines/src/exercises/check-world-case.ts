@@ -102,7 +102,7 @@ function unreached(condition: string, { atMost = {} }: Omit<CheckWorld, 'name'>)
 
 /** Plays one run of a world without faults: every message arrives, then the commands, and then the timeouts. */
 function playToEnd(run: MonitoredRun, { bounds = {}, only = [] }: Omit<CheckWorld, 'name'>): void {
-  const { world, commands } = run.cluster.setting
+  const { world, commands } = run.cluster.setup
   settle(run, 'all', false)
   for (const [index, { node = 0 }] of commands.entries()) {
     if (run.submitted.has(index) || !run.nodes.has(node)) continue

@@ -12,7 +12,7 @@ import {
 import type { ExploredNode } from '@quorate/core/model-checker/node/explored-node'
 import * as events from '@quorate/core/model-checker/node/local-event'
 import type { StepOutcome } from '@quorate/core/model-checker/node/step-outcome'
-import { type Setting, settingOf } from '@quorate/core/model-checker/setup/setting'
+import { type SearchSetup, searchSetupOf } from '@quorate/core/model-checker/setup/search-setup'
 import { envelopeView, stepView } from '@quorate/core/model-checker/states/step-view'
 import { variantNamed } from '@quorate/core/protocols'
 import type { Problem } from './case-result.ts'
@@ -54,14 +54,14 @@ export function problemFrom(error: unknown): Problem {
 /** The student's nodes, on the model checker's hosts. Runs that share them share the cache of their steps. */
 export interface HostedCluster {
   readonly options: ExploreOptions
-  readonly setting: Setting<AnyNode>
+  readonly setup: SearchSetup<AnyNode>
 }
 
 export function hostCluster(protocol: string, { nodes, commands = [] }: Cluster): HostedCluster {
   // Only an asynchronous disk shows which records a message waits for.
   const world = { name: '', nodes, commands, disk: 'asynchronous' } as const
   const options = worldOptions(variantNamed(protocol).protocol, world)
-  return { options, setting: settingOf(options) }
+  return { options, setup: searchSetupOf(options) }
 }
 
 /** A message in flight. */
@@ -90,7 +90,7 @@ export class MonitoredRun {
   nodes: ReadonlyMap<NodeId, AnyNode> = new Map()
   /** The step that has begun but not returned, if any. */
   unfinished: Step | undefined = undefined
-  readonly #setting: Setting<AnyNode>
+  readonly #setup: SearchSetup<AnyNode>
   readonly #locals: number[] = []
   /** By node: its latest state, even if it has crashed since. */
   readonly #latest: AnyNode[] = []
@@ -98,13 +98,13 @@ export class MonitoredRun {
   constructor(exercise: Exercise, cluster: HostedCluster) {
     this.exercise = exercise
     this.cluster = cluster
-    this.#setting = cluster.setting
+    this.#setup = cluster.setup
   }
 
   /** All nodes start before any is checked, so that a failure can show them all. */
   start(): void {
-    const starts = this.#setting.nodes.map((node) => {
-      const observed = observeStep(this.#setting, node, undefined, node.start())
+    const starts = this.#setup.nodes.map((node) => {
+      const observed = observeStep(this.#setup, node, undefined, node.start())
       this.#enter(node, observed)
       if (observed.after) this.started.set(node.self, observed.after)
       return observed
@@ -115,11 +115,11 @@ export class MonitoredRun {
   /** The timers of a node that are running. */
   timersOf(node: NodeId): string[] {
     const local = this.#locals[node]
-    return local === undefined ? [] : runningTimers(this.#setting, this.#node(node), local)
+    return local === undefined ? [] : runningTimers(this.#setup, this.#node(node), local)
   }
 
   messageOf({ envelope }: Flight): unknown {
-    return this.#setting.world.envelopes.message(envelope)
+    return this.#setup.world.envelopes.message(envelope)
   }
 
   /** A message to a node that is down is lost. */
@@ -143,7 +143,7 @@ export class MonitoredRun {
 
   /** Replaces a message in flight, as if its sender had sent the new one. */
   replace(flight: Flight, message: unknown): Flight {
-    const envelope = this.#setting.world.envelopes.intern(flight.from, flight.to, message)
+    const envelope = this.#setup.world.envelopes.intern(flight.from, flight.to, message)
     const isOld = (view: unknown) => isDeepStrictEqual(view, this.#view(flight.envelope))
     const at = this.steps.findLastIndex(({ sent }) => sent.some(isOld))
     const step = this.steps[at]
@@ -157,12 +157,12 @@ export class MonitoredRun {
   }
 
   fire(node: NodeId, timer: string): void {
-    const index = this.#setting.world.timerIndex(timer)
+    const index = this.#setup.world.timerIndex(timer)
     this.#step(node, events.localEvent(events.timeout, index), { kind: 'timeout', timer })
   }
 
   submit(node: NodeId, index: number): void {
-    const { command, request } = this.#setting.world.asked(index)
+    const { command, request } = this.#setup.world.asked(index)
     this.submitted.add(index)
     const event = { kind: 'command', command, request } as const
     this.#step(node, events.localEvent(events.propose, index), event)
@@ -210,11 +210,11 @@ export class MonitoredRun {
   }
 
   #node(id: NodeId): ExploredNode<AnyNode> {
-    return this.#setting.nodes[id] as ExploredNode<AnyNode>
+    return this.#setup.nodes[id] as ExploredNode<AnyNode>
   }
 
   #view(envelope: number) {
-    return envelopeView(this.#setting, envelope)
+    return envelopeView(this.#setup, envelope)
   }
 
   #note(step: Step, effects: Partial<ReplayedStep<AnyNode>> = {}): void {
@@ -228,14 +228,9 @@ export class MonitoredRun {
     const node = this.#node(id)
     const from = this.#locals[id] as number
     const before = this.#latest[id]
-    const step = stepView(this.#setting, id, local, [])
+    const step = stepView(this.#setup, id, local, [])
     this.unfinished = step
-    const observed = observeStep(
-      this.#setting,
-      node,
-      from,
-      node.step(from, local)[0] as StepOutcome,
-    )
+    const observed = observeStep(this.#setup, node, from, node.step(from, local)[0] as StepOutcome)
     this.unfinished = undefined
     this.#enter(node, observed)
     const { envelopes, outputs, replies, error } = observed
@@ -253,7 +248,7 @@ export class MonitoredRun {
     } else nodes.delete(self)
     this.nodes = nodes
     for (const envelope of envelopes)
-      this.inFlight.push({ from: self, to: this.#setting.world.envelopes.to(envelope), envelope })
+      this.inFlight.push({ from: self, to: this.#setup.world.envelopes.to(envelope), envelope })
   }
 
   /** @param latest undefined for the start, before which a node has the state of its empty disk */

@@ -3,7 +3,7 @@ import type { ExploredNode } from '@quorate/core/model-checker/node/explored-nod
 import { localEvent, sync } from '@quorate/core/model-checker/node/local-event'
 import { unarmed } from '@quorate/core/model-checker/node/local-state'
 import type { StepOutcome } from '@quorate/core/model-checker/node/step-outcome'
-import type { Setting } from '@quorate/core/model-checker/setup/setting'
+import type { SearchSetup } from '@quorate/core/model-checker/setup/search-setup'
 import type { Observation, TimerEffect } from './expectations.ts'
 
 export interface ObservedStep extends Omit<Observation, 'event' | 'before' | 'after'> {
@@ -21,7 +21,7 @@ export interface ObservedStep extends Omit<Observation, 'event' | 'before' | 'af
  * @param from the local state before the step; undefined for the start
  */
 export function observeStep(
-  setting: Setting<AnyNode>,
+  setup: SearchSetup<AnyNode>,
   node: ExploredNode<AnyNode>,
   from: number | undefined,
   first: StepOutcome,
@@ -35,7 +35,7 @@ export function observeStep(
     local = synced.next
     outcomes.push(synced)
   }
-  const { envelopes } = setting.world
+  const { envelopes } = setup.world
   const sent = outcomes.flatMap(({ next, sent: ids }) => {
     const { disk } = node.parts(next)
     return ids.map((id) => ({ to: envelopes.to(id), message: envelopes.message(id), disk }))
@@ -50,13 +50,13 @@ export function observeStep(
     replies: outcomes.flatMap((one) => one.replies),
     disks: outcomes.map(({ next }) => node.parts(next).disk),
     durableFields: fields.filter(([, type]) => type.durable).map(([name]) => name),
-    timers: timerEffects(setting, node, from, first),
+    timers: timerEffects(setup, node, from, first),
     error: thrown === undefined ? undefined : { text: thrown, isInApply: outcomes.length > 1 },
   }
 }
 
 export function runningTimers(
-  { world }: Setting<AnyNode>,
+  { world }: SearchSetup<AnyNode>,
   node: ExploredNode<AnyNode>,
   local: number,
 ): string[] {
@@ -65,16 +65,16 @@ export function runningTimers(
 }
 
 function timerEffects(
-  setting: Setting<AnyNode>,
+  setup: SearchSetup<AnyNode>,
   node: ExploredNode<AnyNode>,
   from: number | undefined,
   { next, timersSet }: StepOutcome,
 ): Map<string, TimerEffect> {
-  const before = from === undefined ? [] : runningTimers(setting, node, from)
-  const after = runningTimers(setting, node, next)
+  const before = from === undefined ? [] : runningTimers(setup, node, from)
+  const after = runningTimers(setup, node, next)
   const effectOn = (timer: string, index: number): TimerEffect => {
     if (!after.includes(timer)) return before.includes(timer) ? 'stopped' : 'not running'
     return timersSet.some(([set]) => set === index) ? 'restarted' : 'left running'
   }
-  return new Map(setting.world.timers.map((timer, index) => [timer, effectOn(timer, index)]))
+  return new Map(setup.world.timers.map((timer, index) => [timer, effectOn(timer, index)]))
 }

@@ -21,7 +21,7 @@ function play(run: MonitoredRun, event: ExerciseEvent): void {
   if ('restart' in event) return run.restart(event.restart)
   if ('mine' in event) throw new RangeError('the nodes of an exercise do not mine')
   if ('put' in event) {
-    const { node } = run.cluster.setting.commands[event.put] ?? {}
+    const { node } = run.cluster.setup.commands[event.put] ?? {}
     return run.submit(event.node ?? node ?? 0, event.put)
   }
   if (!run.timersOf(event.node).includes(event.timeout))

@@ -40,7 +40,7 @@ export function failureOfRun(run: MonitoredRun, situation: string, problem: Prob
     ...problem,
     run: {
       diagram,
-      finalStates: cluster.setting.world.nodes.map((id) => stateText(run, id)),
+      finalStates: cluster.setup.world.nodes.map((id) => stateText(run, id)),
       replay: { kind: 'recording', record },
     },
   }

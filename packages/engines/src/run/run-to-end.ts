@@ -66,15 +66,18 @@ export function runReport(experiment: Experiment, { wallSeconds, interrupted }: 
     : report
 }
 
-function liveLine({ world, plan, chain, decisions }: Experiment, seconds: number): string {
+function liveLine(
+  { world: simulator, plan, chain, decisions }: Experiment,
+  seconds: number,
+): string {
   const what = chain ? 'blocks' : 'decisions'
-  const virtual = (world.nowMicros / 1_000_000).toFixed(1)
+  const virtual = (simulator.nowMicros / 1_000_000).toFixed(1)
   const end = secondsText(plan.endMicros)
   const parts =
     plan.until === undefined
       ? [`${virtual} of ${end}`, `${formatInteger(decisions)} ${what}`]
       : [`${formatInteger(decisions)} of ${formatInteger(plan.until)} ${what}`, `${virtual} s`]
-  const events = world.trace.length
+  const events = simulator.trace.length
   const speed = `${formatInteger(Math.round(events / seconds))} per second`
   return [...parts, `${formatInteger(events)} events`, speed].join(', ')
 }

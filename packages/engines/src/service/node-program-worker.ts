@@ -1,8 +1,8 @@
-// The entry point of a supervised node whose protocol is in a user's file, or whose links pass through proxies. The
+// The entry point of a local node whose protocol is in a user's file, or whose links pass through proxies. The
 // last word is its `WorkerSettings`.
 import { runNode } from '@quorate/cluster/run-node'
 import { loadReferenced } from './cluster-protocol.ts'
-import type { WorkerSettings } from './supervised-nodes.ts'
+import type { WorkerSettings } from './node-program.ts'
 
 const { reference, proxyPorts } = JSON.parse(process.argv.at(-1) as string) as WorkerSettings
 await loadReferenced(reference)

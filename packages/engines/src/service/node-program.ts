@@ -10,8 +10,8 @@ export interface WorkerSettings {
   readonly proxyPorts: Readonly<Record<number, number>>
 }
 
-/** The options with which a supervisor starts nodes of this protocol, with these flags. */
-export function supervisedNodes(
+/** The options with which a `Supervisor` starts nodes of this protocol, with these flags. */
+export function nodeProgramOptions(
   { protocol, file, reference }: ClusterProtocol,
   flagsOf: (node: NodeId) => readonly string[],
   links?: { proxyPortsOf(node: NodeId): WorkerSettings['proxyPorts'] },
@@ -23,7 +23,7 @@ export function supervisedNodes(
   })
   return {
     protocol: protocol.name,
-    program: new URL(`./supervised-node-worker${extname(import.meta.url)}`, import.meta.url),
+    program: new URL(`./node-program-worker${extname(import.meta.url)}`, import.meta.url),
     flags: (node) => [...flagsOf(node), JSON.stringify(settingsOf(node))],
   }
 }

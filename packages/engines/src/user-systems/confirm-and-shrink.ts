@@ -3,8 +3,8 @@ import {
   type CheckedRun,
   EscapedAdapter,
   type Shrunk,
+  type SystemTestPlan,
   shrinkTest,
-  type TestPlan,
   type TestRun,
 } from '@quorate/core/user-systems/index'
 import type { Job } from '../job.ts'
@@ -89,7 +89,7 @@ async function shrink(
 /** @returns undefined if the program escapes, or the job is aborted */
 async function runPlan(
   runner: ProgramRunner,
-  plan: TestPlan,
+  plan: SystemTestPlan,
   job: Job,
   doing: string,
   mustEnd?: (run: TestRun) => boolean,

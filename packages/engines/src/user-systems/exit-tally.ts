@@ -1,5 +1,5 @@
 import { pluralize } from '@quorate/core/experiments'
-import type { ProcessExit } from '@quorate/core/user-systems/harness/supervisor'
+import type { ProcessExit } from '@quorate/core/user-systems/harness/system-supervisor'
 import type { TestRun } from '@quorate/core/user-systems/index'
 import { endedWithoutListener } from '@quorate/core/user-systems/protocol/lockstep'
 

@@ -2,7 +2,7 @@ import { timeSpan } from '@quorate/core/base/quantity'
 import { deploymentOf, endsProcess } from '@quorate/core/user-systems/harness/role-faults'
 import { nodeRolesOf } from '@quorate/core/user-systems/harness/settings'
 import { earliestMicros } from '@quorate/core/user-systems/harness/test-fault'
-import type { TestPlan, TestSettings } from '@quorate/core/user-systems/index'
+import type { SystemTestPlan, TestSettings } from '@quorate/core/user-systems/index'
 import { parseGivenFault } from './given-fault.ts'
 import type { TestOptions } from './test-options.ts'
 
@@ -13,7 +13,7 @@ import type { TestOptions } from './test-options.ts'
  */
 export function optionWarnings(
   given: TestOptions,
-  plan: TestPlan,
+  plan: SystemTestPlan,
   kindsOfFile: readonly string[] = [],
 ): string[] {
   // A stored plan replaces these options, which is reported separately.
@@ -35,7 +35,7 @@ function rolesThatNeverRestart(settings: TestSettings): Set<string> {
   return new Set(nodeRolesOf(settings)?.filter((_, node) => stops(node)))
 }
 
-function faultWarnings({ settings, endMicros }: TestPlan): string[] {
+function faultWarnings({ settings, endMicros }: SystemTestPlan): string[] {
   const { faults, nodeIds, randomFaults } = settings
   const roles = nodeRolesOf(settings)
   const parse = (spec: string) => parseGivenFault(spec, nodeIds, roles)

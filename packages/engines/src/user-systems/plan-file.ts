@@ -8,7 +8,7 @@ import {
   drawPlan,
   jsonText,
   parseJson,
-  type TestPlan,
+  type SystemTestPlan,
   type TestSettings,
   workloadNamed,
 } from '@quorate/core/user-systems/index'
@@ -28,7 +28,7 @@ import { planSchema, upgradePlan } from './upgrade-plan.ts'
 import { loadWorkload } from './user-workload.ts'
 
 /** A plan as JSON, with one request on each line so that people can edit it. */
-export function planText({ requests, ...rest }: TestPlan): string {
+export function planText({ requests, ...rest }: SystemTestPlan): string {
   const head = JSON.stringify({ schema: planSchema, ...rest }, undefined, 2).slice(0, -2)
   return `${head},\n  "requests": [${requests.map((request) => `\n    ${jsonText({ ...request })}`).join(',')}\n  ]\n}\n`
 }
@@ -63,7 +63,7 @@ const planShape: JsonShape = {
     awaitsFaults: onOrOff.shape,
     watchesFirstStart: onOrOff.shape,
     wallStartMicros: wholeNumber(0, 4e15).shape,
-  } satisfies { [Name in Exclude<keyof TestPlan, 'control'> | 'schema']: JsonShape },
+  } satisfies { [Name in Exclude<keyof SystemTestPlan, 'control'> | 'schema']: JsonShape },
 }
 
 /** @throws RangeError for a fault that cannot be parsed, or that names a node which does not exist */
@@ -97,12 +97,12 @@ export function checkGivenFaults(settings: TestSettings): void {
  * @param system the file of the system that is to run the plan, which is loaded already
  * @throws UsageError unless the file holds a valid plan
  */
-export async function readPlan(path: string, system?: string): Promise<TestPlan> {
+export async function readPlan(path: string, system?: string): Promise<SystemTestPlan> {
   refuseMovedLink(path)
   try {
     const data = upgradePlan(parseJson(readText(path)))
     checkShape(data, planShape, 'the plan')
-    const stored = data as unknown as TestPlan
+    const stored = data as unknown as SystemTestPlan
     const settings = { ...stored.settings, ...(system && { workload: system }) }
     const plan = { ...stored, settings }
     checkNodeIds(settings)
@@ -119,7 +119,7 @@ export async function readPlan(path: string, system?: string): Promise<TestPlan>
   }
 }
 
-function checkFaultsOfPlan({ faults, settings }: TestPlan): void {
+function checkFaultsOfPlan({ faults, settings }: SystemTestPlan): void {
   const isSystem = workloadNamed(settings.workload).system !== undefined
   for (const spec of faults) {
     const fault = parseGivenFault(spec, settings.nodeIds)
@@ -159,7 +159,7 @@ function checkHosts({ workload, nodeIds, concurrency }: TestSettings): void {
     throw new RangeError(`it was made for ${nodeIds.length} hosts, but ${workload} has ${hosts}`)
 }
 
-function checkDelays({ delays, settings: { nodeIds } }: TestPlan): void {
+function checkDelays({ delays, settings: { nodeIds } }: SystemTestPlan): void {
   const wrong = delays?.only?.find((name) => !nodeIds.includes(parseDelayName(name)?.node ?? ''))
   if (wrong !== undefined)
     throw new RangeError(
@@ -167,7 +167,7 @@ function checkDelays({ delays, settings: { nodeIds } }: TestPlan): void {
     )
 }
 
-function checkRequests({ settings, requests }: TestPlan): void {
+function checkRequests({ settings, requests }: SystemTestPlan): void {
   // A short plan of the same settings shows whether they fit, and which functions the workload has.
   const sample = drawPlan(
     { ...settings, rate: 1_000, timeLimitSeconds: 1, randomFaults: [], faults: [] },

@@ -5,7 +5,7 @@ import {
   EscapedAdapter,
   type RunListeners,
   runInVirtualTime,
-  type TestPlan,
+  type SystemTestPlan,
   type TestRun,
 } from '@quorate/core/user-systems/index'
 import { similarFile } from '../similar-file.ts'
@@ -107,7 +107,7 @@ export class ProgramRunner {
    * @throws UsageError if the program cannot be loaded, never gets through its start, or lacks what it needs
    */
   async run(
-    planOf: () => TestPlan,
+    planOf: () => SystemTestPlan,
     listeners: RunListeners,
     onProgress: (run: TestRun) => void,
   ): Promise<TestRun> {
@@ -133,7 +133,7 @@ export class ProgramRunner {
   }
 
   async #runInEitherTime(
-    planOf: () => TestPlan,
+    planOf: () => SystemTestPlan,
     listeners: RunListeners,
     onProgress: (run: TestRun) => void,
   ): Promise<TestRun> {
@@ -173,7 +173,7 @@ export class ProgramRunner {
    * @throws EscapedAdapter
    */
   async runWithCoverage(
-    plan: TestPlan,
+    plan: SystemTestPlan,
     listeners: RunListeners,
     onProgress: (run: TestRun) => void,
   ): Promise<TestRun> {
@@ -200,7 +200,7 @@ export class ProgramRunner {
    * @throws EscapedAdapter
    */
   async runVirtually(
-    plan: TestPlan,
+    plan: SystemTestPlan,
     listeners: RunListeners,
     onProgress: (run: TestRun) => void,
     mustEnd?: (run: TestRun) => boolean,
@@ -218,9 +218,9 @@ export class ProgramRunner {
 
   /** If a type of request has not worked after the faults, further runs tell whether it works without them. */
   async #withControl(
-    plan: TestPlan,
+    plan: SystemTestPlan,
     listeners: RunListeners,
-    runPlan: (plan: TestPlan, listeners: RunListeners) => Promise<TestRun>,
+    runPlan: (plan: SystemTestPlan, listeners: RunListeners) => Promise<TestRun>,
   ): Promise<TestRun> {
     const run = await runPlan(plan, listeners)
     await run.fresh.compareWithControls(async (control) => (await runPlan(control, {})).fresh)

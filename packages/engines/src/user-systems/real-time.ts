@@ -5,7 +5,7 @@ import {
   type NodeProcess,
   type NodeUnderTest,
   type RunListeners,
-  type TestPlan,
+  type SystemTestPlan,
   TestRun,
 } from '@quorate/core/user-systems/index'
 import { endOfProcess } from '@quorate/core/user-systems/protocol/lockstep'
@@ -36,7 +36,7 @@ const lastOutputMs = 200
  * @throws UsageError if the program cannot be started
  */
 export async function runInRealTime(
-  plan: TestPlan,
+  plan: SystemTestPlan,
   { executable, args, env }: NativeCommand,
   options: RealTimeOptions,
 ): Promise<TestRun> {

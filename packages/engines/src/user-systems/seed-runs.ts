@@ -1,4 +1,4 @@
-import type { CheckedRun, TestPlan, TestRun } from '@quorate/core/user-systems/index'
+import type { CheckedRun, SystemTestPlan, TestRun } from '@quorate/core/user-systems/index'
 import type { SeedResult } from './seed-result.ts'
 
 export interface FinishedRun extends CheckedRun {
@@ -8,7 +8,7 @@ export interface FinishedRun extends CheckedRun {
 /** The result of the run that decides a seed's verdict. */
 export interface SeedOutcome extends SeedResult {
   /** The plan of that run, unless the run is the seed's first. */
-  readonly furtherPlan?: TestPlan | undefined
+  readonly furtherPlan?: SystemTestPlan | undefined
   /** The results of all runs of the seed, for the totals of a report. */
   readonly runs: readonly SeedResult[]
 }
@@ -25,8 +25,8 @@ export function severityOf({ verdict, lacksOnlyEvidence, hasHungRequest }: SeedR
  */
 export async function finishSeed(
   first: FinishedRun,
-  furtherPlansOf: (first: TestRun) => readonly TestPlan[],
-  runPlan: (plan: TestPlan) => Promise<FinishedRun | undefined>,
+  furtherPlansOf: (first: TestRun) => readonly SystemTestPlan[],
+  runPlan: (plan: SystemTestPlan) => Promise<FinishedRun | undefined>,
 ): Promise<{ readonly deciding: FinishedRun; readonly outcome: SeedOutcome }> {
   const runs = [first.result]
   let deciding = first

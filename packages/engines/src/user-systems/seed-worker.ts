@@ -1,7 +1,7 @@
 // A thread of a search. It has a runner of its own, and runs the seeds that it is sent.
 
 import { workerData } from 'node:worker_threads'
-import { EscapedAdapter, type TestPlan, testReportOf } from '@quorate/core/user-systems/index'
+import { EscapedAdapter, type SystemTestPlan, testReportOf } from '@quorate/core/user-systems/index'
 import { answerTasks } from '../process/thread-pool.ts'
 import { UsageError } from '../usage-error.ts'
 import { ProgramRunner } from './program-runner.ts'
@@ -50,7 +50,7 @@ async function resultOf(index: number): Promise<SeedOutcome | undefined> {
   }
 }
 
-async function runPlan(plan: TestPlan): Promise<FinishedRun> {
+async function runPlan(plan: SystemTestPlan): Promise<FinishedRun> {
   const startMs = performance.now()
   const run = await runner.runWithCoverage(plan, {}, () => {})
   const report = testReportOf(run)

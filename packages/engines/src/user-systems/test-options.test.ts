@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { drawPlan, type TestPlan } from '@quorate/core/user-systems/index'
+import { drawPlan, type SystemTestPlan } from '@quorate/core/user-systems/index'
 import { describe, expect, test } from 'vitest'
 import { flagWords } from '../input/option-table.ts'
 import { temporaryFolder } from '../testing/temporary-folder.ts'
@@ -60,7 +60,7 @@ describe('a stored plan', () => {
   function readWith(settings: object, requests: readonly object[] = plan.requests) {
     const path = join(temporaryFolder(), 'plan.json')
     const changed = { ...plan, settings: { ...plan.settings, ...settings }, requests }
-    writeFileSync(path, planText(changed as TestPlan))
+    writeFileSync(path, planText(changed as SystemTestPlan))
     return readPlan(path)
   }
 

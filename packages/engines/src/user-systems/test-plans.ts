@@ -13,7 +13,7 @@ import { defaultFaultsOfSystem, hostsOf } from '@quorate/core/user-systems/harne
 import {
   drawPlan,
   faultKinds,
-  type TestPlan,
+  type SystemTestPlan,
   type TestRun,
   type TestSettings,
   workloadNamed,
@@ -27,7 +27,7 @@ import { settingsBesidePlan, settingsOf } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'
 
 /** The plan of the run with this index. */
-export type Plans = (index: number, isVirtual: boolean) => TestPlan
+export type Plans = (index: number, isVirtual: boolean) => SystemTestPlan
 
 /** @throws UsageError for a plan or a workload that cannot be read. Bad settings are refused with the first plan. */
 export async function plansOf(written: TestOptions, system?: LoadedSystem): Promise<Plans> {
@@ -47,7 +47,7 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
       'the random fault reset applies only to a system, since other nodes have no connections: use partition, or --fault reset:1@5s to lose the messages in flight',
     )
   if (!system) await loadWorkload(workload)
-  const draw = (index: number, isVirtual: boolean): TestPlan => {
+  const draw = (index: number, isVirtual: boolean): SystemTestPlan => {
     const asGiven = settingsOf(given)
     checkGivenFaults(asGiven)
     const ownSeed = seed + seedOffset(shard, index)
@@ -64,7 +64,7 @@ export async function plansOf(written: TestOptions, system?: LoadedSystem): Prom
 }
 
 /** Unless the user has said how long a run is, it grows to fit the given faults. */
-function fitted(plan: TestPlan, given: TestOptions): TestPlan {
+function fitted(plan: SystemTestPlan, given: TestOptions): SystemTestPlan {
   return given.for === undefined ? withRoomForGivenFaults(plan) : plan
 }
 
@@ -107,7 +107,7 @@ export function untriedRunKinds(
 }
 
 /** The plans that follow the first run of a seed. */
-export type FurtherPlans = (first: TestRun) => TestPlan[]
+export type FurtherPlans = (first: TestRun) => SystemTestPlan[]
 
 /**
  * In a search of a system, some seeds have runs that aim at what their first run has done. In any test of a system, a run

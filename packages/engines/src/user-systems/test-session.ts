@@ -8,7 +8,7 @@ import {
   firstViolation,
   type RunListeners,
   type Shrunk,
-  type TestPlan,
+  type SystemTestPlan,
   type TestProperty,
   type TestRun,
   testReportOf,
@@ -169,7 +169,7 @@ async function runSeed(
   index: number,
   listeners: RunListeners,
 ) {
-  const run = (planOf: () => TestPlan) => runPlan(runner, options, index, planOf, listeners)
+  const run = (planOf: () => SystemTestPlan) => runPlan(runner, options, index, planOf, listeners)
   const first = await run(() => options.planOf(index, runner.isVirtual))
   return first && (await finishSeed(first, options.furtherPlansOf, (plan) => run(() => plan)))
 }
@@ -179,7 +179,7 @@ async function runPlan(
   runner: ProgramRunner,
   { runs, search, job, isStoredPlan }: SessionOptions,
   index: number,
-  planOf: () => TestPlan,
+  planOf: () => SystemTestPlan,
   listeners: RunListeners,
 ): Promise<FinishedRun | undefined> {
   const startMs = performance.now()

@@ -1,5 +1,5 @@
 import type { RunReport } from '@quorate/core/experiments'
-import { fragmentOf, type Setting, settingsOf } from '../setting-texts.ts'
+import { fragmentOf, type SettingText, settingsOf } from '../setting-texts.ts'
 import type { FaultInjector } from '../state/fault-injector.ts'
 
 /** A run that the reader must break by injecting faults. The checkers decide whether they succeeded. */
@@ -77,7 +77,7 @@ function breaks({ properties }: RunReport, property: string): boolean {
 /** The status of an attempt. */
 export function judged(
   challenge: Challenge,
-  settings: readonly Setting[],
+  settings: readonly SettingText[],
   report: RunReport,
 ): 'won' | 'open' | 'foul' {
   const given = settingsOf(challenge.scenario)

@@ -1,6 +1,6 @@
 import type { RecordedProtocol } from '@quorate/core/recording'
 import { lightLoadSettings } from '../page/scenario/light-load.ts'
-import { type Setting, settingsOf, textOf, withSetting, withVersion } from '../setting-texts.ts'
+import { type SettingText, settingsOf, textOf, withSetting, withVersion } from '../setting-texts.ts'
 
 export const minCompared = 2
 export const maxCompared = 4
@@ -21,11 +21,11 @@ const quickBlocks = new Map([
   ['praos', 'param=activeSlotCoefficient=0.5&clients=1'],
 ])
 
-export function withDefaultWorld(settings: readonly Setting[]): Setting[] {
+export function withDefaultWorld(settings: readonly SettingText[]): SettingText[] {
   return withDefaults(settings, defaultWorld)
 }
 
-export function comparedIn(settings: readonly Setting[]): string[] {
+export function comparedIn(settings: readonly SettingText[]): string[] {
   return (textOf(settings, 'compare') ?? '').split(',')
 }
 
@@ -33,17 +33,20 @@ export function comparedIn(settings: readonly Setting[]): string[] {
 export function settingsFor(
   protocol: string,
   shape: RecordedProtocol['shape'],
-  common: readonly Setting[],
-): readonly Setting[] {
+  common: readonly SettingText[],
+): readonly SettingText[] {
   const [name = ''] = protocol.split('+')
   const own =
     shape === 'chain' ? settingsOf(quickBlocks.get(name) ?? '') : lightLoadSettings(protocol, shape)
   const given = withDefaults(withSetting(common, 'compare', ''), own)
-  const settings: Setting[] = [['protocol', protocol], ...given, ['exact', '']]
+  const settings: SettingText[] = [['protocol', protocol], ...given, ['exact', '']]
   // A link of 0.8 with chaos keeps its runs.
   return textOf(common, 'chaos') === undefined ? withVersion(settings) : settings
 }
 
-function withDefaults(settings: readonly Setting[], defaults: readonly Setting[]): Setting[] {
+function withDefaults(
+  settings: readonly SettingText[],
+  defaults: readonly SettingText[],
+): SettingText[] {
   return [...settings, ...defaults.filter(([name]) => textOf(settings, name) === undefined)]
 }

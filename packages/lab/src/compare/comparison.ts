@@ -1,7 +1,7 @@
 import { batch, computed, effect, signal, untracked } from '@preact/signals'
 import { maxOf, minOf } from '@quorate/core/model'
 import { emptyRecording, type Recording } from '@quorate/core/recording'
-import type { Setting } from '../setting-texts.ts'
+import type { SettingText } from '../setting-texts.ts'
 import { listedProtocol } from '../state/catalogue.ts'
 import { Edits } from '../state/edits.ts'
 import { FaultInjector } from '../state/fault-injector.ts'
@@ -12,7 +12,7 @@ import { comparedIn, maxCompared, settingsFor, withDefaultWorld } from './compar
 
 export interface Column {
   readonly protocol: string
-  readonly settings: readonly Setting[]
+  readonly settings: readonly SettingText[]
   readonly run: Run
 }
 

@@ -5,7 +5,7 @@ import { parseDuration } from '@quorate/core/simulator'
 import { describe, expect, test } from 'vitest'
 import { firstComparison, settingsFor, withDefaultWorld } from '../compare/compared-settings.ts'
 import { scenarioOf } from '../scenario-address.ts'
-import type { Setting } from '../setting-texts.ts'
+import type { SettingText } from '../setting-texts.ts'
 import { timeScaleOf } from '../state/time-scale.ts'
 import {
   byzantinePresetsFor,
@@ -19,14 +19,14 @@ import { nodeFacts } from './step/node-facts.ts'
 /** An identifier, a long hash, a time in microseconds, or a value that is missing. */
 const internals = /[a-z][A-Z]|[\da-f]{16}|micros\b|undefined|NaN|\[object/
 
-function recordingOf(settings: readonly Setting[], events: number): Recording {
+function recordingOf(settings: readonly SettingText[], events: number): Recording {
   const recorder = new Recorder(planOf(scenarioOf(settings)))
   recorder.advance(events)
   return recorder.takeWindow()
 }
 
 describe.for(catalogue)('$name', ({ name, shape, attacks }) => {
-  const settings: Setting[] = firstSettings(name, shape)
+  const settings: SettingText[] = firstSettings(name, shape)
   const common = withDefaultWorld(firstComparison)
 
   test.for([

@@ -4,7 +4,7 @@ import type { Micros } from '@quorate/core/model'
 import { type NodeRoles, nodeName } from '@quorate/core/model/roles'
 import { nonceLabel } from '@quorate/core/model/transaction-nonce'
 import type { FaultInterval, Outcome } from '@quorate/core/recording'
-import type { Setting } from '../setting-texts.ts'
+import type { SettingText } from '../setting-texts.ts'
 
 /** A line in the list of faults: a fault, a Byzantine node or a request. */
 export interface ListedFault {
@@ -20,7 +20,7 @@ export interface ListedFault {
  * @param outcome undefined until the run is over
  */
 export function listedFaults(
-  settings: readonly Setting[],
+  settings: readonly SettingText[],
   struck: readonly FaultInterval[],
   outcome: Pick<Outcome, 'endMicros' | 'missedFaults'> | undefined,
   roles: NodeRoles,

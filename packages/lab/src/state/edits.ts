@@ -1,10 +1,10 @@
 import { type Signal, signal } from '@preact/signals'
 import type { Micros } from '@quorate/core/model'
-import { fragmentOf, type Setting, withSetting, withVersion } from '../setting-texts.ts'
+import { fragmentOf, type SettingText, withSetting, withVersion } from '../setting-texts.ts'
 import type { PageAddress } from './page-address.ts'
 import type { Player } from './player.ts'
 
-type Settings = readonly Setting[]
+type Settings = readonly SettingText[]
 
 /** What the user adds at the cursor must not change the past, so chaos keeps what it has drawn. */
 const addedAtCursor = ['intervene', 'request', 'byzantine', 'allow-excess-faults']

@@ -4,7 +4,7 @@ import { submitCommand } from '@quorate/core/experiments/scenario/submit-command
 import type { Micros, NodeId } from '@quorate/core/model'
 import { endsLikeNonce } from '@quorate/core/model/transaction-nonce'
 import type { RecordedMessage } from '@quorate/core/recording'
-import { type Setting, textOf } from '../setting-texts.ts'
+import { type SettingText, textOf } from '../setting-texts.ts'
 import { endsBy, hasMoment } from '../ui/recording-at.ts'
 import { exactText } from '../ui/time-text.ts'
 import type { Edits } from './edits.ts'
@@ -71,17 +71,17 @@ export class FaultInjector {
   /** Makes a node Byzantine from now on. The user may exceed the protocol's fault tolerance, to see what breaks. */
   makeByzantine(node: NodeId, strategy: string): void {
     const atMicros = this.nextMicros
-    const strategySetting: Setting = ['byzantine', `${node}=${strategy}@${exactText(atMicros)}`]
+    const strategySetting: SettingText = ['byzantine', `${node}=${strategy}@${exactText(atMicros)}`]
     const given = this.edits.settings.peek()
     const { byzantine = [] } = this.edits.player.recording.peek().scenario ?? {}
     // Chaos draws Byzantine nodes only if none is specified. Keep those that it drew, or the past would change.
     const isGiven = textOf(given, 'byzantine') !== undefined
-    const drawn = isGiven ? [] : byzantine.map((spec): Setting => ['byzantine', spec])
+    const drawn = isGiven ? [] : byzantine.map((spec): SettingText => ['byzantine', spec])
     const settings = [...given, ...drawn].filter(
       ([name, text]) => name !== 'byzantine' || !text.startsWith(`${node}=`),
     )
     const isAllowed = settings.some(([name]) => name === 'allow-excess-faults')
-    const allowed: readonly Setting[] = isAllowed ? [] : [['allow-excess-faults', '']]
+    const allowed: readonly SettingText[] = isAllowed ? [] : [['allow-excess-faults', '']]
     this.edits.change([...settings, strategySetting, ...allowed], atMicros)
   }
 
@@ -127,7 +127,7 @@ export class FaultInjector {
   }
 
   /** The setting that specifies a fault, a Byzantine strategy or a request; undefined if chaos drew it. */
-  settingOf(spec: string): Setting | undefined {
+  settingOf(spec: string): SettingText | undefined {
     const settings = this.edits.settings.value
     // The text of a transaction may look like a time, so an exact match comes first.
     return (
@@ -148,7 +148,7 @@ export class FaultInjector {
 
   private request(node: NodeId, command: string): void {
     const atMicros = this.nextMicros
-    const request: Setting = ['request', `${command} at ${node}@${exactText(atMicros)}`]
+    const request: SettingText = ['request', `${command} at ${node}@${exactText(atMicros)}`]
     this.edits.change([...this.edits.settings.peek(), request], atMicros)
   }
 
@@ -165,7 +165,7 @@ export class FaultInjector {
     const { settings } = this.edits
     const atMicros = this.nextMicros
     const spec = `${what}@${exactText(atMicros)}${lasts === undefined ? '' : `+${lasts}`}`
-    const given: Setting = [interventionSetting, spec]
+    const given: SettingText = [interventionSetting, spec]
     this.edits.change([...settings.peek(), given], atMicros)
   }
 }

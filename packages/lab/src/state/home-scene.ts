@@ -1,6 +1,6 @@
-import type { Setting } from '../setting-texts.ts'
+import type { SettingText } from '../setting-texts.ts'
 
-const fiveServers: readonly Setting[] = [
+const fiveServers: readonly SettingText[] = [
   ['protocol', 'raft'],
   ['nodes', '5'],
   ['network', 'wan'],
@@ -10,7 +10,7 @@ const fiveServers: readonly Setting[] = [
  * The opening scene: a healthy cluster. It is recorded at build time, so it shows before the simulator has loaded.
  * With this seed, no election of the tour has a split vote, and all of the tour's commands are puts.
  */
-export const homeScene: readonly Setting[] = [
+export const homeScene: readonly SettingText[] = [
   ...fiveServers,
   ['seed', '210'],
   ['clients', '2'],
@@ -23,7 +23,7 @@ export const homeScene: readonly Setting[] = [
  * The leader and one follower are partitioned from the rest, and at 3.79 s there are two leaders. Earlier
  * releases opened on this scene, so an address with only a moment still refers to it.
  */
-export const partitionScene: readonly Setting[] = [
+export const partitionScene: readonly SettingText[] = [
   ...fiveServers,
   ['seed', '39'],
   ['clients', '2'],

@@ -1,11 +1,11 @@
 import type { Micros } from '@quorate/core/model'
 import { checkPageSettings, momentOf } from '../address-settings.ts'
-import { fragmentOf, type Setting, settingsOf } from '../setting-texts.ts'
+import { fragmentOf, type SettingText, settingsOf } from '../setting-texts.ts'
 import { exactText } from '../ui/time-text.ts'
 
 /** The contents of an address: a scenario, and the cursor position. */
 export interface PageAddress {
-  readonly settings: readonly Setting[]
+  readonly settings: readonly SettingText[]
   readonly atMicros?: Micros | undefined
 }
 
@@ -17,7 +17,7 @@ export function readAddress(fragment: string): PageAddress {
 }
 
 export function writeAddress({ settings, atMicros }: PageAddress): string {
-  const at: readonly Setting[] = atMicros === undefined ? [] : [['at', exactText(atMicros)]]
+  const at: readonly SettingText[] = atMicros === undefined ? [] : [['at', exactText(atMicros)]]
   return `#${fragmentOf([...settings, ...at])}`
 }
 

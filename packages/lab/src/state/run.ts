@@ -8,7 +8,7 @@ import {
   type Recording,
 } from '@quorate/core/recording'
 import { errorText } from '../error-text.ts'
-import type { Setting } from '../setting-texts.ts'
+import type { SettingText } from '../setting-texts.ts'
 import { hasMoment } from '../ui/recording-at.ts'
 import { type CompressedWindow, decompress } from '../worker/compressed-window.ts'
 import type { WindowRequest, WorkerMessage } from '../worker/messages.ts'
@@ -56,7 +56,7 @@ export class Run {
   private readonly maxBytes: number
   private worker: Worker | undefined
   private number = 0
-  private settings: readonly Setting[] = []
+  private settings: readonly SettingText[] = []
   private isDecompressing = false
   private explaining: { readonly done: Promise<void>; readonly cancel: () => void } | undefined
   /** Whether the player still has the previous run's recording. */
@@ -72,7 +72,7 @@ export class Run {
   }
 
   /** Records a scenario, and shows the given time or else the first interesting event. */
-  start(settings: readonly Setting[], atMicros: Micros | undefined): void {
+  start(settings: readonly SettingText[], atMicros: Micros | undefined): void {
     this.number += 1
     this.settings = settings
     this.recordedWindows = []

@@ -1,12 +1,12 @@
 import type { Micros } from '@quorate/core/model'
 import type { Outcome, Outline, Recording } from '@quorate/core/recording'
-import type { Setting } from '../setting-texts.ts'
+import type { SettingText } from '../setting-texts.ts'
 import type { CompressedWindow } from './compressed-window.ts'
 
 /** Requests the window of a run that contains `atMicros`. A new run cancels the previous one. */
 export interface WindowRequest {
   readonly run: number
-  readonly settings: readonly Setting[]
+  readonly settings: readonly SettingText[]
   readonly atMicros: Micros
   /** The memory limit for this run's compressed windows. */
   readonly maxBytes: number

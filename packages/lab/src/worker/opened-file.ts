@@ -21,12 +21,14 @@ import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexam
 import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
 import { type Recording, recordCounterexample, recordHistory } from '@quorate/core/recording'
 import { exactSettings } from '../scenario-settings.ts'
-import type { Setting } from '../setting-texts.ts'
+import type { SettingText } from '../setting-texts.ts'
 import { transactionHistoryAdvice } from '../transaction-history.ts'
 import { loadAnyProtocol } from './load-any-protocol.ts'
 
 /** A trace or a scenario opens as an editable run. A counterexample or a history is read-only. */
-export type Opened = { readonly settings: readonly Setting[] } | { readonly recording: Recording }
+export type Opened =
+  | { readonly settings: readonly SettingText[] }
+  | { readonly recording: Recording }
 
 /** @throws Error with one line that says what is wrong with the file */
 export async function openedFile(file: File): Promise<Opened> {

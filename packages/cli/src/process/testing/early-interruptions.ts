@@ -6,9 +6,9 @@ function preloading(code: string): NodeJS.ProcessEnv {
 
 /** The signal arrives as soon as the command listens for it. */
 export const interruptedOnceListening = preloading(`
-  const isSupervisor = () => process.getActiveResourcesInfo().includes('ProcessWrap')
+  const isParent = () => process.getActiveResourcesInfo().includes('ProcessWrap')
   process.on('newListener', function interrupt(event) {
-    if (event !== 'SIGINT' || isSupervisor()) return
+    if (event !== 'SIGINT' || isParent()) return
     process.off('newListener', interrupt)
     queueMicrotask(() => process.emit('SIGINT'))
   })`)

@@ -29,7 +29,7 @@ type Ability =
   /** The state of a node can be inspected. */
   | 'state'
 
-export interface Setting {
+export interface HostConfig {
   readonly nodes: number
   readonly seed: number
   readonly passing: 'reference' | 'frozen' | 'encoded'
@@ -53,7 +53,7 @@ export interface HostUnderTest {
   /** Starts a system of nodes of this class. */
   start(
     nodeClass: AnyNodeClass,
-    setting: Setting,
+    config: HostConfig,
     listener: HostListener,
   ): SystemUnderTest | Promise<SystemUnderTest>
 }

@@ -14,7 +14,7 @@ import {
 import { SharedWorld } from '../../model-checker/node/shared-world.ts'
 import type { StepOutcome } from '../../model-checker/node/step-outcome.ts'
 import { CommandList } from '../../model-checker/world/command-list.ts'
-import type { HostListener, HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
+import type { HostConfig, HostListener, HostUnderTest, SystemUnderTest } from './host-under-test.ts'
 
 /** A scheduled action, which is taken if it is still enabled then. */
 interface Due {
@@ -31,18 +31,18 @@ class Execution implements SystemUnderTest {
   readonly #nodes: readonly ExploredNode<AnyNode>[]
   /** Each node's state, as an index into its table. */
   readonly #states: number[] = []
-  readonly #setting: Setting
+  readonly #config: HostConfig
   readonly #listener: HostListener
   readonly #random: Random
   #due: Due[] = []
   #nowMicros: Micros = 0
 
-  constructor(nodeClass: AnyNodeClass, setting: Setting, listener: HostListener) {
-    this.#setting = setting
+  constructor(nodeClass: AnyNodeClass, config: HostConfig, listener: HostListener) {
+    this.#config = config
     this.#listener = listener
-    this.#random = new Random(setting.seed)
+    this.#random = new Random(config.seed)
     this.#world = new SharedWorld(nodeClass, {
-      nodes: setting.nodes,
+      nodes: config.nodes,
       clock: 'still',
       disk: 'asynchronous',
       positions: 'counted',
@@ -64,7 +64,7 @@ class Execution implements SystemUnderTest {
     // The model checker gets all commands up front, but an execution gets them one by one.
     const commands = this.#world.commands as { command: unknown; request: RequestId }[]
     const index = commands.push({ command, request }) - 1
-    this.#later(this.#setting.linkMicros, () => this.#step(node, localEvent(propose, index)))
+    this.#later(this.#config.linkMicros, () => this.#step(node, localEvent(propose, index)))
   }
 
   pass(micros: Micros): void {
@@ -104,7 +104,7 @@ class Execution implements SystemUnderTest {
   stop(): void {}
 
   #later(micros: Micros, act: () => void): void {
-    const jitter = Math.floor(this.#random.next() * this.#setting.linkMicros * 0.1)
+    const jitter = Math.floor(this.#random.next() * this.#config.linkMicros * 0.1)
     this.#due.push({ atMicros: this.#nowMicros + micros + jitter, act })
   }
 
@@ -125,7 +125,7 @@ class Execution implements SystemUnderTest {
     this.#states[id] = next
     for (const output of outputs) this.#listener.output(id, output)
     for (const { request, outcome } of replies) this.#listener.replied(request, outcome)
-    const { linkMicros, syncMicros } = this.#setting
+    const { linkMicros, syncMicros } = this.#config
     for (const envelope of sent) {
       const to = this.#world.envelopes.to(envelope)
       this.#later(linkMicros, () => this.#step(to, localEvent(deliver, envelope)))
@@ -158,5 +158,5 @@ export const modelCheckerHost: HostUnderTest = {
     passing: 'its messages are always frozen',
     pause: 'a paused node is one that takes no step for a while',
   },
-  start: (nodeClass, setting, listener) => new Execution(nodeClass, setting, listener),
+  start: (nodeClass, config, listener) => new Execution(nodeClass, config, listener),
 }

@@ -121,8 +121,11 @@ function verifiedRun(under: ProtocolUnderTest, seed: number): VerifiedRun {
     ...under.protocol,
     checkers: (context) => [...under.protocol.checkers(context), counter],
   }
-  const { world } = new Experiment({ ...plan, protocol }, { verifyFold: true }).complete()
-  return { violation: world.violation, traceHash: world.trace.hash, counts }
+  const { world: simulator } = new Experiment(
+    { ...plan, protocol },
+    { verifyFold: true },
+  ).complete()
+  return { violation: simulator.violation, traceHash: simulator.trace.hash, counts }
 }
 
 /** A run in which the traffic between the nodes, disks and clients was sampled. */
@@ -160,10 +163,10 @@ export function watchRun(
   look: (nodes: ReadonlyMap<NodeId, AnyNode>, event: number) => void,
 ): void {
   const experiment = new Experiment(under.plan(seed, 'reference'))
-  const { world } = experiment
-  do look(world.alive(), world.trace.length)
-  while (!experiment.advance(world.trace.length < watchedEvents ? 1 : 97))
-  look(world.alive(), world.trace.length)
+  const { world: simulator } = experiment
+  do look(simulator.alive(), simulator.trace.length)
+  while (!experiment.advance(simulator.trace.length < watchedEvents ? 1 : 97))
+  look(simulator.alive(), simulator.trace.length)
 }
 
 export interface ProtocolTest {

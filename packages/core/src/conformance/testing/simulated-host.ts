@@ -3,8 +3,8 @@ import { CommandList } from '../../model-checker/world/command-list.ts'
 import type { NetworkProfile } from '../../simulator/network/profiles.ts'
 import { noCosts } from '../../simulator/node/costs.ts'
 import { defaultDisk } from '../../simulator/node/disk.ts'
-import { World } from '../../simulator/world.ts'
-import type { HostListener, HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
+import { Simulator } from '../../simulator/simulator.ts'
+import type { HostConfig, HostListener, HostUnderTest, SystemUnderTest } from './host-under-test.ts'
 import { probeProtocol } from './probe.protocol.ts'
 
 /** Every message takes about this long, with enough jitter to distinguish seeds. Links are FIFO. */
@@ -24,9 +24,13 @@ function networkOf(linkMicros: Micros): NetworkProfile {
   }
 }
 
-function worldOf(nodeClass: AnyNodeClass, setting: Setting, listener: HostListener): World {
-  const { nodes, seed, passing, linkMicros, syncMicros } = setting
-  const world = new World(
+function simulatorOf(
+  nodeClass: AnyNodeClass,
+  config: HostConfig,
+  listener: HostListener,
+): Simulator {
+  const { nodes, seed, passing, linkMicros, syncMicros } = config
+  const simulator = new Simulator(
     {
       protocol: probeProtocol(nodeClass),
       node: nodeClass,
@@ -50,32 +54,32 @@ function worldOf(nodeClass: AnyNodeClass, setting: Setting, listener: HostListen
     },
     {
       start: () => {},
-      replied: (_world, _client, { request, outcome }) => listener.replied(request, outcome),
+      replied: (_simulator, _client, { request, outcome }) => listener.replied(request, outcome),
       woken: () => {},
     },
   )
-  world.onOutput = (node, output) => listener.output(node, output)
-  return world
+  simulator.onOutput = (node, output) => listener.output(node, output)
+  return simulator
 }
 
-/** The simulator's world, as the conformance suite sees it. */
+/** The simulator, as the conformance suite sees it. */
 export const simulatedHost: HostUnderTest = {
   name: 'the simulator',
   cannot: {},
-  start(nodeClass, setting, listener): SystemUnderTest {
-    const world = worldOf(nodeClass, setting, listener)
-    world.start()
+  start(nodeClass, config, listener): SystemUnderTest {
+    const simulator = simulatorOf(nodeClass, config, listener)
+    simulator.start()
     return {
-      propose: (node, command, request) => world.request(0, node, command, request),
+      propose: (node, command, request) => simulator.request(0, node, command, request),
       pass: (micros) => {
-        world.advance(world.nowMicros + micros)
-        if (world.violation) throw new Error(world.violation.message)
+        simulator.advance(simulator.nowMicros + micros)
+        if (simulator.violation) throw new Error(simulator.violation.message)
       },
-      crash: (node) => world.hostOf(node).crash(),
-      restart: (node) => world.hostOf(node).restart(),
-      pause: (node) => world.hostOf(node).pause(),
-      resume: (node) => world.hostOf(node).resume(),
-      node: (id) => world.hostOf(id).node,
+      crash: (node) => simulator.hostOf(node).crash(),
+      restart: (node) => simulator.hostOf(node).restart(),
+      pause: (node) => simulator.hostOf(node).pause(),
+      resume: (node) => simulator.hostOf(node).resume(),
+      node: (id) => simulator.hostOf(id).node,
       stop: () => {},
     }
   },

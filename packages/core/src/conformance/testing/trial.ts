@@ -7,7 +7,7 @@ import {
   type Outcome,
   type RequestId,
 } from '../../model/index.ts'
-import type { HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
+import type { HostConfig, HostUnderTest, SystemUnderTest } from './host-under-test.ts'
 import { type Observation, Probe, type ProbeAction, Report } from './probe.protocol.ts'
 
 /** An entry in a trial's log of observations and actions. */
@@ -43,7 +43,7 @@ function shown(value: unknown): string {
   )
 }
 
-export const defaultSetting: Setting = {
+export const defaultHostConfig: HostConfig = {
   nodes: 3,
   seed: 1,
   passing: 'reference',
@@ -52,7 +52,7 @@ export const defaultSetting: Setting = {
 }
 /** Long enough for messages to come and go while an fsync is in flight. */
 const slowSyncMicros = 150_000
-export const slowDisk: Setting = { ...defaultSetting, syncMicros: slowSyncMicros }
+export const slowDisk: HostConfig = { ...defaultHostConfig, syncMicros: slowSyncMicros }
 /** Much shorter than a slow sync, and much longer than a few message delays. */
 export const shortMicros = 20_000
 /** Long enough for all pending work to finish, even a slow sync. */
@@ -73,11 +73,11 @@ export class Trial {
 
   static async start(
     host: HostUnderTest,
-    setting: Setting = defaultSetting,
+    config: HostConfig = defaultHostConfig,
     nodeClass: AnyNodeClass = Probe,
   ): Promise<Trial> {
     const log: Entry[] = []
-    const system = await host.start(nodeClass, setting, {
+    const system = await host.start(nodeClass, config, {
       output: (node, output) => {
         if (output.kind !== 'decided') return
         log.push({ kind: 'said', node, report: decode(Report, output.value) })
@@ -90,10 +90,10 @@ export class Trial {
   /** Runs the test, and stops the system whatever the result. */
   static async run(
     host: HostUnderTest,
-    setting: Setting,
+    config: HostConfig,
     test: (trial: Trial) => Promise<void>,
   ): Promise<void> {
-    const trial = await Trial.start(host, setting)
+    const trial = await Trial.start(host, config)
     try {
       await test(trial)
     } finally {

@@ -53,7 +53,7 @@ function protocolWith(specification: object): Protocol {
 }
 
 /** The requests take effect in this order. Each is called up to `early` places before, and returns `late` after. */
-const plans = fc.array(
+const drawnRequests = fc.array(
   fc.record({
     command: modelCommands,
     early: fc.nat(2),
@@ -63,12 +63,12 @@ const plans = fc.array(
   { minLength: 3, maxLength: 6, size: 'max' },
 )
 
-type Plan = typeof plans extends fc.Arbitrary<infer T> ? T : never
+type DrawnRequests = typeof drawnRequests extends fc.Arbitrary<infer T> ? T : never
 
 /** No two times are equal. A pending request has taken effect, and a lost request has not. */
-function historyOf(model: RandomModel, plan: Plan): Request[] {
+function historyOf(model: RandomModel, drawn: DrawnRequests): Request[] {
   let states: States = []
-  return plan.map(({ command, early, late, fate }, i) => {
+  return drawn.map(({ command, early, late, fate }, i) => {
     const next = fate === 'lost' ? undefined : interpret(model, states, command)
     states = next?.states ?? states
     const call = 20 * (i + 2 - early) + i
@@ -110,13 +110,13 @@ function compare(
   naive: (model: RandomModel, requests: readonly Request[], command: ModelCommand) => boolean,
 ): void {
   const answers: boolean[] = []
-  const histories = fc.array(fc.tuple(plans, modelCommands), { minLength: 1, maxLength: 5 })
+  const histories = fc.array(fc.tuple(drawnRequests, modelCommands), { minLength: 1, maxLength: 5 })
   fc.assert(
     fc.property(modelDescriptions, histories, (description, cases) => {
       const protocol = protocolWith({ model: modelOf(description) })
       const model = modelOf(description)
-      for (const [plan, command] of cases) {
-        const requests = historyOf(model, plan)
+      for (const [drawn, command] of cases) {
+        const requests = historyOf(model, drawn)
         answers.push(naive(model, requests, command))
         expect(quorate(protocol, requests, command)).toBe(answers.at(-1))
       }

@@ -1,6 +1,7 @@
 import { chainStateOf } from '../../model/chain-state.ts'
 import type { ClientContext, Micros, RequestForms } from '../../model/index.ts'
 import { withoutNonce } from '../../model/transaction-nonce.ts'
+import type { Simulator, Workload } from '../../simulator/simulator.ts'
 import { Administrator } from '../../simulator/workload/administrator.ts'
 import { ClientGroups } from '../../simulator/workload/client-groups.ts'
 import { CommandWorkload } from '../../simulator/workload/commands.ts'
@@ -15,7 +16,6 @@ import { ProposalWorkload } from '../../simulator/workload/proposals.ts'
 import { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
 import { SteppedCommandWorkload } from '../../simulator/workload/stepped-commands.ts'
 import { TransactionWorkload } from '../../simulator/workload/transactions.ts'
-import type { Workload, World } from '../../simulator/world.ts'
 import { blockIntervalOf } from '../../system-model/block-interval.ts'
 import { faultyShare } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -193,8 +193,8 @@ export class Clients {
   }
 
   /** For each unanswered operation, how long its client has waited so far. */
-  waits(world: World): Iterable<Micros> {
-    return this.measured?.waits(world) ?? []
+  waits(simulator: Simulator): Iterable<Micros> {
+    return this.measured?.waits(simulator) ?? []
   }
 
   private together(

@@ -10,11 +10,11 @@ import {
   type RequestId,
   signedRequest,
 } from '../../model/index.ts'
+import type { Simulator, Workload } from '../../simulator/simulator.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { Answers } from '../../simulator/workload/answers.ts'
 import { crashFaultClients } from '../../simulator/workload/key-value.ts'
 import { MatchingAnswers, resultOf } from '../../simulator/workload/matching-answers.ts'
-import type { Workload, World } from '../../simulator/world.ts'
 import { commandOf, type ParsedRequest, parseRequest } from '../scenario/request-text.ts'
 
 type Ask = Extract<Step, { readonly kind: 'ask' }>
@@ -88,34 +88,34 @@ export class ListedClients implements Workload {
     }
   }
 
-  start(world: World): void {
-    for (const ask of this.asks) world.at(ask.sentMicros, () => this.ask(world, ask))
+  start(simulator: Simulator): void {
+    for (const ask of this.asks) simulator.at(ask.sentMicros, () => this.ask(simulator, ask))
   }
 
-  private ask(world: World, { client, operation: number, to, takesMicros }: Ask): void {
+  private ask(simulator: Simulator, { client, operation: number, to, takesMicros }: Ask): void {
     const operation = this.operations.get(`${client}.${number}`) as Operation
     const { asked, request } = operation
     const isOfStore = asked.kind === 'write' || asked.kind === 'read'
     if (isOfStore && !operation.called) {
-      const { nowMicros: micros } = world
+      const { nowMicros: micros } = simulator
       operation.called = { number: this.history.call(client, micros, asked.command), micros }
     }
     const signature =
       isOfStore && this.rule.signs
-        ? world.signatures.sign(
+        ? simulator.signatures.sign(
             clientSigner(request.client),
             signedRequest(request, encodeCommand(asked.command)),
           )
         : undefined
     const command = commandOf(asked, this.forms, signature)
-    world.requestListed(client, to, command, request, takesMicros)
+    simulator.requestListed(client, to, command, request, takesMicros)
   }
 
   woken(): void {
     // These clients wait for nothing.
   }
 
-  replied(world: World, client: number, { request, outcome }: Reply, from: NodeId): void {
+  replied(simulator: Simulator, client: number, { request, outcome }: Reply, from: NodeId): void {
     const operation = this.byRequest.get(nameOf(request))
     if (!operation?.called || operation.answered) return
     const { asked, called } = operation
@@ -128,8 +128,8 @@ export class ListedClients implements Workload {
     const result = resultOf(asked.command, outcome.result)
     if (result === undefined) return
     operation.answered = true
-    this.history.return(called.number, world.nowMicros, result)
-    const { event } = world.moment()
+    this.history.return(called.number, simulator.nowMicros, result)
+    const { event } = simulator.moment()
     this.answers.note(client, called.micros, from, event)
   }
 

@@ -49,10 +49,10 @@ function withSteps(run: Experiment, scenario: Scenario, steps: readonly Step[]):
 /**
  * Returns the events of each node and client, in order. Lost messages are omitted, because no node sees them.
  */
-function eventsByProcess({ world }: Experiment): { [who: string]: string[] } {
+function eventsByProcess({ world: simulator }: Experiment): { [who: string]: string[] } {
   const lives: { [who: string]: string[] } = {}
-  for (let event = 0; event < world.trace.length; event++) {
-    const { kind, node, peer, detail, payload, timeMicros } = world.trace.at(event)
+  for (let event = 0; event < simulator.trace.length; event++) {
+    const { kind, node, peer, detail, payload, timeMicros } = simulator.trace.at(event)
     if (kind === 'fault' || kind === 'lost') continue
     const who = kind === 'reply' ? `client ${peer}` : `node ${node}`
     lives[who] ??= []

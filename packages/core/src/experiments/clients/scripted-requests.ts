@@ -5,10 +5,10 @@ import type { Micros, NodeId, Outcome, RequestForms } from '../../model/index.ts
 import type { TextWithNonce } from '../../model/transaction-nonce.ts'
 import type { FaultDriver } from '../../simulator/faults/fault-driver.ts'
 import { leaderOf, membershipOf, nodesOf } from '../../simulator/faults/target-nodes.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import { resultOf } from '../../simulator/workload/matching-answers.ts'
 import type { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
-import type { World } from '../../simulator/world.ts'
 import type { Plan } from '../plan/plan.ts'
 import { drawChange } from '../scenario/random-change.ts'
 import {
@@ -41,27 +41,27 @@ interface Sent {
 /** Sends a scenario's scripted requests at their times or triggers, and records the replies. */
 export class ScriptedRequests {
   readonly #plan: Plan
-  readonly #world: World
+  readonly #simulator: Simulator
   readonly #clients: Clients
   readonly #submissions: Submissions | undefined
   readonly #sent: Sent[] = []
 
   constructor(
     plan: Plan,
-    world: World,
+    simulator: Simulator,
     clients: Clients,
     faults: FaultDriver,
     submissions: Submissions | undefined,
   ) {
     this.#plan = plan
-    this.#world = world
+    this.#simulator = simulator
     this.#clients = clients
     this.#submissions = submissions
     const ofKeys = plan.requests?.filter(usesKeys) ?? []
     for (const request of plan.requests ?? []) {
       const send = (it: NodeId | undefined) => this.#send(request, it, ofKeys.indexOf(request))
       if (request.chain) faults.follow(request.chain, send)
-      else world.at(request.atMicros, () => send(undefined))
+      else simulator.at(request.atMicros, () => send(undefined))
     }
   }
 
@@ -87,8 +87,8 @@ export class ScriptedRequests {
 
   /** @param index its index among the requests that read or write keys */
   #send(scripted: ScriptedRequest, it: NodeId | undefined, index: number): void {
-    const world = this.#world
-    const [to] = scripted.target ? nodesOf(world, scripted.target, it) : []
+    const simulator = this.#simulator
+    const [to] = scripted.target ? nodesOf(simulator, scripted.target, it) : []
     if (scripted.target && to === undefined) return
     const transaction = transactionIn(scripted)
     if (transaction) return this.#submit(scripted, transaction, to)
@@ -96,39 +96,46 @@ export class ScriptedRequests {
       scripted.command === randomChange ? this.#drawChange(to ?? it) : scripted.command
     if (command === undefined) return
     const target = to === undefined ? undefined : ({ kind: 'nodes', nodes: [to] } as const)
-    const sent: Sent = { scripted, explicit: { command, target, atMicros: world.nowMicros } }
+    const sent: Sent = { scripted, explicit: { command, target, atMicros: simulator.nowMicros } }
     this.#sent.push(sent)
     const onOutcome = (outcome: Outcome) => {
-      sent.answer = { outcome, atMicros: world.nowMicros }
+      sent.answer = { outcome, atMicros: simulator.nowMicros }
     }
     const request = parseRequest(command)
     const { keyValue, scripted: sender, forms } = this.#clients
     if (isKeyValue(request)) {
       const lease = request.kind === 'read' && request.lease
-      keyValue?.submit(world, index, { command: request.command, lease, to, onOutcome })
-    } else sender?.send(world, commandOf(request, forms), to, onOutcome)
+      keyValue?.submit(simulator, index, { command: request.command, lease, to, onOutcome })
+    } else sender?.send(simulator, commandOf(request, forms), to, onOutcome)
   }
 
   /** A chain has no leader to look for, so by default the first correct node gets the transaction. */
   #submit(scripted: ScriptedRequest, transaction: TextWithNonce, to: NodeId | undefined): void {
-    const world = this.#world
-    const [node = 0] = to === undefined ? world.correct().keys() : [to]
+    const simulator = this.#simulator
+    const [node = 0] = to === undefined ? simulator.correct().keys() : [to]
     const { client } = this.#clients.scripted as ScriptedCommands
-    const submission = (this.#submissions as Submissions).submit(world, client, node, transaction)
+    const submission = (this.#submissions as Submissions).submit(
+      simulator,
+      client,
+      node,
+      transaction,
+    )
     const target = { kind: 'nodes', nodes: [node] } as const
-    const explicit = { command: scripted.command, target, atMicros: world.nowMicros }
+    const explicit = { command: scripted.command, target, atMicros: simulator.nowMicros }
     this.#sent.push({ scripted, explicit, submission })
   }
 
   /** Undefined while every node is down. */
   #drawChange(node: NodeId | undefined): string | undefined {
-    const world = this.#world
-    const membership = membershipOf(world, node)
-    const leader = node ?? leaderOf(world) ?? 0
-    const unreachable = world.hosts
-      .filter((host) => !host.node || !world.network.connected(leader, host.self))
+    const simulator = this.#simulator
+    const membership = membershipOf(simulator, node)
+    const leader = node ?? leaderOf(simulator) ?? 0
+    const unreachable = simulator.hosts
+      .filter((host) => !host.node || !simulator.network.connected(leader, host.self))
       .map((host) => host.self)
-    return membership && drawChange(membership, this.#plan.nodes, unreachable, world.faultRandom)
+    return (
+      membership && drawChange(membership, this.#plan.nodes, unreachable, simulator.faultRandom)
+    )
   }
 }
 

@@ -14,7 +14,7 @@ import type {
 } from '../../model/index.ts'
 import { equalBytes } from '../../model/schema/index.ts'
 import { splitNonce, storedTransaction, type TextWithNonce } from '../../model/transaction-nonce.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import type { Plan } from '../plan/plan.ts'
 import { isSubmission } from '../scenario/request-spec.ts'
 import type { Submission, SubmissionEvent, SubmissionStatus } from './submission.ts'
@@ -50,8 +50,8 @@ export class Submissions implements Checker {
   readonly #changedFrom = new Map<NodeId, number>()
   /** Each node's head after its last step. */
   readonly #heads = new Map<NodeId, string>()
-  /** Known from the first transaction on, because the world is created after its observers. */
-  #world: World | undefined
+  /** Known from the first transaction on, because the simulator is created after its observers. */
+  #simulator: Simulator | undefined
 
   constructor(plan: Plan, chains: Chains) {
     this.#plan = plan
@@ -75,9 +75,9 @@ export class Submissions implements Checker {
    * The node gets the transaction at once, so that an isolated node can get one too.
    * @param endpoint the client to which the node replies
    */
-  submit(world: World, endpoint: number, node: NodeId, given: TextWithNonce): Submission {
-    this.#world = world
-    const { nowMicros: atMicros } = world
+  submit(simulator: Simulator, endpoint: number, node: NodeId, given: TextWithNonce): Submission {
+    this.#simulator = simulator
+    const { nowMicros: atMicros } = simulator
     const { protocol, scenario, awaits = 'included' } = this.#plan
     const hasState = chainStateOf(protocol) !== undefined
     const stored = storedTransaction(given, hasState && !scenario.nonceInText)
@@ -94,13 +94,13 @@ export class Submissions implements Checker {
       receipt: undefined,
     }
     // A node remembers only the latest request of each client, so every transaction needs an id of its own.
-    const client = endpoint + (this.#followed.size + 1) * world.options.clients
+    const client = endpoint + (this.#followed.size + 1) * simulator.options.clients
     this.#followed.set(client, followed)
-    if (!world.hostOf(node).node) note(followed, node, atMicros, { kind: 'missed' })
+    if (!simulator.hostOf(node).node) note(followed, node, atMicros, { kind: 'missed' })
     // The same text may be on a chain already.
-    for (const [id, state] of world.correct()) this.#update(followed, id, state, 1, atMicros)
+    for (const [id, state] of simulator.correct()) this.#update(followed, id, state, 1, atMicros)
     const command = protocol.requests.submit?.(transaction, awaits)
-    world.requestListed(endpoint, node, command, { client, sequence: 1 }, 0)
+    simulator.requestListed(endpoint, node, command, { client, sequence: 1 }, 0)
     return followed
   }
 
@@ -186,7 +186,7 @@ export class Submissions implements Checker {
       return [...this.#followed.values()].some(
         (one) => equalBytes(one.transaction, transaction) && isInMempool(one),
       )
-    const nodes = [...(this.#world as World).correct().values()]
+    const nodes = [...(this.#simulator as Simulator).correct().values()]
     return nodes.some((node) => state.hasTransaction(node, transaction))
   }
 

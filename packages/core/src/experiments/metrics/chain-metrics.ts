@@ -1,7 +1,7 @@
 import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
 import type { Micros, NodeId, Output } from '../../model/index.ts'
 import { microsPerSecond } from '../../model/index.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import type { ChainReport, ForkReport } from '../report.ts'
 
 /** The maximum number of forks in a report. */
@@ -77,7 +77,7 @@ export class ChainMetrics {
   }
 
   /** @param chain the ids of the longest chain at the end, first block first */
-  report(chain: readonly string[], world?: World): ChainReport {
+  report(chain: readonly string[], simulator?: Simulator): ChainReport {
     const onChain = chain
       .map((block) => this.mined.get(block))
       .filter((mined) => mined !== undefined)
@@ -96,7 +96,7 @@ export class ChainMetrics {
       staleRate: this.mined.size === 0 ? 0 : 1 - onChain.length / this.mined.size,
       maxReorgDepth: this.maxReorgDepth,
       minerShares: byMiner.map(share),
-      ...(world && rewardSharesOf(world)),
+      ...(simulator && rewardSharesOf(simulator)),
       lastForks: this.lastForks(new Set(chain)),
       propagationSeconds: {
         p50: median(({ delayMicros }) => delayMicros.p50),
@@ -137,18 +137,23 @@ export class ChainMetrics {
   }
 }
 
-function rewardSharesOf(world: World): Pick<ChainReport, 'rewardShares'> {
-  const [node] = world.correct().values()
-  const rewards = (node && world.options.protocol.rewardsOf?.(node)) ?? []
+function rewardSharesOf(simulator: Simulator): Pick<ChainReport, 'rewardShares'> {
+  const [node] = simulator.correct().values()
+  const rewards = (node && simulator.options.protocol.rewardsOf?.(node)) ?? []
   const total = rewards.reduce((sum, amount) => sum + amount, 0)
-  return total > 0 ? { rewardShares: world.hosts.map((_, id) => (rewards[id] ?? 0) / total) } : {}
+  return total > 0
+    ? { rewardShares: simulator.hosts.map((_, id) => (rewards[id] ?? 0) / total) }
+    : {}
 }
 
 /** The ids of the longest chain that any live node follows, first block first. */
-export function longestChainOf(world: World, chains: Chains | undefined): readonly string[] {
+export function longestChainOf(
+  simulator: Simulator,
+  chains: Chains | undefined,
+): readonly string[] {
   let longest: readonly string[] = []
-  for (const [id, node] of world.alive()) {
-    const chain = world.options.protocol.chainOf?.(node) ?? chains?.of(id).ids ?? []
+  for (const [id, node] of simulator.alive()) {
+    const chain = simulator.options.protocol.chainOf?.(node) ?? chains?.of(id).ids ?? []
     if (chain.length > longest.length) longest = chain
   }
   return longest

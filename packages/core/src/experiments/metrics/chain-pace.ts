@@ -1,5 +1,5 @@
 import { microsPerSecond } from '../../model/index.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import { blockIntervalOf } from '../../system-model/block-interval.ts'
 import { steadyFlawText } from '../../user-chains/pace/pace-text.ts'
 import { difficultyRangeOf } from '../../user-chains/pace/steady-pace.ts'
@@ -14,18 +14,18 @@ import type { PaceChecker } from '../verdict/pace.ts'
  */
 export function chainPaceOf(
   plan: Plan,
-  world: World,
+  simulator: Simulator,
   height: number,
   checker: PaceChecker | undefined,
 ): Pick<ChainReport, 'intervalSeconds' | 'difficulty' | 'paceRemark'> {
   const targetMicros = blockIntervalOf(plan)
   if (targetMicros === undefined || height === 0) return {}
   const intervalSeconds = {
-    mean: world.nowMicros / height / microsPerSecond,
+    mean: simulator.nowMicros / height / microsPerSecond,
     target: targetMicros / microsPerSecond,
   }
   if (!checker) return { intervalSeconds }
-  const [head] = [...world.correct().values()]
+  const [head] = [...simulator.correct().values()]
     .map((node) => (node as unknown as RulesNode).head)
     .sort((left, right) => right.height - left.height)
   const { steadyPace } = checker

@@ -1,33 +1,36 @@
 import { type ChainStateAccess, chainStateOf } from '../../model/chain-state.ts'
 import { maxOf } from '../../model/index.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import type { Clients } from '../clients/clients.ts'
 import type { ChainReport, ChainStateReport } from '../report.ts'
 
 const maxKeys = 12
 
 /** Empty for a chain without a state. */
-export function chainStateReportOf(world: World, clients: Clients): Pick<ChainReport, 'state'> {
-  const access = chainStateOf(world.options.protocol)
+export function chainStateReportOf(
+  simulator: Simulator,
+  clients: Clients,
+): Pick<ChainReport, 'state'> {
+  const access = chainStateOf(simulator.options.protocol)
   if (!access) return {}
-  const counts = [...world.correct().values()].map((node) => access.appliedTransactions(node))
+  const counts = [...simulator.correct().values()].map((node) => access.appliedTransactions(node))
   // The nodes that have applied the transactions may be down by now.
   counts.push(clients.transactions?.receipts ?? 0)
   return {
     state: {
       appliedTransactions: maxOf(counts, 0),
-      ...firstEntries(world, access),
+      ...firstEntries(simulator, access),
       ...clients.transactions?.drawn.report(),
     },
   }
 }
 
 function firstEntries(
-  world: World,
+  simulator: Simulator,
   access: ChainStateAccess,
 ): Pick<ChainStateReport, 'entries' | 'hasMoreKeys'> {
-  const [highest] = [...world.correct().values()]
-    .map((node) => ({ node, chain: world.options.protocol.chainOf?.(node) ?? [] }))
+  const [highest] = [...simulator.correct().values()]
+    .map((node) => ({ node, chain: simulator.options.protocol.chainOf?.(node) ?? [] }))
     .sort((one, other) => other.chain.length - one.chain.length)
   const state = highest && access.stateAfter(highest.node, highest.chain.at(-1) ?? '')
   if (!state) return { hasMoreKeys: false }

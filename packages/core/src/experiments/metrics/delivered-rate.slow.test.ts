@@ -77,8 +77,8 @@ test('a rate takes at most 5,000 clients, unless the clients are given', () => {
 
 test('a trace replays with the clients of its rate, and one of version 0.5 with five', () => {
   const scenario = { ...wide, for: '2s' }
-  const { world } = new Experiment(planOf(scenario), { recordTrace: true }).complete()
-  const recorded = decodeTraceFile(encodeTraceFile(scenario, world.trace, true))
+  const { world: simulator } = new Experiment(planOf(scenario), { recordTrace: true }).complete()
+  const recorded = decodeTraceFile(encodeTraceFile(scenario, simulator.trace, true))
   expect(reportOf(recorded.scenario).traceHash).toBe(recorded.traceHash)
   expect(upgradeTrace(scenario, {}).clients).toBe(5)
 })

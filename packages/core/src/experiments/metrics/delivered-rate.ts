@@ -1,7 +1,7 @@
 import { formatInteger, pluralize, timeSpan } from '../../base/quantity.ts'
 import { type Micros, microsPerSecond } from '../../model/index.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
-import type { World } from '../../simulator/world.ts'
 import type { Plan } from '../plan/plan.ts'
 import { clientsNeeded, expectedLatencyMicros } from '../plan/rate-clients.ts'
 import type { RunReport } from '../report.ts'
@@ -22,16 +22,16 @@ const maxQueuedShare = 0.5
 export function deliveredRateOf(
   plan: Plan,
   workload: KeyValueWorkload | undefined,
-  world: World,
+  simulator: Simulator,
   faults: number,
 ): Pick<RunReport, 'rate'> {
   const { operationsPerSecond: offeredPerSecond, clients } = plan
-  const { nowMicros } = world
+  const { nowMicros } = simulator
   if (offeredPerSecond === undefined || !workload || nowMicros === 0) return {}
   const { completed, givenUp, firstAnswerWaitMicros = 0 } = workload
   const normalMicros = normalLatencyMicros(plan, workload, nowMicros)
   let overdue = 0
-  for (const micros of workload.waits(world)) if (micros > normalMicros) overdue++
+  for (const micros of workload.waits(simulator)) if (micros > normalMicros) overdue++
   const missed = givenUp + overdue
   const reached = completed >= minCompletedShare * (completed + missed)
   const startedLate = firstAnswerWaitMicros > normalMicros

@@ -3,7 +3,7 @@ import { maxOf, microsPerSecond } from '../../model/index.ts'
 import { staggeredWorkloads } from '../../settings/store-bugs.ts'
 import { drawChaos } from '../../simulator/faults/chaos.ts'
 import type { Fault, FaultAction } from '../../simulator/faults/fault.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import { blockIntervalOf } from '../../system-model/block-interval.ts'
 import { nodesThat, toleratedAmong } from '../../system-model/node-faults.ts'
 import { formatStrategy } from '../scenario/format-strategy.ts'
@@ -69,7 +69,7 @@ export function lastDisruptionOf(plan: Plan): Disruption {
 }
 
 /** The faults that chaos draws, about twenty in a run. */
-export function chaosOf(plan: Plan, world: World): Fault[] {
+export function chaosOf(plan: Plan, simulator: Simulator): Fault[] {
   if (!plan.chaos) return []
   const untilMicros = Math.round(plan.endMicros * faultyShare)
   const { protocol, nodes } = plan
@@ -81,7 +81,7 @@ export function chaosOf(plan: Plan, world: World): Fault[] {
     const candidates = order.filter((node) => stopping.has(node))
     return toleratedAmong(protocol, nodes, candidates, byzantine)
   }
-  return drawChaos(world.faultRandom.split('chaos'), {
+  return drawChaos(simulator.faultRandom.split('chaos'), {
     nodes: plan.nodes,
     untilMicros,
     paceMicros: untilMicros / 20,

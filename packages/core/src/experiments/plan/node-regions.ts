@@ -10,7 +10,7 @@ export function nodeRegionsOf(
   scenario: Scenario,
   { protocol, nodes, network }: Pick<Plan, 'protocol' | 'nodes' | 'network'>,
 ): NodeRegions {
-  // A placement by shares is drawn, so this must be the stream that the world gives its network.
+  // A placement by shares is drawn, so this must be the stream that the simulator gives its network.
   const random = new Random(scenario.seed ?? 1).split('network').split('placement')
   const indexes = placed(network, nodes, nodes, random)
   return new NodeRegions(

@@ -22,7 +22,7 @@ function named(scenario: Scenario | UserScenario): Scenario {
 }
 
 /**
- * Validates a scenario, and fills in its defaults.
+ * Turns a `Scenario` into a `Plan`, which an `Experiment` can run: validates the scenario, and fills in its defaults.
  * @throws ScenarioError with a one-line message that says what is wrong, where, and how to fix it
  */
 export function planOf(wanted: Scenario | UserScenario): Plan {

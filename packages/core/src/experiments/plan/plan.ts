@@ -20,7 +20,10 @@ import type { ListedCommand } from '../../simulator/workload/listed-commands.ts'
 import type { ScriptedRequest } from '../scenario/request-spec.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
-/** A validated scenario with all defaults filled in. `planOf` creates it, and an `Experiment` runs it. */
+/**
+ * A `Scenario` that is ready to run: it is validated, its protocol is loaded, and all defaults are filled in. `planOf`
+ * creates it, and an `Experiment` runs it. It is unrelated to the plan files of `quorate test`.
+ */
 export interface Plan {
   /** The scenario that the plan was made from. */
   readonly scenario: Scenario

@@ -3,8 +3,8 @@ import { SharedCommands } from '../../machines/shared-commands.ts'
 import type { Checker } from '../../model/index.ts'
 import type { OnContent, SentMessage } from '../../simulator/causes.ts'
 import { definitionOf } from '../../simulator/faults/fault-table.ts'
+import type { SimulatorOptions } from '../../simulator/simulator.ts'
 import { Schedule } from '../../simulator/steps/schedule.ts'
-import type { WorldOptions } from '../../simulator/world.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { clientsOf } from '../clients/clients.ts'
 import { isSubmission } from '../scenario/request-spec.ts'
@@ -51,12 +51,12 @@ export interface ExperimentOptions {
   readonly checksSchema?: boolean
 }
 
-/** The world in which a plan runs. */
-export function worldOptionsOf(
+/** The options of the simulator that runs a plan. */
+export function simulatorOptionsOf(
   plan: Plan,
   checkers: readonly Checker[],
   options: ExperimentOptions,
-): WorldOptions {
+): SimulatorOptions {
   const commands = new SharedCommands()
   const Store = plan.workload === 'store' ? storeServerOf(plan.scenario).Store : undefined
   return {

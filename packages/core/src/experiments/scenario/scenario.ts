@@ -5,8 +5,9 @@ import { comparisonOnlyField } from '../../settings/comparison-only.ts'
 import { type Setting, scenarioVersion, settings, shapeOf } from '../../settings/settings.ts'
 
 /**
- * Everything that determines a run, as plain data. The same scenario gives the same run, event for event, on
- * every machine. Only `protocol` is required.
+ * The description of one simulated run as you write it, before `planOf` validates it and turns it into a `Plan`.
+ * It is plain data, and only `protocol` is required. The same scenario gives the same run, event for event, on every
+ * machine.
  */
 export interface Scenario {
   /**

@@ -18,7 +18,7 @@ import type { Scenario } from '../scenario/scenario.ts'
  * over.
  */
 export function explicitScenario(experiment: Experiment): Scenario {
-  const { plan, requests, world } = experiment
+  const { plan, requests, world: simulator } = experiment
   const { scenario } = plan
   const { until: _until, interventions: _interventions, ...rest } = scenario
   return withoutEmptySettings(
@@ -31,7 +31,7 @@ export function explicitScenario(experiment: Experiment): Scenario {
       ...(requests && { requests: requests.explicit() }),
       chaos: false,
       byzantine: byzantineOf(plan),
-      for: formatDuration(Math.max(plan.endMicros, world.nowMicros)),
+      for: formatDuration(Math.max(plan.endMicros, simulator.nowMicros)),
       workload: scenario.workload ?? plan.workload,
       ...(plan.workload === 'none' ? {} : { clients: plan.clients }),
       parameters: decidedParameters(plan),

@@ -66,9 +66,9 @@ function listsOf(run: FailingRun): ListedCommand[][] {
 }
 
 /** What the clients sent in a run that was recorded with its journal. */
-function sentCommands({ experiment: { world, clients } }: FailingRun): ListedCommand[] {
+function sentCommands({ experiment: { world: simulator, clients } }: FailingRun): ListedCommand[] {
   const latest = new Map<number, { readonly sequence: number; readonly sentMicros: number }>()
-  return (world.journal?.askings ?? []).flatMap(({ client, to, request, sentMicros }) => {
+  return (simulator.journal?.askings ?? []).flatMap(({ client, to, request, sentMicros }) => {
     const name = clients.commands?.nameOf(request)
     const previous = latest.get(client)
     const isRetry = previous?.sequence === request.sequence

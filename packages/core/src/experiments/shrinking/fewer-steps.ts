@@ -161,10 +161,10 @@ export class FewerSteps {
 
 /** The events that may have caused the violation; undefined if its witness names no events. */
 function pastOfViolation({ experiment, property }: FailingRun): ReadonlySet<number> | undefined {
-  const { world } = experiment
-  const events = (property.witness?.events ?? []).filter((event) => event < world.trace.length)
+  const { world: simulator } = experiment
+  const events = (property.witness?.events ?? []).filter((event) => event < simulator.trace.length)
   if (events.length === 0) return undefined
-  const order = causalOrderOf(world)
+  const order = causalOrderOf(simulator)
   return new Set(events.flatMap((event) => [...order.past(event).events, event]))
 }
 

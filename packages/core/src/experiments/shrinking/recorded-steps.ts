@@ -47,8 +47,8 @@ interface Sent {
   readonly nth: number
 }
 
-function messageLookup({ world, plan }: Experiment): Found<Sent> {
-  const { trace, journal } = world
+function messageLookup({ world: simulator, plan }: Experiment): Found<Sent> {
+  const { trace, journal } = simulator
   const counts = new Map<string, number>()
   const things = new Map<string, Sent[]>()
   for (const { sentIn, kind, from, to, hash } of journal?.sendings ?? []) {
@@ -66,10 +66,10 @@ function messageLookup({ world, plan }: Experiment): Found<Sent> {
  * For each step, the values that were drawn in it. Steps that drew only zeros are left out: an
  * unlisted draw gives zero.
  */
-function drawSteps({ world }: Experiment): Step[] {
+function drawSteps({ world: simulator }: Experiment): Step[] {
   const values = new Map<string, number[]>()
   const drawn: Extract<Step, { readonly kind: 'draw' }>[] = []
-  for (const { node, timeMicros, value } of world.journal?.drawings ?? []) {
+  for (const { node, timeMicros, value } of simulator.journal?.drawings ?? []) {
     const name = `${node} ${timeMicros}`
     const others = values.get(name)
     if (others) others.push(value)
@@ -89,7 +89,7 @@ type Asked = JournalRequest & { readonly operation: number; readonly command: st
  * repeat a request, and both copies of a twin may receive it.
  */
 function requestLookup({
-  world,
+  world: simulator,
   plan,
   asked,
   clients,
@@ -97,7 +97,7 @@ function requestLookup({
   const { command: type } = plan.node.schema
   const operations = new Map<number, Map<string, number>>()
   const things = new Map<string, Asked[]>()
-  for (const asking of world.journal?.askings ?? []) {
+  for (const asking of simulator.journal?.askings ?? []) {
     const { client, to, request } = asking
     const own = clients.commands?.nameOf(request)
     const text = own ? formatCommandName(own) : asked?.textOf(asking.command)
@@ -130,12 +130,12 @@ function taking<T>(things: Map<string, T[]>): Found<T> {
 }
 
 function stepOf(
-  { world, plan }: Experiment,
+  { world: simulator, plan }: Experiment,
   { event, kind, node, peer, detail, payload, timeMicros }: TraceEvent,
   sent: Found<Sent>,
   asked: ReturnType<typeof requestLookup>,
 ): Step | undefined {
-  const sentIn = world.causes?.of(event)
+  const sentIn = simulator.causes?.of(event)
   switch (kind) {
     case 'deliver': {
       const found = sent(`${sentIn} ${detail} ${peer}>${node} ${payload}`)
@@ -157,7 +157,7 @@ function stepOf(
       return { kind: 'ask', client, operation, to: node, command, sentMicros, takesMicros }
     }
     case 'timeout':
-      return { kind, node, timer: timerOf(world, plan, node, detail), atMicros: timeMicros }
+      return { kind, node, timer: timerOf(simulator, plan, node, detail), atMicros: timeMicros }
     default:
       return undefined
   }

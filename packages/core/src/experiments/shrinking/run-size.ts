@@ -15,8 +15,8 @@ export interface RunSize {
 }
 
 /** @internal The size of a run whose trace was recorded. */
-export function sizeOf({ plan, faults, world }: Experiment): RunSize {
-  const { trace } = world
+export function sizeOf({ plan, faults, world: simulator }: Experiment): RunSize {
+  const { trace } = simulator
   let commands = 0
   for (let event = 0; event < trace.length; event++)
     if (trace.at(event).kind === 'propose') commands++

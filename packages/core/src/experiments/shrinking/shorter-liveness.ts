@@ -45,13 +45,13 @@ const shareOfBound = 1 / 6
  * run. Most trials do not stall, and each would otherwise run until the liveness bound.
  */
 export function stopUnlessStalled(trial: Experiment, { property }: FailingRun): void {
-  const { plan, world } = trial
+  const { plan, world: simulator } = trial
   const stalled = property.witness?.stalled
   if (!stalled) return
   const sinceMicros = Math.max(faultsEndOf(plan), stalled.sinceMicros) + (plan.thinkMicros ?? 0)
-  world.at(Math.round(sinceMicros + progressBoundOf(plan) * shareOfBound), () => {
+  simulator.at(Math.round(sinceMicros + progressBoundOf(plan) * shareOfBound), () => {
     if (trial.properties(false).some(({ name, held }) => name === property.name && held))
-      world.stopped = true
+      simulator.stopped = true
   })
 }
 

@@ -37,7 +37,7 @@ const longerEvents = 100
  * progress, and could take a hundred times as many.
  */
 const firstControlFactor = 3
-/** The cost of setting a world up, counted in events. */
+/** The cost of setting a simulator up, counted in events. */
 const setupEvents = 200
 
 /** The options of `shrink`. */
@@ -149,7 +149,7 @@ export class Shrinking {
       const ended = events <= 0 || experiment.advance(events)
       if (!ended && experiment.world.trace.length < this.eventLimit) return false
     } catch (error) {
-      // A user's checker may throw only in a smaller world. That candidate is then rejected.
+      // A user's checker may throw only in a smaller scenario. That candidate is then rejected.
       if (!this.search || this.verifying || protocolErrorText(error) === undefined) throw error
       isFailed = true
     }

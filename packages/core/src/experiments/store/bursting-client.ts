@@ -3,7 +3,7 @@ import { calls, encodeCall } from '../../machines/etcd/calls.ts'
 import { putRequest } from '../../machines/etcd/messages.ts'
 import type { Micros, RequestId } from '../../model/index.ts'
 import { sessionExpired } from '../../model/output.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import { type Script, ScriptClient } from './script.ts'
 
 /** Revoking lease 0 changes nothing. */
@@ -17,14 +17,14 @@ const burstPut = encodeCall({ call: calls.put, request: putRequest.encode({ key:
 export class BurstingClient extends ScriptClient {
   private readonly maxSessions: number
 
-  constructor(world: World, client: number, timeoutMicros: Micros, maxSessions: number) {
-    super(world, client, timeoutMicros)
+  constructor(simulator: Simulator, client: number, timeoutMicros: Micros, maxSessions: number) {
+    super(simulator, client, timeoutMicros)
     this.maxSessions = maxSessions
   }
 
   override *write(body: Uint8Array, attempts: number): Script<Answer | undefined> {
     // Bursts then add about one put per write, whatever their size.
-    if (this.world.workloadRandom.bernoulli(1 / (this.maxSessions + 1))) this.burst()
+    if (this.simulator.workloadRandom.bernoulli(1 / (this.maxSessions + 1))) this.burst()
     for (let attempt = 0; attempt < attempts; attempt += 1) {
       if (!this.hasSession() && !(yield* this.writeInSession(opening, 1))) continue
       const answer = yield* this.writeInSession(body, attempts)
@@ -43,7 +43,7 @@ export class BurstingClient extends ScriptClient {
     attempts: number,
   ): Script<Answer | 'expired' | undefined> {
     this.writes += 1
-    const command = this.world.options.protocol.requests.write?.(body)
+    const command = this.simulator.options.protocol.requests.write?.(body)
     let mayHaveApplied = false
     for (let attempt = 0; attempt < attempts; attempt += 1) {
       const outcome = yield* this.attempt(command, this.lastWrite, attempt)
@@ -60,11 +60,11 @@ export class BurstingClient extends ScriptClient {
 
   /** Each put has a new session and is sent once. Nothing waits for the replies. */
   private burst(): void {
-    const command = this.world.options.protocol.requests.write?.(burstPut)
+    const command = this.simulator.options.protocol.requests.write?.(burstPut)
     for (let sent = 0; sent <= this.maxSessions; sent += 1) {
       this.leaveSession()
       const request: RequestId = { ...this.lastWrite, sequence: 1 }
-      this.world.request(this.client, this.node, command, request)
+      this.simulator.request(this.client, this.node, command, request)
     }
     this.leaveSession()
   }

@@ -9,7 +9,7 @@ import { resetConnections } from '../../simulator/in-flight/lost-in-flight.ts'
 import { Disk } from '../../simulator/node/disk.ts'
 import type { SimulatedNode } from '../../simulator/node/simulated-node.ts'
 import { Observers } from '../../simulator/observers.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import { faultyShare } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
@@ -71,20 +71,20 @@ export class EmptiedMembers {
   private hasAllVoters: boolean
   private reconciliations = 0
 
-  constructor(world: World, plan: Plan, checks: MemberChecks) {
+  constructor(simulator: Simulator, plan: Plan, checks: MemberChecks) {
     const { protocol, parameters, nodes } = plan
     const isRaft = isBuiltOn(protocol, 'raft')
-    const random = world.faultRandom.split('emptied members')
+    const random = simulator.faultRandom.split('emptied members')
     this.plan = plan
     const newDirectoryId = () => `${this.directories++}`
-    this.parts = { world, checks, random, absent: new Set(), newDirectoryId }
+    this.parts = { simulator, checks, random, absent: new Set(), newDirectoryId }
     this.initialNodes = Math.min(nodes, (isRaft && parameters.initialVoters) || nodes)
     this.hasAllVoters = this.initialNodes === nodes
     this.isStaggered = isRaft && this.hasAllVoters && checks.UnanimousStart !== undefined
     // A step must notice a restarted node before its election timer fires.
     this.stepMicros = micros(Math.min(maxStepMs, parameters.heartbeatMs ?? maxStepMs))
     const directories = this.initialDirectories()
-    this.members = world.hosts.map((host) => {
+    this.members = simulator.hosts.map((host) => {
       host.accepts = (from) => from === host.self || this.accepts(from, host.self)
       const own = directories[host.self] as DataDirectory
       return { host, own, process: undefined, loss: undefined }
@@ -92,10 +92,10 @@ export class EmptiedMembers {
   }
 
   start(): void {
-    const { world, random } = this.parts
+    const { simulator, random } = this.parts
     const repeat = (action: () => void, pauseMicros: () => Micros) => {
       action()
-      world.at(world.nowMicros + pauseMicros(), () => repeat(action, pauseMicros))
+      simulator.at(simulator.nowMicros + pauseMicros(), () => repeat(action, pauseMicros))
     }
     if (this.isStaggered) this.stagger()
     repeat(this.step.bind(this), () => this.stepMicros)
@@ -110,11 +110,11 @@ export class EmptiedMembers {
 
   /** Keeps a changing minority off the network, and empties unmet ones, until all have met or the faults end. */
   private stagger(): void {
-    const { world, random, absent } = this.parts
+    const { simulator, random, absent } = this.parts
     const { protocol, nodes, parameters } = this.plan
     // A machine that comes up starts its process, which dials at once.
     for (const node of absent) {
-      const host = world.hostOf(node)
+      const host = simulator.hostOf(node)
       if (!host.node) continue
       host.crash()
       host.restart()
@@ -123,14 +123,14 @@ export class EmptiedMembers {
     const unmet = this.members.filter(
       (member) => !this.members.every((peer) => knows(peer, member)),
     )
-    if (unmet.length === 0 || world.nowMicros >= this.lastMicros)
-      return world.noteFault('all nodes are on the network')
+    if (unmet.length === 0 || simulator.nowMicros >= this.lastMicros)
+      return simulator.noteFault('all nodes are on the network')
     for (let left = protocol.resilience.maximumFaulty(nodes); left > 0; left--)
       absent.add(random.pick(this.members).host.self)
-    for (const node of absent) world.noteFault(`node ${node} is off the network`)
+    for (const node of absent) simulator.noteFault(`node ${node} is off the network`)
     if (random.bernoulli(0.5)) this.empty(random.pick(unmet))
     const turnMicros = micros(random.pick(turnTimeouts) * (parameters.electionTimeoutMs as number))
-    world.at(Math.min(world.nowMicros + turnMicros, this.lastMicros), () => this.stagger())
+    simulator.at(Math.min(simulator.nowMicros + turnMicros, this.lastMicros), () => this.stagger())
   }
 
   /** When the last fault ends. */
@@ -139,17 +139,20 @@ export class EmptiedMembers {
   }
 
   private step(): void {
-    const { world } = this.parts
+    const { simulator } = this.parts
     for (const member of this.members) {
       const { host, loss } = member
-      if (loss?.startMicros !== undefined && world.nowMicros >= loss.startMicros) host.restart()
+      if (loss?.startMicros !== undefined && simulator.nowMicros >= loss.startMicros) host.restart()
       if (member.process?.node !== host.node) this.replaceProcess(member)
     }
     for (const { process } of this.members) process?.connect((node) => this.members[node]?.process)
     for (const member of this.members) {
       if (member.process?.eviction) this.exit(member, member.process.eviction)
       const { loss } = member
-      if (loss && (world.nowMicros >= loss.untilMicros || this.isUnreachableAlone(member, loss)))
+      if (
+        loss &&
+        (simulator.nowMicros >= loss.untilMicros || this.isUnreachableAlone(member, loss))
+      )
         this.giveBack(member, loss)
     }
   }
@@ -168,27 +171,27 @@ export class EmptiedMembers {
   }
 
   private exit(member: Member, why: Eviction): void {
-    const { world, random } = this.parts
+    const { simulator, random } = this.parts
     const { host, loss } = member
     if (!loss) {
       const message = `node ${host.self} exits (${why}), although it has its own data directory`
-      return world.observers.report('assertion', host.self, message)
+      return simulator.observers.report('assertion', host.self, message)
     }
-    world.noteFault(`node ${host.self} exits: ${why}`)
+    simulator.noteFault(`node ${host.self} exits: ${why}`)
     host.crash()
     member.process = undefined
     // A node that has persisted nothing deletes its files, and gets another directory id at its next start.
     if (host.disk.position === 0) loss.directory = undefined
-    loss.startMicros = world.nowMicros + random.pick(restartPauseMicros)
+    loss.startMicros = simulator.nowMicros + random.pick(restartPauseMicros)
   }
 
   private empty(member: Member): void {
-    const { world, random } = this.parts
-    const { nowMicros, options, trace } = world
+    const { simulator, random } = this.parts
+    const { nowMicros, options, trace } = simulator
     const { lastMicros } = this
     if (nowMicros >= lastMicros || !this.mayEmpty(member)) return
     const { host } = member
-    world.noteFault(`node ${host.self} loses its data directory`)
+    simulator.noteFault(`node ${host.self} loses its data directory`)
     host.crash()
     const disk = new Disk(options.disk, random)
     disk.become(host.disk)
@@ -202,7 +205,7 @@ export class EmptiedMembers {
       reachedBy: [],
     }
     // The protocol's checkers would report the empty disk itself. What matters is its effect on peers and clients.
-    host.observers = new Observers([], trace, world)
+    host.observers = new Observers([], trace, simulator)
   }
 
   /**
@@ -244,10 +247,10 @@ export class EmptiedMembers {
   }
 
   private giveBack(member: Member, loss: Loss): void {
-    const { world } = this.parts
+    const { simulator } = this.parts
     const { host } = member
     const isKeptDown = !host.node && loss.startMicros === undefined
-    world.noteFault(`node ${host.self} gets its data directory back`)
+    simulator.noteFault(`node ${host.self} gets its data directory back`)
     host.crash()
     // Other faults of the disk may have begun or ended meanwhile.
     loss.disk.slowness = host.disk.slowness
@@ -256,7 +259,7 @@ export class EmptiedMembers {
     host.observers = loss.observers
     member.loss = undefined
     // Otherwise messages of the emptied process could arrive on the connections of the next one.
-    resetConnections(world, [host.self])
+    resetConnections(simulator, [host.self])
     if (!isKeptDown) host.restart()
     if (this.isStaggered) this.forgetOtherIds(member)
   }

@@ -48,10 +48,10 @@ function stateOf(node: AnyNode | undefined) {
 
 function run(protocol: string, seed: number) {
   const experiment = new Experiment(planOf(campaignScenario(protocol, seed)))
-  const { world } = experiment
+  const { world: simulator } = experiment
   const random = new Random(seed)
   const later = (action: () => void) =>
-    world.at(world.nowMicros + random.pick(delaysMicros), action)
+    simulator.at(simulator.nowMicros + random.pick(delaysMicros), action)
   const comparisons = new Map<AnyNode, LogComparison<never>>()
   const alarms: string[] = []
   let replies = 0
@@ -62,10 +62,10 @@ function run(protocol: string, seed: number) {
     const parts: LogComparisonParts<unknown> = {
       request: (peer, request, done) =>
         later(() => {
-          const state = stateOf(world.hostOf(peer).node)
+          const state = stateOf(simulator.hostOf(peer).node)
           if (state && comparisons.get(node)?.snapshotLacksRequests(state))
             alarms.push(`seed ${seed}: ${self} would refuse a snapshot of ${peer}`)
-          const summary = comparisonOf(world.hostOf(peer))?.summaryFor(self, request)
+          const summary = comparisonOf(simulator.hostOf(peer))?.summaryFor(self, request)
           replies += Number(summary !== undefined)
           later(() => host.node === node && done(summary))
         }),
@@ -80,7 +80,7 @@ function run(protocol: string, seed: number) {
     return comparisons.set(node, comparison).get(node)
   }
 
-  for (const host of world.hosts) {
+  for (const host of simulator.hosts) {
     saveCommitIndexOf(host)
     // The node gets each message at once, so that logs can be compared all the time without slowing the cluster.
     host.accepts = (from, message) => {
@@ -91,7 +91,7 @@ function run(protocol: string, seed: number) {
     }
   }
   experiment.complete()
-  return { alarms, replies, violation: world.violation }
+  return { alarms, replies, violation: simulator.violation }
 }
 
 for (const count of [12, scaled(60)])

@@ -8,7 +8,7 @@ import { micros } from '../../model/identity.ts'
 import type { AnyNode, Micros, NodeId } from '../../model/index.ts'
 import { isBuiltOn } from '../../protocols/catalogue.ts'
 import type { Raft } from '../../protocols/raft/raft.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 
 /** The classes that decide whether a member may run. A planted bug replaces them. */
 export interface MemberChecks {
@@ -27,7 +27,7 @@ export interface DataDirectory {
 }
 
 export interface MemberProcessParts {
-  readonly world: World
+  readonly simulator: Simulator
   readonly checks: MemberChecks
   readonly random: Random
   /** The members whose machines are off the network. */
@@ -62,7 +62,7 @@ export class MemberProcess {
   private readonly links: Link[]
 
   constructor(node: AnyNode, directory: DataDirectory, parts: MemberProcessParts) {
-    const { world, checks, newDirectoryId } = parts
+    const { simulator, checks, newDirectoryId } = parts
     const { identity } = directory
     this.node = node
     this.self = identity.self
@@ -80,10 +80,10 @@ export class MemberProcess {
       hasData: () => true,
     }
     this.known = new checks.KnownMembers(identity, events, newDirectoryId)
-    if (isBuiltOn(world.options, 'raft')) {
+    if (isBuiltOn(simulator.options, 'raft')) {
       this.firstElection = new checks.FirstElection(
         node as Raft,
-        world.hostOf(this.self),
+        simulator.hostOf(this.self),
         this.known,
       )
       this.firstElection.schedule()
@@ -93,10 +93,10 @@ export class MemberProcess {
     }
     this.start =
       checks.UnanimousStart && new checks.UnanimousStart(this.known, directory.start, saveStart)
-    this.links = world.hosts.map(() => ({
+    this.links = simulator.hosts.map(() => ({
       peer: undefined,
       announced: undefined,
-      dialMicros: world.nowMicros,
+      dialMicros: simulator.nowMicros,
       backoff: new RedialBackoff(),
     }))
   }
@@ -112,7 +112,7 @@ export class MemberProcess {
 
   /** Whether a handshake with this process is possible now. */
   reaches(peer: MemberProcess): boolean {
-    const { network } = this.parts.world
+    const { network } = this.parts.simulator
     const isCut =
       !network.connected(this.self, peer.self) || !network.connected(peer.self, this.self)
     return this.isResponsive && peer.isResponsive && !isCut
@@ -133,7 +133,7 @@ export class MemberProcess {
   }
 
   private dialIfDue(link: Link, peer: MemberProcess | undefined): void {
-    const { nowMicros } = this.parts.world
+    const { nowMicros } = this.parts.simulator
     if (nowMicros < link.dialMicros) return
     if (!peer || !this.reaches(peer) || !this.handshake(peer)) return this.close(link)
     link.peer = peer
@@ -165,9 +165,9 @@ export class MemberProcess {
   }
 
   private close(link: Link): void {
-    const { world, random } = this.parts
+    const { simulator, random } = this.parts
     link.peer = undefined
-    link.dialMicros = world.nowMicros + micros(link.backoff.nextPauseMs(random.next()))
+    link.dialMicros = simulator.nowMicros + micros(link.backoff.nextPauseMs(random.next()))
   }
 
   private linkTo(node: NodeId): Link {
@@ -175,12 +175,12 @@ export class MemberProcess {
   }
 
   private get isOnline(): boolean {
-    const { world, absent } = this.parts
-    const isRunning = this.eviction === undefined && world.hostOf(this.self).node === this.node
+    const { simulator, absent } = this.parts
+    const isRunning = this.eviction === undefined && simulator.hostOf(this.self).node === this.node
     return isRunning && !absent.has(this.self)
   }
 
   private get isResponsive(): boolean {
-    return this.isOnline && !this.parts.world.hostOf(this.self).paused
+    return this.isOnline && !this.parts.simulator.hostOf(this.self).paused
   }
 }

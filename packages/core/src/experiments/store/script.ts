@@ -1,6 +1,6 @@
 import { type Answer, decodeAnswer } from '../../machines/etcd/answer.ts'
 import type { Micros, NodeId, Outcome, RequestId } from '../../model/index.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 
 /** A script waits for a timeout, or for the reply to a request if that comes sooner. */
 export interface Wait {
@@ -22,30 +22,30 @@ const restMicros = 20_000
 export class ScriptClient {
   /** The node for the next request. After a reply, the node that sent it. */
   node: NodeId
-  protected readonly world: World
+  protected readonly simulator: Simulator
   protected readonly client: number
   protected writes = 0
   private readonly timeoutMicros: Micros
   private session = 2
   private reads = 0
 
-  constructor(world: World, client: number, timeoutMicros: Micros) {
+  constructor(simulator: Simulator, client: number, timeoutMicros: Micros) {
     this.timeoutMicros = timeoutMicros
-    this.world = world
+    this.simulator = simulator
     this.client = client
-    this.node = client % world.options.nodes
+    this.node = client % simulator.options.nodes
   }
 
   /** Returns undefined if no attempt got a reply. */
   *read(body: Uint8Array, attempts: number): Script<Answer | undefined> {
     this.reads += 1
-    const command = this.world.options.protocol.requests.read?.(body, false)
+    const command = this.simulator.options.protocol.requests.read?.(body, false)
     return yield* this.ask(command, this.name(1, this.reads), attempts)
   }
 
   *write(body: Uint8Array, attempts: number): Script<Answer | undefined> {
     this.writes += 1
-    const command = this.world.options.protocol.requests.write?.(body)
+    const command = this.simulator.options.protocol.requests.write?.(body)
     const answer = yield* this.ask(command, this.name(this.session, this.writes), attempts)
     // The write may still run, so its session is not used again.
     if (answer === undefined) this.leaveSession()
@@ -63,7 +63,7 @@ export class ScriptClient {
   }
 
   private name(stream: number, sequence: number): RequestId {
-    return { client: this.client + this.world.options.clients * stream, sequence }
+    return { client: this.client + this.simulator.options.clients * stream, sequence }
   }
 
   private *ask(command: unknown, request: RequestId, attempts: number): Script<Answer | undefined> {
@@ -80,11 +80,11 @@ export class ScriptClient {
     request: RequestId,
     attempt: number,
   ): Script<Outcome | undefined> {
-    const { world } = this
-    world.request(this.client, this.node, command, request)
+    const { simulator } = this
+    simulator.request(this.client, this.node, command, request)
     const outcome = yield { micros: this.timeoutMicros * (1 + attempt), request, node: this.node }
     if (outcome?.kind === 'done') return outcome
-    this.node = outcome?.leader ?? world.workloadRandom.below(world.options.nodes)
+    this.node = outcome?.leader ?? simulator.workloadRandom.below(simulator.options.nodes)
     if (outcome && outcome.leader === undefined) yield { micros: restMicros * (1 + attempt) }
     return outcome
   }

@@ -21,14 +21,14 @@ import {
 } from '../../machines/etcd/messages.ts'
 import type { WatchCursor } from '../../machines/etcd/watch.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import { DrawnCalls } from './drawn-calls.ts'
 import type { Script, ScriptClient } from './script.ts'
 import type { FireStoreTrigger } from './store.triggers.ts'
 import type { StoreServer } from './store-server.ts'
 
 export interface StoreClientParts {
-  readonly world: World
+  readonly simulator: Simulator
   readonly servers: readonly StoreServer[]
   readonly checkers: StoreCheckers
   readonly thinkMicros: Micros
@@ -66,7 +66,7 @@ export class StoreClient {
   constructor(client: number, parts: StoreClientParts) {
     this.client = client
     this.parts = parts
-    this.random = parts.world.workloadRandom
+    this.random = parts.simulator.workloadRandom
     this.requester = parts.newRequester(client)
     this.drawn = new DrawnCalls(this.random, {
       keys,
@@ -101,7 +101,7 @@ export class StoreClient {
     // Some revisions are in the future, and must be rejected.
     const revision = this.recentRevision() + random.pick([0, 0, 0, 6])
     const [lapsed] = this.lapsing
-    if (lapsed && lapsed.atMicros <= parts.world.nowMicros) {
+    if (lapsed && lapsed.atMicros <= parts.simulator.nowMicros) {
       this.lapsing.shift()
       yield* this.renewAtLeader(lapsed.lease)
     } else if (random.bernoulli(parts.readShare)) {
@@ -137,19 +137,19 @@ export class StoreClient {
   private *letLeaseLapse(): Script {
     const lease = BigInt(this.unique())
     yield* this.grant(lease, 1)
-    const atMicros = this.parts.world.nowMicros + 800_000 + this.random.below(300_000)
+    const atMicros = this.parts.simulator.nowMicros + 800_000 + this.random.below(300_000)
     this.lapsing.push({ lease, atMicros })
   }
 
   private *renewAtLeader(lease: bigint): Script {
-    const askedMicros = this.parts.world.nowMicros
+    const askedMicros = this.parts.simulator.nowMicros
     this.requester.node = this.leader
     if (yield* this.read({ key: this.random.pick(keys) })) this.renew(lease, askedMicros)
   }
 
   private *grant(lease: bigint, seconds: number): Script {
-    const { world, checkers, fire } = this.parts
-    const untilMicros = world.nowMicros + seconds * 1_000_000
+    const { simulator, checkers, fire } = this.parts
+    const untilMicros = simulator.nowMicros + seconds * 1_000_000
     const request = leaseGrantRequest.encode({ ID: lease, TTL: seconds })
     if ((yield* this.write(calls.leaseGrant, request))?.code !== 0) return
     checkers.leases?.promised(this.hearing(), lease, untilMicros)
@@ -220,17 +220,17 @@ export class StoreClient {
    * alive.
    */
   private *contend(): Script {
-    const { world, checkers, fire } = this.parts
+    const { simulator, checkers, fire } = this.parts
     const lease = BigInt(this.unique())
     const key = `lock/${lease}`
     const seconds = this.random.pick([1, 1, 2])
-    let untilMicros = world.nowMicros + seconds * 1_000_000
+    let untilMicros = simulator.nowMicros + seconds * 1_000_000
     yield* this.grant(lease, seconds)
     yield* this.write(calls.put, putRequest.encode({ key, value: 'mine', lease }))
     for (let turns = this.random.pick([1, 5, 50]); turns > 0; ) {
-      const askedMicros = world.nowMicros
+      const askedMicros = simulator.nowMicros
       const answer = yield* this.read({ key: 'lock/', rangeEnd: 'lock0' }, this.parts.isVaried)
-      if (answer === undefined || world.nowMicros >= untilMicros) break
+      if (answer === undefined || simulator.nowMicros >= untilMicros) break
       if (this.renew(lease, askedMicros)) untilMicros = askedMicros + seconds * 1_000_000
       const line = rangeResponse.decode(answer.body).kvs
       const own = line.find((pair) => pair.key === key)
@@ -271,11 +271,11 @@ export class StoreClient {
   }
 
   private *observed(request: Script<Answer | undefined>): Script<Answer | undefined> {
-    const { world, checkers, ended } = this.parts
-    this.askedMicros = world.nowMicros
+    const { simulator, checkers, ended } = this.parts
+    this.askedMicros = simulator.nowMicros
     checkers.revisions.asked(this.client)
     const answer = yield* request
-    ended(this.client, world.nowMicros - this.askedMicros, answer !== undefined)
+    ended(this.client, simulator.nowMicros - this.askedMicros, answer !== undefined)
     this.askedMicros = undefined
     if (answer === undefined) return undefined
     checkers.revisions.answered(this.hearing(), answer.revision)
@@ -290,7 +290,7 @@ export class StoreClient {
   /** A positive number that no client has used. */
   private unique(): number {
     this.count += 1
-    return this.count * this.parts.world.options.clients + this.client
+    return this.count * this.parts.simulator.options.clients + this.client
   }
 
   private server(node: NodeId): StoreServer {
@@ -298,6 +298,6 @@ export class StoreClient {
   }
 
   private hearing(node = this.requester.node): Hearing {
-    return { ...this.parts.world.moment(), client: this.client, node }
+    return { ...this.parts.simulator.moment(), client: this.client, node }
   }
 }

@@ -5,7 +5,7 @@ import { type Event, leaseExpiry } from '../../machines/etcd/messages.ts'
 import { EtcdStore } from '../../machines/etcd/store.ts'
 import { nextEvents, type WatchCursor } from '../../machines/etcd/watch.ts'
 import type { NodeId } from '../../model/index.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import type { Script, ScriptClient } from './script.ts'
 import type { FireStoreTrigger } from './store.triggers.ts'
 
@@ -17,7 +17,7 @@ const pollMicros = 50_000
  */
 export class StoreServer {
   static readonly Store = EtcdStore
-  private readonly world: World
+  private readonly simulator: Simulator
   private readonly node: NodeId
   private readonly fire: FireStoreTrigger
   /** The lease clock that this node has announced in the log, in the incarnation that had this store. */
@@ -25,20 +25,20 @@ export class StoreServer {
     | { readonly id: bigint; readonly store: EtcdStore; readonly clock: LeaseClock }
     | undefined
 
-  constructor(world: World, node: NodeId, fire: FireStoreTrigger) {
-    this.world = world
+  constructor(simulator: Simulator, node: NodeId, fire: FireStoreTrigger) {
+    this.simulator = simulator
     this.fire = fire
     this.node = node
   }
 
   /** Undefined while the node is down or paused. */
   get store(): EtcdStore | undefined {
-    const { node, paused, application } = this.world.hostOf(this.node)
+    const { node, paused, application } = this.simulator.hostOf(this.node)
     return node && !paused ? (application as EtcdStore) : undefined
   }
 
   protected get nowMs(): number {
-    return this.world.nowMicros / 1_000
+    return this.simulator.nowMicros / 1_000
   }
 
   *read(
@@ -79,7 +79,7 @@ export class StoreServer {
       if (store === undefined || !this.leads) continue
       requester.node = this.node
       if (clock === undefined) {
-        const id = BigInt(this.world.nowMicros * this.world.options.nodes + this.node)
+        const id = BigInt(this.simulator.nowMicros * this.simulator.options.nodes + this.node)
         const request = leaseExpiry.encode({ clock: id })
         const answer = yield* requester.write(encodeCall({ call: calls.leaseClock, request }), 1)
         if (answer) this.kept = { id, store, clock: this.newClock() }
@@ -103,8 +103,8 @@ export class StoreServer {
   }
 
   private get leads(): boolean {
-    const { protocol } = this.world.options
-    const { node } = this.world.hostOf(this.node)
+    const { protocol } = this.simulator.options
+    const { node } = this.simulator.hostOf(this.node)
     return node !== undefined && protocol.roleOf(node) === protocol.leader
   }
 }

@@ -1,8 +1,8 @@
 import { StoreCheckers } from '../../checkers/store/store-checkers.ts'
 import { Waits } from '../../checkers/waits.ts'
 import type { Micros, NodeId, Outcome, Reply } from '../../model/index.ts'
+import type { Simulator, Workload } from '../../simulator/simulator.ts'
 import type { TriggerWatcher } from '../../simulator/triggers/trigger-watcher.ts'
-import type { Workload, World } from '../../simulator/world.ts'
 import { clientTimeoutOf } from '../clients/client-timeout.ts'
 import type { Plan } from '../plan/plan.ts'
 import { burstingClientOf } from './bursting-client.mutants.ts'
@@ -47,22 +47,22 @@ export class StoreWorkload implements Workload {
     this.completedSinceMark = new Array<number>(plan.clients).fill(0)
   }
 
-  start(world: World): void {
+  start(simulator: Simulator): void {
     const { clients, scenario, thinkMicros = defaultThinkMicros, readShare = 0.5 } = this.plan
     const Server = storeServerOf(scenario)
     const fire: FireStoreTrigger = (name, node) => this.triggers?.fire(name, node)
-    const servers = world.hosts.map(({ self }) => new Server(world, self, fire))
-    const ended = this.ended.bind(this, world)
+    const servers = simulator.hosts.map(({ self }) => new Server(simulator, self, fire))
+    const ended = this.ended.bind(this, simulator)
     const { checkers } = this
     const isVaried = this.plan.variedRequests ?? false
     const timeoutMicros = clientTimeoutOf(this.plan, defaultTimeoutMicros)
     const Bursting = burstingClientOf(scenario)
     const newRequester = (client: number) =>
       Bursting
-        ? new Bursting(world, client, timeoutMicros, this.plan.parameters.maxSessions as number)
-        : new ScriptClient(world, client, timeoutMicros)
+        ? new Bursting(simulator, client, timeoutMicros, this.plan.parameters.maxSessions as number)
+        : new ScriptClient(simulator, client, timeoutMicros)
     const parts = {
-      world,
+      simulator,
       servers,
       checkers,
       thinkMicros,
@@ -80,18 +80,18 @@ export class StoreWorkload implements Workload {
       ),
     ]
     const checks = memberChecksOf(scenario.workload)
-    if (checks) new EmptiedMembers(world, this.plan, checks).start()
-    for (const client of this.scripts.keys()) this.woken(world, client)
+    if (checks) new EmptiedMembers(simulator, this.plan, checks).start()
+    for (const client of this.scripts.keys()) this.woken(simulator, client)
   }
 
-  woken(world: World, client: number): void {
-    this.proceed(world, client, undefined)
+  woken(simulator: Simulator, client: number): void {
+    this.proceed(simulator, client, undefined)
   }
 
-  replied(world: World, client: number, { request, outcome }: Reply, from: NodeId): void {
+  replied(simulator: Simulator, client: number, { request, outcome }: Reply, from: NodeId): void {
     const { request: asked, node } = this.waiting.get(client) ?? {}
     if (node === from && asked?.client === request.client && asked.sequence === request.sequence) {
-      this.proceed(world, client, outcome)
+      this.proceed(simulator, client, outcome)
     }
   }
 
@@ -99,28 +99,33 @@ export class StoreWorkload implements Workload {
     this.completedSinceMark.fill(0)
   }
 
-  waits({ nowMicros }: World): Micros[] {
+  waits({ nowMicros }: Simulator): Micros[] {
     return this.clients.flatMap(({ askedMicros }) =>
       askedMicros === undefined ? [] : [nowMicros - askedMicros],
     )
   }
 
-  private proceed(world: World, client: number, outcome: Outcome | undefined): void {
+  private proceed(simulator: Simulator, client: number, outcome: Outcome | undefined): void {
     const wait = (this.scripts[client] as Script).next(outcome).value as Wait
     this.waiting.set(client, wait)
     const askedMicros = this.clients[client]?.askedMicros
     if (askedMicros !== undefined) this.unanswered.begin(client, askedMicros)
-    world.wakeAt(world.nowMicros + wait.micros, client)
+    simulator.wakeAt(simulator.nowMicros + wait.micros, client)
   }
 
-  private ended(world: World, client: number, waitedMicros: Micros, isAnswered: boolean): void {
+  private ended(
+    simulator: Simulator,
+    client: number,
+    waitedMicros: Micros,
+    isAnswered: boolean,
+  ): void {
     this.onLatency?.(waitedMicros, !isAnswered)
-    if (isAnswered) this.unanswered.end(client, world.nowMicros)
+    if (isAnswered) this.unanswered.end(client, simulator.nowMicros)
     if (isAnswered) this.completedSinceMark[client] = (this.completedSinceMark[client] ?? 0) + 1
     else this.givenUp += 1
     this.operations += 1
     if (this.operations < this.maxOperations) return
     this.reachedLimit = this.maxOperations
-    world.stopped = true
+    simulator.stopped = true
   }
 }

@@ -3,9 +3,9 @@ import { calls, decodeCall, encodeCall } from '../../machines/etcd/calls.ts'
 import { transaction } from '../../machines/etcd/messages.ts'
 import type { StoreState } from '../../machines/etcd/snapshot.ts'
 import { EtcdStore } from '../../machines/etcd/store.ts'
-import { World } from '../../simulator/world.ts'
+import { Simulator } from '../../simulator/simulator.ts'
 import { planOf } from '../plan/plan-of.ts'
-import { worldOptionsOf } from '../plan/world-options.ts'
+import { simulatorOptionsOf } from '../plan/simulator-options.ts'
 import { StoreWorkload } from './store-workload.ts'
 
 class IgnoresComparisons extends EtcdStore {
@@ -35,14 +35,14 @@ function violatedBy(Store: typeof EtcdStore): string | undefined {
     parameters: { snapshotEntries: 10 },
   })
   const workload = new StoreWorkload(plan, 100_000)
-  const options = worldOptionsOf(plan, workload.checkers.all, {})
-  const world = new World({ ...options, machine: () => new Store() }, workload)
-  world.at(4_000_000, () => world.hostOf(0).crash())
-  world.at(4_001_000, () => world.hostOf(0).restart())
-  world.start()
-  world.advance(8_000_000)
-  world.finish()
-  return world.violation?.property
+  const options = simulatorOptionsOf(plan, workload.checkers.all, {})
+  const simulator = new Simulator({ ...options, machine: () => new Store() }, workload)
+  simulator.at(4_000_000, () => simulator.hostOf(0).crash())
+  simulator.at(4_001_000, () => simulator.hostOf(0).restart())
+  simulator.start()
+  simulator.advance(8_000_000)
+  simulator.finish()
+  return simulator.violation?.property
 }
 
 test('the store matches the model across its whole API', () => {

@@ -3,7 +3,7 @@ import { goalsOf } from '../../checkers/specification/goals.ts'
 import { MonitorChecker } from '../../checkers/specification/monitor-checker.ts'
 import type { Checker, CheckerContext, LivenessGoal, Micros, Protocol } from '../../model/index.ts'
 import { examined } from '../../model/verdict.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Liveness, Progress } from './progress.ts'
 import { isSelected, membersOf } from './properties.ts'
@@ -15,10 +15,14 @@ const stepsPerInterval = 1_000
 const streakShare = 0.25
 
 /** The watchers of a run's goals. A run that lists its steps has no liveness. */
-export function goalWatchersOf(plan: Plan, progress: Progress, world: () => World): GoalWatcher[] {
+export function goalWatchersOf(
+  plan: Plan,
+  progress: Progress,
+  getSimulator: () => Simulator,
+): GoalWatcher[] {
   return (plan.steps ? [] : goalsOf(plan.protocol))
     .filter(({ property }) => isSelected(plan, property))
-    .map((goal) => new GoalWatcher(goal, plan.protocol, membersOf(plan), progress, world))
+    .map((goal) => new GoalWatcher(goal, plan.protocol, membersOf(plan), progress, getSimulator))
 }
 
 /**
@@ -29,12 +33,12 @@ export function goalWatchersOf(plan: Plan, progress: Progress, world: () => Worl
  */
 export class GoalWatcher {
   readonly property: string
-  /** They observe the world like checkers, but never end a run. */
+  /** They observe the simulator like checkers, but never end a run. */
   readonly observers: readonly Checker[]
   readonly #goal: LivenessGoal
   readonly #state: unknown
   readonly #progress: Progress
-  readonly #world: () => World
+  readonly #getSimulator: () => Simulator
   /** The number of times that the goal was demanded. */
   #demands = 0
   #openedMicros: Micros | undefined = undefined
@@ -47,13 +51,13 @@ export class GoalWatcher {
   #steps = 0
   #nextTest = 0
 
-  /** @param world is called only once the run has begun */
+  /** @param getSimulator is called only once the run has begun */
   constructor(
     goal: LivenessGoal,
     protocol: Protocol,
     context: Pick<CheckerContext, 'nodes' | 'byzantine'>,
     progress: Progress,
-    world: () => World,
+    getSimulator: () => Simulator,
   ) {
     const { property } = goal
     const monitor = new MonitorChecker(goal, protocol, context)
@@ -63,12 +67,12 @@ export class GoalWatcher {
     this.#goal = goal
     this.#state = monitor.state
     this.#progress = progress
-    this.#world = world
+    this.#getSimulator = getSimulator
   }
 
   /** Called when the run would end. Returns how much longer it has to wait for the goal at most. */
   remainingMicros(): Micros {
-    const { nowMicros } = this.#world()
+    const { nowMicros } = this.#getSimulator()
     this.#test()
     this.#awaitedMicros ??= nowMicros
     if (this.#openedMicros === undefined) return 0
@@ -85,7 +89,7 @@ export class GoalWatcher {
     const openedMicros = this.#openedMicros
     if (openedMicros === undefined || this.#trueSinceMicros !== undefined)
       return { examined: evidence }
-    const { nowMicros } = this.#world()
+    const { nowMicros } = this.#getSimulator()
     const sinceMicros = this.#awaitedMicros ?? nowMicros
     const symptom = this.#symptom(openedMicros)
     return { examined: evidence, stall: { symptom, micros: nowMicros - sinceMicros, sinceMicros } }
@@ -115,15 +119,19 @@ export class GoalWatcher {
     }
     // Otherwise two goals that are open in turn would keep the run waiting until the bound.
     if (this.#awaitedMicros !== undefined && this.#openedMicros === undefined) return
-    const world = this.#world()
-    const view = { nodes: world.correct(), roles: world.hosts[0]?.roles, state: this.#state }
+    const simulator = this.#getSimulator()
+    const view = {
+      nodes: simulator.correct(),
+      roles: simulator.hosts[0]?.roles,
+      state: this.#state,
+    }
     if (this.#openedMicros === undefined) {
       if (this.#goal.whenever?.(view) === false) return
       this.#demands += 1
-      this.#openedMicros = world.nowMicros
+      this.#openedMicros = simulator.nowMicros
     }
     const isTrue = this.#goal.eventually(view)
-    if (this.#goal.staysTrue) this.#noteStreak(isTrue, world.nowMicros)
+    if (this.#goal.staysTrue) this.#noteStreak(isTrue, simulator.nowMicros)
     else if (isTrue) this.#openedMicros = undefined
   }
 

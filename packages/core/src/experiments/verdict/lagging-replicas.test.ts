@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import { LaggingReplicas } from './lagging-replicas.ts'
 
 interface Follower {
@@ -13,11 +13,11 @@ interface Follower {
 function lagSecondsOf({ indexAt, getsMessages = true, gapSeconds = 1 }: Follower): number {
   const deliveryListeners: ((to: number, from: number) => void)[] = []
   const correct = () => new Map([0, 1].map((node) => [node, {}]))
-  const world = { options: { nodes: 2 }, nowMicros: 0, deliveryListeners, correct }
-  const replicas = new LaggingReplicas(world as unknown as World)
+  const simulator = { options: { nodes: 2 }, nowMicros: 0, deliveryListeners, correct }
+  const replicas = new LaggingReplicas(simulator as unknown as Simulator)
   replicas.restart()
   for (let index = 1; index <= 100; index++) {
-    world.nowMicros += gapSeconds * 1e6
+    simulator.nowMicros += gapSeconds * 1e6
     replicas.reached(0, index)
     if (getsMessages || index < 5) deliveryListeners[0]?.(1, 0)
     if (indexAt(index) > indexAt(index - 1)) replicas.reached(1, indexAt(index))

@@ -1,7 +1,7 @@
 import { compared } from '../../checkers/compared.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { Examined } from '../../model/verdict.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 
 /**
  * A longer pause between two entries counts as only this long. A follower may learn of a commit only with the next
@@ -21,7 +21,7 @@ export interface Lag {
  * still gets messages from other replicas. So neither a configuration service nor a removed member is one.
  */
 export class LaggingReplicas {
-  readonly #world: World
+  readonly #simulator: Simulator
   /** By node: the last index that it has output, or 0. */
   readonly #indexes: Float64Array
   /** By node: the value of `#busyMicros` at its last commit, and at its last message from a replica. */
@@ -33,9 +33,9 @@ export class LaggingReplicas {
   #busyMicros = 0
   #isListening = false
 
-  constructor(world: World) {
-    const { nodes } = world.options
-    this.#world = world
+  constructor(simulator: Simulator) {
+    const { nodes } = simulator.options
+    this.#simulator = simulator
     this.#indexes = new Float64Array(nodes)
     this.#committedMicros = new Float64Array(nodes)
     this.#heardMicros = new Float64Array(nodes)
@@ -46,7 +46,7 @@ export class LaggingReplicas {
     if (index > this.#highestIndex) {
       this.#highestIndex = index
       this.#busyMicros = this.#busyNowMicros()
-      this.#grewMicros = this.#world.nowMicros
+      this.#grewMicros = this.#simulator.nowMicros
     }
     this.#indexes[node] = index
     this.#committedMicros[node] = this.#busyMicros
@@ -55,7 +55,7 @@ export class LaggingReplicas {
   /** Starts to measure, now that the faults are over. */
   restart(): void {
     this.#committedMicros.fill(this.#busyNowMicros())
-    if (!this.#isListening) this.#world.deliveryListeners.push(this.#delivered.bind(this))
+    if (!this.#isListening) this.#simulator.deliveryListeners.push(this.#delivered.bind(this))
     this.#isListening = true
   }
 
@@ -66,7 +66,7 @@ export class LaggingReplicas {
   /** The longest lag of a running replica that has not ended. */
   longest(): Lag | undefined {
     let longest: Lag | undefined
-    for (const node of this.#world.correct().keys()) {
+    for (const node of this.#simulator.correct().keys()) {
       const index = this.#indexes[node] as number
       const sinceMicros = this.#committedMicros[node] as Micros
       const micros = this.#busyNowMicros() - sinceMicros
@@ -82,6 +82,8 @@ export class LaggingReplicas {
   }
 
   #busyNowMicros(): Micros {
-    return this.#busyMicros + Math.min(this.#world.nowMicros - this.#grewMicros, maxCommitGapMicros)
+    return (
+      this.#busyMicros + Math.min(this.#simulator.nowMicros - this.#grewMicros, maxCommitGapMicros)
+    )
   }
 }

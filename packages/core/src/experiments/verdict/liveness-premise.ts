@@ -1,15 +1,19 @@
 import type { FaultDriver } from '../../simulator/faults/fault-driver.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import type { Step } from '../../simulator/steps/step.ts'
-import type { World } from '../../simulator/world.ts'
 import { exceededRole } from '../../system-model/node-faults.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
 
 /** Checks the premise of liveness. Returns why progress cannot be required now, or undefined if it can. */
-export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): string | undefined {
+export function obstacleOf(
+  plan: Plan,
+  simulator: Simulator,
+  faults: FaultDriver,
+): string | undefined {
   if (plan.steps) return obstacleOfSteps(plan.steps)
-  const faulty = world.hosts.filter(
+  const faulty = simulator.hosts.filter(
     (host) => !host.node || host.paused || plan.byzantine.has(host.self),
   )
   const maximum = plan.protocol.resilience.maximumFaulty(plan.nodes)
@@ -21,14 +25,14 @@ export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): strin
     return `nodes with ${stake} are down or faulty, and ${plan.protocol.title} guarantees progress only with ${plan.protocol.resilience.bound}`
   }
   const mines =
-    plan.protocol.initialHashesPerSecond !== undefined || world.mining.hasMined.length > 0
-  const powerOf = (hosts: World['hosts']) =>
+    plan.protocol.initialHashesPerSecond !== undefined || simulator.mining.hasMined.length > 0
+  const powerOf = (hosts: Simulator['hosts']) =>
     hosts.reduce(
-      (sum, { self }) => sum + (world.mining.hasMined[self] ? (plan.hashShares[self] ?? 0) : 0),
+      (sum, { self }) => sum + (simulator.mining.hasMined[self] ? (plan.hashShares[self] ?? 0) : 0),
       0,
     )
-  if (mines && powerOf(world.hosts) === 0) return 'no node mines: that needs host.mine()'
-  if (mines && 2 * powerOf(faulty) >= powerOf(world.hosts))
+  if (mines && powerOf(simulator.hosts) === 0) return 'no node mines: that needs host.mine()'
+  if (mines && 2 * powerOf(faulty) >= powerOf(simulator.hosts))
     return 'half of the hash power or more is down or faulty'
   const ofRole = exceededRole(
     plan.protocol,

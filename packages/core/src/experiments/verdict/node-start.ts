@@ -1,9 +1,9 @@
 import { definitionOf } from '../../simulator/faults/fault-table.ts'
 import { isInitialFault } from '../../simulator/faults/initial-faults.ts'
-import { World } from '../../simulator/world.ts'
+import { Simulator } from '../../simulator/simulator.ts'
 import { rolesOfNodes } from '../../system-model/role-assignment.ts'
 import type { Plan } from '../plan/plan.ts'
-import { worldOptionsOf } from '../plan/world-options.ts'
+import { simulatorOptionsOf } from '../plan/simulator-options.ts'
 
 const notes = {
   after:
@@ -31,7 +31,7 @@ function startMeetsFaults(plan: Plan): boolean {
   const initial = plan.faults.filter((fault) => isInitialFault(fault, roles))
   if (initial.length === 0) return false
   if (initial.some(({ action }) => definitionOf(action).causes === 'clock error')) return true
-  const world = new World(worldOptionsOf(plan, [], { fastPath: false }))
-  world.start()
-  return world.transmission.messages > 0 || world.hosts.some(({ disk }) => !disk.isSynced)
+  const simulator = new Simulator(simulatorOptionsOf(plan, [], { fastPath: false }))
+  simulator.start()
+  return simulator.transmission.messages > 0 || simulator.hosts.some(({ disk }) => !disk.isSynced)
 }

@@ -3,14 +3,14 @@ import type { AnyNode, Checker, Moment, NodeId, Output } from '../../model/index
 import { ConflictingMessages } from '../../simulator/conflicting-messages.ts'
 import { SeenChannelFaults } from '../../simulator/network/seen-channel-faults.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import { hasDelayBound } from '../../system-model/delay-bound.ts'
 import { InvariantChecker } from '../../user-protocols/invariant-checker.ts'
 import type { Plan } from '../plan/plan.ts'
 
 /** Finds out which automatic witnesses and which `sometimes` conditions a run reaches. */
 export class RunEvidence {
-  /** They observe the world like checkers, but never end a run. */
+  /** They observe the simulator like checkers, but never end a run. */
   readonly conditions: readonly ConditionWatcher[]
   /** Undefined if no node is Byzantine. */
   readonly conflicts: ConflictingMessages | undefined
@@ -30,7 +30,7 @@ export class RunEvidence {
   }
 
   /** Only the first node to make a decision counts. The others may just learn it, at any later time. */
-  output(node: NodeId, output: Output, { observers }: World): void {
+  output(node: NodeId, output: Output, { observers }: Simulator): void {
     const position = positionOf(output)
     if (position <= this.#highest || this.#plan.byzantine.has(node)) return
     this.#highest = position

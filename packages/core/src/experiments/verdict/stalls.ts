@@ -8,7 +8,7 @@ import { type Micros, microsPerSecond, minOf, type NodeId, type Output } from '.
 import { type NodeRoles, nodeName } from '../../model/roles.ts'
 import { examined } from '../../model/verdict.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import { blockIntervalOf } from '../../system-model/block-interval.ts'
 import { rolesOfNodes } from '../../system-model/role-assignment.ts'
 import type { Clients } from '../clients/clients.ts'
@@ -44,7 +44,7 @@ interface ProgressingClients {
 /** Watches a run for stalls, which are violations of the standard liveness properties. */
 export class StallDetector {
   readonly #plan: Plan
-  readonly #world: World
+  readonly #simulator: Simulator
   readonly #clients: Clients
   readonly #chains: Chains | undefined
   readonly #decided: Decisions
@@ -54,20 +54,21 @@ export class StallDetector {
 
   constructor(
     plan: Plan,
-    world: World,
+    simulator: Simulator,
     clients: Clients,
     chains: Chains | undefined,
     decided: Decisions,
     progress: Progress,
   ) {
     this.#plan = plan
-    this.#world = world
+    this.#simulator = simulator
     this.#clients = clients
     this.#chains = chains
     this.#decided = decided
     this.#progress = progress
     const hasReplicas = standardPropertiesIn(plan).some(({ name }) => name === 'replicas catch up')
-    this.#replicas = hasReplicas && !changesMembers(plan) ? new LaggingReplicas(world) : undefined
+    this.#replicas =
+      hasReplicas && !changesMembers(plan) ? new LaggingReplicas(simulator) : undefined
   }
 
   output(node: NodeId, output: Output): void {
@@ -78,7 +79,7 @@ export class StallDetector {
 
   /** Starts to measure all waits, now that the faults are over. */
   demandProgress(): void {
-    const { nowMicros } = this.#world
+    const { nowMicros } = this.#simulator
     this.#clients.progressing?.markProgress()
     this.#clients.progressing?.unanswered.restart(nowMicros)
     this.#chains?.growth.restart(nowMicros)
@@ -118,10 +119,11 @@ export class StallDetector {
   }
 
   #termination(isComplete: boolean): Liveness {
-    const correct = [...this.#world.correct().keys()]
+    const correct = [...this.#simulator.correct().keys()]
     const waiting = isComplete ? 0 : correct.filter((id) => !this.#decided.has(id)).length
     const symptom = `${waiting} of ${correct.length} correct nodes had not decided`
-    const stall = waiting > 0 ? this.#progress.stall(symptom, 0, this.#world.nowMicros) : undefined
+    const stall =
+      waiting > 0 ? this.#progress.stall(symptom, 0, this.#simulator.nowMicros) : undefined
     return { examined: examined(this.#decided.count, 'decision'), stall }
   }
 
@@ -134,7 +136,7 @@ export class StallDetector {
     const unserved = this.#unservedAmong(clients)
     const stall =
       unserved > 0 && !isComplete
-        ? progress.stall(symptom(unserved), 0, this.#world.nowMicros)
+        ? progress.stall(symptom(unserved), 0, this.#simulator.nowMicros)
         : this.#stallAmong(unanswered, symptom, isComplete)
     // A run is extended many times, and each `mustWait` searches the whole history.
     const mustWait = (client: number) =>
@@ -158,7 +160,7 @@ export class StallDetector {
     // Some of an open loop's many clients have had no request yet, or only just. A chaos run goes on until they have.
     const mayBeIdle = operationsPerSecond !== undefined && !chaos && unanswered.ended > 0
     const hasWaitedLong = (client: number) =>
-      this.#world.nowMicros - (unanswered.sinceMicros[client] as Micros) >= minStallMicros
+      this.#simulator.nowMicros - (unanswered.sinceMicros[client] as Micros) >= minStallMicros
     return completedSinceMark.filter(
       (count, client) => count === 0 && (!mayBeIdle || hasWaitedLong(client)),
     ).length
@@ -171,7 +173,7 @@ export class StallDetector {
   /** A replica may be behind for good reasons, so a run in which it need not catch up is not even inconclusive. */
   #catchUp(mustCatchUp: boolean): Liveness {
     const progress = this.#progress
-    const { nowMicros } = this.#world
+    const { nowMicros } = this.#simulator
     const replicas = this.#replicas
     if (!replicas) return { examined: { count: 0, text: 'the members change in this run' } }
     const lag = replicas.longest()
@@ -206,19 +208,19 @@ export class StallDetector {
   }
 
   #convergence(): Liveness {
-    const world = this.#world
+    const simulator = this.#simulator
     const chains = this.#chains as Chains
-    const nodes = [...world.correct().keys()].filter((id) => !world.hosts[id]?.paused)
+    const nodes = [...simulator.correct().keys()].filter((id) => !simulator.hosts[id]?.paused)
     const all = nodes.map((node) => chains.of(node).ids)
     const differing = (height: number) => all.findIndex((ids) => ids[height] !== all[0]?.[height])
     let common = all.reduce((min, { length }) => Math.min(min, length - 1), chains.height)
     while (common > 0 && differing(common) >= 0) common--
     const sinceMicros = minOf(
-      all.map((ids) => chains.adoptedMicros.get(ids[common + 1] ?? '') ?? world.nowMicros),
+      all.map((ids) => chains.adoptedMicros.get(ids[common + 1] ?? '') ?? simulator.nowMicros),
     )
     const other = nodes[differing(common + 1)]
     const isStalled =
-      world.nowMicros - sinceMicros > stallMicrosOf(this.#plan) ||
+      simulator.nowMicros - sinceMicros > stallMicrosOf(this.#plan) ||
       (common === 0 && chains.height > 1)
     const evidence = compared(
       nodes.map(() => common),
@@ -228,7 +230,7 @@ export class StallDetector {
     const symptom = `${nodesText([nodes[0] as number, other])} did not agree on a block at height ${common + 1}`
     return {
       examined: evidence,
-      stall: this.#progress.stall(symptom, sinceMicros, world.nowMicros),
+      stall: this.#progress.stall(symptom, sinceMicros, simulator.nowMicros),
     }
   }
 
@@ -239,7 +241,7 @@ export class StallDetector {
     isComplete: boolean,
   ): Stall | undefined {
     const progress = this.#progress
-    const { nowMicros } = this.#world
+    const { nowMicros } = this.#simulator
     if (waits.maxMicros >= progress.boundMicros)
       return { symptom: symptom(1), micros: waits.maxMicros }
     const isChain = this.#plan.protocol.shape === 'chain'

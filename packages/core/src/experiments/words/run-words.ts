@@ -48,7 +48,7 @@ export const faultEndWords = 'end of'
 
 /**
  * Finds the fault that an event begins or ends.
- * @param content the text that the world records: the fault, followed by the nodes that it hit
+ * @param content the text that the simulator records: the fault, followed by the nodes that it hit
  */
 export function faultEventOf(
   content: string,

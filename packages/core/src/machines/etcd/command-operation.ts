@@ -34,7 +34,7 @@ export function operationOf({ call, request }: Command): Partial<Operation> | un
   }
 }
 
-/** The fast path for a plain put. The store cannot refuse it and its response is empty, so it needs no plan. */
+/** The fast path for a plain put. The store cannot refuse it and its response is empty, so nothing is decided. */
 export function isPlain({ lease, prevKv, ignoreValue, ignoreLease }: PutRequest): boolean {
   return lease === 0n && !prevKv && !ignoreValue && !ignoreLease
 }

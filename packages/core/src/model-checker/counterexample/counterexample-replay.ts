@@ -137,10 +137,10 @@ function unreached(
   found: ClaimedViolation,
   taken: TakenSteps,
 ): Pick<CounterexampleReplay, 'broken' | 'continuation'> {
-  const { setting, space, state } = taken
-  const start = situationOf(setting, space, state)
-  const isGoal = !setting.roleFaults && goalNamed(protocol, found.property) !== undefined
-  const stayingDown = isGoal ? stayingDownForGoals(setting, start.locals) : []
+  const { setup, space, state } = taken
+  const start = situationOf(setup, space, state)
+  const isGoal = !setup.roleFaults && goalNamed(protocol, found.property) !== undefined
+  const stayingDown = isGoal ? stayingDownForGoals(setup, start.locals) : []
   if (stayingDown.length > 0) {
     const withoutThem = unreachedFrom({ ...start, stayingDown }, protocol, found, taken)
     if (withoutThem.broken) return withoutThem
@@ -155,51 +155,48 @@ function unreachedFrom(
   { property, lasso }: ClaimedViolation,
   taken: TakenSteps,
 ): Pick<CounterexampleReplay, 'broken' | 'continuation'> {
-  const { replay, setting, space } = taken
+  const { replay, setup, space } = taken
   const { steps } = replay
   const past = steps
     .map(({ step, outputs, replies }) => ({ node: nodeOf(step), outputs, replies }))
-    .filter(({ node }) => !setting.byzantine.includes(node))
-  const progress = demandOf(protocol, property, setting)(start, () => past)
+    .filter(({ node }) => !setup.byzantine.includes(node))
+  const progress = demandOf(protocol, property, setup)(start, () => past)
   if (!progress) return { broken: undefined }
   // `LivenessCheck` judges by the round-robin run alone, and its counterexamples may have a cycle.
   const isOfEventually = protocol.eventually?.property === property
   const { kind } =
     isOfEventually && (lasso !== undefined || !goalNamed(protocol, property))
-      ? new FairContinuation(setting, progress.isState, defaultMaxSteps).from(start)
+      ? new FairContinuation(setup, progress.isState, defaultMaxSteps).from(start)
       : { kind: 'long' }
   const broken = { nodes: [], message: progress.missed }
   if (lasso !== undefined) {
     const isGoal = (step: ReplayedStep<AnyNode>) =>
-      progress.isState(situationOf(setting, space, step.state))
+      progress.isState(situationOf(setup, space, step.state))
     const isLoop = isCyclic(steps, lasso) && !steps.slice(lasso).some(isGoal)
     return { broken: isLoop && isOfEventually && kind !== 'reached' ? broken : undefined }
   }
   if (kind === 'reached') return { broken: undefined }
   if (kind !== 'long') {
-    const loop = new FairContinuation(setting, progress.isState, defaultMaxSteps).stepsFrom(start)
-    return { broken, continuation: continuedRun(setting, loop) }
+    const loop = new FairContinuation(setup, progress.isState, defaultMaxSteps).stepsFrom(start)
+    return { broken, continuation: continuedRun(setup, loop) }
   }
-  const stall = new Stalls(setting).from(start, progress)
+  const stall = new Stalls(setup).from(start, progress)
   if (!stall) return { broken: undefined }
   const { message } = stall
-  return { broken: { nodes: [], message }, continuation: continuedRun(setting, stall) }
+  return { broken: { nodes: [], message }, continuation: continuedRun(setup, stall) }
 }
 
-function continuedRun(
-  setting: TakenSteps['setting'],
-  { steps, lasso }: LoopingSteps,
-): ContinuedRun {
+function continuedRun(setup: TakenSteps['setup'], { steps, lasso }: LoopingSteps): ContinuedRun {
   const liveNodes = (locals: readonly number[]) =>
     new Map(
-      setting.world.nodes.flatMap((self) => {
-        const node = setting.nodes[self]?.node(locals[self] as number)
+      setup.world.nodes.flatMap((self) => {
+        const node = setup.nodes[self]?.node(locals[self] as number)
         return node ? [[self, node] as const] : []
       }),
     )
   const replayed = steps.map(({ slot, event, outcome, locals }) => ({
-    step: stepView(setting, slot, event, outcome.drawn),
-    sent: outcome.sent.map((id) => envelopeView(setting, id)),
+    step: stepView(setup, slot, event, outcome.drawn),
+    sent: outcome.sent.map((id) => envelopeView(setup, id)),
     outputs: outcome.outputs,
     replies: outcome.replies,
     thrown: outcome.thrown,
@@ -207,7 +204,7 @@ function continuedRun(
     nodes: liveNodes(locals),
     // States beyond the bounds have no id.
     state: -1,
-    ...timeIn(setting, locals),
+    ...timeIn(setup, locals),
   }))
   return { steps: replayed, lasso }
 }

@@ -24,12 +24,12 @@ interface HostStates {
 
 /** Replays a path. A twin is represented by its first copy. */
 export function hostStatesOf(options: ExploreOptions, path: readonly Step[]): HostStates {
-  const { replay, setting, space } = takeSteps(options, path)
-  const type = setting.nodeClass.schema.record as Type<unknown>
+  const { replay, setup, space } = takeSteps(options, path)
+  const type = setup.nodeClass.schema.record as Type<unknown>
   const hostIn = (state: number, node: number) =>
-    setting.nodes[node]?.stateOf(space.local(state, node))
+    setup.nodes[node]?.stateOf(space.local(state, node))
   const unsyncedIn = (state: number, node: number): View[] =>
-    (hostIn(state, node)?.unsynced ?? []).map((record) => type.view(setting.world.record(record)))
+    (hostIn(state, node)?.unsynced ?? []).map((record) => type.view(setup.world.record(record)))
   const records = replay.steps.map(({ step, state, written = [] }, index) => {
     const node = 'node' in step ? step.node : step.to
     const before = unsyncedIn(replay.steps[index - 1]?.state ?? 0, node)
@@ -40,7 +40,7 @@ export function hostStatesOf(options: ExploreOptions, path: readonly Step[]): Ho
     const views = written.map((record) => type.view(record))
     return { written: views, affected, unsynced: unsyncedIn(state, node) }
   })
-  const { nodes, timers: names } = setting.world
+  const { nodes, timers: names } = setup.world
   const last = replay.steps.at(-1)?.state ?? 0
   const timers = (names.length === 0 ? [] : nodes).map((node) =>
     names.filter((_, timer) => hostIn(last, node)?.deadlines[timer] !== unarmed),

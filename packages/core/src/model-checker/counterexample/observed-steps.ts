@@ -18,12 +18,12 @@ export interface ObservedStep extends Pick<StepEffects, 'invoked' | 'outputs' | 
 
 /** Replays the opening of a world and a path. A Byzantine node's steps keep only the requests that reach it. */
 export function observedSteps(options: ExploreOptions, path: readonly Step[]): ObservedStep[] {
-  const { replay, setting, space } = takeSteps<AnyNode>(options, path)
+  const { replay, setup, space } = takeSteps<AnyNode>(options, path)
   const clockOf = (slot: number, local: number) =>
-    setting.nodes[slot]?.stateOf(local).clockMicros ?? 0
+    setup.nodes[slot]?.stateOf(local).clockMicros ?? 0
   const steps: ObservedStep[] = []
   const started = new Set<number>()
-  initialStateOf(setting, (slot, node, { invoked: request, command, ...outcome }) => {
+  initialStateOf(setup, (slot, node, { invoked: request, command, ...outcome }) => {
     const { outputs, replies, isCrash = false, isStart = false, next } = outcome
     steps.push({
       number: 0,
@@ -51,6 +51,6 @@ export function observedSteps(options: ExploreOptions, path: readonly Step[]): O
     })
   }
   return steps.map((step) =>
-    setting.byzantine.includes(step.node) ? { ...step, outputs: [], replies: [] } : step,
+    setup.byzantine.includes(step.node) ? { ...step, outputs: [], replies: [] } : step,
   )
 }

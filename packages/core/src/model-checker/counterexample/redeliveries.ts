@@ -1,6 +1,6 @@
 import type { AnyNode } from '../../model/machine.ts'
 import type { ExploreOptions } from '../setup/options.ts'
-import { settingOf } from '../setup/setting.ts'
+import { searchSetupOf } from '../setup/search-setup.ts'
 import { initialStateOf } from '../states/initial-state.ts'
 import { envelopeView } from '../states/step-view.ts'
 import { type EnvelopeView, envelopeKey } from '../world/step.ts'
@@ -19,9 +19,9 @@ export function redeliveriesIn(
   const add = (envelope: EnvelopeView, copies: number) =>
     undelivered.set(envelopeKey(envelope), (undelivered.get(envelopeKey(envelope)) ?? 0) + copies)
   // A set forgets how often a message was sent before the first step.
-  const setting = settingOf({ ...options, network: 'multiset' })
-  const initial = initialStateOf(setting)
-  for (const id of 'inFlight' in initial ? initial.inFlight : []) add(envelopeView(setting, id), 1)
+  const setup = searchSetupOf({ ...options, network: 'multiset' })
+  const initial = initialStateOf(setup)
+  for (const id of 'inFlight' in initial ? initial.inFlight : []) add(envelopeView(setup, id), 1)
   const numbers: number[] = []
   for (const [index, { step, sent }] of steps.entries()) {
     if (step.kind === 'deliver') {

@@ -5,7 +5,7 @@ import type { AnyNode } from '../../model/machine.ts'
 import { situationOf } from '../liveness/fair-run.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { ExploreOptions } from '../setup/options.ts'
-import { type Setting, settingOf } from '../setup/setting.ts'
+import { type SearchSetup, searchSetupOf } from '../setup/search-setup.ts'
 import { SeenSignatures } from '../states/forgery.ts'
 import { StateSpace } from '../states/state-space.ts'
 import { envelopeView } from '../states/step-view.ts'
@@ -80,11 +80,11 @@ export function takeSteps<N extends AnyNode>(
   path: readonly Step[],
 ): {
   readonly replay: Replay<N>
-  readonly setting: Setting<N>
+  readonly setup: SearchSetup<N>
   readonly space: StateSpace<N>
   readonly state: number
 } {
-  const plain = settingOf({
+  const plain = searchSetupOf({
     ...options,
     ...(options.history && { history: withOwnViolations(options.history) }),
     symmetry: 'none',
@@ -92,30 +92,30 @@ export function takeSteps<N extends AnyNode>(
   })
   // The deep search also takes the losses that an exhaustive search leaves out.
   const lossWithSender = plain.lossWithSender && { ...plain.lossWithSender, isExplored: true }
-  const setting = { ...plain, lossWithSender }
-  const space = new StateSpace(setting)
+  const setup = { ...plain, lossWithSender }
+  const space = new StateSpace(setup)
   let state = initialState(space)
-  const opening = nodesIn(setting.nodes, space, state)
-  const signatures = new SeenSignatures(setting)
+  const opening = nodesIn(setup.nodes, space, state)
+  const signatures = new SeenSignatures(setup)
   const steps = path.map((step): ReplayedStep<N> => {
     signatures.addSent(space.inFlight(state))
     const { next, ...effects } =
       step.kind === 'lie'
-        ? lieTransition(setting, space, state, step, signatures)
+        ? lieTransition(setup, space, state, step, signatures)
         : transitionOf(space, state, step)
     state = next
-    const nodes = nodesIn(setting.nodes, space, state)
-    const time = timeIn(setting, situationOf(setting, space, state).locals)
+    const nodes = nodesIn(setup.nodes, space, state)
+    const time = timeIn(setup, situationOf(setup, space, state).locals)
     return { step, ...effects, nodes, state, ...time }
   })
-  const nodes = nodesIn(setting.nodes, space, state)
+  const nodes = nodesIn(setup.nodes, space, state)
   const applications = new Map<NodeId, Uint8Array>()
   for (const [id] of nodes) {
-    const node = setting.nodes[id] as ExploredNode<N>
+    const node = setup.nodes[id] as ExploredNode<N>
     applications.set(id, node.applicationSnapshot(space.local(state, id)))
   }
-  const history = setting.histories?.at(space.history(state))
-  return { replay: { opening, steps, nodes, applications, history }, setting, space, state }
+  const history = setup.histories?.at(space.history(state))
+  return { replay: { opening, steps, nodes, applications, history }, setup, space, state }
 }
 
 /**
@@ -139,7 +139,7 @@ function withOwnViolations<H>(history: HistoryVariable<H>): HistoryVariable<H> {
 
 /** The time of a state, as a part of a replayed step. */
 export function timeIn<N extends AnyNode>(
-  { world, nodes }: Setting<N>,
+  { world, nodes }: SearchSetup<N>,
   locals: readonly number[],
 ): Pick<ReplayedStep<N>, 'timeMicros'> {
   if (world.clock === 'still') return {}
@@ -189,13 +189,13 @@ function transitionOf<N extends AnyNode>(
 }
 
 function lieTransition<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   space: StateSpace<N>,
   state: number,
   step: Extract<Step, { readonly kind: 'lie' }>,
   signatures: SeenSignatures<N>,
 ): Transition {
-  const { world, twins, bounds, nodeClass } = setting
+  const { world, twins, bounds, nodeClass } = setup
   const refuse = (why: string) => new ImpossibleStep(`cannot happen, ${why}: ${describeStep(step)}`)
   if (!bounds.lies || !twins.isTwin(step.node) || !world.nodes.includes(step.to))
     throw refuse('since the world has no such lies')
@@ -207,9 +207,9 @@ function lieTransition<N extends AnyNode>(
   }
   const envelope = world.envelopes.intern(step.node, step.to, message)
   if (signatures.isForged(envelope)) throw refuse('since it forges a signature')
-  const sent = [envelopeView(setting, envelope)]
+  const sent = [envelopeView(setup, envelope)]
   return {
-    next: withEnvelope(setting, space, state, envelope),
+    next: withEnvelope(setup, space, state, envelope),
     thrown: undefined,
     sent,
     outputs: [],
@@ -219,7 +219,7 @@ function lieTransition<N extends AnyNode>(
 
 /** The same state with one more envelope in flight. */
 function withEnvelope<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   space: StateSpace<N>,
   state: number,
   envelope: number,
@@ -227,8 +227,8 @@ function withEnvelope<N extends AnyNode>(
   const { states } = space
   const start = states.start(state)
   const vector = [
-    ...states.wordsOf(state).subarray(start, start + layoutOf(setting).envelopeWords),
-    ...setting.world.links.sort([...space.inFlight(state), envelope]),
+    ...states.wordsOf(state).subarray(start, start + layoutOf(setup).envelopeWords),
+    ...setup.world.links.sort([...space.inFlight(state), envelope]),
   ]
   states.reserve(vector.length).set(vector, states.end)
   return states.enter(vector.length)

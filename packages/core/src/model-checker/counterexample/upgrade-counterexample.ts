@@ -4,7 +4,7 @@ import { displayName, worldWithCurrentNames } from '../../names/display-name.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { worldFrom } from '../../worlds/world-shape.ts'
 import { bothEnds, startChoiceLimit } from '../node/draws.ts'
-import { settingOf } from '../setup/setting.ts'
+import { searchSetupOf } from '../setup/search-setup.ts'
 import { worldOptions } from '../setup/world-options.ts'
 
 interface Stored {
@@ -44,7 +44,7 @@ function withNonceInText(world: CheckWorld): CheckWorld {
  */
 function withCurrentChoices(world: CheckWorld, protocol: Protocol, node: AnyNodeClass): CheckWorld {
   if (!world.startChoices || world.draws) return world
-  const { nodes } = settingOf(worldOptions(protocol, world, node), true)
+  const { nodes } = searchSetupOf(worldOptions(protocol, world, node), true)
   const startChoices = world.startChoices.map((choice, slot) => {
     const starts = choice < startChoiceLimit ? [] : (nodes[slot]?.starts() ?? [])
     const atEnds = starts.filter(({ drawn }) => drawn.every((value) => bothEnds.includes(value)))

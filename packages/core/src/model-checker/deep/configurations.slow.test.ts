@@ -10,9 +10,9 @@ const protocol = reconfiguration as Protocol
 
 /** Runs the first trials of a plain check, and returns the size of the cluster in which one finds a violation. */
 function violatedSize(node: AnyNodeClass, maxSteps: number): number | undefined {
-  const plan = { protocol, node, ownWorlds: [], onlyOwnWorlds: false, liveness: false, seed: 1 }
+  const inputs = { protocol, node, ownWorlds: [], onlyOwnWorlds: false, liveness: false, seed: 1 }
   let steps = 0
-  for (const trial of trialsOf({ ...plan, change: (world) => world })) {
+  for (const trial of trialsOf({ ...inputs, change: (world) => world })) {
     const search = new DeepSearch(worldOptions(protocol, trial.world, node), trial)
     while (search.advance(trial.steps));
     if (search.result().violation) return trial.world.nodes

@@ -1,6 +1,6 @@
 import { extendsBuiltIn } from '../../model/built-in-parts.ts'
 import type { AnyNode, AnyNodeClass, FieldObject, NodeId, Random, Type } from '../../model/index.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { Run } from './run.ts'
 
 /** A bit for each node. */
@@ -14,20 +14,20 @@ type Reader = (value: unknown) => Iterable<NodeId> | undefined
  * log is not seen.
  */
 export class Configurations<N extends AnyNode> {
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #readers: readonly Reader[]
   /** By slot, and by the id of the node's fields. */
   readonly #known: Map<number, readonly Members[]>[]
 
-  constructor(setting: Setting<N>) {
-    this.#setting = setting
-    this.#readers = storedSetsOf(setting.nodeClass)
-    this.#known = setting.nodes.map(() => new Map())
+  constructor(setup: SearchSetup<N>) {
+    this.#setup = setup
+    this.#readers = storedSetsOf(setup.nodeClass)
+    this.#known = setup.nodes.map(() => new Map())
   }
 
   /** One set for each such field. It is empty if the node has stored none yet. A node that is down has no sets. */
   at(run: Run, slot: number): readonly Members[] {
-    const node = this.#setting.nodes[slot] as Setting<N>['nodes'][number]
+    const node = this.#setup.nodes[slot] as SearchSetup<N>['nodes'][number]
     const fields = node.fieldsOf(run.locals[slot] as number)
     if (fields < 0) return []
     const known = this.#known[slot] as Map<number, readonly Members[]>
@@ -44,7 +44,7 @@ export class Configurations<N extends AnyNode> {
    * of the cluster. Undefined if the node is in no configuration that it has stored.
    */
   drawQuorum(run: Run, node: NodeId, random: Random): Members | undefined {
-    const { nodes } = this.#setting.world
+    const { nodes } = this.#setup.world
     const sets = this.at(run, node).filter((members) => members & (1 << node))
     if (sets.length === 0) return undefined
     const members = random.pick(sets)

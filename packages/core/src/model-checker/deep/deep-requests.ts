@@ -1,6 +1,6 @@
 import type { Random } from '../../base/random.ts'
 import type { Protocol, Type, WorldCommand } from '../../model/index.ts'
-import { maxCommands } from '../setup/setting.ts'
+import { maxCommands } from '../setup/search-setup.ts'
 
 /** Each client has one request, and they compete. */
 export function conflictingRequests(

@@ -6,7 +6,7 @@ import type { Runner } from './runner.ts'
 
 /** Whether correct nodes have received two messages from a Byzantine node that differ only in their values. */
 export function hasEquivocation<N extends AnyNode>(runner: Runner<N>, run: Run): boolean {
-  const { world, byzantine, nodeClass } = runner.setting
+  const { world, byzantine, nodeClass } = runner.setup
   const { envelopes } = world
   const abstractions = new Abstractions(world.signatures, true)
   const types = [nodeClass.schema.message as Type<unknown>]

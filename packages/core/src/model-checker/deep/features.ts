@@ -1,5 +1,5 @@
 import { type AnyNode, maxOf, mix, type Type } from '../../model/index.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { type Abstraction, Abstractions } from './abstraction.ts'
 import { type Configurations, sizeOf } from './configurations.ts'
 import { fieldPathsOf, NodeAbstractions } from './node-abstractions.ts'
@@ -55,7 +55,7 @@ export function configurationFeatures<N extends AnyNode>(
 
 /** A message in flight has a higher number than its sender's state: the sender may have forgotten a promise. */
 export function messageFeatures<N extends AnyNode>(
-  { world, nodeClass }: Setting<N>,
+  { world, nodeClass }: SearchSetup<N>,
   nodes: NodeAbstractions<N>,
 ): Features {
   const abstractions = new Abstractions(world.signatures, false)
@@ -93,11 +93,11 @@ export function messageFeatures<N extends AnyNode>(
  * For each field on its own: how many correct nodes hold the decision there, how many hold each other value, and
  * which value has the highest number. The way to a disagreement leads through rare tallies.
  */
-export function tallyFeatures<N extends AnyNode>(setting: Setting<N>): Features {
-  const paths = fieldPathsOf(setting.nodeClass.state.fields, mayHoldValues)
-  const { world, byzantine } = setting
+export function tallyFeatures<N extends AnyNode>(setup: SearchSetup<N>): Features {
+  const paths = fieldPathsOf(setup.nodeClass.state.fields, mayHoldValues)
+  const { world, byzantine } = setup
   const correct = world.nodes.filter((node) => !byzantine.includes(node))
-  const fields = paths.map((path) => new NodeAbstractions(setting, [path], true))
+  const fields = paths.map((path) => new NodeAbstractions(setup, [path], true))
   const known = new Map<number, number>()
   return (run, slot, report) => {
     if (!correct.includes(slot)) return

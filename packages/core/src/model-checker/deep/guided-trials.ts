@@ -6,7 +6,7 @@ import { deepWorld, hasDerivedWorlds, type WorldKind } from './deep-worlds.ts'
 import {
   completion,
   type Trial,
-  type TrialPlan,
+  type TrialInputs,
   withClockErrors,
   withRandomStart,
 } from './trials.ts'
@@ -30,31 +30,31 @@ const strategies = [3, 1, 0, 2]
  * @throws RangeError if the protocol refuses one of the worlds
  */
 export function* guidedTrials(
-  plan: TrialPlan,
+  inputs: TrialInputs,
   outline: FailureOutline,
   steps: number,
 ): Generator<Trial> {
-  const random = new Random(plan.seed).split('guided')
+  const random = new Random(inputs.seed).split('guided')
   const { isLiveness: liveness } = outline
   for (let round = 0; ; round += 1) {
-    const worlds = worldsLike(plan, outline, random)
+    const worlds = worldsLike(inputs, outline, random)
     if (worlds.length === 0) return
     const strategy = strategies[round % strategies.length] as number
     for (const world of worlds)
-      yield withRandomStart(plan, { world, strategy, steps, seed: random.nextUint32(), liveness })
+      yield withRandomStart(inputs, { world, strategy, steps, seed: random.nextUint32(), liveness })
   }
 }
 
 /** The smallest cluster comes first, since its runs are the shortest. */
-function worldsLike(plan: TrialPlan, outline: FailureOutline, random: Random): CheckWorld[] {
-  const { protocol, change } = plan
+function worldsLike(inputs: TrialInputs, outline: FailureOutline, random: Random): CheckWorld[] {
+  const { protocol, change } = inputs
   const { kind, property, parameters, clockError } = outline
   if (!hasDerivedWorlds(protocol)) return []
-  const smallest = new ClusterSizes(protocol, plan.nodes).searched(0) ?? kind.nodes
+  const smallest = new ClusterSizes(protocol, inputs.nodes).searched(0) ?? kind.nodes
   const sizes = [...new Set([Math.min(smallest, kind.nodes), kind.nodes])].filter(
     (nodes) => nodes <= maxSearchedNodes,
   )
-  const completed = sizes.length > 0 ? completion(plan) : undefined
+  const completed = sizes.length > 0 ? completion(inputs) : undefined
   return sizes.flatMap((nodes) => {
     const derived = completed?.(deepWorld(protocol, { ...kind, nodes }, 1, random, parameters))
     if (!derived) return []
@@ -74,7 +74,7 @@ function worldsLike(plan: TrialPlan, outline: FailureOutline, random: Random): C
       heals: outline.isLiveness,
       isDerived: true,
     } as const
-    const withError = (clockError ? withClockErrors(plan, share) : [])
+    const withError = (clockError ? withClockErrors(inputs, share) : [])
       .filter((one) => (clockError === 'jump' ? one.world.jumpMicros : one.world.driftPpm))
       .filter(({ heals }) => heals === outline.isLiveness)
     return withError.length > 0 ? withError.map((one) => one.world) : [world]

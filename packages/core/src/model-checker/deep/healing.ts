@@ -40,15 +40,15 @@ export class Healing<N extends AnyNode> {
 
   constructor(runner: Runner<N>, protocol: Protocol<N>, property: string) {
     this.property = property
-    this.#isOfClients = isClientProgress(protocol, property, runner.setting)
+    this.#isOfClients = isClientProgress(protocol, property, runner.setup)
     this.isDeclared = this.#isOfClients || isDeclaredGoal(protocol, property)
-    this.#demand = demandOf(protocol, property, runner.setting)
+    this.#demand = demandOf(protocol, property, runner.setup)
     const goal = goalNamed(protocol, property)
     this.#isGoal = goal !== undefined || this.#isOfClients
     this.#isConditional = goal?.whenever !== undefined
     this.#runner = runner
     this.#protocol = protocol
-    this.#stalls = new Stalls(runner.setting)
+    this.#stalls = new Stalls(runner.setup)
   }
 
   /** The other work so far, in the runner's steps. */
@@ -73,7 +73,7 @@ export class Healing<N extends AnyNode> {
    * properties must outlast lost messages anyway, and nodes restart.
    */
   get mayDependOnLastCrash(): boolean {
-    const { budgets, lossWithSender } = this.#runner.setting
+    const { budgets, lossWithSender } = this.#runner.setup
     if (budgets.crashes.limit === 0 || this.#protocol.shape === 'chain') return false
     return this.#isGoal || (lossWithSender !== undefined && !channelFaultsOf(this.#protocol).lose)
   }
@@ -137,14 +137,14 @@ export class Healing<N extends AnyNode> {
   #dependsOnStoppedNodes(run: Run): boolean {
     const runner = this.#runner
     // Roles say which nodes may stay down.
-    if (runner.setting.roleFaults) return false
+    if (runner.setup.roleFaults) return false
     // Even without a fixed leader, the decision of a node that is still up must reach the others, unless the
     // leader's crash has cut the broadcast of that decision short.
     const hasDecided =
       this.property === 'termination' &&
       run.deciders !== 0 &&
       !run.moves().some(({ fault }) => fault === 'lose with sender')
-    if (this.isDeclared || hasDecided || runner.setting.bounds.restarts !== 0 || run.crashed === 0)
+    if (this.isDeclared || hasDecided || runner.setup.bounds.restarts !== 0 || run.crashed === 0)
       return false
     const control = runner.initial.copy()
     const stopped = [...run.locals.keys()].filter((slot) => run.crashed & (1 << slot))
@@ -156,7 +156,7 @@ export class Healing<N extends AnyNode> {
   }
 
   #promisesProgress(run: Run): boolean {
-    const { world, byzantine, bounds, roleFaults } = this.#runner.setting
+    const { world, byzantine, bounds, roleFaults } = this.#runner.setup
     const { length } = world.nodes
     if (roleFaults) {
       const crashed = world.nodes.filter((node) => this.#isOfClients && run.crashed & (1 << node))
@@ -176,7 +176,7 @@ export class Healing<N extends AnyNode> {
 
   #test(run: Run, isStalled: (start: Situation, progress: Progress) => boolean): boolean {
     const runner = this.#runner
-    const { histories } = runner.setting
+    const { histories } = runner.setup
     if (histories?.isExcluded(run.history) || (this.needsDecision && run.deciders === 0))
       return false
     if (!this.#promisesProgress(run)) return false
@@ -190,7 +190,7 @@ export class Healing<N extends AnyNode> {
     if (!progress) return false
     const { locals, history } = run
     const isOwnGoal = this.#isGoal && !this.#isOfClients
-    const stayingDown = isOwnGoal ? stayingDownForGoals(runner.setting, locals) : undefined
+    const stayingDown = isOwnGoal ? stayingDownForGoals(runner.setup, locals) : undefined
     const before = this.steps
     const result = isStalled(
       { locals, inFlight: runner.inFlight(run), history, stayingDown },

@@ -5,7 +5,7 @@ import { GoalConditions } from '../liveness/goal-conditions.ts'
 import { highestDraw } from '../node/draws.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 import type { ExploreOptions } from '../setup/options.ts'
-import { settingOf } from '../setup/setting.ts'
+import { searchSetupOf } from '../setup/search-setup.ts'
 import { Rounds } from './rounds.ts'
 import type { Run } from './run.ts'
 import { Runner } from './runner.ts'
@@ -35,7 +35,7 @@ function isUsers({ protocol }: { readonly protocol?: { readonly name: string } }
 export function startsAtRandom<N extends AnyNode>(options: ExploreOptions<N>): boolean {
   return (
     isUsers(options) &&
-    settingOf(options, true).nodes.some((node) => node.start(0) !== node.start(1))
+    searchSetupOf(options, true).nodes.some((node) => node.start(0) !== node.start(1))
   )
 }
 
@@ -43,7 +43,7 @@ export function startsAtRandom<N extends AnyNode>(options: ExploreOptions<N>): b
 export function firstTimeoutsOf<N extends AnyNode>(
   options: ExploreOptions<N>,
 ): (Micros | undefined)[] {
-  return settingOf(options, true).nodes.map((node) => {
+  return searchSetupOf(options, true).nodes.map((node) => {
     const delays = node.start().timersSet.map(([, micros]) => Math.ceil(micros))
     return delays.length > 0 ? minOf(delays) : undefined
   })
@@ -65,10 +65,10 @@ export function hostUseOf<N extends AnyNode>(options: ExploreOptions<N>): HostUs
 }
 
 function afterRuns<N extends AnyNode>(options: ExploreOptions<N>, isTrusted: boolean): SharedWorld {
-  const runner = new Runner(settingOf(options, isTrusted))
+  const runner = new Runner(searchSetupOf(options, isTrusted))
   const rounds = new Rounds(runner, new Random(1), 1, () => {})
   const goals = goalsOf(options.protocol ?? {}).map(
-    (goal) => new GoalConditions(runner.setting, goal),
+    (goal) => new GoalConditions(runner.setup, goal),
   )
   // A goal may read the clock too.
   const inspect = (run: Run) => {
@@ -76,5 +76,5 @@ function afterRuns<N extends AnyNode>(options: ExploreOptions<N>, isTrusted: boo
   }
   for (let run = 0; run < runs && !runner.broken; run += 1)
     rounds.continue(runner.initial.copy(), 10, calmGroup, inspect)
-  return runner.setting.world
+  return runner.setup.world
 }

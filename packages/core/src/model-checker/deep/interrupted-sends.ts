@@ -16,7 +16,7 @@ export function interruptSends<N extends AnyNode>(
   sender: number,
   random: Random,
 ): boolean {
-  const { recipients, setting } = runner
+  const { recipients, setup } = runner
   const newestFirst = [...run.pending.keys()]
     .filter((at) => run.pending[at] !== delivered && senderOf(run.pending[at] as number) === sender)
     .reverse()
@@ -29,7 +29,7 @@ export function interruptSends<N extends AnyNode>(
     const envelope = envelopeAt(at)
     const receiver = recipients.of(envelope)
     if (!missing.has(receiver)) continue
-    const isOrdered = setting.world.links.isOrdered(envelope)
+    const isOrdered = setup.world.links.isOrdered(envelope)
     // Without order, a newer message may arrive although an older one is lost.
     if (!isOrdered && random.bernoulli(olderSurvives / 2)) continue
     runner.disturb(run, at, 'lose with sender')

@@ -38,7 +38,7 @@ export class LastCrash<N extends AnyNode> {
   variantOf(whole: Run): Run | undefined {
     const runner = this.#runner
     const random = this.#random
-    const { world, lossWithSender } = runner.setting
+    const { world, lossWithSender } = runner.setup
     const run = this.#moment ?? (random.bernoulli(0.1) ? runner.initial : whole).copy()
     this.#moment = undefined
     if (run.isOver) return undefined

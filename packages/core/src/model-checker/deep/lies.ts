@@ -35,7 +35,7 @@ export class Lies<N extends AnyNode> {
   #sent = { after: undefined as MadeMove | undefined, byKind: new Map<string, number[]>() }
 
   constructor(runner: Runner<N>, random: Random) {
-    const { nodeClass, commands, clients, world } = runner.setting
+    const { nodeClass, commands, clients, world } = runner.setup
     this.#runner = runner
     this.#random = random
     this.#type = nodeClass.schema.message as Type<unknown>
@@ -49,7 +49,7 @@ export class Lies<N extends AnyNode> {
   }
 
   isLeft(run: Run): boolean {
-    const { bounds, twins } = this.#runner.setting
+    const { bounds, twins } = this.#runner.setup
     return twins.count > 0 && run.lies < (bounds.lies ?? 0)
   }
 
@@ -60,7 +60,7 @@ export class Lies<N extends AnyNode> {
 
   /** A message that was sent in the run, of the same kind as another, or else of a random kind. */
   anySent(run: Run, like?: number): number | undefined {
-    const { envelopes } = this.#runner.setting.world
+    const { envelopes } = this.#runner.setup.world
     if (this.#sent.after !== run.last) {
       const byKind = new Map<string, number[]>()
       for (let move = run.last; move; move = move.before)
@@ -85,7 +85,7 @@ export class Lies<N extends AnyNode> {
   /** A variant of an envelope's message from the twin, to which the correct node `to` reacts. */
   about(run: Run, truth: number, twin: NodeId, to: NodeId): PreparedLie | undefined {
     const runner = this.#runner
-    const { envelopes } = runner.setting.world
+    const { envelopes } = runner.setup.world
     const receiver = runner.node(to).node(run.locals[to] as number)
     if (!receiver || !runner.isCorrect(to)) return undefined
     const some = Array.from(
@@ -104,7 +104,7 @@ export class Lies<N extends AnyNode> {
   /** The message of an envelope to a correct node, as the twin's own. */
   echo(run: Run, original: number, twin: NodeId): PreparedLie | undefined {
     const runner = this.#runner
-    const { envelopes, nodes } = runner.setting.world
+    const { envelopes, nodes } = runner.setup.world
     const key = envelopes.contentOf(original) * nodes.length + twin
     const known = this.#echoes.get(key) ?? 0
     if (typeof known === 'object') return known
@@ -119,7 +119,7 @@ export class Lies<N extends AnyNode> {
   }
 
   #prepared(lie: Lie, twin: NodeId, to: NodeId): PreparedLie {
-    const { world, byzantine } = this.#runner.setting
+    const { world, byzantine } = this.#runner.setup
     const change = lieText(lie, this.#type, (bytes) => {
       const signer = world.signatures.signerOf(bytes) ?? -1
       return world.nodes.includes(signer) && !byzantine.includes(signer) ? signer : undefined
@@ -128,7 +128,7 @@ export class Lies<N extends AnyNode> {
   }
 
   #sender(twin: NodeId, receiver: N, seen: readonly Part[]): LyingSender {
-    const { world, byzantine } = this.#runner.setting
+    const { world, byzantine } = this.#runner.setup
     return {
       self: twin,
       nodes: world.nodes.length,
@@ -148,7 +148,7 @@ export class Lies<N extends AnyNode> {
   }
 
   #partsOf(envelope: number): readonly Part[] {
-    const { envelopes } = this.#runner.setting.world
+    const { envelopes } = this.#runner.setup.world
     let parts = this.#parts.get(envelopes.contentOf(envelope))
     if (!parts) {
       parts = partsOf(this.#type, envelopes.message(envelope))

@@ -1,5 +1,5 @@
 import type { AnyNode, FieldObject, Type } from '../../model/index.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { type Abstraction, Abstractions } from './abstraction.ts'
 import type { Run } from './run.ts'
 
@@ -12,26 +12,26 @@ const fieldOf = (value: unknown, name: string) => (value as FieldObject)[name]
 
 /** The abstractions of some fields of the nodes. Each is computed once. */
 export class NodeAbstractions<N extends AnyNode> {
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #abstractions: Abstractions
   readonly #paths: readonly FieldPath[]
   readonly #types: readonly Type<unknown>[]
   /** By slot, and by the id of the node's fields. */
   readonly #known: (Abstraction | undefined)[][]
 
-  constructor(setting: Setting<N>, paths: readonly FieldPath[], keepsCollections: boolean) {
-    const state = { fields: setting.nodeClass.state.fields } as Type<unknown>
-    this.#setting = setting
-    this.#abstractions = new Abstractions(setting.world.signatures, keepsCollections)
+  constructor(setup: SearchSetup<N>, paths: readonly FieldPath[], keepsCollections: boolean) {
+    const state = { fields: setup.nodeClass.state.fields } as Type<unknown>
+    this.#setup = setup
+    this.#abstractions = new Abstractions(setup.world.signatures, keepsCollections)
     this.#paths = paths
     this.#types = paths.map((path) =>
       path.reduce((type, name) => type.fields?.[name] as Type<unknown>, state),
     )
-    this.#known = setting.nodes.map(() => [])
+    this.#known = setup.nodes.map(() => [])
   }
 
   at(run: Run, slot: number): Abstraction {
-    const node = this.#setting.nodes[slot] as Setting<N>['nodes'][number]
+    const node = this.#setup.nodes[slot] as SearchSetup<N>['nodes'][number]
     const fields = node.fieldsOf(run.locals[slot] as number)
     if (fields < 0) return down
     const known = this.#known[slot] as (Abstraction | undefined)[]

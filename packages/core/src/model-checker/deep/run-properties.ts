@@ -1,5 +1,5 @@
 import type { AnyNode, NodeId } from '../../model/index.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { BitSet } from '../tables/bit-set.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import { delivered, envelopeOf, type Run } from './run.ts'
@@ -17,7 +17,7 @@ export class RunProperties<N extends AnyNode> {
   readonly exampleDepths: (number | undefined)[]
   /** The number of times that the invariants were evaluated. */
   evaluations = 0
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   /** The combinations of the correct nodes' fields. Each is checked once. */
   readonly #combinations = new VectorTable()
   readonly #outside = new BitSet()
@@ -26,10 +26,10 @@ export class RunProperties<N extends AnyNode> {
   readonly #brokenHistories: (Broken | null | undefined)[] = []
   readonly #correct: readonly NodeId[]
 
-  constructor(setting: Setting<N>) {
-    this.#setting = setting
-    this.#correct = setting.world.nodes.filter((node) => !setting.byzantine.includes(node))
-    this.exampleDepths = setting.sometimes.map(() => undefined)
+  constructor(setup: SearchSetup<N>) {
+    this.#setup = setup
+    this.#correct = setup.world.nodes.filter((node) => !setup.byzantine.includes(node))
+    this.exampleDepths = setup.sometimes.map(() => undefined)
   }
 
   /** The number of distinct combinations of the correct nodes' states. */
@@ -39,7 +39,7 @@ export class RunProperties<N extends AnyNode> {
 
   /** Checks the nodes after one of them has changed. Ends the run if they are outside the state constraint. */
   ofNodes(run: Run): Broken | undefined {
-    const { nodes, histories } = this.#setting
+    const { nodes, histories } = this.#setup
     if (histories?.isExcluded(run.history)) {
       run.isOver = true
       return undefined
@@ -58,14 +58,14 @@ export class RunProperties<N extends AnyNode> {
   }
 
   ofHistory(id: number): Broken | undefined {
-    const { histories } = this.#setting
+    const { histories } = this.#setup
     if (histories && this.#brokenHistories[id] === undefined)
       this.#brokenHistories[id] = firstBroken(histories.always, histories.at(id)) ?? null
     return this.#brokenHistories[id] ?? undefined
   }
 
   #evaluate(run: Run, id: number): void {
-    const { invariants, constraint, sometimes, nodes, histories, world } = this.#setting
+    const { invariants, constraint, sometimes, nodes, histories, world } = this.#setup
     if (invariants.length === 0 && !constraint && !this.exampleDepths.includes(undefined)) return
     this.evaluations += 1
     const live = new Map<NodeId, N>()

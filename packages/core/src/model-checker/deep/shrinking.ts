@@ -42,7 +42,7 @@ function withoutGroups<N extends AnyNode>(
   const firstTimeouts = (count: number) =>
     slots.flatMap((slot) => timeouts.filter((move) => move.slot === slot).slice(0, count))
   const groups = [
-    ...runner.setting.world.nodes.map((node) => firstTimeouts(node + 1)).reverse(),
+    ...runner.setup.world.nodes.map((node) => firstTimeouts(node + 1)).reverse(),
     ...slots.map((slot) => moves.filter((move) => move.slot === slot)),
   ]
   // In lockstep a message that is not lost must arrive, so such a loss cannot simply be removed.
@@ -68,7 +68,7 @@ function asDeliveryIfLostWithSender(move: Move): Move {
 /** Makes those of the moves that are still possible. */
 function replayed<N extends AnyNode>(runner: Runner<N>, moves: readonly Move[]): Run {
   const run = runner.initial.copy()
-  const signatures = new SeenSignatures(runner.setting)
+  const signatures = new SeenSignatures(runner.setup)
   const received = new Set<number>()
   signatures.addSent(run.pending.map(envelopeOf))
   runner.broken = undefined
@@ -98,7 +98,7 @@ function takesOldest<N extends AnyNode>(
   run: Run,
   { slot, event, choice, fault }: Move,
 ): boolean {
-  const { envelopes } = runner.setting.world
+  const { envelopes } = runner.setup.world
   const at = runner.oldestOnLink(run, argumentOf(event))
   if (at < 0) return false
   const oldest = envelopeOf(run.pending[at] as number)
@@ -112,7 +112,7 @@ function takesOldest<N extends AnyNode>(
 
 /** Loses the newest message from the move's sender to its receiver, as long as the sender is still down there. */
 function losesWithSender<N extends AnyNode>(runner: Runner<N>, run: Run, { event }: Move): boolean {
-  const { envelopes, links } = runner.setting.world
+  const { envelopes, links } = runner.setup.world
   const wanted = argumentOf(event)
   const sender = envelopes.from(wanted)
   if (runner.node(sender).isUp(run.locals[sender] as number)) return false
@@ -139,7 +139,7 @@ function delivers<N extends AnyNode>(
   received: Set<number>,
 ): boolean {
   const { slot, event, choice, fault } = move
-  const { world, budgets, network, timing } = runner.setting
+  const { world, budgets, network, timing } = runner.setup
   const { envelopes, links } = world
   const wanted = argumentOf(event)
   if (fault === 'lose with sender') return losesWithSender(runner, run, move)
@@ -166,7 +166,7 @@ function delivers<N extends AnyNode>(
 }
 
 /** The steps of a run as the model checker replays them. A lie is a step of its own, and so is a duplication. */
-export function pathOf<N extends AnyNode>({ setting, initial }: Runner<N>, run: Run): Step[] {
+export function pathOf<N extends AnyNode>({ setup, initial }: Runner<N>, run: Run): Step[] {
   const inFlight = initial.pending.map(envelopeOf)
   /** For each move, its steps. */
   const steps: Step[][] = []
@@ -174,25 +174,25 @@ export function pathOf<N extends AnyNode>({ setting, initial }: Runner<N>, run: 
   for (const { slot, event, outcome, lie, fault } of run.moves()) {
     if (fault) {
       const envelope = argumentOf(event)
-      steps.push([linkFaultView(setting, fault, envelope)])
+      steps.push([linkFaultView(setup, fault, envelope)])
       if (fault === 'duplicate') inFlight.push(envelope)
       else inFlight.splice(inFlight.indexOf(envelope), 1)
       continue
     }
-    const own = [stepView(setting, slot, event, outcome.drawn)]
+    const own = [stepView(setup, slot, event, outcome.drawn)]
     steps.push(own)
     if (kindOf(event) === 'deliver') {
       const envelope = argumentOf(event)
-      const view = envelopeView(setting, envelope)
+      const view = envelopeView(setup, envelope)
       const at = inFlight.indexOf(envelope)
       if (lie !== undefined) {
-        const type = setting.nodeClass.schema.message as Type<unknown>
-        const encoded = toHex(encode(type, setting.world.envelopes.message(envelope)))
+        const type = setup.nodeClass.schema.message as Type<unknown>
+        const encoded = toHex(encode(type, setup.world.envelopes.message(envelope)))
         const { from: node, to, message } = view
         own.unshift({ kind: 'lie', node, to, message, encoded, change: lie })
       } else if (at >= 0) inFlight.splice(at, 1)
       // A message can only be duplicated while it is in flight.
-      else if (setting.network !== 'set')
+      else if (setup.network !== 'set')
         lastDeliveries.get(envelope)?.unshift({ kind: 'duplicate', ...view })
       if (lie === undefined) lastDeliveries.set(envelope, own)
     }

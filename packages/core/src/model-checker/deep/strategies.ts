@@ -1,6 +1,6 @@
 import type { Random } from '../../base/random.ts'
 import type { AnyNode } from '../../model/index.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { Preference } from './archive.ts'
 import { Configurations, hasConfigurations } from './configurations.ts'
 import {
@@ -95,26 +95,26 @@ const stylesWithTwins = [
 
 /** @param index any natural number; consecutive ones give different strategies */
 export function strategyOf<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   index: number,
   random: Random,
 ): Strategy {
-  const { fields, durable } = setting.nodeClass.state
+  const { fields, durable } = setup.nodeClass.state
   const all = fieldPathsOf(fields)
   const some = random.shuffle([...all]).slice(0, 3)
   const stored = all.filter(([name]) => durable.names.includes(name as string))
-  const whole = new NodeAbstractions(setting, all, false)
-  const tallies = tallyFeatures(setting)
+  const whole = new NodeAbstractions(setup, all, false)
+  const tallies = tallyFeatures(setup)
   const nodes = nodeFeatures(whole)
   const pairs = pairFeatures(whole, false)
-  const messages = messageFeatures(setting, whole)
+  const messages = messageFeatures(setup, whole)
   const storedPairs = pairFeatures(
-    new NodeAbstractions(setting, stored.length > 0 ? stored : some, true),
+    new NodeAbstractions(setup, stored.length > 0 ? stored : some, true),
     true,
   )
-  const somePairs = pairFeatures(new NodeAbstractions(setting, some, true), true)
+  const somePairs = pairFeatures(new NodeAbstractions(setup, some, true), true)
   const inTurn = <T>(...choices: readonly T[]) => choices[index % choices.length] as T
-  if (setting.byzantine.nodes.length > 0) {
+  if (setup.byzantine.nodes.length > 0) {
     return {
       styles: stylesWithTwins,
       features: inTurn(
@@ -131,8 +131,8 @@ export function strategyOf<N extends AnyNode>(
       observesMoves: true,
     }
   }
-  const ofConfigurations = hasConfigurations(setting.nodeClass)
-    ? [configurationFeatures(new Configurations(setting), whole)]
+  const ofConfigurations = hasConfigurations(setup.nodeClass)
+    ? [configurationFeatures(new Configurations(setup), whole)]
     : []
   return {
     styles: inTurn(

@@ -4,11 +4,11 @@ import { variantNamed } from '../../protocols/catalogue.ts'
 import { longUnless } from '../../testing/long-tier.ts'
 import { worldFrom } from '../../worlds/world-shape.ts'
 import { worldOptions } from '../index.ts'
-import { settingOf } from '../setup/setting.ts'
+import { searchSetupOf } from '../setup/search-setup.ts'
 import { defaultDeepSteps, type Trial, trialsOf } from './trials.ts'
 
 function passes(protocol: Protocol, count = 1, more: Partial<CheckWorld> = {}): Trial[] {
-  const plan = {
+  const inputs = {
     protocol,
     node: protocol.node,
     ownWorlds: [],
@@ -18,7 +18,7 @@ function passes(protocol: Protocol, count = 1, more: Partial<CheckWorld> = {}): 
   }
   const trials: Trial[] = []
   let steps = 0
-  for (const trial of trialsOf({ ...plan, change: (world) => ({ ...world, ...more }) })) {
+  for (const trial of trialsOf({ ...inputs, change: (world) => ({ ...world, ...more }) })) {
     if (steps > count * defaultDeepSteps(protocol) - 1_000) break
     trials.push(trial)
     steps += trial.steps
@@ -104,7 +104,7 @@ for (const name of ['minimmit', 'multi-paxos'])
     () => {
       const protocol = named(name)
       const trials = passes(protocol, 8)
-      for (const { world } of trials) settingOf(worldOptions(protocol, worldFrom(world)))
+      for (const { world } of trials) searchSetupOf(worldOptions(protocol, worldFrom(world)))
       const timeoutsPerNode = ({ world }: Trial) => Number(world.bounds?.timeouts) / world.nodes
       expect([trials[0], trials.at(-1)].map((one) => timeoutsPerNode(one as Trial))).toEqual([
         10, 20,

@@ -5,7 +5,7 @@ import type { FieldObject, Type } from '../../model/schema/type.ts'
 import { Writer } from '../../model/schema/writer.ts'
 import { writePlain } from '../../plain-data/plain-content.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 
 /** The size of a fingerprint in bits. */
@@ -59,17 +59,17 @@ export class Fingerprints<N extends AnyNode> {
   low = 1
   /** The upper half; never 0. */
   high = 1
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #layout: StateLayout
   readonly #locals: readonly HashCache[]
   readonly #envelopes = new HashCache((id) => this.#envelopeBytes(id))
   readonly #histories = new HashCache((id) => this.#historyBytes(id))
   readonly #writer = new Writer()
 
-  constructor(setting: Setting<N>) {
-    this.#setting = setting
-    this.#layout = layoutOf(setting)
-    this.#locals = setting.nodes.map((_, node) => new HashCache((id) => this.#localBytes(node, id)))
+  constructor(setup: SearchSetup<N>) {
+    this.#setup = setup
+    this.#layout = layoutOf(setup)
+    this.#locals = setup.nodes.map((_, node) => new HashCache((id) => this.#localBytes(node, id)))
   }
 
   /** Sets `low` and `high` to the fingerprint of the state in these words. */
@@ -95,8 +95,8 @@ export class Fingerprints<N extends AnyNode> {
       low = (low + (known[at] as number)) | 0
       high = (high + (known[at + 1] as number)) | 0
     }
-    const known = this.#envelopes.upTo(this.#setting.world.envelopes.count - 1)
-    const { links } = this.#setting.world
+    const known = this.#envelopes.upTo(this.#setup.world.envelopes.count - 1)
+    const { links } = this.#setup.world
     const first = start + envelopeWords
     let position = 0
     for (let word = first; word < start + length; word += 1) {
@@ -118,8 +118,8 @@ export class Fingerprints<N extends AnyNode> {
   }
 
   #localBytes(node: number, id: number): Uint8Array {
-    const { world } = this.#setting
-    const explored = this.#setting.nodes[node] as ExploredNode<N>
+    const { world } = this.#setup
+    const explored = this.#setup.nodes[node] as ExploredNode<N>
     const { state: operations, schema } = explored.nodeClass
     const hashes = this.#envelopes.upTo(world.envelopes.count - 1)
     const writer = this.#begin(parts.node, node)
@@ -146,17 +146,17 @@ export class Fingerprints<N extends AnyNode> {
   }
 
   #envelopeBytes(id: number): Uint8Array {
-    const { envelopes } = this.#setting.world
+    const { envelopes } = this.#setup.world
     const writer = this.#begin(parts.envelope, 0)
     writer.natural(envelopes.from(id))
     writer.natural(envelopes.to(id))
-    const message = this.#setting.nodeClass.schema.message as Type<unknown>
+    const message = this.#setup.nodeClass.schema.message as Type<unknown>
     message.write(writer, envelopes.message(id))
     return writer.finish()
   }
 
   #historyBytes(id: number): Uint8Array {
-    writePlain(this.#begin(parts.history, 0), this.#setting.histories?.at(id))
+    writePlain(this.#begin(parts.history, 0), this.#setup.histories?.at(id))
     return this.#writer.finish()
   }
 

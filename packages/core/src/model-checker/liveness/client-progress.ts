@@ -3,7 +3,7 @@ import { plainValueWords } from '../../checkers/specification/request-text.ts'
 import { promisesResults } from '../../checkers/standard-properties.ts'
 import type { AnyNode, Protocol } from '../../model/index.ts'
 import { crash, localEvent } from '../node/local-event.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { initialStateOf } from '../states/initial-state.ts'
 import { type SentRequest, specificationStateIn } from '../world/specification-history.ts'
 import { FairRun } from './fair-run.ts'
@@ -19,7 +19,7 @@ import { livenessBoundMicros, type Progress, quickEffort, Stalls } from './stall
 export class ClientProgress<N extends AnyNode> {
   /** The sets of stopped and Byzantine nodes without which no progress was demanded. */
   readonly neededNodes: number[][] = []
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #retries: boolean
   readonly #isPromised: boolean
   /** By history. */
@@ -27,14 +27,14 @@ export class ClientProgress<N extends AnyNode> {
   /** By the list of nodes that stay down. */
   readonly #startsWithout = new Map<string, boolean>()
 
-  constructor(protocol: Protocol<N>, setting: Setting<N>) {
-    this.#setting = setting
+  constructor(protocol: Protocol<N>, setup: SearchSetup<N>) {
+    this.#setup = setup
     this.#retries = retries(protocol as never)
     this.#isPromised =
       promisesResults(protocol as never) &&
-      setting.specification?.hasModel === true &&
+      setup.specification?.hasModel === true &&
       // A fair run does not keep the rounds on which a synchronous protocol relies.
-      setting.timing !== 'lockstep'
+      setup.timing !== 'lockstep'
   }
 
   /** Progress as the conditions of a goal. They do not ask the model, which takes much longer. */
@@ -76,13 +76,13 @@ export class ClientProgress<N extends AnyNode> {
 
   /** A lease never ends on a clock that stands still. */
   #isDecidable(): boolean {
-    const { hasReadClock, clock } = this.#setting.world
+    const { hasReadClock, clock } = this.#setup.world
     return this.#isPromised && !(hasReadClock && clock === 'still')
   }
 
   /** The latest request of each client, if it has no result. */
   #unansweredIn(history: number): readonly SentRequest[] {
-    const { clients } = this.#setting
+    const { clients } = this.#setup
     this.#unanswered[history] ??= (clients?.ids ?? [])
       .flatMap((client) => clients?.sentBy(client, history).at(-1) ?? [])
       .filter(({ results }) => results.length === 0)
@@ -95,7 +95,7 @@ export class ClientProgress<N extends AnyNode> {
     { history = 0 }: VisibleState,
     test: 'seemsToWait' | 'mustWait',
   ): boolean {
-    const { clients, specification, histories } = this.#setting
+    const { clients, specification, histories } = this.#setup
     const sent = clients?.sentBy(request.client, history) ?? []
     const since = sent.filter(({ sequence }) => sequence >= request.sequence)
     if (since.some(({ results }) => results.length > 0)) return true
@@ -105,7 +105,7 @@ export class ClientProgress<N extends AnyNode> {
 
   /** Unless its roles say so, a protocol need not outlast a node without which it never answers: a fixed leader. */
   #startsWithoutAbsentNodes({ locals }: VisibleState): boolean {
-    const { world, nodes, bounds, byzantine, roleFaults } = this.#setting
+    const { world, nodes, bounds, byzantine, roleFaults } = this.#setup
     const stopped = world.nodes.filter(
       (slot) => bounds.restarts === 0 && !nodes[slot]?.isUp(locals[slot] as number),
     )
@@ -120,9 +120,9 @@ export class ClientProgress<N extends AnyNode> {
   }
 
   #answersWithout(stopped: readonly number[]): boolean {
-    const initial = initialStateOf(this.#setting)
+    const initial = initialStateOf(this.#setup)
     if ('thrown' in initial) return false
-    const run = new FairRun(this.#setting, initial)
+    const run = new FairRun(this.#setup, initial)
     for (const slot of stopped) run.take({ slot, event: localEvent(crash, 0) })
     const anyResult: Progress = {
       isState: () => false,
@@ -134,7 +134,7 @@ export class ClientProgress<N extends AnyNode> {
       clients: 'continue',
     }
     const start = { locals: run.locals, inFlight: initial.inFlight, history: run.history }
-    return new Stalls(this.#setting).mayProgress(start, anyResult, quickEffort)
+    return new Stalls(this.#setup).mayProgress(start, anyResult, quickEffort)
   }
 
   #missedText(owed: readonly SentRequest[]): string {

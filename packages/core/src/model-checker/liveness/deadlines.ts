@@ -1,6 +1,6 @@
 import { type AnyNode, type Micros, microsPerSecond } from '../../model/index.ts'
 import { argumentOf, kindOf } from '../node/local-event.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { ContinuedStep, Turn } from './fair-run.ts'
 
 const isBlock = ({ event }: Turn) => kindOf(event) === 'mine'
@@ -17,7 +17,7 @@ export class Deadlines<N extends AnyNode> {
   /** By slot: its timers, and then its next block. */
   readonly #dueMicros: (Micros | undefined)[] = []
 
-  constructor({ world, nodes, globalClock }: Setting<N>, locals: readonly number[]) {
+  constructor({ world, nodes, globalClock }: SearchSetup<N>, locals: readonly number[]) {
     this.#timers = world.timers.length
     this.#blockMicros = world.blockIntervalMicros * world.nodes.length
     for (const [slot, node] of globalClock ? nodes.entries() : []) {

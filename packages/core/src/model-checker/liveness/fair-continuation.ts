@@ -1,6 +1,6 @@
 import { Random } from '../../model/index.ts'
 import type { AnyNode } from '../../model/machine.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import {
   type ClientBehaviour,
@@ -42,7 +42,7 @@ export interface LoopingSteps {
  * random order.
  */
 export class FairContinuation<N extends AnyNode> {
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #isGoal: (state: VisibleState) => boolean
   readonly #maxSteps: number
   readonly #turns: readonly Turn[]
@@ -52,20 +52,20 @@ export class FairContinuation<N extends AnyNode> {
   readonly #distances: (number | undefined)[] = []
   #isRoundRobinFirst = true
 
-  constructor(setting: Setting<N>, isGoal: (state: VisibleState) => boolean, maxSteps: number) {
-    this.#setting = setting
+  constructor(setup: SearchSetup<N>, isGoal: (state: VisibleState) => boolean, maxSteps: number) {
+    this.#setup = setup
     this.#isGoal = isGoal
     this.#maxSteps = maxSteps
-    this.#turns = turnsOf(setting)
+    this.#turns = turnsOf(setup)
   }
 
   /** Reports the round-robin run, unless it is too long and a random one reaches the goal. */
   from(start: Situation): Continuation {
-    const roundRobin = () => this.#roundRobin(new FairRun(this.#setting, start))
+    const roundRobin = () => this.#roundRobin(new FairRun(this.#setup, start))
     const first = this.#isRoundRobinFirst ? roundRobin() : undefined
     if (first && first.kind !== 'long') return first
     for (let seed = 1; seed <= randomRuns; seed += 1) {
-      const steps = this.#randomRun(new FairRun(this.#setting, start), new Random(seed))
+      const steps = this.#randomRun(new FairRun(this.#setup, start), new Random(seed))
       if (steps === undefined) continue
       // Round robin probably fails from other states too, and takes long to do so.
       this.#isRoundRobinFirst = false
@@ -81,7 +81,7 @@ export class FairContinuation<N extends AnyNode> {
   ): LoopingSteps & Pick<Continuation, 'kind'> {
     const steps: ContinuedStep[] = []
     const lengths = new Map<number, number>()
-    const run = new FairRun(this.#setting, start, clients)
+    const run = new FairRun(this.#setup, start, clients)
     run.onStep = (step) => steps.push(step)
     let lasso: number | undefined
     const { kind } = this.#roundRobin(run, (id) => {
@@ -143,7 +143,7 @@ export class FairContinuation<N extends AnyNode> {
     const words = this.#quiescent.reserve(locals.length + 2)
     words.set(locals, this.#quiescent.end)
     words[this.#quiescent.end + locals.length] = nextTurn
-    words[this.#quiescent.end + locals.length + 1] = this.#setting.specification ? history : 0
+    words[this.#quiescent.end + locals.length + 1] = this.#setup.specification ? history : 0
     return this.#quiescent.enter(locals.length + 2)
   }
 }

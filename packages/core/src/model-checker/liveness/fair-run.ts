@@ -14,7 +14,7 @@ import {
   timeout,
 } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateSpace } from '../states/state-space.ts'
 
 /** A global state, as far as the rest of a run without bounds depends on it. */
@@ -30,14 +30,14 @@ export interface Situation {
 
 /** The crashed nodes without which a declared goal must be reached from this state. */
 export function stayingDownForGoals<N extends AnyNode>(
-  { roleFaults, toleratedCrashes }: Setting<N>,
+  { roleFaults, toleratedCrashes }: SearchSetup<N>,
   locals: readonly number[],
 ): readonly number[] {
   return (roleFaults ?? toleratedCrashes)?.stayingDown(locals) ?? []
 }
 
 export function situationOf<N extends AnyNode>(
-  { nodes }: Setting<N>,
+  { nodes }: SearchSetup<N>,
   space: StateSpace<N>,
   state: number,
 ): Situation {
@@ -92,7 +92,7 @@ export class FairRun<N extends AnyNode> {
   onStep: ((step: ContinuedStep) => void) | undefined = undefined
   /** Selects the outcome of a step that draws random numbers, and a client's new command. */
   choose: (outcomes: number) => number = () => 0
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #queue: number[]
   readonly #stayingDown: readonly number[]
   readonly #behaviour: ClientBehaviour
@@ -103,16 +103,16 @@ export class FairRun<N extends AnyNode> {
   readonly #requests: number[] = []
 
   constructor(
-    setting: Setting<N>,
+    setup: SearchSetup<N>,
     { locals, inFlight, history = 0, stayingDown }: Situation,
     behaviour: ClientBehaviour = 'finish',
   ) {
     this.#behaviour = behaviour
     this.history = history
-    this.#setting = setting
+    this.#setup = setup
     this.locals = [...locals]
     this.#queue = [...inFlight]
-    this.#stayingDown = stayingDown ?? setting.roleFaults?.stayingDown(locals) ?? []
+    this.#stayingDown = stayingDown ?? setup.roleFaults?.stayingDown(locals) ?? []
   }
 
   /** Performs the next delivery, sync or restart. Returns false if there is none. */
@@ -145,9 +145,9 @@ export class FairRun<N extends AnyNode> {
     const hasEffect = next !== before || sent.length + outputs.length + replies.length > 0
     this.thrown = outcome.thrown
     this.locals[slot] = next
-    this.#setting.globalClock?.advance(this.#setting.nodes, this.locals, 0, slot, before)
+    this.#setup.globalClock?.advance(this.#setup.nodes, this.locals, 0, slot, before)
     addAll(this.#queue, sent)
-    const { specification, histories } = this.#setting
+    const { specification, histories } = this.#setup
     if (specification && histories && this.thrown === undefined) {
       const received = kindOf(event) === 'deliver' ? argumentOf(event) : -1
       this.history = histories.after(this.history, this.#node(slot).self, received, outcome)
@@ -164,7 +164,7 @@ export class FairRun<N extends AnyNode> {
   /** The events among which a turn chooses. */
   #eventsOf({ slot: server, event, client }: Turn): LocalEvent[] {
     if (client === undefined) return [event]
-    const { clients } = this.#setting
+    const { clients } = this.#setup
     const askedAt = this.#askedAt[client] ?? 0
     const mayBackOff = this.#behaviour !== 'finish' && this.#timeouts > askedAt
     if (!clients || (!mayBackOff && this.#requests[client] === maxRequestsPerClient)) return []
@@ -185,7 +185,7 @@ export class FairRun<N extends AnyNode> {
   }
 
   #restartOne(): boolean {
-    if (this.#setting.bounds.restarts === 0) return false
+    if (this.#setup.bounds.restarts === 0) return false
     const slot = this.locals.findIndex(
       (_, at) => !this.#isUp(at) && !this.#stayingDown.includes(at),
     )
@@ -196,7 +196,7 @@ export class FairRun<N extends AnyNode> {
   #deliverNext(): boolean {
     const envelope = this.#queue.shift()
     if (envelope === undefined) return false
-    const { envelopes } = this.#setting.world
+    const { envelopes } = this.#setup.world
     const slot = envelopes.to(envelope)
     if (this.#isCorrect(slot) && this.#isCorrect(envelopes.from(envelope)) && this.#isUp(slot))
       this.take({ slot, event: localEvent(deliver, envelope) })
@@ -213,7 +213,7 @@ export class FairRun<N extends AnyNode> {
   }
 
   #isCorrect(slot: number): boolean {
-    return !this.#setting.byzantine.includes(this.#node(slot).self)
+    return !this.#setup.byzantine.includes(this.#node(slot).self)
   }
 
   #isUp(slot: number): boolean {
@@ -221,7 +221,7 @@ export class FairRun<N extends AnyNode> {
   }
 
   #node(slot: number): ExploredNode<N> {
-    return this.#setting.nodes[slot] as ExploredNode<N>
+    return this.#setup.nodes[slot] as ExploredNode<N>
   }
 }
 
@@ -232,7 +232,7 @@ export function turnsOf<N extends AnyNode>({
   clients,
   commands: given,
   isRetried,
-}: Setting<N>): Turn[] {
+}: SearchSetup<N>): Turn[] {
   // A correct node's slot is its id.
   const slots = world.nodes.filter((node) => !byzantine.includes(node))
   const own = [...world.timers.map((_, timer) => localEvent(timeout, timer)), localEvent(mine, 0)]

@@ -63,17 +63,17 @@ export class GoalCheck<N extends AnyNode> {
     this.#protocol = protocol
     this.#maxSteps = this.#staysTrue ? staysTrueFactor * maxSteps : maxSteps
     this.#graph = exploration.graph()
-    const { setting, space } = this.#graph
+    const { setup, space } = this.#graph
     if (goal === 'progress') {
-      const clients = new ClientProgress(protocol, setting)
+      const clients = new ClientProgress(protocol, setup)
       this.#conditions = clients
       this.#demand = (state) => clients.from(state)
     } else {
-      this.#conditions = new GoalConditions(setting, goal)
-      const progress = progressTowards(this.#conditions, setting)
+      this.#conditions = new GoalConditions(setup, goal)
+      const progress = progressTowards(this.#conditions, setup)
       this.#demand = () => progress
     }
-    this.#stalls = new Stalls(setting)
+    this.#stalls = new Stalls(setup)
     this.#components = new Components(
       space.states.count,
       (state, visit) => this.#expand(state, visit),
@@ -128,20 +128,20 @@ export class GoalCheck<N extends AnyNode> {
   }
 
   #continueFrom(state: number): void {
-    const { setting, space } = this.#graph
-    const start = situationOf(setting, space, state)
+    const { setup, space } = this.#graph
+    const start = situationOf(setup, space, state)
     this.#continueRun(state, { ...start, stayingDown: this.#stayingDownIn(start.locals) })
     // If the bound on restarts is used up, the graph lacks the state after the next restart.
-    const mayLackRestart = !setting.roleFaults && setting.budgets.restarts.word !== undefined
+    const mayLackRestart = !setup.roleFaults && setup.budgets.restarts.word !== undefined
     if (mayLackRestart && !this.#violation) this.#continueRun(state, start)
   }
 
   /** Without roles, only a declared goal must outlast nodes that could restart. */
   #stayingDownIn(locals: readonly number[]): readonly number[] | undefined {
-    const { setting } = this.#graph
+    const { setup } = this.#graph
     return this.#conditions instanceof GoalConditions
-      ? stayingDownForGoals(setting, locals)
-      : setting.roleFaults?.stayingDown(locals)
+      ? stayingDownForGoals(setup, locals)
+      : setup.roleFaults?.stayingDown(locals)
   }
 
   #continueRun(state: number, start: Situation): void {
@@ -158,8 +158,8 @@ export class GoalCheck<N extends AnyNode> {
   }
 
   #valuesAt(state: number) {
-    const { setting, space } = this.#graph
-    const locals = setting.world.nodes.map((slot) => space.local(state, slot))
+    const { setup, space } = this.#graph
+    const locals = setup.world.nodes.map((slot) => space.local(state, slot))
     const { whenever, eventually } = this.#conditions.at({ locals, history: space.history(state) })
     return {
       whenever: whenever && this.#isWithinModel(state, locals),
@@ -169,13 +169,13 @@ export class GoalCheck<N extends AnyNode> {
 
   /** A world may have more faults than the protocol promises to outlast, since they do not concern safety. */
   #isWithinModel(state: number, locals: readonly number[]): boolean {
-    const { space, setting } = this.#graph
-    const { budgets, byzantine, nodes, roleFaults } = setting
+    const { space, setup } = this.#graph
+    const { budgets, byzantine, nodes, roleFaults } = setup
     const { channels, resilience } = this.#protocol
     if (!channelFaultsOf({ channels }).lose && space.used(state, budgets.losses) > 0) return false
-    const down = setting.world.nodes.filter((slot) => !nodes[slot]?.isUp(locals[slot] as number))
+    const down = setup.world.nodes.filter((slot) => !nodes[slot]?.isUp(locals[slot] as number))
     if (roleFaults) return roleFaults.promisesProgress(locals) && this.#outlastsCrashes(state, down)
-    const recovers = recoversFromDisk(this.#protocol) && setting.bounds.restarts !== 0
+    const recovers = recoversFromDisk(this.#protocol) && setup.bounds.restarts !== 0
     const crashed = recovers ? 0 : Math.max(down.length, space.used(state, budgets.crashes))
     return crashed + byzantine.nodes.length <= resilience.maximumFaulty(locals.length)
   }
@@ -183,30 +183,30 @@ export class GoalCheck<N extends AnyNode> {
   /** With roles, a model demands progress only if the roles tolerate the nodes that have lost their state. */
   #outlastsCrashes(state: number, down: readonly number[]): boolean {
     if (this.#conditions instanceof GoalConditions) return true
-    const { space, setting } = this.#graph
-    const { length } = setting.world.nodes
-    const restarts = space.used(state, setting.budgets.crashes) - down.length
+    const { space, setup } = this.#graph
+    const { length } = setup.world.nodes
+    const restarts = space.used(state, setup.budgets.crashes) - down.length
     const up = nodesThat('recover', this.#protocol, length).filter((node) => !down.includes(node))
     // A state does not tell which nodes have restarted. The nodes of a role are adjacent, so this tries each role.
     return [...up.keys(), up.length].every((first) => {
       const crashed = [...down, ...up.slice(first, first + restarts)]
       const faulty = faultyAfterCrash(this.#protocol as never, length, crashed)
-      return tolerates(this.#protocol, length, [...setting.byzantine.nodes, ...faulty])
+      return tolerates(this.#protocol, length, [...setup.byzantine.nodes, ...faulty])
     })
   }
 
   /** Visits the successors of an open state that are open too or satisfy the goal, by events that cannot be withheld. */
   #expand(state: number, visit: (next: number) => void): void {
-    const { setting, space } = this.#graph
+    const { setup, space } = this.#graph
     const { whenever, eventually } = this.#valuesAt(state)
     if (!whenever || eventually || !this.#graph.isExplored(state)) return
     const successors: number[] = []
     const stayingDown = this.#stayingDownIn(
-      setting.world.nodes.map((slot) => space.local(state, slot)),
+      setup.world.nodes.map((slot) => space.local(state, slot)),
     )
     const reached = (next: number) => {
       const [slot, event] = space.localStep()
-      if (typeof event === 'string' || needsByzantineNode(setting, space)) return
+      if (typeof event === 'string' || needsByzantineNode(setup, space)) return
       if (kindOf(event) === 'restart' && stayingDown?.includes(slot)) return
       // Clients start nothing new. What they must finish is left to the runs beyond the bounds.
       if (kindOf(event) !== 'crash' && kindOf(event) !== 'propose') successors.push(next)

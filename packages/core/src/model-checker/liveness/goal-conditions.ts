@@ -1,5 +1,5 @@
 import type { AnyNode, Goal, GoalView, LivenessGoal, NodeId } from '../../model/index.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import { specificationStateIn } from '../world/specification-history.ts'
 import type { Situation } from './fair-run.ts'
@@ -9,7 +9,7 @@ export type VisibleState = Pick<Situation, 'locals' | 'history'>
 
 /** The correct nodes that are up. */
 function liveNodes<N extends AnyNode>(
-  { world, byzantine, nodes }: Setting<N>,
+  { world, byzantine, nodes }: SearchSetup<N>,
   locals: readonly number[],
 ): Map<NodeId, N> {
   const live = new Map<NodeId, N>()
@@ -24,7 +24,7 @@ function liveNodes<N extends AnyNode>(
 
 /** Evaluates the conditions of a goal, once for each distinct view. */
 export class GoalConditions<N extends AnyNode> {
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #goal: LivenessGoal<N>
   /** The index of the goal's state in a history; −1 if it has none. */
   readonly #stateIndex: number
@@ -32,10 +32,10 @@ export class GoalConditions<N extends AnyNode> {
   /** By view. */
   readonly #values: { readonly whenever: boolean; readonly eventually: boolean }[] = []
 
-  constructor(setting: Setting<N>, goal: LivenessGoal<N>) {
-    this.#setting = setting
+  constructor(setup: SearchSetup<N>, goal: LivenessGoal<N>) {
+    this.#setup = setup
     this.#goal = goal
-    this.#stateIndex = setting.specification?.indexOf(goal.property) ?? -1
+    this.#stateIndex = setup.specification?.indexOf(goal.property) ?? -1
   }
 
   get staysTrue(): boolean {
@@ -46,7 +46,7 @@ export class GoalConditions<N extends AnyNode> {
     readonly whenever: boolean
     readonly eventually: boolean
   } {
-    const { nodes, world } = this.#setting
+    const { nodes, world } = this.#setup
     const { length } = world.nodes
     const words = this.#views.reserve(length + 1)
     const { end } = this.#views
@@ -55,7 +55,7 @@ export class GoalConditions<N extends AnyNode> {
     words[end + length] = this.#stateIndex < 0 ? 0 : history
     const id = this.#views.enter(length + 1)
     this.#values[id] ??= this.#evaluate({
-      nodes: liveNodes(this.#setting, locals),
+      nodes: liveNodes(this.#setup, locals),
       roles: world.roles,
       state: this.#stateIn(history),
     })
@@ -64,7 +64,7 @@ export class GoalConditions<N extends AnyNode> {
 
   #stateIn(history: number): unknown {
     if (this.#stateIndex < 0) return this.#goal.initial ?? {}
-    return specificationStateIn(this.#setting.histories?.at(history)).states[this.#stateIndex]
+    return specificationStateIn(this.#setup.histories?.at(history)).states[this.#stateIndex]
   }
 
   #evaluate(view: GoalView<N>) {
@@ -78,8 +78,8 @@ export class GoalConditions<N extends AnyNode> {
 }
 
 /** Whether the correct nodes that are up have reached a goal that depends on them alone. */
-export function goalTest<N extends AnyNode>(setting: Setting<N>, goal: Goal<N>) {
+export function goalTest<N extends AnyNode>(setup: SearchSetup<N>, goal: Goal<N>) {
   const eventually = ({ nodes }: GoalView<N>) => goal.reached(nodes)
-  const conditions = new GoalConditions(setting, { property: goal.property, eventually })
+  const conditions = new GoalConditions(setup, { property: goal.property, eventually })
   return (state: VisibleState) => conditions.at(state).eventually
 }

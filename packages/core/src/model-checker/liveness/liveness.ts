@@ -5,7 +5,7 @@ import { verdictOfSearch } from '../../model/verdict.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, kindOf } from '../node/local-event.ts'
 import type { Exploration } from '../search/exploration.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateGraph } from '../states/state-graph.ts'
 import type { StateSpace } from '../states/state-space.ts'
 import type { Step } from '../world/step.ts'
@@ -112,22 +112,22 @@ export class LivenessCheck<N extends AnyNode> {
   constructor(exploration: Exploration<N>, goal: Goal<N>, maxSteps: number = defaultMaxSteps) {
     this.#goal = goal
     this.#graph = exploration.graph()
-    const { setting, space } = this.#graph
-    if (setting.symmetry || setting.reduction !== 'none') {
+    const { setup, space } = this.#graph
+    if (setup.symmetry || setup.reduction !== 'none') {
       throw new RangeError(
         'liveness checking needs the full state graph: turn off symmetry and partial-order reduction',
       )
     }
-    const isReached = goalTest(setting, goal)
+    const isReached = goalTest(setup, goal)
     const isGoal = (state: number) =>
-      isReached({ locals: setting.world.nodes.map((slot) => space.local(state, slot)) })
+      isReached({ locals: setup.world.nodes.map((slot) => space.local(state, slot)) })
     const successors = (state: number, visit: (next: number) => void): void => {
       if (this.#graph.isExplored(state)) this.#expandFairly(state, visit)
     }
     this.#components = exploration.result().complete
       ? new Components(space.states.count, successors, isGoal)
       : undefined
-    this.#continuation = new FairContinuation(setting, isReached, maxSteps)
+    this.#continuation = new FairContinuation(setup, isReached, maxSteps)
   }
 
   /** Visits up to this many states, or continues up to this many runs. Returns whether work remains. */
@@ -143,7 +143,7 @@ export class LivenessCheck<N extends AnyNode> {
     for (let done = 0; done < states && this.#continued < deadEnds.length; done += 1) {
       const component = deadEnds[this.#continued] as Component
       const end = this.#continuation.from(
-        situationOf(this.#graph.setting, this.#graph.space, component.first),
+        situationOf(this.#graph.setup, this.#graph.space, component.first),
       )
       this.#continued += 1
       if (end.kind !== 'reached') {
@@ -191,9 +191,9 @@ export class LivenessCheck<N extends AnyNode> {
 
   /** Visits the successors by the transitions that need no Byzantine node. */
   #expandFairly(state: number, visit: (next: number) => void): void {
-    const { setting, space } = this.#graph
+    const { setup, space } = this.#graph
     const reached = (next: number) => {
-      if (!needsByzantineNode(setting, space)) visit(next)
+      if (!needsByzantineNode(setup, space)) visit(next)
     }
     space.expand(state, { reached, threw: () => {} })
   }
@@ -265,7 +265,7 @@ function describe({ kind, steps, thrown }: Continuation, cycle: readonly Step[])
 
 /** Whether the transition being visited is a step of a Byzantine node, or delivers a message from one. */
 export function needsByzantineNode<N extends AnyNode>(
-  { byzantine, world, nodes }: Setting<N>,
+  { byzantine, world, nodes }: SearchSetup<N>,
   space: StateSpace<N>,
 ): boolean {
   if (byzantine.nodes.length === 0) return false

@@ -10,7 +10,7 @@ import { isBuiltIn } from '../../model/built-in-parts.ts'
 import { refusalReasonOf } from '../../model/chain-state.ts'
 import type { AnyNode, NodeId, Protocol } from '../../model/index.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { initialStateOf } from '../states/initial-state.ts'
 import { ClientProgress } from './client-progress.ts'
 import type { ContinuedStep } from './fair-run.ts'
@@ -41,7 +41,7 @@ export function isDeclaredGoal<N extends AnyNode>(
 export function isClientProgress<N extends AnyNode>(
   protocol: Protocol<N>,
   property: string,
-  { clients }: Setting<N>,
+  { clients }: SearchSetup<N>,
 ): boolean {
   return property === 'progress' && clients !== undefined && promisesResults(protocol as never)
 }
@@ -76,17 +76,17 @@ const answeredClients = ({ replies }: Results) =>
 const committedClients = ({ outputs }: Results) =>
   outputs.flatMap((one) => (one.kind === 'committed' && one.request ? one.request.client : []))
 
-function fairRunWords<N extends AnyNode>({ byzantine }: Setting<N>): string {
+function fairRunWords<N extends AnyNode>({ byzantine }: SearchSetup<N>): string {
   return `a fair run from there${byzantine.nodes.length > 0 ? ', in which the Byzantine nodes are silent,' : ''}`
 }
 
 /** What a run must achieve once a goal is demanded. */
 export function progressTowards<N extends AnyNode>(
   conditions: GoalConditions<N>,
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
 ): Progress {
   const isState = (state: VisibleState) => conditions.at(state).eventually
-  const run = fairRunWords(setting)
+  const run = fairRunWords(setup)
   const missed = `the goal has not been reached, and ${run} does not reach it`
   const progress = { isState, watch: () => () => false, missed, minMicros: livenessBoundMicros }
   if (!conditions.staysTrue) return progress
@@ -103,42 +103,42 @@ export type Demand = (state: VisibleState, past: () => readonly PastStep[]) => P
 export function demandOf<N extends AnyNode>(
   protocol: Protocol<N>,
   property: string,
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
 ): Demand {
   const goal = goalNamed(protocol, property)
   const { eventually } = protocol
   if (goal) {
-    const conditions = new GoalConditions(setting, goal)
-    const progress = progressTowards(conditions, setting)
+    const conditions = new GoalConditions(setup, goal)
+    const progress = progressTowards(conditions, setup)
     return (state) => (conditions.at(state).whenever ? progress : undefined)
   }
   if (eventually?.property === property) {
-    const missed = `the goal has not been reached, and ${fairRunWords(setting)} does not reach it`
-    const progress = { isState: goalTest(setting, eventually), watch: () => () => false, missed }
+    const missed = `the goal has not been reached, and ${fairRunWords(setup)} does not reach it`
+    const progress = { isState: goalTest(setup, eventually), watch: () => () => false, missed }
     return () => progress
   }
-  if (isClientProgress(protocol, property, setting)) {
-    const clients = new ClientProgress(protocol, setting)
+  if (isClientProgress(protocol, property, setup)) {
+    const clients = new ClientProgress(protocol, setup)
     return (state) => clients.from(state)
   }
-  return (state, past) => standardProgress(protocol, property, setting, state, past())
+  return (state, past) => standardProgress(protocol, property, setup, state, past())
 }
 
 /** For all but termination the least will do, such as one more committed request. */
 function standardProgress<N extends AnyNode>(
   protocol: Protocol<N>,
   property: string,
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   state: VisibleState,
   past: readonly PastStep[],
 ): Progress | undefined {
-  if (property === 'termination') return termination(setting, state, past)
+  if (property === 'termination') return termination(setup, state, past)
   const { shape } = protocol
-  const run = fairRunWords(setting)
-  const base = { isState: () => false, ...(shape === 'chain' && chainRunLimits(setting)) }
+  const run = fairRunWords(setup)
+  const base = { isState: () => false, ...(shape === 'chain' && chainRunLimits(setup)) }
   const clientsOf = shape === 'log' ? committedClients : answeredClients
   const served = new Set([undefined, ...past.flatMap(clientsOf)])
-  const waiting = setting.commands
+  const waiting = setup.commands
     .flatMap((one) => ('kind' in one && !served.has(one.request?.client) ? [one.kind] : []))
     .filter((kind) => kind !== 'read' && kind !== 'other')
   const serves = (step: ContinuedStep) => clientsOf(step.outcome).some((one) => !served.has(one))
@@ -163,20 +163,20 @@ function standardProgress<N extends AnyNode>(
       // Its last block may be under way already, and no other need follow.
       if (isOnDemand && past.some(heightOf)) return undefined
       const missed = `${run} never brings all nodes onto one chain`
-      return { ...base, watch: () => commonBlockTest(setting), missed }
+      return { ...base, watch: () => commonBlockTest(setup), missed }
     }
   }
 }
 
 /** Every correct node that is up must decide. */
 function termination<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   { locals }: VisibleState,
   past: readonly PastStep[],
 ): Progress | undefined {
-  const { world, byzantine, nodes, bounds, commands, roleFaults } = setting
+  const { world, byzantine, nodes, bounds, commands, roleFaults } = setup
   const stayingDown = roleFaults?.stayingDown(locals) ?? []
-  const deciders = [...openingDeciders(setting), ...past.filter(decides).map(({ node }) => node)]
+  const deciders = [...openingDeciders(setup), ...past.filter(decides).map(({ node }) => node)]
   const waiting = world.nodes.filter(
     (node) =>
       !byzantine.includes(node) &&
@@ -185,7 +185,7 @@ function termination<N extends AnyNode>(
       (bounds.restarts !== 0 || nodes[node]?.isUp(locals[node] as number)),
   )
   if (waiting.length === 0 || (commands.length === 0 && deciders.length === 0)) return undefined
-  const run = fairRunWords(setting)
+  const run = fairRunWords(setup)
   const missed =
     deciders.length === 0
       ? `no correct node has decided, and in ${run} not all of them do`
@@ -199,13 +199,13 @@ function termination<N extends AnyNode>(
 }
 
 /** The correct nodes that decide before the first step of a run. */
-function openingDeciders<N extends AnyNode>(setting: Setting<N>): readonly NodeId[] {
-  const first = initialStateOf(setting)
-  return 'thrown' in first ? [] : first.deciders.filter((node) => !setting.byzantine.includes(node))
+function openingDeciders<N extends AnyNode>(setup: SearchSetup<N>): readonly NodeId[] {
+  const first = initialStateOf(setup)
+  return 'thrown' in first ? [] : first.deciders.filter((node) => !setup.byzantine.includes(node))
 }
 
 /** The states of a chain grow with every block, so its fair runs must be shorter. */
-function chainRunLimits<N extends AnyNode>({ world, globalClock }: Setting<N>) {
+function chainRunLimits<N extends AnyNode>({ world, globalClock }: SearchSetup<N>) {
   const minMicros = minStallIntervals * world.blockIntervalMicros
   return {
     maxSteps: chainRunSteps,
@@ -236,7 +236,7 @@ function growthTest(height: number, isDone: (step: ContinuedStep) => boolean) {
 }
 
 /** Watches a fair run until every correct node that is up has adopted the same block in it. */
-function commonBlockTest<N extends AnyNode>({ world, byzantine, nodes }: Setting<N>) {
+function commonBlockTest<N extends AnyNode>({ world, byzantine, nodes }: SearchSetup<N>) {
   const adopters = new Map<string, Set<number>>()
   return ({ slot, outcome, locals }: ContinuedStep) =>
     outcome.outputs

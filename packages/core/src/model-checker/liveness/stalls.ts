@@ -1,6 +1,6 @@
 import { type AnyNode, mix, mixText, Random } from '../../model/index.ts'
 import { argumentOf, kindOf } from '../node/local-event.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { Deadlines } from './deadlines.ts'
 import { FairContinuation, type LoopingSteps } from './fair-continuation.ts'
 import {
@@ -72,13 +72,13 @@ export class Stalls<N extends AnyNode> {
   steps = 0
   /** The steps of the longest run that has made progress. */
   maxRunSteps = 0
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #timers: readonly Turn[]
   readonly #retries: readonly Turn[]
 
-  constructor(setting: Setting<N>) {
-    const turns = turnsOf(setting)
-    this.#setting = setting
+  constructor(setup: SearchSetup<N>) {
+    const turns = turnsOf(setup)
+    this.#setup = setup
     this.#timers = turns.filter(({ event }) => kindOf(event) !== 'propose')
     this.#retries = turns.filter(({ event }) => kindOf(event) === 'propose')
   }
@@ -110,7 +110,7 @@ export class Stalls<N extends AnyNode> {
     const needsExactLoop = patient === 'out of steps'
     if (needsExactLoop && progress.maxSteps !== undefined) return 'undecided'
     const fair = new FairContinuation(
-      this.#setting,
+      this.#setup,
       progress.staysTrue ? () => false : progress.isState,
       progress.maxSteps ?? roundRobinSteps,
     )
@@ -147,13 +147,13 @@ export class Stalls<N extends AnyNode> {
   ): 'progress' | 'stall' | 'out of steps' {
     const isProgress = progress.watch()
     const random = new Random(seed)
-    const run = new FairRun(this.#setting, start, progress.clients)
-    const deadlines = new Deadlines(this.#setting, start.locals)
+    const run = new FairRun(this.#setup, start, progress.clients)
+    const deadlines = new Deadlines(this.#setup, start.locals)
     let hasProgress = false
     let streak: TrueStreak | undefined
     const observe = () => {
       if (!progress.isState(run)) streak = undefined
-      else if (progress.staysTrue) streak ??= new TrueStreak(this.#setting.world.nodes.length)
+      else if (progress.staysTrue) streak ??= new TrueStreak(this.#setup.world.nodes.length)
       else hasProgress = true
     }
     observe()
@@ -200,7 +200,7 @@ export class Stalls<N extends AnyNode> {
 
   /** Finds the shortest sequence of events that the second half of the run repeats, whatever their contents. */
   #firstLoop(steps: readonly ContinuedStep[]): LoopingSteps | undefined {
-    const { envelopes, commands } = this.#setting.world
+    const { envelopes, commands } = this.#setup.world
     const events = steps.map(({ slot, event }) => {
       // Each request that a client chooses is a new event.
       if (kindOf(event) === 'propose' && argumentOf(event) >= commands.length) return mix(slot, -1)

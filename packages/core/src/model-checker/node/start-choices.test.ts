@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { machine, natural, union } from '../../model/index.ts'
 import { defineProtocol } from '../../user-protocols/define-protocol.ts'
 import { upgradeCounterexample } from '../counterexample/upgrade-counterexample.ts'
-import { settingOf } from '../setup/setting.ts'
+import { searchSetupOf } from '../setup/search-setup.ts'
 import { worldOptions } from '../setup/world-options.ts'
 
 class Picker extends machine({
@@ -23,7 +23,7 @@ class Picker extends machine({
 }
 
 const protocol = defineProtocol({ name: 'picker', family: 'crash', shape: 'none', node: Picker })
-const [node] = settingOf(worldOptions(protocol, { name: 'any', nodes: 3 })).nodes
+const [node] = searchSetupOf(worldOptions(protocol, { name: 'any', nodes: 3 })).nodes
 const itemAfter = (choice: number) => node?.node(node.start(choice).next)?.item
 
 test('a start can choose every item of a list', () => {

@@ -9,7 +9,7 @@ import {
   propose,
 } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { BoundedEvents } from '../states/bounded-events.ts'
 import { isTransition } from '../states/is-transition.ts'
 import { Recipients } from '../states/recipients.ts'
@@ -46,7 +46,7 @@ interface OthersFuture {
  * - Local states of different nodes are assumed to occur in any combination.
  */
 export class FutureInterference<N extends AnyNode> {
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #nodes: readonly ExploredNode<N>[]
   readonly #layout: StateLayout
   readonly #bounded: BoundedEvents<N>
@@ -72,17 +72,17 @@ export class FutureInterference<N extends AnyNode> {
   #left = absent
   #sendNewMessage = false
 
-  constructor(setting: Setting<N>) {
-    this.#setting = setting
-    this.#nodes = setting.nodes
-    this.#layout = layoutOf(setting)
-    this.#bounded = new BoundedEvents(setting)
-    this.#recipients = new Recipients(setting)
-    this.#locals = setting.nodes.map(() => [])
-    this.#events = setting.nodes.map(() => [])
-    this.#visitedLocals = setting.nodes.map(() => [])
-    this.#localsDone = setting.nodes.map(() => 0)
-    this.#eventsDone = setting.nodes.map(() => 0)
+  constructor(setup: SearchSetup<N>) {
+    this.#setup = setup
+    this.#nodes = setup.nodes
+    this.#layout = layoutOf(setup)
+    this.#bounded = new BoundedEvents(setup)
+    this.#recipients = new Recipients(setup)
+    this.#locals = setup.nodes.map(() => [])
+    this.#events = setup.nodes.map(() => [])
+    this.#visitedLocals = setup.nodes.map(() => [])
+    this.#localsDone = setup.nodes.map(() => 0)
+    this.#eventsDone = setup.nodes.map(() => 0)
   }
 
   /** Selects the state whose vector is in `words`. */
@@ -94,13 +94,13 @@ export class FutureInterference<N extends AnyNode> {
 
   /** Counts the enabled transitions of the node in `slot`, and adds their resources to `demands`. */
   transitionsAt(slot: number, demands: Demands): number {
-    const node = this.#setting.nodes[slot] as ExploredNode<N>
+    const node = this.#setup.nodes[slot] as ExploredNode<N>
     const local = this.#localOf(slot)
     let count = 0
     this.#eachInFlight((envelope, recipient) => {
       if (recipient !== slot) return
       if (node.isUp(local)) count += this.#takeNow(slot, localEvent(deliver, envelope), demands)
-      else if (this.#setting.ignored === 'consumed') count += 1
+      else if (this.#setup.ignored === 'consumed') count += 1
       count += this.#recordDisturbances(demands)
     })
     for (const event of this.#bounded.of(slot, local)) {
@@ -108,7 +108,7 @@ export class FutureInterference<N extends AnyNode> {
         count += this.#takeNow(slot, event, demands)
       }
     }
-    for (let command = 0; command < this.#setting.commands.length; command += 1) {
+    for (let command = 0; command < this.#setup.commands.length; command += 1) {
       if (!this.#isOpen(command, slot) || !node.isUp(local)) continue
       count += this.#takeNow(slot, localEvent(propose, command), demands)
     }
@@ -121,7 +121,7 @@ export class FutureInterference<N extends AnyNode> {
     this.#left = slot
     this.#demands = noDemands()
     this.#sendNewMessage = false
-    const { nodes, commands } = this.#setting
+    const { nodes, commands } = this.#setup
     for (let other = 0; other < nodes.length; other += 1) {
       const locals = this.#locals[other] as number[]
       const events = this.#events[other] as LocalEvent[]
@@ -222,8 +222,8 @@ export class FutureInterference<N extends AnyNode> {
     for (let at = this.#start + this.#layout.envelopeWords; at < this.#stop; at += 1) {
       if (this.#words[at] === envelope) return false
     }
-    if (this.#setting.ignored === 'consumed' || this.#isDisturbed()) return true
-    const node = this.#setting.nodes[this.#left] as ExploredNode<N>
+    if (this.#setup.ignored === 'consumed' || this.#isDisturbed()) return true
+    const node = this.#setup.nodes[this.#left] as ExploredNode<N>
     const local = this.#localOf(this.#left)
     if (!node.isUp(local)) return false
     const event = localEvent(deliver, envelope)
@@ -235,7 +235,7 @@ export class FutureInterference<N extends AnyNode> {
   #takeNow(slot: number, event: LocalEvent, demands: Demands): number {
     const local = this.#localOf(slot)
     let count = 0
-    for (const outcome of (this.#setting.nodes[slot] as ExploredNode<N>).step(local, event)) {
+    for (const outcome of (this.#setup.nodes[slot] as ExploredNode<N>).step(local, event)) {
       if (!this.#matters(slot, local, event, outcome)) continue
       this.#recordDemands(slot, event, outcome, demands)
       count += 1
@@ -246,11 +246,11 @@ export class FutureInterference<N extends AnyNode> {
   /** Whether an outcome counts as a transition. */
   #matters(slot: number, local: number, event: LocalEvent, outcome: StepOutcome): boolean {
     const { self } = this.#nodes[slot] as ExploredNode<N>
-    return isTransition(this.#setting, self, local, event, outcome)
+    return isTransition(this.#setup, self, local, event, outcome)
   }
 
   #recordDemands(slot: number, event: LocalEvent, outcome: StepOutcome, demands: Demands): void {
-    const { nodes, histories } = this.#setting
+    const { nodes, histories } = this.#setup
     this.#recordUses(slot, event, demands)
     if (!histories || histories.unordered || demands.observed) return
     if (outcome.thrown !== undefined) return
@@ -268,7 +268,7 @@ export class FutureInterference<N extends AnyNode> {
 
   /** Records that a message may be lost or duplicated. Returns how many of the two are enabled. */
   #recordDisturbances(demands: Demands): number {
-    const { losses, duplications } = this.#setting.budgets
+    const { losses, duplications } = this.#setup.budgets
     let count = 0
     for (const budget of [losses, duplications]) {
       if (!this.#isLeft(budget)) continue
@@ -279,7 +279,7 @@ export class FutureInterference<N extends AnyNode> {
   }
 
   #isDisturbed(): boolean {
-    const { losses, duplications } = this.#setting.budgets
+    const { losses, duplications } = this.#setup.budgets
     return this.#isLeft(losses) || this.#isLeft(duplications)
   }
 
@@ -299,9 +299,9 @@ export class FutureInterference<N extends AnyNode> {
   #isOpen(command: number, slot: number): boolean {
     const put = this.#words[this.#start + this.#layout.commandWord] as number
     if ((put & (1 << command)) !== 0) return false
-    const { node, copy } = this.#setting.commands[command] as Setting<N>['commands'][number]
+    const { node, copy } = this.#setup.commands[command] as SearchSetup<N>['commands'][number]
     if (node === undefined) return true
-    return slot === (copy === 'second' ? this.#setting.twins.secondOf(node) : node)
+    return slot === (copy === 'second' ? this.#setup.twins.secondOf(node) : node)
   }
 
   #isLeft({ limit, word }: Budget): boolean {

@@ -1,5 +1,5 @@
 import type { AnyNode } from '../../model/machine.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateSpace } from '../states/state-space.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
 import { type Demands, FutureInterference, noDemands } from './future-interference.ts'
@@ -53,11 +53,11 @@ export class PartialOrder<N extends AnyNode> {
   #hasLearned = false
 
   /** @throws UnsoundReduction if the reduction would not preserve the properties to check */
-  constructor(setting: Setting<N>) {
-    checkPreserved(setting)
-    this.#future = new FutureInterference(setting)
-    this.#slotCount = setting.nodes.length
-    for (const node of setting.nodes) {
+  constructor(setup: SearchSetup<N>) {
+    checkPreserved(setup)
+    this.#future = new FutureInterference(setup)
+    this.#slotCount = setup.nodes.length
+    for (const node of setup.nodes) {
       node.onNewStep = () => {
         this.#hasLearned = true
       }
@@ -111,14 +111,13 @@ export class PartialOrder<N extends AnyNode> {
   }
 }
 
-function checkPreserved<N extends AnyNode>(setting: Setting<N>): void {
-  const { invariants, settled, constraint, sometimes, symmetry, byzantine, bounds, timing } =
-    setting
+function checkPreserved<N extends AnyNode>(setup: SearchSetup<N>): void {
+  const { invariants, settled, constraint, sometimes, symmetry, byzantine, bounds, timing } = setup
   const refuse = (what: string): never => {
     throw new UnsoundReduction(`partial-order reduction: ${what}`)
   }
   const momentary =
-    invariants.find(({ stable }) => !stable) ?? settled[0] ?? setting.histories?.settled[0]
+    invariants.find(({ stable }) => !stable) ?? settled[0] ?? setup.histories?.settled[0]
   if (momentary) {
     refuse(
       `'${momentary.property}' is a state invariant, and the reduction skips some states: check only history properties`,
@@ -130,15 +129,15 @@ function checkPreserved<N extends AnyNode>(setting: Setting<N>): void {
   if (sometimes.length > 0) {
     refuse(`'${sometimes[0]?.property}' may hold only in a skipped state`)
   }
-  if (constraint || setting.histories?.mayExclude)
+  if (constraint || setup.histories?.mayExclude)
     refuse('a state constraint would cut off states that represent others')
-  if (setting.roleFaults && (bounds.crashes ?? 0) > 0)
+  if (setup.roleFaults && (bounds.crashes ?? 0) > 0)
     refuse(
       'cannot be used with roles in a world with crashes, where one crash may rule out another',
     )
-  if (setting.toleratedCrashes?.restrictsCrashes && (bounds.crashes ?? 0) > 1)
+  if (setup.toleratedCrashes?.restrictsCrashes && (bounds.crashes ?? 0) > 1)
     refuse('cannot be used with brokenByFaulty and several crashes, where one may rule out another')
-  if (setting.world.links.areOrdered) refuse('cannot be used with channels that keep their order')
+  if (setup.world.links.areOrdered) refuse('cannot be used with channels that keep their order')
   if (symmetry) refuse('cannot be combined with symmetry reduction')
   if (byzantine.anyHearsAtOnce)
     refuse('cannot be combined with Byzantine nodes that receive at once')

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateSpace } from '../states/state-space.ts'
 import type { Visitor } from '../states/visitor.ts'
 import { IntList } from '../tables/int-list.ts'
@@ -29,10 +29,10 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
   #latest = -1
 
   /** @throws UnsoundReduction if the reduction would not preserve the properties to check */
-  constructor(setting: Setting<N>, space: StateSpace<N>) {
+  constructor(setup: SearchSetup<N>, space: StateSpace<N>) {
     this.#space = space
-    this.#slotCount = setting.nodes.length
-    this.#partialOrder = new PartialOrder(setting)
+    this.#slotCount = setup.nodes.length
+    this.#partialOrder = new PartialOrder(setup)
   }
 
   get bytes(): number {

@@ -5,8 +5,8 @@ import { FingerprintTable } from '../fingerprints/fingerprint-table.ts'
 import type { Visited } from '../fingerprints/visited-set.ts'
 import { evidenceIn } from '../setup/evidence.ts'
 import type { ExploreOptions } from '../setup/options.ts'
-import { plainSettingOf } from '../setup/plain-setting.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
+import { unreducedSetupOf } from '../setup/unreduced-setup.ts'
 import { CommutingDeliveries } from '../states/commuting-deliveries.ts'
 import { StateSpace } from '../states/state-space.ts'
 import type { Visitor } from '../states/visitor.ts'
@@ -38,7 +38,7 @@ export interface SharedSearch {
 export class DepthFirst<N extends AnyNode> implements Visitor {
   readonly commuting: CommutingOnStack | undefined
   readonly #options: ExploreOptions<N>
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #visited: Visited
   readonly #stack: SearchStack<N>
   readonly #space: StateSpace<N>
@@ -63,24 +63,24 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   /** @throws RangeError for invalid options */
   constructor(options: ExploreOptions<N>, shared?: SharedSearch) {
     this.#options = options
-    this.#setting = plainSettingOf(options)
-    this.#depthLimit = this.#setting.bounds.depth ?? Number.POSITIVE_INFINITY
-    this.#stateLimit = this.#setting.bounds.states ?? Number.POSITIVE_INFINITY
+    this.#setup = unreducedSetupOf(options)
+    this.#depthLimit = this.#setup.bounds.depth ?? Number.POSITIVE_INFINITY
+    this.#stateLimit = this.#setup.bounds.states ?? Number.POSITIVE_INFINITY
     this.#visited = shared?.visited ?? new FingerprintTable(this.#depthLimit)
     const { begins } = shared ?? { begins: true }
-    this.#stack = new SearchStack(new Fingerprints(this.#setting), (low, high, depth) =>
+    this.#stack = new SearchStack(new Fingerprints(this.#setup), (low, high, depth) =>
       this.#admits(low, high, depth),
     )
-    this.#space = new StateSpace(this.#setting, this.#stack)
+    this.#space = new StateSpace(this.#setup, this.#stack)
     this.#checker = new PropertyChecker(
-      this.#setting,
+      this.#setup,
       this.#space,
       (state) => this.#stack.depths[state] as number,
     )
     // With a depth bound or a lossy visited set, the other path to a state may not be taken.
     const isWhole = !Number.isFinite(this.#depthLimit) && this.#visited instanceof FingerprintTable
     this.commuting =
-      isWhole && CommutingDeliveries.holdIn(this.#setting)
+      isWhole && CommutingDeliveries.holdIn(this.#setup)
         ? new CommutingOnStack(this.#stack)
         : undefined
     if (begins) this.#space.begin(this)
@@ -120,7 +120,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   }
 
   tally(): Tally {
-    const { nodes, world } = this.#setting
+    const { nodes, world } = this.#setup
     return {
       uniqueStates: this.#unique,
       generatedStates: this.#generated,
@@ -130,7 +130,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
-      ...evidenceIn(this.#setting),
+      ...evidenceIn(this.#setup),
       exampleDepths: this.#checker.exampleDepths,
       violation: this.#violationFound(),
     }

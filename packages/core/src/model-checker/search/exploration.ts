@@ -6,7 +6,7 @@ import type { Certainty } from '../fingerprints/certainty.ts'
 import { ReducedExpansion } from '../partial-order/reduced-expansion.ts'
 import { evidenceIn } from '../setup/evidence.ts'
 import type { ExploreOptions } from '../setup/options.ts'
-import { type Setting, settingOf } from '../setup/setting.ts'
+import { type SearchSetup, searchSetupOf } from '../setup/search-setup.ts'
 import { CommutingDeliveries } from '../states/commuting-deliveries.ts'
 import type { StateGraph } from '../states/state-graph.ts'
 import { StateSpace } from '../states/state-space.ts'
@@ -137,7 +137,7 @@ const maxHeapBytes = 1.5 * 2 ** 30
 export class Exploration<N extends AnyNode> {
   /** @internal */
   readonly commuting: CommutingDeliveries | undefined
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #depthLimit: number
   readonly #stateLimit: number
   readonly #byteLimit: number
@@ -161,18 +161,16 @@ export class Exploration<N extends AnyNode> {
 
   /** @throws RangeError for invalid options */
   constructor(options: ExploreOptions<N>) {
-    this.#setting = settingOf(options)
-    const { bounds, reduction } = this.#setting
+    this.#setup = searchSetupOf(options)
+    const { bounds, reduction } = this.#setup
     this.#depthLimit = bounds.depth ?? Number.POSITIVE_INFINITY
     this.#stateLimit = bounds.states ?? Number.POSITIVE_INFINITY
-    this.#byteLimit = this.#setting.memoryBytes
-    this.#space = new StateSpace(this.#setting, this.#states)
-    this.#checker = new PropertyChecker(this.#setting, this.#space, (state) => this.#depthOf(state))
+    this.#byteLimit = this.#setup.memoryBytes
+    this.#space = new StateSpace(this.#setup, this.#states)
+    this.#checker = new PropertyChecker(this.#setup, this.#space, (state) => this.#depthOf(state))
     this.#reduced =
-      reduction === 'partial-order' ? new ReducedExpansion(this.#setting, this.#space) : undefined
-    this.commuting = CommutingDeliveries.holdIn(this.#setting)
-      ? new CommutingDeliveries()
-      : undefined
+      reduction === 'partial-order' ? new ReducedExpansion(this.#setup, this.#space) : undefined
+    this.commuting = CommutingDeliveries.holdIn(this.#setup) ? new CommutingDeliveries() : undefined
     this.#space.begin(this)
     this.#levelEnd = this.#space.states.count
   }
@@ -209,7 +207,7 @@ export class Exploration<N extends AnyNode> {
   result(): ExplorationResult {
     const seen = this.#next === this.#space.states.count && !this.#hasToReview()
     const complete = !this.#checker.finding && seen
-    const { nodes, world, bounds, symmetry, reduction } = this.#setting
+    const { nodes, world, bounds, symmetry, reduction } = this.#setup
     return {
       verdict: verdictOfSearch(this.#checker.finding, complete, this.#space.states.count),
       uniqueStates: this.#space.states.count,
@@ -220,11 +218,11 @@ export class Exploration<N extends AnyNode> {
       bounds,
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
-      ...evidenceIn(this.#setting),
+      ...evidenceIn(this.#setup),
       messageKinds: world.envelopes.kinds(),
       commandKinds: [...world.commandKinds],
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
-      sometimes: this.#setting.sometimes.map(({ property }, i) => ({
+      sometimes: this.#setup.sometimes.map(({ property }, i) => ({
         property,
         depth: this.#checker.exampleDepths[i],
       })),
@@ -238,7 +236,7 @@ export class Exploration<N extends AnyNode> {
   /** The state graph explored so far, which the liveness check traverses. */
   graph(): StateGraph<N> {
     return {
-      setting: this.#setting,
+      setup: this.#setup,
       space: this.#space,
       isExplored: (state) => state < this.#next && !this.#outside.has(state),
       pathTo: (state) => this.#pathTo(state),
@@ -286,7 +284,7 @@ export class Exploration<N extends AnyNode> {
 
   /** Ends the search if there may not be enough memory until the next check. */
   #checkMemory(): void {
-    const { nodes, histories } = this.#setting
+    const { nodes, histories } = this.#setup
     const remembered = nodes.reduce((sum, node) => sum + node.runs, histories?.count ?? 0)
     const heap = remembered * bytesPerRun
     const tables =
@@ -310,7 +308,7 @@ export class Exploration<N extends AnyNode> {
   #violation(): ExploredViolation | undefined {
     if (!this.#checker.finding) return undefined
     const { property, message, nodes, state, last, permutation } = this.#checker.finding
-    if (this.#setting.symmetry && state >= 0) {
+    if (this.#setup.symmetry && state >= 0) {
       return { property, message, nodes, path: this.#realPath(state, permutation, last) }
     }
     const path = this.#pathTo(state)
@@ -319,7 +317,7 @@ export class Exploration<N extends AnyNode> {
 
   /** Like `#pathTo`, for a search whose states are orbits. */
   #realPath(state: number, permutation: number | undefined, last: Step | undefined): Step[] {
-    const { symmetry } = this.#setting
+    const { symmetry } = this.#setup
     const orbits = this.#statesTo(state).map((id) => this.#vector(id))
     const end = orbits.at(-1) as Int32Array
     const wanted = end.slice()
@@ -327,7 +325,7 @@ export class Exploration<N extends AnyNode> {
       symmetry?.permutations[permutation]?.writeImage(end, 0, end.length, wanted)
     }
     const destination = { state: last ? undefined : wanted, throws: last !== undefined }
-    return pathThroughOrbits(this.#setting, orbits, destination)
+    return pathThroughOrbits(this.#setup, orbits, destination)
   }
 
   #vector(id: number): Int32Array {

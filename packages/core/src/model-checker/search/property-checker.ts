@@ -4,7 +4,7 @@ import type { AnyNode } from '../../model/machine.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { none } from '../node/local-state.ts'
 import type { Sometimes, WorldView } from '../setup/options.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateSpace } from '../states/state-space.ts'
 import { BitSet } from '../tables/bit-set.ts'
 import { VectorTable } from '../tables/vector-table.ts'
@@ -37,7 +37,7 @@ export class PropertyChecker<N extends AnyNode> {
   finding: Finding | undefined = undefined
   /** For each `sometimes` property: the depth of its first example. */
   readonly exampleDepths: (number | undefined)[]
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #space: StateSpace<N>
   readonly #depthOf: (state: number) => number
   readonly #layout: StateLayout
@@ -50,13 +50,13 @@ export class PropertyChecker<N extends AnyNode> {
   #historiesChecked = 0
 
   /** @param depthOf returns the depth of a state */
-  constructor(setting: Setting<N>, space: StateSpace<N>, depthOf: (state: number) => number) {
-    this.#setting = setting
+  constructor(setup: SearchSetup<N>, space: StateSpace<N>, depthOf: (state: number) => number) {
+    this.#setup = setup
     this.#space = space
     this.#depthOf = depthOf
-    this.#layout = layoutOf(setting)
-    this.exampleDepths = setting.sometimes.map(() => undefined)
-    this.#hasNodeProperties = setting.invariants.length > 0 || setting.constraint !== undefined
+    this.#layout = layoutOf(setup)
+    this.exampleDepths = setup.sometimes.map(() => undefined)
+    this.#hasNodeProperties = setup.invariants.length > 0 || setup.constraint !== undefined
   }
 
   /**
@@ -64,7 +64,7 @@ export class PropertyChecker<N extends AnyNode> {
    * @returns whether the state satisfies the state constraint
    */
   check(state: number): boolean {
-    const { histories } = this.#setting
+    const { histories } = this.#setup
     if (histories?.mayExclude && histories.isExcluded(this.#space.history(state))) return false
     const within = !this.#hasNodeProperties || this.#checkLiveNodes(state)
     this.#checkHistories(state)
@@ -76,7 +76,7 @@ export class PropertyChecker<N extends AnyNode> {
     const { states } = this.#space
     const projection = this.#projectionOf(states.wordsOf(state), states.start(state))
     if (this.#projections.added) {
-      const { invariants, constraint, symmetry } = this.#setting
+      const { invariants, constraint, symmetry } = this.#setup
       this.#check(invariants, state)
       const within = constraint?.(this.#liveNodes(this.#vectorOf(state))) ?? true
       if (!within) this.#projectionsOutside.add(projection)
@@ -93,7 +93,7 @@ export class PropertyChecker<N extends AnyNode> {
 
   /** Checks a quiescent state: one in which no delivery or sync changes anything. */
   checkSettled(state: number): void {
-    const { settled, symmetry, histories } = this.#setting
+    const { settled, symmetry, histories } = this.#setup
     for (const { property, broken } of histories?.settled ?? []) {
       const found = broken(histories?.at(this.#space.history(state)))
       if (found)
@@ -109,14 +109,14 @@ export class PropertyChecker<N extends AnyNode> {
    * orbit is reachable and is checked. A state constraint must be symmetric.
    */
   #checkImage(state: number, permutation: number, within: boolean): void {
-    const { invariants, constraint } = this.#setting
+    const { invariants, constraint } = this.#setup
     const image = this.#vectorOf(state, permutation)
     const projection = this.#projectionOf(image, 0)
     if (!this.#projections.added) return
     this.#check(invariants, state, permutation)
     if ((constraint?.(this.#liveNodes(image)) ?? true) !== within) {
       const message = 'symmetry: the state constraint distinguishes interchangeable nodes'
-      this.#setting.symmetry?.refuse(new UnsoundReduction(message))
+      this.#setup.symmetry?.refuse(new UnsoundReduction(message))
     }
     if (!within) this.#projectionsOutside.add(projection)
   }
@@ -129,7 +129,7 @@ export class PropertyChecker<N extends AnyNode> {
 
   /** Checks the histories that are new since the last state. They arose in the transition to this one. */
   #checkHistories(state: number): void {
-    const { histories } = this.#setting
+    const { histories } = this.#setup
     if (!histories) return
     for (; this.#historiesChecked < histories.count; this.#historiesChecked += 1) {
       const history = histories.at(this.#historiesChecked)
@@ -148,14 +148,14 @@ export class PropertyChecker<N extends AnyNode> {
    */
   #imageWith(state: number, history: number): number | undefined {
     if (this.#space.history(state) === history) return undefined
-    const found = this.#setting.symmetry?.permutations.findIndex(
+    const found = this.#setup.symmetry?.permutations.findIndex(
       (permutation) => permutation.history(this.#space.history(state)) === history,
     )
     return found === -1 ? undefined : found
   }
 
   #findExamples(state: number): void {
-    const { sometimes } = this.#setting
+    const { sometimes } = this.#setup
     for (let i = 0; i < sometimes.length; i += 1) {
       if (this.exampleDepths[i] !== undefined) continue
       if (this.#isExample(sometimes[i] as Sometimes<N>, state)) {
@@ -168,7 +168,7 @@ export class PropertyChecker<N extends AnyNode> {
   #isExample(wanted: Sometimes<N>, state: number): boolean {
     if (wanted.holds(this.#viewOf(this.#vectorOf(state)))) return true
     return (
-      this.#setting.symmetry?.permutations.some((_, permutation) =>
+      this.#setup.symmetry?.permutations.some((_, permutation) =>
         wanted.holds(this.#viewOf(this.#vectorOf(state, permutation))),
       ) ?? false
     )
@@ -182,13 +182,13 @@ export class PropertyChecker<N extends AnyNode> {
     const words = states.wordsOf(state)
     if (permutation === undefined) return words.subarray(start, start + length)
     const image = new Int32Array(length)
-    const { symmetry } = this.#setting
+    const { symmetry } = this.#setup
     symmetry?.permutations[permutation]?.writeImage(words, start, length, image)
     return image
   }
 
   #viewOf(vector: Vector): WorldView<N> {
-    const { world, histories } = this.#setting
+    const { world, histories } = this.#setup
     const { envelopes } = world
     const { historyWord, envelopeWords } = this.#layout
     return {
@@ -205,7 +205,7 @@ export class PropertyChecker<N extends AnyNode> {
   }
 
   #projectionOf(state: Vector, start: number): number {
-    const { nodes } = this.#setting
+    const { nodes } = this.#setup
     const words = this.#projections.reserve(nodes.length)
     for (let node = 0; node < nodes.length; node += 1) {
       const fields = nodes[node]?.appearanceOf(state[start + node] as number) ?? none
@@ -215,7 +215,7 @@ export class PropertyChecker<N extends AnyNode> {
   }
 
   #liveNodes(vector: Vector): Map<NodeId, N> {
-    const { nodes, byzantine } = this.#setting
+    const { nodes, byzantine } = this.#setup
     const live = new Map<NodeId, N>()
     for (let slot = 0; slot < nodes.length; slot += 1) {
       const node = nodes[slot] as ExploredNode<N>

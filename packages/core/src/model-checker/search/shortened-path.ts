@@ -3,7 +3,7 @@ import type { AnyNode } from '../../model/machine.ts'
 import { minimize } from '../../shrinking/delta-debugging.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { ExploreOptions } from '../setup/options.ts'
-import { type Setting, settingOf } from '../setup/setting.ts'
+import { type SearchSetup, searchSetupOf } from '../setup/search-setup.ts'
 import { StateSpace } from '../states/state-space.ts'
 import type { Step } from '../world/step.ts'
 import type { ExploredViolation } from './exploration.ts'
@@ -49,7 +49,7 @@ class PathTrials<N extends AnyNode> {
   steps = 0
   states = 0
   readonly #property: string
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #space: StateSpace<N>
   readonly #known: (KnownState | undefined)[] = []
   readonly #texts = new Map<Step, string>()
@@ -57,9 +57,9 @@ class PathTrials<N extends AnyNode> {
   #thrownAtOnce: Conflict | undefined = undefined
 
   constructor(options: ExploreOptions<N>, property: string) {
-    this.#setting = settingOf(options)
+    this.#setup = searchSetupOf(options)
     this.#property = property
-    this.#space = new StateSpace(this.#setting)
+    this.#space = new StateSpace(this.#setup)
     this.#space.begin({
       reached: () => {},
       threw: (message, node) => {
@@ -113,7 +113,7 @@ class PathTrials<N extends AnyNode> {
   }
 
   #conflictIn(state: number, isSettled: boolean): Conflict | undefined {
-    const { invariants, settled, histories } = this.#setting
+    const { invariants, settled, histories } = this.#setup
     const live = this.#liveNodes(state)
     for (const invariant of isSettled ? [...invariants, ...settled] : invariants) {
       const broken = invariant.property === this.#property ? invariant.broken(live) : undefined
@@ -129,7 +129,7 @@ class PathTrials<N extends AnyNode> {
   }
 
   #liveNodes(state: number): Map<NodeId, N> {
-    const { nodes, byzantine } = this.#setting
+    const { nodes, byzantine } = this.#setup
     const live = new Map<NodeId, N>()
     for (const [slot, node] of (nodes as readonly ExploredNode<N>[]).entries()) {
       const fields = node.node(this.#space.local(state, slot))

@@ -1,5 +1,5 @@
 import type { AnyNode } from '../../model/machine.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { StateSpace } from '../states/state-space.ts'
 import type { Symmetry } from '../symmetry/symmetry.ts'
 import type { Step } from '../world/step.ts'
@@ -20,12 +20,12 @@ interface Destination {
  * path again, because the permutation fixes the initial state.
  */
 export function pathThroughOrbits<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   orbits: readonly Int32Array[],
   { state, throws }: Destination,
 ): Step[] {
-  const symmetry = setting.symmetry as Symmetry<N>
-  const walk = new Walk({ ...setting, symmetry: undefined })
+  const symmetry = setup.symmetry as Symmetry<N>
+  const walk = new Walk({ ...setup, symmetry: undefined })
   const run = [walk.first()]
   for (const orbit of orbits.slice(1)) {
     const found = walk.follow(run.at(-1) as Int32Array, (next) => {
@@ -72,8 +72,8 @@ function equalWords(left: Int32Array, right: Int32Array): boolean {
 class Walk<N extends AnyNode> {
   readonly #space: StateSpace<N>
 
-  constructor(setting: Setting<N>) {
-    this.#space = new StateSpace(setting)
+  constructor(setup: SearchSetup<N>) {
+    this.#space = new StateSpace(setup)
     this.#space.begin({ reached: () => {}, threw: () => {} })
   }
 

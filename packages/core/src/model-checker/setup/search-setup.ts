@@ -44,8 +44,8 @@ import type {
 } from './options.ts'
 import { withOrderedLinks } from './ordered-links.ts'
 
-/** The options with all defaults filled in and the nodes created. */
-export interface Setting<N extends AnyNode> {
+/** What a search of one world starts from: its options with all defaults filled in, and its nodes. */
+export interface SearchSetup<N extends AnyNode> {
   readonly nodeClass: AnyNodeClass<N>
   readonly world: SharedWorld
   /** By slot: the nodes, followed by the second copies of twins. */
@@ -96,10 +96,10 @@ const minMemoryBytes = 64_000_000
  *   time, so a search that runs few steps twice leaves them to the replay of its findings.
  * @throws RangeError for invalid options
  */
-export function settingOf<N extends AnyNode>(
+export function searchSetupOf<N extends AnyNode>(
   given: ExploreOptions<N>,
   isTrusted = false,
-): Setting<N> {
+): SearchSetup<N> {
   const options = withOrderedLinks(given)
   const { protocol, commands = [], bounds = {}, symmetry = 'none', attackers = [] } = options
   const nodeClass = options.nodeClass ?? protocol?.node
@@ -129,7 +129,7 @@ export function settingOf<N extends AnyNode>(
   }
   const nodes = nodesOf(world, twins, byzantine, parts)
   const histories = historiesOf(options, world, nodes)
-  const setting: Setting<N> = {
+  const setup: SearchSetup<N> = {
     nodeClass,
     world,
     nodes,
@@ -159,7 +159,7 @@ export function settingOf<N extends AnyNode>(
     symmetry: undefined,
     reduction: options.reduction ?? 'none',
   }
-  return symmetry === 'none' ? setting : { ...setting, symmetry: symmetryOf(setting, symmetry) }
+  return symmetry === 'none' ? setup : { ...setup, symmetry: symmetryOf(setup, symmetry) }
 }
 
 function rulesOf<N extends AnyNode>(
@@ -202,7 +202,7 @@ function clientsOf<N extends AnyNode>(
   }: ExploreOptions<N>,
   world: SharedWorld,
   histories: Histories<unknown> | undefined,
-): Pick<Setting<N>, 'specification' | 'clients' | 'isRetried'> {
+): Pick<SearchSetup<N>, 'specification' | 'clients' | 'isRetried'> {
   const rule = protocol && {
     isRetried: (command: unknown) => isRetried(protocol as never, command),
   }
@@ -298,15 +298,15 @@ function ignoredIn({
 }
 
 function symmetryOf<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   option: Exclude<SymmetryOption, 'none'>,
 ): Symmetry<N> {
-  const { schema } = setting.nodeClass
+  const { schema } = setup.nodeClass
   const parts: SymmetricWorld<N> = {
-    ...setting,
+    ...setup,
     commandType: schema.command as Type<unknown>,
     messageType: schema.message as Type<unknown>,
-    layout: layoutOf(setting),
+    layout: layoutOf(setup),
   }
   return new Symmetry(parts, option)
 }

@@ -1,7 +1,7 @@
 import type { AnyNode } from '../../model/machine.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { Budget } from '../world/bounds.ts'
 
 export const unbounded: Budget = { limit: Number.POSITIVE_INFINITY, word: undefined }
@@ -13,24 +13,22 @@ export class BoundedEvents<N extends AnyNode> {
   readonly exist: boolean
   /** False if `mayCrash` is always true. */
   readonly restrictsCrashes: boolean
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   /** By slot and local state. */
   readonly #events: (readonly LocalEvent[])[][]
   /** Interns the lists. There are few, so they stay in the CPU cache. */
   readonly #lists = new Map<string, LocalEvent[]>()
 
-  constructor(setting: Setting<N>) {
-    this.#setting = setting
-    const { timeouts, crashes, blocks } = setting.budgets
+  constructor(setup: SearchSetup<N>) {
+    this.#setup = setup
+    const { timeouts, crashes, blocks } = setup.budgets
     // An opening may leave a node down, which can then restart.
     this.exist =
-      typeof setting.opening !== 'string' ||
-      setting.world.disk !== 'instant' ||
+      typeof setup.opening !== 'string' ||
+      setup.world.disk !== 'instant' ||
       [...timeouts, crashes, blocks].some(({ limit }) => limit > 0)
-    this.restrictsCrashes = Boolean(
-      setting.roleFaults ?? setting.toleratedCrashes?.restrictsCrashes,
-    )
-    this.#events = setting.nodes.map(() => [])
+    this.restrictsCrashes = Boolean(setup.roleFaults ?? setup.toleratedCrashes?.restrictsCrashes)
+    this.#events = setup.nodes.map(() => [])
   }
 
   /** The events of the node in a slot, in one of its local states. */
@@ -41,7 +39,7 @@ export class BoundedEvents<N extends AnyNode> {
   }
 
   budgetOf(slot: number, event: LocalEvent): Budget {
-    const { nodes, budgets, byzantine, roleFaults } = this.#setting
+    const { nodes, budgets, byzantine, roleFaults } = this.#setup
     switch (kindOf(event)) {
       case 'timeout':
         return budgets.timeouts[argumentOf(event)] as Budget
@@ -58,7 +56,7 @@ export class BoundedEvents<N extends AnyNode> {
 
   /** Whether the protocol's declaration lets this node crash, beside those that are down in this state. */
   mayCrash(slot: number, locals: ArrayLike<number>): boolean {
-    const { roleFaults, toleratedCrashes } = this.#setting
+    const { roleFaults, toleratedCrashes } = this.#setup
     return (
       roleFaults?.mayCrash(slot, locals) !== false &&
       toleratedCrashes?.mayCrash(slot, locals) !== false
@@ -66,7 +64,7 @@ export class BoundedEvents<N extends AnyNode> {
   }
 
   #possible(slot: number, local: number): LocalEvent[] {
-    const node = this.#setting.nodes[slot] as ExploredNode<N>
+    const node = this.#setup.nodes[slot] as ExploredNode<N>
     const events = node.ownEvents(local).filter((event) => this.budgetOf(slot, event).limit > 0)
     const name = events.join()
     if (!this.#lists.has(name)) this.#lists.set(name, events)

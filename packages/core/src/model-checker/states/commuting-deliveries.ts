@@ -1,5 +1,5 @@
 import type { AnyNode } from '../../model/machine.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { Commuting } from './visitor.ts'
 
 /** The largest number that the queue can hold. A bound that is too low only saves less work. */
@@ -27,10 +27,10 @@ export class CommutingDeliveries implements Commuting {
   #written = 2
 
   /** Whether every state is expanded in full, and no step of one node can disable a step of another. */
-  static holdIn<N extends AnyNode>(setting: Setting<N>): boolean {
-    const { constraint, symmetry, reduction, timing, globalClock, byzantine } = setting
+  static holdIn<N extends AnyNode>(setup: SearchSetup<N>): boolean {
+    const { constraint, symmetry, reduction, timing, globalClock, byzantine } = setup
     // On an ordered link, a delivery enables the next one, which was in flight but not possible before.
-    if (setting.world.links.areOrdered) return false
+    if (setup.world.links.areOrdered) return false
     const isWhole = !constraint && !symmetry && reduction === 'none'
     return isWhole && timing !== 'lockstep' && !globalClock && !byzantine.anyHearsAtOnce
   }

@@ -1,6 +1,6 @@
 import { type AnyNode, type Type, toHex } from '../../model/index.ts'
 import { partsOf } from '../../simulator/lies/parts.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 
 /** Shorter bytes cannot hold a signature. */
 const signatureBytes = 12
@@ -8,15 +8,15 @@ const digestBytes = 32
 
 /** The signatures that Byzantine nodes have seen in a run. A lie with any other would be a forgery. */
 export class SeenSignatures<N extends AnyNode> {
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #seen = new Set<string>()
   /** The envelopes that were sent since the last question. */
   #unread: number[] = []
 
-  constructor(setting: Setting<N>) {
-    this.#setting = setting
-    const type = setting.nodeClass.schema.command as Type<unknown>
-    for (const { command } of setting.commands)
+  constructor(setup: SearchSetup<N>) {
+    this.#setup = setup
+    const type = setup.nodeClass.schema.command as Type<unknown>
+    for (const { command } of setup.commands)
       for (const signature of this.#signaturesIn(type, command)) this.#seen.add(signature)
   }
 
@@ -32,14 +32,14 @@ export class SeenSignatures<N extends AnyNode> {
   }
 
   #signaturesOf(envelope: number): string[] {
-    const { nodeClass, world } = this.#setting
+    const { nodeClass, world } = this.#setup
     const type = nodeClass.schema.message as Type<unknown>
     return this.#signaturesIn(type, world.envelopes.message(envelope))
   }
 
   /** All bytes that are, or may contain, the signature of a correct node or a client. */
   #signaturesIn(type: Type<unknown>, value: unknown): string[] {
-    const { world, byzantine } = this.#setting
+    const { world, byzantine } = this.#setup
     return partsOf(type, value)
       .map((part) => part.value)
       .filter((part) => part instanceof Uint8Array)

@@ -6,7 +6,7 @@ import type { ExploredNode } from '../node/explored-node.ts'
 import { deliver, localEvent, sync } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import type { Opening } from '../setup/options.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import {
   checkAllowedByRoles,
   checkPossible,
@@ -43,14 +43,14 @@ interface Thrown {
 
 /** Builds the initial state, or returns what a node threw on the way. Random draws in an opening return their first value. */
 export function initialStateOf<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   onStep?: OnStep,
 ): InitialState | Thrown {
-  return new Beginning(setting, onStep).take()
+  return new Beginning(setup, onStep).take()
 }
 
 class Beginning<N extends AnyNode> {
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #locals: number[] = []
   #inFlight: number[] = []
   #history = 0
@@ -58,13 +58,13 @@ class Beginning<N extends AnyNode> {
   readonly #deciders: NodeId[] = []
   readonly #onStep: OnStep | undefined
 
-  constructor(setting: Setting<N>, onStep: OnStep | undefined) {
+  constructor(setup: SearchSetup<N>, onStep: OnStep | undefined) {
     this.#onStep = onStep
-    this.#setting = setting
+    this.#setup = setup
   }
 
   take(): InitialState | Thrown {
-    const { nodes, opening, network, startChoices, world } = this.#setting
+    const { nodes, opening, network, startChoices, world } = this.#setup
     for (const [slot, node] of nodes.entries()) {
       const thrown = this.#recordStep(slot, node.self, absent, node.start(startChoices?.[slot]))
       if (thrown) return thrown
@@ -83,7 +83,7 @@ class Beginning<N extends AnyNode> {
   }
 
   #open(opening: Opening): Thrown | undefined {
-    const { world } = this.#setting
+    const { world } = this.#setup
     if (opening === 'started') return undefined
     if (opening === 'settled') return this.#settle(world.nodes)
     for (const slot of this.#locals.keys()) {
@@ -109,7 +109,7 @@ class Beginning<N extends AnyNode> {
   }
 
   #deliverFirst(opened: Extract<OpeningEvent, { readonly deliver: unknown }>): Thrown | undefined {
-    const { envelopes } = this.#setting.world
+    const { envelopes } = this.#setup.world
     const [from, to] = opened.deliver
     const at = this.#inFlight.findIndex(
       (envelope) => envelopes.from(envelope) === from && envelopes.to(envelope) === to,
@@ -122,19 +122,19 @@ class Beginning<N extends AnyNode> {
   }
 
   #happen(opened: OwnOpeningEvent): Thrown | undefined {
-    const resolved = resolveEvent(this.#setting, opened)
+    const resolved = resolveEvent(this.#setup, opened)
     const { slot, event, command } = resolved
-    const node = this.#setting.nodes[slot] as ExploredNode<N>
+    const node = this.#setup.nodes[slot] as ExploredNode<N>
     const local = this.#locals[slot] as number
     checkPossible(node, local, resolved, opened)
-    checkAllowedByRoles(this.#setting, this.#locals, opened)
+    checkAllowedByRoles(this.#setup, this.#locals, opened)
     if (command !== undefined) this.#put |= 1 << command
     const outcome = node.step(local, event)[0] as StepOutcome
     return this.#recordStep(slot, node.self, absent, outcome) ?? this.#syncAll(slot)
   }
 
   #syncAll(slot: number): Thrown | undefined {
-    const node = this.#setting.nodes[slot] as ExploredNode<N>
+    const node = this.#setup.nodes[slot] as ExploredNode<N>
     while (node.ownEvents(this.#locals[slot] as number).includes(localEvent(sync, 0))) {
       const outcomes = node.step(this.#locals[slot] as number, localEvent(sync, 0))
       const thrown = this.#recordStep(slot, node.self, absent, outcomes[0] as StepOutcome)
@@ -145,7 +145,7 @@ class Beginning<N extends AnyNode> {
 
   #settleAmong(opened: Extract<OpeningEvent, { readonly settle: unknown }>) {
     const { settle, others = 'lost' } = opened
-    const { nodes } = this.#setting.world
+    const { nodes } = this.#setup.world
     const among = settle === 'all' ? nodes : settle
     const late: number[] = []
     const thrown = this.#settle(among, late)
@@ -155,7 +155,7 @@ class Beginning<N extends AnyNode> {
   }
 
   #checkMayLose(envelopes: readonly number[], opened: OpeningEvent): void {
-    const { hasLosslessLinks, world } = this.#setting
+    const { hasLosslessLinks, world } = this.#setup
     if (hasLosslessLinks && envelopes.some((envelope) => world.links.isOrdered(envelope)))
       throw new ImpossibleOpening(opened, "the protocol's channels never lose a message")
   }
@@ -165,7 +165,7 @@ class Beginning<N extends AnyNode> {
    * in `others`.
    */
   #settle(among: readonly NodeId[], others: number[] = []): Thrown | undefined {
-    const { envelopes } = this.#setting.world
+    const { envelopes } = this.#setup.world
     for (let delivered = 0; this.#inFlight.length > 0; delivered += 1) {
       if (delivered === maxSettlingDeliveries) {
         throw new ImpossibleOpening(
@@ -186,7 +186,7 @@ class Beginning<N extends AnyNode> {
   }
 
   #deliver(envelope: number): Thrown | undefined {
-    const { nodes, world, twins, opening } = this.#setting
+    const { nodes, world, twins, opening } = this.#setup
     const { envelopes } = world
     const self = envelopes.to(envelope)
     const slot = twins.slotFor(self, envelopes.from(envelope))
@@ -205,7 +205,7 @@ class Beginning<N extends AnyNode> {
     outcome: StepOutcome,
   ): Thrown | undefined {
     if (outcome.thrown !== undefined) return { thrown: outcome.thrown, node }
-    const { nodes, histories, globalClock } = this.#setting
+    const { nodes, histories, globalClock } = this.#setup
     this.#onStep?.(slot, node, outcome)
     const before = this.#locals[slot]
     this.#locals[slot] = outcome.next

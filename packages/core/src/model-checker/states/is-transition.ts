@@ -2,7 +2,7 @@ import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 
 /**
  * Whether an outcome of a step counts as a transition. If ignored messages are kept, a step that changes
@@ -11,7 +11,7 @@ import type { Setting } from '../setup/setting.ts'
  * @param local the node's state before the step
  */
 export function isTransition<N extends AnyNode>(
-  { ignored, histories }: Setting<N>,
+  { ignored, histories }: SearchSetup<N>,
   node: NodeId,
   local: number,
   event: LocalEvent,

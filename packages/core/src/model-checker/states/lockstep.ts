@@ -2,7 +2,7 @@ import type { AnyNode } from '../../model/machine.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
 import { unarmed } from '../node/local-state.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import { layoutOf } from '../world/state-layout.ts'
 
 /** No timer may fire. */
@@ -16,9 +16,9 @@ export class Lockstep<N extends AnyNode> {
   readonly #locals: number[] = []
   #due = notDue
 
-  constructor(setting: Setting<N>) {
-    this.#nodes = setting.nodes
-    this.#envelopeWords = layoutOf(setting).envelopeWords
+  constructor(setup: SearchSetup<N>) {
+    this.#nodes = setup.nodes
+    this.#envelopeWords = layoutOf(setup).envelopeWords
   }
 
   /** @param words holds the state's vector, from `start` to `stop` */

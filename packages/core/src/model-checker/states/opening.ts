@@ -11,7 +11,7 @@ import {
   restart,
   timeout,
 } from '../node/local-event.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 
 /** Thrown if an event of a world's opening is not enabled, for example after the protocol was edited. */
 export class ImpossibleOpening extends RangeError {
@@ -40,10 +40,10 @@ export interface ResolvedEvent {
 
 /** @throws RangeError for a node, timer or command that the world does not have */
 export function resolveEvent<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   opened: OwnOpeningEvent,
 ): ResolvedEvent {
-  const { twins, commands, world } = setting
+  const { twins, commands, world } = setup
   const slotOf = (node: NodeId | undefined, copy: 'first' | 'second' = 'first'): number => {
     if (node === undefined || !world.nodes.includes(node)) {
       throw new RangeError(`opening: node ${node}: must be 0 to ${world.nodes.length - 1}`)
@@ -68,7 +68,7 @@ export function resolveEvent<N extends AnyNode>(
 
 /** @internal @throws ImpossibleOpening if the event is a crash or a restart that the protocol's roles rule out */
 export function checkAllowedByRoles<N extends AnyNode>(
-  { roleFaults, world }: Setting<N>,
+  { roleFaults, world }: SearchSetup<N>,
   locals: readonly number[],
   opened: OwnOpeningEvent,
 ): void {

@@ -1,12 +1,12 @@
 import type { AnyNode } from '../../model/machine.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { Step } from '../world/step.ts'
 import type { StateSpace } from './state-space.ts'
 
 /** The state graph of a finished search, for traversing it again. */
 export interface StateGraph<N extends AnyNode> {
   /** @internal */
-  readonly setting: Setting<N>
+  readonly setup: SearchSetup<N>
   /** @internal */
   readonly space: StateSpace<N>
   /** Whether the state was expanded. It was not if the state constraint or a bound cut it off. */

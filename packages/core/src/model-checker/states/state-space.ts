@@ -11,7 +11,7 @@ import {
 } from '../node/local-event.ts'
 import type { ExploredCommand } from '../node/shared-world.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateStore } from '../tables/state-store.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import type { Budget } from '../world/bounds.ts'
@@ -50,7 +50,7 @@ const nothing = new Int32Array(0)
  */
 export class StateSpace<N extends AnyNode> {
   readonly states: StateStore
-  readonly #setting: Setting<N>
+  readonly #setup: SearchSetup<N>
   readonly #budgetWords: number
   readonly #commandWord: number
   readonly #historyWord: number
@@ -89,32 +89,32 @@ export class StateSpace<N extends AnyNode> {
   readonly #duplicate = new Int32Array(1)
 
   /** @param states stores the states. Default: a table that keeps all of them */
-  constructor(setting: Setting<N>, states: StateStore = new VectorTable()) {
+  constructor(setup: SearchSetup<N>, states: StateStore = new VectorTable()) {
     this.states = states
-    this.#setting = setting
-    const layout = layoutOf(setting)
+    this.#setup = setup
+    const layout = layoutOf(setup)
     this.#budgetWords = layout.budgetWords
     this.#commandWord = layout.commandWord
     this.#historyWord = layout.historyWord
     this.#envelopeWords = layout.envelopeWords
-    this.#steps = setting.nodes.map(() => new StepTable())
-    this.#ownEvents = new BoundedEvents(setting)
-    this.#recipients = new Recipients(setting)
-    this.#links = setting.world.links
-    this.#lockstep = setting.timing === 'lockstep' ? new Lockstep(setting) : undefined
+    this.#steps = setup.nodes.map(() => new StepTable())
+    this.#ownEvents = new BoundedEvents(setup)
+    this.#recipients = new Recipients(setup)
+    this.#links = setup.world.links
+    this.#lockstep = setup.timing === 'lockstep' ? new Lockstep(setup) : undefined
   }
 
   /** Adds the initial state. While it is built, random draws return their first value. */
   begin(visitor: Visitor): void {
-    const { histories, symmetry } = this.#setting
-    const first = initialStateOf(this.#setting)
+    const { histories, symmetry } = this.#setup
+    const first = initialStateOf(this.#setup)
     if ('thrown' in first) return visitor.threw(first.thrown, first.node)
     const length = this.#envelopeWords + first.inFlight.length
     const words = this.states.reserve(length)
     const { end } = this.states
     words.fill(0, end, end + length)
     words.set(first.locals, end)
-    if (this.#setting.commands.length > 0) words[end + this.#commandWord] = first.put
+    if (this.#setup.commands.length > 0) words[end + this.#commandWord] = first.put
     if (histories) words[end + this.#historyWord] = first.history
     words.set(first.inFlight, end + this.#envelopeWords)
     symmetry?.begin(words, end, length)
@@ -128,7 +128,7 @@ export class StateSpace<N extends AnyNode> {
 
   /** The id of a state's history; 0 if there is no history variable. */
   history(state: number): number {
-    if (!this.#setting.histories) return 0
+    if (!this.#setup.histories) return 0
     return this.states.wordsOf(state)[this.states.start(state) + this.#historyWord] as number
   }
 
@@ -155,19 +155,19 @@ export class StateSpace<N extends AnyNode> {
     this.#stop = this.states.stop(state)
     this.#visitor = visitor
     this.#moved = false
-    if (this.#setting.byzantine.anyHearsAtOnce && this.#deliverToByzantine()) return true
+    if (this.#setup.byzantine.anyHearsAtOnce && this.#deliverToByzantine()) return true
     this.#lockstep?.selectState(this.#words, this.#start, this.#stop)
     if (this.#links.areOrdered) this.#deliverInOrder()
     else this.#deliverAll()
-    for (let slot = 0; slot < this.#setting.nodes.length && this.#ownEvents.exist; slot += 1) {
+    for (let slot = 0; slot < this.#setup.nodes.length && this.#ownEvents.exist; slot += 1) {
       if (!this.#isLeftOut(slot)) this.#happenAt(slot)
     }
-    for (let command = 0; command < this.#setting.commands.length; command += 1) {
+    for (let command = 0; command < this.#setup.commands.length; command += 1) {
       this.#proposeAnywhere(command)
     }
-    if (this.#setting.clients) this.#sendRequests(this.#setting.clients)
+    if (this.#setup.clients) this.#sendRequests(this.#setup.clients)
     this.#disturbNetwork()
-    if (this.#setting.lossWithSender?.isExplored) this.#loseWithSenders()
+    if (this.#setup.lossWithSender?.isExplored) this.#loseWithSenders()
     return this.#moved
   }
 
@@ -176,11 +176,11 @@ export class StateSpace<N extends AnyNode> {
     const event = this.#event
     return typeof event === 'string'
       ? linkFaultView(
-          this.#setting,
+          this.#setup,
           this.#isLostWithSender ? 'lose with sender' : event,
           this.#envelope,
         )
-      : stepView(this.#setting, this.#slot, event, this.#outcome()?.drawn ?? [])
+      : stepView(this.#setup, this.#slot, event, this.#outcome()?.drawn ?? [])
   }
 
   /** The same as a slot and its event. It is cheaper than `step`. */
@@ -193,10 +193,10 @@ export class StateSpace<N extends AnyNode> {
     const outcome: Partial<StepOutcome> = this.#outcome() ?? {}
     const { sent = [], outputs = [], replies = [], written = [], invoked, command } = outcome
     return {
-      sent: sent.map((id) => envelopeView(this.#setting, id)),
+      sent: sent.map((id) => envelopeView(this.#setup, id)),
       outputs,
       replies,
-      ...(written.length > 0 && { written: written.map((id) => this.#setting.world.record(id)) }),
+      ...(written.length > 0 && { written: written.map((id) => this.#setup.world.record(id)) }),
       ...(invoked && { invoked: { request: invoked, command } }),
     }
   }
@@ -207,7 +207,7 @@ export class StateSpace<N extends AnyNode> {
 
   /** Delivers one message to a Byzantine node that receives `at once`. Skips messages that it ignores. */
   #deliverToByzantine(): boolean {
-    const { nodes, byzantine } = this.#setting
+    const { nodes, byzantine } = this.#setup
     for (let at = this.#start + this.#envelopeWords; at < this.#stop; at += 1) {
       const envelope = this.#words[at] as number
       if (!this.#isOldestOfLink(at)) continue
@@ -265,7 +265,7 @@ export class StateSpace<N extends AnyNode> {
 
   /** Returns whether anything happened. */
   #deliver(to: number, local: number, envelope: number): boolean {
-    const { nodes, ignored } = this.#setting
+    const { nodes, ignored } = this.#setup
     const event = localEvent(deliver, envelope)
     if (nodes[to]?.isUp(local)) return this.#step(to, event, envelope, unbounded, absent)
     if (ignored === 'kept') return false
@@ -292,7 +292,7 @@ export class StateSpace<N extends AnyNode> {
   }
 
   #proposeAnywhere(command: number): void {
-    const { nodes, commands, twins, world } = this.#setting
+    const { nodes, commands, twins, world } = this.#setup
     const put = this.#words[this.#start + this.#commandWord] as number
     if ((put & (1 << command)) !== 0) return
     const { node: wanted, copy } = commands[command] as ExploredCommand
@@ -308,7 +308,7 @@ export class StateSpace<N extends AnyNode> {
   }
 
   #sendRequests(clients: ExploredClients): void {
-    const { nodes, world } = this.#setting
+    const { nodes, world } = this.#setup
     for (const { event, node: wanted } of clients.enabled(
       this.#words[this.#start + this.#historyWord] as number,
     )) {
@@ -327,9 +327,9 @@ export class StateSpace<N extends AnyNode> {
 
   /** Loses and duplicates messages, while the bounds allow. */
   #disturbNetwork(): void {
-    const { losses, duplications } = this.#setting.budgets
+    const { losses, duplications } = this.#setup.budgets
     if (losses.limit === 0 && duplications.limit === 0) return
-    const { faults } = this.#setting.world
+    const { faults } = this.#setup.world
     this.#outcomeIndex = absent
     this.#isLostWithSender = false
     for (let at = this.#start + this.#envelopeWords; at < this.#stop; at += 1) {
@@ -354,7 +354,7 @@ export class StateSpace<N extends AnyNode> {
 
   /** Loses the newest message of each link whose sender is down. Repeating that loses any suffix of the link. */
   #loseWithSenders(): void {
-    const { nodes, world } = this.#setting
+    const { nodes, world } = this.#setup
     const words = this.#words
     const first = this.#start + this.#envelopeWords
     for (let at = first; at < this.#stop; at += 1) {
@@ -399,7 +399,7 @@ export class StateSpace<N extends AnyNode> {
     let at = steps.find(local, event)
     if (at < 0) at = this.#learn(slot, local, event)
     const { words } = steps
-    const { nodes, globalClock } = this.#setting
+    const { nodes, globalClock } = this.#setup
     this.#event = event
     this.#slot = slot
     const commuting = removed === absent ? undefined : this.#visitor?.commuting
@@ -431,12 +431,12 @@ export class StateSpace<N extends AnyNode> {
 
   /** Runs a step that is not cached yet. Returns the offset of its outcomes. */
   #learn(slot: number, local: number, event: LocalEvent): number {
-    const { nodes, histories, network, world } = this.#setting
+    const { nodes, histories, network, world } = this.#setup
     const node = nodes[slot] as ExploredNode<N>
     const envelope = kindOf(event) === 'deliver' ? argumentOf(event) : absent
     // On a set network the message stays in flight, so the search delivers it again.
     if (network === 'set' && envelope !== absent) world.faults.add('duplication')
-    const counts = (one: StepOutcome) => isTransition(this.#setting, node.self, local, event, one)
+    const counts = (one: StepOutcome) => isTransition(this.#setup, node.self, local, event, one)
     const visible = (one: StepOutcome) => histories?.leavesTrace(node.self, envelope, one) ?? false
     const outcomes = node.step(local, event).filter(counts)
     return (this.#steps[slot] as StepTable).add(local, event, outcomes, visible)
@@ -462,7 +462,7 @@ export class StateSpace<N extends AnyNode> {
   }
 
   #recordInHistory(received: number): void {
-    const { histories, nodes } = this.#setting
+    const { histories, nodes } = this.#setup
     const at = this.states.end + this.#historyWord
     const { self } = nodes[this.#slot] as ExploredNode<N>
     const before = this.#into[at] as number
@@ -481,7 +481,7 @@ export class StateSpace<N extends AnyNode> {
   /** Stores the successor, which has this many envelopes. The other arguments are those of `Commuting.add`. */
   #enter(inFlight: number, received: number, leastSent?: number, greatestSent?: number): void {
     const length = this.#envelopeWords + inFlight
-    this.#setting.symmetry?.canonise(this.#into, this.states.end, length)
+    this.#setup.symmetry?.canonise(this.#into, this.states.end, length)
     const id = this.states.enter(length)
     if (this.states.added)
       this.#visitor?.commuting?.add(this.#slot, this.#visible, received, leastSent, greatestSent)
@@ -495,7 +495,7 @@ export class StateSpace<N extends AnyNode> {
     const words = this.#words
     const start = this.#start + this.#envelopeWords
     const stop = this.#stop
-    if (this.#setting.network === 'set')
+    if (this.#setup.network === 'set')
       return uniteEnvelopes(into, target, words, start, stop, sent, first, count)
     if (!this.#links.areOrdered)
       return mergeEnvelopes(into, target, words, start, stop, sent, first, count, removed)
@@ -506,7 +506,7 @@ export class StateSpace<N extends AnyNode> {
   }
 
   #reportThrown(): void {
-    const { nodes, byzantine } = this.#setting
+    const { nodes, byzantine } = this.#setup
     const { self } = nodes[this.#slot] as ExploredNode<N>
     // Properties do not apply to Byzantine nodes, so an error that one throws is not a violation.
     if (!byzantine.includes(self)) this.#visitor?.threw(this.#outcome()?.thrown as string, self)

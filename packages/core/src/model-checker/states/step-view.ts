@@ -2,17 +2,17 @@ import type { AnyNode } from '../../model/machine.ts'
 import type { Type } from '../../model/schema/type.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { EnvelopeView, Step } from '../world/step.ts'
 
 /** An event of the node in `slot`, as a step of a path. */
 export function stepView<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   slot: number,
   event: LocalEvent,
   drawn: readonly number[],
 ): Step {
-  const { world, nodeClass, nodes } = setting
+  const { world, nodeClass, nodes } = setup
   const node = (nodes[slot] as ExploredNode<N>).self
   const argument = argumentOf(event)
   const draws = drawn.length > 0 ? { drawn } : {}
@@ -20,7 +20,7 @@ export function stepView<N extends AnyNode>(
   const kind = kindOf(event)
   switch (kind) {
     case 'deliver':
-      return { kind, ...envelopeView(setting, argument), ...draws }
+      return { kind, ...envelopeView(setup, argument), ...draws }
     case 'timeout':
       return { kind, node, timer: world.timers[argument] as string, ...more }
     case 'propose': {
@@ -45,20 +45,20 @@ export function stepView<N extends AnyNode>(
 export type LinkFault = 'lose' | 'lose with sender' | 'duplicate'
 
 export function linkFaultView<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   fault: LinkFault,
   envelope: number,
 ): Step {
-  const view = envelopeView(setting, envelope)
+  const view = envelopeView(setup, envelope)
   return fault === 'lose with sender'
     ? { kind: 'lose', ...view, withSender: true }
     : { kind: fault, ...view }
 }
 
-export function envelopeView<N extends AnyNode>(setting: Setting<N>, id: number): EnvelopeView {
-  const { envelopes } = setting.world
-  const type = setting.nodeClass.schema.message as Type<unknown>
-  const to = setting.twins.nodeAt(envelopes.to(id))
+export function envelopeView<N extends AnyNode>(setup: SearchSetup<N>, id: number): EnvelopeView {
+  const { envelopes } = setup.world
+  const type = setup.nodeClass.schema.message as Type<unknown>
+  const to = setup.twins.nodeAt(envelopes.to(id))
   const view = { from: envelopes.from(id), to, message: type.view(envelopes.message(id)) }
   return to === envelopes.to(id) ? view : { ...view, copy: 'second' }
 }

@@ -18,7 +18,7 @@ import type { StateLayout } from '../world/state-layout.ts'
 import type { Twins } from '../world/twins.ts'
 import type { UnsoundReduction } from '../world/unsound-reduction.ts'
 
-/** The parts of a setting that permutations act on. */
+/** The parts of a setup that permutations act on. */
 export interface SymmetricWorld<N extends AnyNode> {
   readonly world: SharedWorld
   readonly nodeClass: AnyNodeClass<N>

@@ -11,8 +11,8 @@ export interface EndsAndHistories {
 /** Returns the results that a reduction must preserve from a complete exploration, as sorted text. */
 export function endsAndHistories<N extends AnyNode>(exploration: Exploration<N>): EndsAndHistories {
   const { uniqueStates } = exploration.result()
-  const { setting, space } = exploration.graph()
-  const textOf = stateTexts(setting, space)
+  const { setup, space } = exploration.graph()
+  const textOf = stateTexts(setup, space)
   const ends: string[] = []
   const histories = new Set<string>()
   for (let state = 0; state < uniqueStates; state += 1) {
@@ -22,7 +22,7 @@ export function endsAndHistories<N extends AnyNode>(exploration: Exploration<N>)
     }
     space.expand(state, { reached: note, threw: note })
     if (!goesOn) ends.push(textOf(state))
-    histories.add(JSON.stringify(setting.histories?.at(space.history(state)) ?? null))
+    histories.add(JSON.stringify(setup.histories?.at(space.history(state)) ?? null))
   }
   return { ends: ends.sort(), histories: [...histories].sort() }
 }

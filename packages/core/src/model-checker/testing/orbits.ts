@@ -14,8 +14,8 @@ export function countOrbits<N extends AnyNode>(
 ): { readonly orbits: number; readonly states: number } {
   const exploration = new Exploration<N>(options)
   exploration.advance(Number.POSITIVE_INFINITY)
-  const { setting, space } = exploration.graph()
-  const textOf = stateTexts(setting, space)
+  const { setup, space } = exploration.graph()
+  const textOf = stateTexts(setup, space)
   const renamings = renamingsOf(interchangeable, options.nodes)
   const identity = Array.from({ length: options.nodes }, (_, node) => node)
   const seen = new Set<string>()

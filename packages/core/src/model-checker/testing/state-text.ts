@@ -7,7 +7,7 @@ import {
   Writer,
 } from '../../model/index.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
-import type { Setting } from '../setup/setting.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateSpace } from '../states/state-space.ts'
 import { layoutOf } from '../world/state-layout.ts'
 
@@ -17,11 +17,11 @@ import { layoutOf } from '../world/state-layout.ts'
  * nothing with the model checker's reductions except the schema's renaming.
  */
 export function stateTexts<N extends AnyNode>(
-  setting: Setting<N>,
+  setup: SearchSetup<N>,
   space: StateSpace<N>,
 ): (state: number, renaming?: readonly number[]) => string {
-  const { nodeClass, nodes, world, commands, histories } = setting
-  const layout = layoutOf(setting)
+  const { nodeClass, nodes, world, commands, histories } = setup
+  const layout = layoutOf(setup)
   const commandType = nodeClass.schema.command as Type<unknown>
   const messageType = nodeClass.schema.message as Type<unknown>
   const recordType = nodeClass.schema.record as Type<unknown>

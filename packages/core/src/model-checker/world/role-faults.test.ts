@@ -119,7 +119,7 @@ test('a request for all nodes goes to the role that serves it', () => {
 test('symmetry reduction permutes only the nodes of one role', () => {
   const options = storing(stops, 2).optionsIn({ commands: [] })
   const exploration = new Exploration({ ...options, symmetry: 'nodes' })
-  expect(exploration.graph().setting.symmetry?.group).toBe(6)
+  expect(exploration.graph().setup.symmetry?.group).toBe(6)
 })
 
 test('a world that contradicts the roles is refused', () => {

@@ -20,10 +20,10 @@ interface StateParts {
   readonly histories: unknown
 }
 
-export function layoutOf(setting: StateParts): StateLayout {
-  const budgetWords = setting.nodes.length
-  const commandWord = budgetWords + setting.budgets.words
-  const historyWord = commandWord + (setting.commands.length > 0 ? 1 : 0)
-  const envelopeWords = historyWord + (setting.histories ? 1 : 0)
+export function layoutOf(parts: StateParts): StateLayout {
+  const budgetWords = parts.nodes.length
+  const commandWord = budgetWords + parts.budgets.words
+  const historyWord = commandWord + (parts.commands.length > 0 ? 1 : 0)
+  const envelopeWords = historyWord + (parts.histories ? 1 : 0)
   return { budgetWords, commandWord, historyWord, envelopeWords }
 }

@@ -11,8 +11,8 @@ function ran(scenario: Scenario): Experiment {
   return new Experiment(planOf(scenario)).complete()
 }
 
-function nodesOf({ world }: Experiment): Map<NodeId, FailureDetector> {
-  return world.alive() as Map<NodeId, unknown> as Map<NodeId, FailureDetector>
+function nodesOf({ world: simulator }: Experiment): Map<NodeId, FailureDetector> {
+  return simulator.alive() as Map<NodeId, unknown> as Map<NodeId, FailureDetector>
 }
 
 const reportOf = (scenario: Scenario): RunReport => ran(scenario).report(0)

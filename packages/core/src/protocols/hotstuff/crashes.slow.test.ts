@@ -91,19 +91,19 @@ function runWithCuts(settings: Scenario, seed: number) {
   const plan = planOf({ seed, faults, for: '4s', thinkTime: '1ms', ...settings })
   // This check alone would detect a planted bug that persists nothing.
   const experiment = new Experiment(plan, { verifyFold: plan.mutant === undefined })
-  const { world } = experiment
+  const { world: simulator } = experiment
   let highest = 0
   let byTheLastCut = 0
-  const { onOutput } = world
-  world.onOutput = (node, output) => {
+  const { onOutput } = simulator
+  simulator.onOutput = (node, output) => {
     if (output.kind === 'committed') highest = Math.max(highest, output.index)
     onOutput?.(node, output)
   }
-  world.at(lastMs * 1_000, () => {
+  simulator.at(lastMs * 1_000, () => {
     byTheLastCut = highest
   })
   experiment.complete()
-  const correct = world.hosts.filter(({ self }) => !plan.byzantine.has(self))
+  const correct = simulator.hosts.filter(({ self }) => !plan.byzantine.has(self))
   const inTheEnd = correct.map(({ node }) => (node as HotStuff | undefined)?.lastIndex ?? 0)
   return { report: experiment.report(0), byTheLastCut, inTheEnd }
 }

@@ -45,22 +45,22 @@ function worstPauseMicros(protocol: string, seed: number, faults: readonly strin
   const experiment = new Experiment(
     planOf({ ...scenario, clients: 3, thinkTime: '50ms', reads: 0 }),
   )
-  const { world } = experiment
-  const count = world.onOutput
+  const { world: simulator } = experiment
+  const count = simulator.onOutput
   let last = cutAtMicros
   let longest = 0
   const recordGap = () => {
-    longest = Math.max(longest, world.nowMicros - last)
-    last = Math.max(last, world.nowMicros)
+    longest = Math.max(longest, simulator.nowMicros - last)
+    last = Math.max(last, simulator.nowMicros)
   }
-  world.onOutput = (node, output) => {
+  simulator.onOutput = (node, output) => {
     count?.(node, output)
     if (output.kind === 'committed') recordGap()
   }
   experiment.complete()
   recordGap()
-  expect(world.nowMicros).toBe(endMicros)
-  expect(world.violation).toBeUndefined()
+  expect(simulator.nowMicros).toBe(endMicros)
+  expect(simulator.violation).toBeUndefined()
   return longest
 }
 

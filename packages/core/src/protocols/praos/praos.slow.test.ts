@@ -71,9 +71,9 @@ test('a node never undoes more than k blocks, so a long partition splits the cha
       parameters: { k },
       faults,
     })
-    const { world } = new Experiment(plan)
-    world.advance(1_200_000_000)
-    const nodes = [...world.alive().values()] as unknown as Praos[]
+    const { world: simulator } = new Experiment(plan)
+    simulator.advance(1_200_000_000)
+    const nodes = [...simulator.alive().values()] as unknown as Praos[]
     return new Set(nodes.map(({ head }) => head.block.id)).size
   }
   expect([headsAfterPartition(100), headsAfterPartition(3)]).toEqual([1, 2])
@@ -81,11 +81,11 @@ test('a node never undoes more than k blocks, so a long partition splits the cha
 
 test('a leader’s block is invalid if it skips a height or has too many transactions', () => {
   const parameters = { activeSlotCoefficient: 0.999, maxTransactionsPerBlock: 2 }
-  const { world } = new Experiment(
+  const { world: simulator } = new Experiment(
     planOf({ protocol: 'praos', nodes: 1, workload: 'none', parameters }),
   )
-  world.advance(3_500_000)
-  const node = world.alive().get(0) as unknown as Praos
+  simulator.advance(3_500_000)
+  const node = simulator.alive().get(0) as unknown as Praos
   const parent = node.validBlockOf(node.head.block.parent) as ValidBlock
   const { height, slot, proof } = node.head.block
   const isValid = (claimedHeight: number, transactionCount: number) => {

@@ -34,11 +34,11 @@ describe('one decision', () => {
   })
 
   const firstNodeOf = (scenario: Partial<Scenario>) => {
-    const { world } = new Experiment(
+    const { world: simulator } = new Experiment(
       planOf({ protocol: 'snowball', workload: 'none', ...scenario }),
     )
-    world.advance(1)
-    return world.alive().get(0) as unknown as Snowball
+    simulator.advance(1)
+    return simulator.alive().get(0) as unknown as Snowball
   }
 
   test('samples each node in proportion to its stake', () => {
@@ -130,12 +130,12 @@ describe('a chain', () => {
   })
 
   test('refuses a block with another slot or other contents than its id says, and many blocks for one slot', () => {
-    const { world } = new Experiment(planOf({ ...small, nodes: 1, network: 'lan' }))
-    world.advance(2_500_000)
-    const node = world.alive().get(0) as unknown as Snowman
+    const { world: simulator } = new Experiment(planOf({ ...small, nodes: 1, network: 'lan' }))
+    simulator.advance(2_500_000)
+    const node = simulator.alive().get(0) as unknown as Snowman
     node.onBlock(0, Block({ ...node.preferred, slot: 1_000_000 }))
     expect(node.lastProposalSlot).toBe(0)
-    world.hostOf(0).clock.jump(world.nowMicros, 2_000_000)
+    simulator.hostOf(0).clock.jump(simulator.nowMicros, 2_000_000)
     const block = node.signed(2, [])
     const altered = Block({ ...block, transactions: [Uint8Array.of(1)] })
     expect([node.isValid(block), node.isValid(altered)]).toEqual([true, false])

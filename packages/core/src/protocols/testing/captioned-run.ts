@@ -86,8 +86,10 @@ export class CaptionedRun {
   }
 
   get summaries(): Map<NodeId, NodeSummary> {
-    const { world } = this.experiment
-    return new Map([...world.alive()].map(([id, node]) => [id, this.presentation.summary(node)]))
+    const { world: simulator } = this.experiment
+    return new Map(
+      [...simulator.alive()].map(([id, node]) => [id, this.presentation.summary(node)]),
+    )
   }
 
   private get faultState(): FaultState {

@@ -30,11 +30,11 @@ function viewDurations({ protocol, nodes }: Subject, deltaMs: number, silent?: n
     for: '60s',
   })
   const experiment = new Experiment({ ...plan, costs: noCosts })
-  const { world } = experiment
-  const observer = world.alive().get(0) as unknown as Replica
+  const { world: simulator } = experiment
+  const observer = simulator.alive().get(0) as unknown as Replica
   const enteredAt: Micros[] = []
   while (observer.view <= measuredViews + 1 && !experiment.advance(1)) {
-    enteredAt[observer.view] ??= world.nowMicros
+    enteredAt[observer.view] ??= simulator.nowMicros
   }
   const durations: number[] = []
   // View 1 also waits for the first request.

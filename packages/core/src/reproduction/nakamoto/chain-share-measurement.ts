@@ -7,23 +7,23 @@ import {
 import type { SelfishMiningPolicy } from '../../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
 import type { NakamotoParameters } from '../../protocols/nakamoto/nakamoto.parameters.ts'
 import type { Nakamoto } from '../../protocols/nakamoto/nakamoto.ts'
-import type { World } from '../../simulator/world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
 import type { Effort } from '../reproduction.ts'
-import { miningWorld } from './mining-world.ts'
+import { miningSimulator } from './mining-simulator.ts'
 
 /**
  * A simulation keeps all of its blocks in memory, so there are several. They differ only in their seeds,
  * so their spread measures the sampling error.
  */
-const blocksPerWorld = { quick: 1_000, full: 10_000 }
-const worldsOf = { quick: 10, full: 20 }
+const blocksPerSimulation = { quick: 1_000, full: 10_000 }
+const simulationsOf = { quick: 10, full: 20 }
 const attackerNode = 0
 const honestNode = 1
 
 export interface ChainShareMeasurement {
   readonly share: number
   readonly standardError: number
-  /** Found by anybody, in all worlds together. */
+  /** Found by anybody, in all simulations together. */
   readonly blocks: number
   readonly how: string
 }
@@ -49,10 +49,10 @@ export function measureChainShare(
   const honest = Math.max(1, Math.ceil(1 / (1 - gamma)))
   const tried = gamma === 0 ? 0 : Math.min(1, (gamma * honest) / (honest - 1))
   const honestShares = Array.from({ length: honest }, () => (1 - hashShare) / honest)
-  const worlds = worldsOf[effort]
+  const simulations = simulationsOf[effort]
   const counts: { own: number; all: number }[] = []
-  for (let seed = 1; seed <= worlds; seed += 1) {
-    const world = miningWorld(
+  for (let seed = 1; seed <= simulations; seed += 1) {
+    const simulator = miningSimulator(
       {
         hashShares: [hashShare, ...honestShares],
         attack,
@@ -64,33 +64,33 @@ export function measureChainShare(
       },
       seed,
     )
-    if (optimum !== undefined) keepPolicy(world, optimum.policy)
+    if (optimum !== undefined) keepPolicy(simulator, optimum.policy)
     const own = new Set<Identifier>()
     let mined = 0
-    world.onOutput = (node, output) => {
+    simulator.onOutput = (node, output) => {
       if (output.kind !== 'mined') return
       if (node === attackerNode) own.add(output.block)
       mined += 1
-      if (mined >= blocksPerWorld[effort]) world.stopped = true
+      if (mined >= blocksPerSimulation[effort]) simulator.stopped = true
     }
-    world.start()
-    world.advance(Number.MAX_SAFE_INTEGER)
-    const chain = (world.hostOf(honestNode).node as Nakamoto).activeChain.slice(1)
+    simulator.start()
+    simulator.advance(Number.MAX_SAFE_INTEGER)
+    const chain = (simulator.hostOf(honestNode).node as Nakamoto).activeChain.slice(1)
     counts.push({ own: chain.filter((id) => own.has(id)).length, all: chain.length })
   }
-  const seeds = `seeds 1 to ${worlds}`
+  const seeds = `seeds 1 to ${simulations}`
   const how = `attack ${attack} against ${honest} honest miners, attackGamma = ${tried}, ${seeds}`
-  return { ...ratioOfSums(counts), blocks: worlds * blocksPerWorld[effort], how }
+  return { ...ratioOfSums(counts), blocks: simulations * blocksPerSimulation[effort], how }
 }
 
-/** Gives the policy to a world, so that not every world has to compute it. */
-function keepPolicy({ hosts, options }: World, policy: SelfishMiningPolicy): void {
+/** Gives the policy to a simulation, so that not every simulation has to compute it. */
+function keepPolicy({ hosts, options }: Simulator, policy: SelfishMiningPolicy): void {
   const peers = hosts.length - 1
   const model = modelOf(options.parameters as NakamotoParameters, peers)
   hosts[attackerNode]?.arena.set(policyKey(model), policy)
 }
 
-/** Σ own / Σ all, and its standard error by how much the worlds differ. */
+/** Σ own / Σ all, and its standard error by how much the simulations differ. */
 function ratioOfSums(counts: readonly { readonly own: number; readonly all: number }[]): {
   readonly share: number
   readonly standardError: number
@@ -103,6 +103,6 @@ function ratioOfSums(counts: readonly { readonly own: number; readonly all: numb
     const off = count.own - share * count.all
     return off * off
   })
-  const worlds = counts.length
-  return { share, standardError: sqrt((squares * worlds) / (worlds - 1)) / all }
+  const simulations = counts.length
+  return { share, standardError: sqrt((squares * simulations) / (simulations - 1)) / all }
 }

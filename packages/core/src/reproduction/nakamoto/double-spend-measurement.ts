@@ -1,14 +1,14 @@
 import { ln, pow, sqrt } from '../../base/exact-math.ts'
 import type { DoubleSpend } from '../../protocols/nakamoto/checks/attacks/double-spend.ts'
-import type { World } from '../../simulator/world.ts'
-import { miningWorld } from './mining-world.ts'
+import type { Simulator } from '../../simulator/simulator.ts'
+import { miningSimulator } from './mining-simulator.ts'
 
 /** Rosenfeld's attacker is one block ahead when it sends the payment. */
 const premined = 1
 /** The attacker gives up a branch once its chance to catch up is below this. */
 const neglected = 1e-4
-/** One world keeps all its blocks, so a row is measured in several. */
-const attemptsPerWorld = 500
+/** One simulation keeps all its blocks, so a row is measured in several. */
+const attemptsPerSimulation = 500
 const honestNode = 1
 
 /** Rarer successes than this are measured with an attacker that has more hash power, and weighted. */
@@ -23,8 +23,8 @@ export interface DoubleSpendMeasurement {
   readonly probability: number
   readonly standardError: number
   readonly attempts: number
-  /** The number of simulated worlds. Their seeds are 1, 2, and so on. */
-  readonly worlds: number
+  /** The number of simulations. Their seeds are 1, 2, and so on. */
+  readonly simulations: number
   /** The share of the hash power that the attacker had in the simulation. */
   readonly simulatedShare: number
 }
@@ -50,10 +50,10 @@ export function measureDoubleSpend(
   let sum = 0
   let sumOfSquares = 0
   let done = 0
-  let worlds = 0
+  let simulations = 0
   while (done < attempts) {
-    worlds += 1
-    const world = miningWorld(
+    simulations += 1
+    const simulator = miningSimulator(
       {
         hashShares: [simulatedShare, 1 - simulatedShare],
         attack: 'double-spend',
@@ -63,12 +63,12 @@ export function measureDoubleSpend(
           attackGiveUp: confirmations + maxDeficit,
         },
       },
-      worlds,
+      simulations,
     )
-    const wanted = Math.min(attemptsPerWorld, attempts - done)
+    const wanted = Math.min(attemptsPerSimulation, attempts - done)
     /** The height of the attacker's latest block. */
     let attackersHeight = 0
-    world.onOutput = (node, output) => {
+    simulator.onOutput = (node, output) => {
       if (node !== honestNode && output.kind === 'mined') attackersHeight = output.height
       if (node === honestNode && output.kind === 'adopted' && output.disconnected > 0) {
         // The attacker's branch may be longer than the part of it that has arrived by now.
@@ -80,19 +80,20 @@ export function measureDoubleSpend(
         sum += weight
         sumOfSquares += weight * weight
       }
-      // The world stops only with the next block: the honest node adopts the branch of the last
+      // The simulator stops only with the next block: the honest node adopts the branch of the last
       // attempt after the attacker has counted the attempt.
-      if (output.kind === 'mined' && attackerOf(world).attempts >= wanted) world.stopped = true
+      if (output.kind === 'mined' && attackerOf(simulator).attempts >= wanted)
+        simulator.stopped = true
     }
-    world.start()
-    world.advance(Number.MAX_SAFE_INTEGER)
-    done += attackerOf(world).attempts
+    simulator.start()
+    simulator.advance(Number.MAX_SAFE_INTEGER)
+    done += attackerOf(simulator).attempts
   }
   const probability = sum / done
   const variance = (sumOfSquares / done - probability * probability) / (done - 1)
-  return { probability, standardError: sqrt(variance), attempts: done, worlds, simulatedShare }
+  return { probability, standardError: sqrt(variance), attempts: done, simulations, simulatedShare }
 }
 
-function attackerOf(world: World): DoubleSpend {
-  return world.hostOf(0).node as DoubleSpend
+function attackerOf(simulator: Simulator): DoubleSpend {
+  return simulator.hostOf(0).node as DoubleSpend
 }

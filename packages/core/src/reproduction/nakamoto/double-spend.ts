@@ -185,12 +185,12 @@ function simulatedRows(
   confirmations: number,
   measured: DoubleSpendMeasurement,
 ): Row[] {
-  const { probability, standardError, attempts: runs, simulatedShare, worlds } = measured
+  const { probability, standardError, attempts: runs, simulatedShare, simulations } = measured
   const weighted =
     simulatedShare === hashShare
       ? ''
       : `, importance sampling with an attacker of ${percentText(simulatedShare, { maxDecimals: 0 })}`
-  const how = `attack double-spend against one honest miner, seeds 1 to ${worlds}${weighted}`
+  const how = `attack double-spend against one honest miner, seeds 1 to ${simulations}${weighted}`
   const exact = rosenfeldProbability(hashShare, confirmations)
   const byNakamoto = nakamotoProbability(hashShare, confirmations)
   return [

@@ -39,7 +39,7 @@ export const forks: Reproduction = {
   title: 'Forks, from the time that blocks take to spread',
   source: 'Decker and Wattenhofer 2013, sections IV and V',
   run(effort, progress) {
-    const worlds = effort === 'full' ? 10 : 2
+    const simulations = effort === 'full' ? 10 : 2
     const rows: Row[] = [
       computedRow({
         name: 'model, with their delay of 11.37 s',
@@ -50,9 +50,9 @@ export const forks: Reproduction = {
       }),
     ]
     for (const [i, spacingSeconds] of spacings.entries()) {
-      const setting = { network: bitcoin, nodes: 100, miners: 100, spacingSeconds, blockBytes }
+      const config = { network: bitcoin, nodes: 100, miners: 100, spacingSeconds, blockBytes }
       const sizes = { compactBlockBytes: blockBytes, compactBlockUsage: 1 }
-      const measured = averagePropagation({ ...setting, ...sizes }, 1_000, worlds)
+      const measured = averagePropagation({ ...config, ...sizes }, 1_000, simulations)
       if (i === 0) addAll(rows, observedRows(measured))
       rows.push(modelRow(measured, spacingSeconds))
       progress?.(i + 1, spacings.length)

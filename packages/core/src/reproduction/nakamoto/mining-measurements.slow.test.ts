@@ -5,7 +5,7 @@ import { chainGrowth } from './backbone.ts'
 import { measureChainShare } from './chain-share-measurement.ts'
 import { forkProbability } from './forks.ts'
 import { nakamotoReproductions } from './index.ts'
-import { attackersNetwork, miningWorld } from './mining-world.ts'
+import { attackersNetwork, miningSimulator } from './mining-simulator.ts'
 import { averagePropagation } from './propagation-average.ts'
 import { eyalSirerRevenue, eyalSirerThreshold } from './selfish-mining.ts'
 
@@ -27,21 +27,21 @@ describe('formulas', () => {
   })
 })
 
-describe('a world of miners', () => {
+describe('a simulation of miners', () => {
   test('finds blocks at the total hash rate, in proportion to each miner’s share', () => {
-    const world = miningWorld({ hashShares: [0.25, 0.75] }, 1)
+    const simulator = miningSimulator({ hashShares: [0.25, 0.75] }, 1)
     const found = [0, 0]
-    world.onOutput = (node, output) => {
+    simulator.onOutput = (node, output) => {
       if (output.kind === 'mined') found[node] = (found[node] as number) + 1
     }
-    world.start()
-    world.advance(600 * 2_000 * 1_000_000)
+    simulator.start()
+    simulator.advance(600 * 2_000 * 1_000_000)
     const [few, many] = found as [number, number]
     expect(few + many).toBeGreaterThan(1_850)
     expect(few + many).toBeLessThan(2_150)
     expect(few / (few + many)).toBeGreaterThan(0.21)
     expect(few / (few + many)).toBeLessThan(0.29)
-    expect(world.violation).toBeUndefined()
+    expect(simulator.violation).toBeUndefined()
   })
 
   test('gives the attacker the lowest latency to every node', () => {
@@ -76,13 +76,13 @@ describe('selfish mining, measured', () => {
 })
 
 test('larger blocks spread more slowly', () => {
-  const setting = { network: bitcoin, nodes: 30, miners: 30, spacingSeconds: 600 }
+  const config = { network: bitcoin, nodes: 30, miners: 30, spacingSeconds: 600 }
   const sizes = [10_000, 1_000_000].map((bytes) => ({
     blockBytes: bytes,
     compactBlockBytes: bytes,
     compactBlockUsage: 1,
   }))
-  const [light, heavy] = sizes.map((size) => averagePropagation({ ...setting, ...size }, 40, 2))
+  const [light, heavy] = sizes.map((size) => averagePropagation({ ...config, ...size }, 40, 2))
   expect(light?.blocks).toBe(80)
   expect(heavy?.meanDelaySeconds).toBeGreaterThan((light?.meanDelaySeconds ?? 0) * 2)
   const { half, ninety, all } = heavy?.reachedSeconds ?? { half: 0, ninety: 0, all: 0 }

@@ -5,7 +5,7 @@ import { Nakamoto } from '../../protocols/nakamoto/nakamoto.ts'
 import type { NetworkProfile } from '../../simulator/network/profile.ts'
 import { noCosts } from '../../simulator/node/costs.ts'
 import { instantDisk } from '../../simulator/node/disk.ts'
-import { World } from '../../simulator/world.ts'
+import { Simulator } from '../../simulator/simulator.ts'
 
 /** Bitcoin's regtest: its difficulty never changes, so the hash power is all that decides. */
 const constantDifficulty = 1
@@ -15,8 +15,8 @@ const constantDifficulty = 1
  */
 const spacingSeconds = 600
 
-/** The setting of a mining measurement. */
-export interface MiningSetting {
+/** The configuration of a mining measurement. */
+export interface MiningConfig {
   /** Each node's share of the hash power; node 0 is the attacker. */
   readonly hashShares: readonly number[]
   /** The attack that node 0 runs (default: it is honest). */
@@ -27,22 +27,22 @@ export interface MiningSetting {
 }
 
 /** A simulation of miners that runs the real protocol with no clients, faults or processing costs. */
-export function miningWorld(setting: MiningSetting, seed: number): World {
-  const { hashShares, attack } = setting
+export function miningSimulator(config: MiningConfig, seed: number): Simulator {
+  const { hashShares, attack } = config
   const parameters = parameterValues(nakamoto.node.schema.parameters, {
     chain: constantDifficulty,
     targetSpacingSeconds: spacingSeconds,
-    ...setting.parameters,
+    ...config.parameters,
   })
   const total = nakamoto.initialHashesPerSecond?.(parameters) ?? 0
-  return new World({
+  return new Simulator({
     protocol: nakamoto,
     node: Nakamoto,
     nodes: hashShares.length,
     clients: 0,
     seed,
     parameters,
-    network: setting.network ?? attackersNetwork(hashShares.length),
+    network: config.network ?? attackersNetwork(hashShares.length),
     synchrony: { kind: 'measured' },
     costs: noCosts,
     disk: instantDisk,

@@ -2,7 +2,7 @@ import { sqrt } from '../../base/exact-math.ts'
 import type { NetworkProfile } from '../../simulator/network/profile.ts'
 import { measurePropagation, type PropagationMeasurement } from './propagation-measurement.ts'
 
-export interface PropagationSetting {
+export interface PropagationConfig {
   readonly network: NetworkProfile
   readonly nodes: number
   /** The number of nodes that mine, all with equal hash power. */
@@ -27,19 +27,19 @@ export interface PropagationAverage {
 
 /** Averages several simulations, each with a new random topology and placement. */
 export function averagePropagation(
-  setting: PropagationSetting,
-  blocksPerWorld: number,
-  worlds: number,
+  config: PropagationConfig,
+  blocksPerSimulation: number,
+  simulations: number,
 ): PropagationAverage {
-  const { network, nodes, miners, spacingSeconds, ...sizes } = setting
+  const { network, nodes, miners, spacingSeconds, ...sizes } = config
   const hashShares = Array.from({ length: nodes }, (_, node) => (node < miners ? 1 / miners : 0))
   const parameters = { miners, targetSpacingSeconds: spacingSeconds, ...sizes }
-  const all = Array.from({ length: worlds }, (_, world) =>
-    measurePropagation({ hashShares, network, parameters }, blocksPerWorld, world + 1),
+  const all = Array.from({ length: simulations }, (_, index) =>
+    measurePropagation({ hashShares, network, parameters }, blocksPerSimulation, index + 1),
   )
   const sum = (of: (one: PropagationMeasurement) => number) =>
     all.reduce((total, one) => total + of(one), 0)
-  const mean = (of: (one: PropagationMeasurement) => number) => sum(of) / worlds
+  const mean = (of: (one: PropagationMeasurement) => number) => sum(of) / simulations
   const blocks = sum((one) => one.blocks)
   const stale = sum((one) => one.stale)
   return {
@@ -54,6 +54,6 @@ export function averagePropagation(
       ninety: mean((one) => one.reachedSeconds.ninety),
       all: mean((one) => one.reachedSeconds.all),
     },
-    how: `${nodes} nodes on '${network.name}', ${miners} of them mine, a block every ${spacingSeconds} s, seeds 1 to ${worlds}`,
+    how: `${nodes} nodes on '${network.name}', ${miners} of them mine, a block every ${spacingSeconds} s, seeds 1 to ${simulations}`,
   }
 }

@@ -1,6 +1,6 @@
 import { type Micros, microsPerSecond, type NodeId, type Output } from '../../model/index.ts'
 import type { Nakamoto } from '../../protocols/nakamoto/nakamoto.ts'
-import { type MiningSetting, miningWorld } from './mining-world.ts'
+import { type MiningConfig, miningSimulator } from './mining-simulator.ts'
 
 interface Found {
   readonly height: number
@@ -29,29 +29,29 @@ export interface PropagationMeasurement {
 
 /** Runs until this many blocks are found, and follows how they spread. */
 export function measurePropagation(
-  setting: MiningSetting,
+  config: MiningConfig,
   blocks: number,
   seed: number,
 ): PropagationMeasurement {
-  const world = miningWorld(setting, seed)
+  const simulator = miningSimulator(config, seed)
   const found = new Map<string, Found>()
-  world.onOutput = (_node: NodeId, output: Output) => {
+  simulator.onOutput = (_node: NodeId, output: Output) => {
     if (output.kind === 'mined') {
       const { block, height } = output
-      found.set(block, { height, timeMicros: world.nowMicros, delaysMicros: [] })
-      if (found.size >= blocks) world.stopped = true
+      found.set(block, { height, timeMicros: simulator.nowMicros, delaysMicros: [] })
+      if (found.size >= blocks) simulator.stopped = true
     }
     if (output.kind !== 'adopted') return
     for (const id of output.connected) {
       const block = found.get(id)
-      block?.delaysMicros.push(world.nowMicros - block.timeMicros)
+      block?.delaysMicros.push(simulator.nowMicros - block.timeMicros)
     }
   }
-  world.start()
-  world.advance(Number.MAX_SAFE_INTEGER)
-  const chain = longestChain([...world.alive().values()] as Nakamoto[])
+  simulator.start()
+  simulator.advance(Number.MAX_SAFE_INTEGER)
+  const chain = longestChain([...simulator.alive().values()] as Nakamoto[])
   const onChain = chain.map((id) => found.get(id)).filter((block) => block !== undefined)
-  const nodes = setting.hashShares.length
+  const nodes = config.hashShares.length
   // A node that mined on a competing block adopts this one only when the race ends, long after receiving
   // it.
   const blocksAtHeight = new Map<number, number>()
@@ -68,7 +68,7 @@ export function measurePropagation(
     blocks: found.size,
     stale: found.size - onChain.length,
     height: chain.length - 1,
-    seconds: world.nowMicros / microsPerSecond,
+    seconds: simulator.nowMicros / microsPerSecond,
     meanDelaySeconds: mean(
       ({ delaysMicros }) => delaysMicros.reduce((sum, delay) => sum + delay, 0) / nodes,
     ),

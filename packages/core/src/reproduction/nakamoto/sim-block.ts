@@ -68,7 +68,7 @@ export const simBlock: Reproduction = {
     return runs.flatMap((run, i) => {
       // A quick look at the long run takes a tenth of it.
       const blocks = effort === 'full' ? run.blocks : Math.min(run.blocks, 1_000)
-      const worlds = effort === 'full' ? 10 : 4
+      const simulations = effort === 'full' ? 10 : 4
       const measured = averagePropagation(
         {
           network: bitcoin,
@@ -77,8 +77,8 @@ export const simBlock: Reproduction = {
           spacingSeconds: run.spacingSeconds,
           ...sizesOf(run),
         },
-        blocks / worlds,
-        worlds,
+        blocks / simulations,
+        simulations,
       )
       progress?.(i + 1, runs.length)
       return [...staleRow(run, measured), ...reachRows(run, measured)]

@@ -62,8 +62,8 @@ export const staleRates: Reproduction = {
   title: 'Stale blocks of four chains',
   source: 'Gervais et al. 2016, table 3',
   run(effort, progress) {
-    const worlds = effort === 'full' ? 10 : 2
-    const blocksPerWorld = effort === 'full' ? 1_000 : 250
+    const simulations = effort === 'full' ? 10 : 2
+    const blocksPerSimulation = effort === 'full' ? 1_000 : 250
     return chains.map((chain, i): Row => {
       const { name, staleRate, blockIntervalSeconds, meanBlockBytes, finding } = chain
       const measured = averagePropagation(
@@ -76,8 +76,8 @@ export const staleRates: Reproduction = {
           compactBlockBytes: meanBlockBytes,
           compactBlockUsage: 1,
         },
-        blocksPerWorld,
-        worlds,
+        blocksPerSimulation,
+        simulations,
       )
       progress?.(i + 1, chains.length)
       const ours = measured.staleRate

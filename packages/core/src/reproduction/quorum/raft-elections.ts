@@ -63,12 +63,12 @@ function downtimeMs(spreadMs: number, seed: number, crashedAtMicros: Micros): nu
       for: '60s',
     }),
   )
-  const { world, plan } = experiment
+  const { world: simulator, plan } = experiment
   const leads = () =>
-    [...world.alive().values()].some((node) => plan.protocol.roleOf(node) === 'leader')
-  while (world.nowMicros <= crashedAtMicros && !experiment.advance(1));
+    [...simulator.alive().values()].some((node) => plan.protocol.roleOf(node) === 'leader')
+  while (simulator.nowMicros <= crashedAtMicros && !experiment.advance(1));
   while (!leads() && !experiment.advance(1));
-  return (world.nowMicros - crashedAtMicros) / 1_000
+  return (simulator.nowMicros - crashedAtMicros) / 1_000
 }
 
 type Which = 'median' | 'worst'

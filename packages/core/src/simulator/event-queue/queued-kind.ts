@@ -1,4 +1,4 @@
-/** The kinds of events in a world's queue. */
+/** The kinds of events in a simulator's queue. */
 export const queuedKind = {
   /** A packet from the node `a`. */
   deliver: 0,

@@ -2,22 +2,22 @@ import type { AnyNode, FastPath, NodeId } from '../../model/index.ts'
 import { noLink } from '../network/connections.ts'
 import type { Packet } from '../network/packets.ts'
 import type { SimulatedNode } from '../node/simulated-node.ts'
-import { FastPathQueue, type QueueWorld } from './fast-path-queue.ts'
+import { FastPathQueue, type SimulatorForQueue } from './fast-path-queue.ts'
 import { type HostParts, HostRows } from './host-rows.ts'
 
-/** The part of a `World` that the driver uses. */
-interface DriverWorld extends QueueWorld {
+/** The part of a `Simulator` that the driver uses. */
+interface SimulatorForDriver extends SimulatorForQueue {
   hostAt(hostIndex: number): SimulatedNode
 }
 
 /**
- * Runs a protocol's fast path in one world. It writes a node's state back before any other code can see it,
+ * Runs a protocol's fast path in one simulator. It writes a node's state back before any other code can see it,
  * so nothing ever sees a stale node or host.
  */
 export class FastPathDriver {
   readonly fastPath: FastPath<AnyNode>
   readonly queue: FastPathQueue
-  readonly #world: DriverWorld
+  readonly #simulator: SimulatorForDriver
   readonly #rows: HostRows
   /** By host index, the parts of each host that the fast path currently handles. */
   readonly #taken: (HostParts | undefined)[]
@@ -25,28 +25,28 @@ export class FastPathDriver {
   readonly #observed = new Set<NodeId>()
 
   constructor(
-    world: DriverWorld,
+    simulator: SimulatorForDriver,
     fastPath: FastPath<AnyNode>,
     queue: FastPathQueue,
     rows: HostRows,
   ) {
     this.fastPath = fastPath
     this.queue = queue
-    this.#world = world
+    this.#simulator = simulator
     this.#rows = rows
-    this.#taken = new Array<undefined>(world.options.nodes).fill(undefined)
+    this.#taken = new Array<undefined>(simulator.options.nodes).fill(undefined)
   }
 
   /** Delivers a message now. */
   deliver(hostIndex: number, from: NodeId, packet: Packet): void {
-    const world = this.#world
+    const simulator = this.#simulator
     const { message } = packet
-    const link = world.network.connections.linkOf(hostIndex, from)
+    const link = simulator.network.connections.linkOf(hostIndex, from)
     if (link === noLink || !(this.handles(hostIndex) || this.#takeOver(hostIndex, message))) {
       this.handBack(hostIndex)
-      return world.hostAt(hostIndex).arrivePacket(from, packet)
+      return simulator.hostAt(hostIndex).arrivePacket(from, packet)
     }
-    world.noteDelivery(hostIndex, from, packet)
+    simulator.noteDelivery(hostIndex, from, packet)
     if (!this.fastPath.takesAsOldNews(hostIndex, link, message))
       this.receive(hostIndex, from, link, message)
   }
@@ -61,7 +61,7 @@ export class FastPathDriver {
     if (handling === 'done') return
     // An observer may have read the node during the step, which takes it off the fast path.
     if (handling === 'recorded' && this.handles(to)) this.#rows.startSync(to)
-    else this.#world.hostAt(to).finishFastPathStep(handling, from, message)
+    else this.#simulator.hostAt(to).finishFastPathStep(handling, from, message)
   }
 
   /** Returns whether the fast path handled the timeout. */
@@ -71,7 +71,7 @@ export class FastPathDriver {
 
   /** Completes an fsync. */
   synced(hostIndex: number, life: number): void {
-    if (!this.#rows.synced(hostIndex, life)) this.#world.hostAt(hostIndex).synced(life)
+    if (!this.#rows.synced(hostIndex, life)) this.#simulator.hostAt(hostIndex).synced(life)
   }
 
   /** Writes the fast-path state back to a node and its host. The protocol's class handles the next event. */
@@ -94,9 +94,9 @@ export class FastPathDriver {
   }
 
   #takeOver(id: NodeId, message: unknown): boolean {
-    const parts = this.#world.options.byzantine.has(id)
+    const parts = this.#simulator.options.byzantine.has(id)
       ? undefined
-      : this.#world.hostAt(id).partsIfFree()
+      : this.#simulator.hostAt(id).partsIfFree()
     if (!parts || !HostRows.canHold(parts) || !this.fastPath.takeOver(parts.node, message))
       return false
     this.#rows.read(id, parts)
@@ -109,16 +109,16 @@ export class FastPathDriver {
  * Undefined if the protocol's class must handle every message: if a checker observes every step, steps are
  * listed, messages are copied or frozen, or messages may have to wait for a busy node.
  */
-export function fastPathDriverOf(world: DriverWorld): FastPathDriver | undefined {
-  const { options } = world
+export function fastPathDriverOf(simulator: SimulatorForDriver): FastPathDriver | undefined {
+  const { options } = simulator
   const { protocol, checkers, costs } = options
   if (options.fastPath === false || options.schedule || options.recordSendings) return undefined
   if (options.verifyFold || checkers.some(({ stepped, written }) => stepped ?? written))
     return undefined
   if (options.passing !== 'reference' || Object.values(costs).some((cost) => cost > 0))
     return undefined
-  const queue = new FastPathQueue(world)
-  const rows = new HostRows(world, queue)
+  const queue = new FastPathQueue(simulator)
+  const rows = new HostRows(simulator, queue)
   const fastPath = protocol.fastPath?.(options.node, rows)
-  return fastPath && new FastPathDriver(world, fastPath, queue, rows)
+  return fastPath && new FastPathDriver(simulator, fastPath, queue, rows)
 }

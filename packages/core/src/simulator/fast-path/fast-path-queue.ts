@@ -5,12 +5,12 @@ import type { PlanOnLinks } from '../network/calm-links.ts'
 import { meanLatency } from '../network/latency.ts'
 import type { Network } from '../network/network.ts'
 import type { Packet } from '../network/packets.ts'
-import type { NodeWorld } from '../node/node-world.ts'
+import type { SimulatorForNodes } from '../node/simulator-for-nodes.ts'
 import { eventCode } from '../trace.ts'
 import { noRow, RowQueue } from './row-queue.ts'
 
-/** The part of a `World` that the queue uses. The queue advances the time while it runs its own events. */
-export interface QueueWorld extends NodeWorld {
+/** The part of a `Simulator` that the queue uses. The queue advances the time while it runs its own events. */
+export interface SimulatorForQueue extends SimulatorForNodes {
   nowMicros: Micros
   readonly stopped: boolean
   endEvent(): void
@@ -48,7 +48,7 @@ const maxPackets = 64
  * Each field is then written once, and V8 compiles it as a constant.
  */
 export class FastPathQueue {
-  declare private readonly world: QueueWorld
+  declare private readonly simulator: SimulatorForQueue
   declare private readonly rows: RowQueue
   declare private readonly plan: PlanOnLinks
   declare private readonly connections: Network['connections']
@@ -57,12 +57,12 @@ export class FastPathQueue {
   /** The times in rows are relative to this, so that they fit into 32 bits. */
   #originMicros: Micros = Number.NaN
 
-  constructor(world: QueueWorld) {
-    this.world = world
-    this.rows = queueFor(world.network)
-    this.plan = world.network.planOnCalmLinks(world)
-    this.connections = world.network.connections
-    this.arrivalMicros = world.network.arrivalMicros
+  constructor(simulator: SimulatorForQueue) {
+    this.simulator = simulator
+    this.rows = queueFor(simulator.network)
+    this.plan = simulator.network.planOnCalmLinks(simulator)
+    this.connections = simulator.network.connections
+    this.arrivalMicros = simulator.network.arrivalMicros
   }
 
   /** The time of the first event; Infinity if the queue is empty. */
@@ -74,7 +74,7 @@ export class FastPathQueue {
 
   /** Sends a message on the first `count` of a node's `links`. */
   readonly send = (from: NodeId, links: Int32Array, count: number, message: unknown): void => {
-    const { transmission, wheel } = this.world
+    const { transmission, wheel } = this.simulator
     const { connections, arrivalMicros } = this
     const rows = this.rows
     if (rows.size === 0) this.#begin()
@@ -96,7 +96,7 @@ export class FastPathQueue {
 
   /** Schedules the completion of a node's fsync after this delay. */
   addSync(takesMicros: Micros, hostIndex: number, life: number): void {
-    const { wheel, nowMicros } = this.world
+    const { wheel, nowMicros } = this.simulator
     const rows = this.rows
     if (rows.size === 0) this.#begin()
     const time = nowMicros + takesMicros - this.#originMicros
@@ -105,14 +105,14 @@ export class FastPathQueue {
     else wheel.schedule(nowMicros + takesMicros, queuedKind.sync, hostIndex, life, 0, undefined)
   }
 
-  /** Runs events until the wheel has an earlier one, the world stops, or a limit is reached. */
+  /** Runs events until the wheel has an earlier one, the simulator stops, or a limit is reached. */
   readonly run = (driver: EventHandler, limitMicros: Micros, lastEvent: number): void => {
-    const world = this.world
-    const { wheel, trace } = world
+    const simulator = this.simulator
+    const { wheel, trace } = simulator
     const { fastPath } = driver
     const rows = this.rows
     if (rows.size > 0) wheel.lookAhead()
-    while (rows.size > 0 && trace.length < lastEvent && !world.stopped) {
+    while (rows.size > 0 && trace.length < lastEvent && !simulator.stopped) {
       const row = rows.first()
       const micros = this.#originMicros + rows.timeOf(row)
       if (micros > limitMicros || micros > wheel.idleUntil) return
@@ -122,7 +122,7 @@ export class FastPathQueue {
         continue
       }
       wheel.time = micros
-      world.nowMicros = micros
+      simulator.nowMicros = micros
       const { cells } = rows
       const node = cells[row + nodeAt] as number
       const a = cells[row + aAt] as number
@@ -144,12 +144,12 @@ export class FastPathQueue {
         )
         if (!fastPath.takesAsOldNews(node, b, message)) driver.receive(node, a, b, message)
       }
-      world.endEvent()
+      simulator.endEvent()
     }
   }
 
   #begin(): void {
-    this.#originMicros = this.world.nowMicros
+    this.#originMicros = this.simulator.nowMicros
     this.#packets = []
     this.rows.rewind()
   }
@@ -159,12 +159,12 @@ export class FastPathQueue {
     for (let number = packets.length - 1; number >= 0; number--)
       if ((packets[number] as Packet).message === message) return number
     if (packets.length === maxPackets) return noPacket
-    return packets.push(this.world.transmission.packetOf(message)) - 1
+    return packets.push(this.simulator.transmission.packetOf(message)) - 1
   }
 
   #fill(row: number, node: number, a: number, b: number, packet: number): void {
     const { cells } = this.rows
-    cells[row + sequenceAt] = this.world.wheel.nextSequence++
+    cells[row + sequenceAt] = this.simulator.wheel.nextSequence++
     cells[row + nodeAt] = node
     cells[row + aAt] = a
     cells[row + bAt] = b
@@ -172,7 +172,7 @@ export class FastPathQueue {
   }
 
   #sendOneByOne(from: NodeId, links: Int32Array, count: number, message: unknown): void {
-    const { network, transmission, trace, nowMicros } = this.world
+    const { network, transmission, trace, nowMicros } = this.simulator
     for (let i = 0; i < count; i++) {
       const to = network.connections.receiverOf(links[i] as number)
       transmission.message(from, from, to, message, nowMicros, trace.current, nowMicros)
@@ -181,7 +181,7 @@ export class FastPathQueue {
 
   /** The wheel may have events at the same time as this row, so let the wheel order them. */
   #giveToWheel(row: number): void {
-    const { wheel } = this.world
+    const { wheel } = this.simulator
     const cell = (at: number) => this.rows.cells[row + at] as number
     const packet = this.#packets[cell(packetAt)]
     const kind = packet ? queuedKind.deliver : queuedKind.sync

@@ -4,7 +4,7 @@ import type { Timer } from '../event-queue/timing-wheel.ts'
 import type { Clock } from '../node/clock.ts'
 import { type Disk, syncMicrosOf } from '../node/disk.ts'
 import { deadlineAfter } from '../node/node-services.ts'
-import type { NodeWorld } from '../node/node-world.ts'
+import type { SimulatorForNodes } from '../node/simulator-for-nodes.ts'
 import { eventCode } from '../trace.ts'
 import type { FastPathQueue } from './fast-path-queue.ts'
 
@@ -37,7 +37,7 @@ const syncing = 2
  */
 export class HostRows implements FastPathHost {
   readonly connections: FastPathHost['connections']
-  readonly #world: NodeWorld
+  readonly #simulator: SimulatorForNodes
   readonly #queue: FastPathQueue
   readonly #cells: Int32Array
   readonly #clockOffsetsMicros: Float64Array
@@ -45,12 +45,12 @@ export class HostRows implements FastPathHost {
   #record: unknown = undefined
   #recordBytes = 0
 
-  constructor(world: NodeWorld, queue: FastPathQueue) {
-    this.connections = world.network.connections
-    this.#world = world
+  constructor(simulator: SimulatorForNodes, queue: FastPathQueue) {
+    this.connections = simulator.network.connections
+    this.#simulator = simulator
     this.#queue = queue
-    this.#cells = new Int32Array(world.options.nodes * rowLength)
-    this.#clockOffsetsMicros = new Float64Array(world.options.nodes)
+    this.#cells = new Int32Array(simulator.options.nodes * rowLength)
+    this.#clockOffsetsMicros = new Float64Array(simulator.options.nodes)
   }
 
   /** A row cannot represent faults or unfinished work. */
@@ -59,7 +59,7 @@ export class HostRows implements FastPathHost {
   }
 
   read(id: NodeId, { clock, disk, random, firstTimer, life }: HostParts): void {
-    const { nowMicros } = this.#world
+    const { nowMicros } = this.#simulator
     const row = [...random.state(), ...disk.random.state(), firstTimer, life, disk.position, idle]
     this.#cells.set(row, id * rowLength)
     this.#clockOffsetsMicros[id] = clock.localNow(nowMicros) - nowMicros
@@ -88,7 +88,7 @@ export class HostRows implements FastPathHost {
   }
 
   now(id: NodeId): Micros {
-    return this.#world.nowMicros + (this.#clockOffsetsMicros[id] as number)
+    return this.#simulator.nowMicros + (this.#clockOffsetsMicros[id] as number)
   }
 
   random(id: NodeId): number {
@@ -96,13 +96,13 @@ export class HostRows implements FastPathHost {
   }
 
   setTimer(id: NodeId, timer: number, delay: Micros): void {
-    const { wheel, nowMicros } = this.#world
+    const { wheel, nowMicros } = this.#simulator
     const first = this.#cells[id * rowLength + firstTimerAt] as Timer
     wheel.setTimer(first + timer, deadlineAfter(nowMicros, delay))
   }
 
   cancelTimer(id: NodeId, timer: number): void {
-    this.#world.wheel.cancelTimer((this.#cells[id * rowLength + firstTimerAt] as Timer) + timer)
+    this.#simulator.wheel.cancelTimer((this.#cells[id * rowLength + firstTimerAt] as Timer) + timer)
   }
 
   isSyncing(id: NodeId): boolean {
@@ -112,19 +112,19 @@ export class HostRows implements FastPathHost {
   persist(id: NodeId, record: unknown): void {
     if (record !== this.#record) {
       this.#record = record
-      this.#recordBytes = (this.#world.options.node.schema.record as Type<unknown>).size(record)
+      this.#recordBytes = (this.#simulator.options.node.schema.record as Type<unknown>).size(record)
     }
     this.#cells[id * rowLength + diskAt] = appended
-    this.#world.observers.recorded(id, record)
+    this.#simulator.observers.recorded(id, record)
   }
 
   output(id: NodeId, output: Output): void {
-    this.#world.onOutput?.(id, output)
-    this.#world.observers.output(id, output)
+    this.#simulator.onOutput?.(id, output)
+    this.#simulator.observers.output(id, output)
   }
 
   mine(id: NodeId, nBits: number): void {
-    this.#world.mining.mine(id, nBits)
+    this.#simulator.mining.mine(id, nBits)
   }
 
   /** Starts the fsync of the record that a step has written. */
@@ -132,7 +132,7 @@ export class HostRows implements FastPathHost {
     const cells = this.#cells
     const row = id * rowLength
     const drawn = nextInRow(cells, row + diskRandomAt)
-    const takesMicros = syncMicrosOf(this.#world.options.disk, this.#recordBytes, drawn)
+    const takesMicros = syncMicrosOf(this.#simulator.options.disk, this.#recordBytes, drawn)
     cells[row + diskAt] = syncing
     this.#queue.addSync(Math.round(takesMicros), id, cells[row + lifeAt] as number)
   }
@@ -142,7 +142,7 @@ export class HostRows implements FastPathHost {
     const cells = this.#cells
     const row = id * rowLength
     if (cells[row + diskAt] !== syncing || cells[row + lifeAt] !== life) return false
-    const { trace, nowMicros } = this.#world
+    const { trace, nowMicros } = this.#simulator
     const position = ++(cells[row + positionAt] as number)
     cells[row + diskAt] = idle
     trace.add(eventCode.durable, nowMicros, id, -1, -1, position)

@@ -1,52 +1,52 @@
 import { describe, expect, test } from 'vitest'
 import { noCosts } from '../node/costs.ts'
+import type { SimulatorOptions } from '../simulator.ts'
 import type { Action } from '../testing/script.protocol.ts'
-import { record, ScriptWorld, send, setTimer } from '../testing/script-world.ts'
-import type { WorldOptions } from '../world.ts'
+import { record, ScriptSimulation, send, setTimer } from '../testing/script-simulation.ts'
 import { FaultDriver } from './fault-driver.ts'
 import { parseFault } from './fault-spec.ts'
 
-/** Creates a world of five scripted nodes with these faults. */
+/** Creates a simulation of five scripted nodes with these faults. */
 function underFaults(
   specs: readonly string[],
-  options: Partial<WorldOptions> = {},
-): { world: ScriptWorld; driver: FaultDriver } {
-  const world = new ScriptWorld({ nodes: 5, ...options })
+  options: Partial<SimulatorOptions> = {},
+): { simulation: ScriptSimulation; driver: FaultDriver } {
+  const simulation = new ScriptSimulation({ nodes: 5, ...options })
   const faults = specs.map((spec) => parseFault(spec, 5, ['king', 'subject']))
-  return { world, driver: new FaultDriver(world.world, faults) }
+  return { simulation, driver: new FaultDriver(simulation.simulator, faults) }
 }
 
 /** Node 0 sends the time to nodes 1 and 2 every 10 ms until `endMs`. Returns what they received, and when. */
 function receipts(
   specs: readonly string[],
   endMs = 100,
-  options: Partial<WorldOptions> = {},
+  options: Partial<SimulatorOptions> = {},
 ): { one: string[]; two: string[] } {
-  const { world } = underFaults(specs, options)
+  const { simulation } = underFaults(specs, options)
   for (let at = 10; at < endMs; at += 10) {
-    world.perform(0, at * 1_000, send(1, `${at}`), send(2, `${at}`))
+    simulation.perform(0, at * 1_000, send(1, `${at}`), send(2, `${at}`))
   }
-  world.until(10_000_000)
-  const names = (node: number) => world.log(node).map((line) => line.split(' ')[1] as string)
+  simulation.until(10_000_000)
+  const names = (node: number) => simulation.log(node).map((line) => line.split(' ')[1] as string)
   return { one: names(1), two: names(2) }
 }
 
 const every10 = (from: number, to: number): string[] =>
   Array.from({ length: (to - from) / 10 + 1 }, (_, i) => `${from + i * 10}`)
 
-/** Returns the times, in milliseconds, at which a predicate holds in a world with these faults. */
+/** Returns the times, in milliseconds, at which a predicate holds in a simulation with these faults. */
 function timesMs(
   specs: readonly string[],
-  holds: (world: ScriptWorld) => boolean,
-  prepare: (world: ScriptWorld) => void = () => {},
+  holds: (simulation: ScriptSimulation) => boolean,
+  prepare: (simulation: ScriptSimulation) => void = () => {},
 ): number[] {
-  const { world } = underFaults(specs)
-  prepare(world)
+  const { simulation } = underFaults(specs)
+  prepare(simulation)
   const times: number[] = []
   for (let at = 0; at < 100; at += 5) {
     // Events happen on whole milliseconds, so sample half a millisecond later.
-    world.until(at * 1_000 + 500)
-    if (holds(world)) times.push(at)
+    simulation.until(at * 1_000 + 500)
+    if (holds(simulation)) times.push(at)
   }
   return times
 }
@@ -89,20 +89,20 @@ describe('a network fault', () => {
   })
 
   test('reorder: some messages overtake others', () => {
-    const { world } = underFaults(['reorder:50%@0s'])
+    const { simulation } = underFaults(['reorder:50%@0s'])
     const names = Array.from({ length: 100 }, (_, i) => `${i}`)
-    world.perform(0, 5_000, ...names.map((name) => send(1, name))).until(1_000_000)
-    const order = world.log(1).map((line) => line.split(' ')[1])
+    simulation.perform(0, 5_000, ...names.map((name) => send(1, name))).until(1_000_000)
+    const order = simulation.log(1).map((line) => line.split(' ')[1])
     expect(order).not.toEqual(names)
     expect(order.sort((one, other) => Number(one) - Number(other))).toEqual(names)
   })
 
   test('delay: adds the given delay to every message', () => {
-    const { world } = underFaults(['delay:7ms@0s+50ms'])
-    world.perform(0, 20_000, send(1, 'a'))
-    world.perform(0, 70_000, send(1, 'b')).until(1_000_000)
+    const { simulation } = underFaults(['delay:7ms@0s+50ms'])
+    simulation.perform(0, 20_000, send(1, 'a'))
+    simulation.perform(0, 70_000, send(1, 'b')).until(1_000_000)
     // The request took 7 ms longer too.
-    expect(world.log(1)).toEqual(['35000 a from 0', '71000 b from 0'])
+    expect(simulation.log(1)).toEqual(['35000 a from 0', '71000 b from 0'])
   })
 
   test('ends without ending an overlapping fault', () => {
@@ -120,10 +120,10 @@ describe('a network fault', () => {
   test('the worse of two overlapping faults applies, in either order', () => {
     const worse = receipts(['loss:100%@15ms+50ms', 'loss:0%@25ms+10ms', 'loss:0%@55ms'])
     expect(worse.one).toEqual(['10', '70', '80', '90'])
-    const { world } = underFaults(['delay:7ms@0s+50ms', 'delay:1ms@0s'])
-    world.perform(0, 20_000, send(1, 'a'))
-    world.perform(0, 70_000, send(1, 'b')).until(1_000_000)
-    expect(world.log(1)).toEqual(['35000 a from 0', '73000 b from 0'])
+    const { simulation } = underFaults(['delay:7ms@0s+50ms', 'delay:1ms@0s'])
+    simulation.perform(0, 20_000, send(1, 'a'))
+    simulation.perform(0, 70_000, send(1, 'b')).until(1_000_000)
+    expect(simulation.log(1)).toEqual(['35000 a from 0', '73000 b from 0'])
   })
 
   test('heal: ends all network faults, and no other faults', () => {
@@ -133,8 +133,8 @@ describe('a network fault', () => {
   })
 })
 
-const isDown = ({ world }: ScriptWorld) => !world.hostOf(1).node
-const isPaused = ({ world }: ScriptWorld) => world.hostOf(1).paused
+const isDown = ({ simulator }: ScriptSimulation) => !simulator.hostOf(1).node
+const isPaused = ({ simulator }: ScriptSimulation) => simulator.hostOf(1).paused
 
 describe('a node fault', () => {
   test('crash: the node is down until the fault ends, or permanently', () => {
@@ -170,29 +170,34 @@ describe('a node fault', () => {
 
   test('slow: the node is slowed by the larger of two factors', () => {
     const costs = { ...noCosts, messageMicros: 100 }
-    const { world } = underFaults(['slow:0:3x@0s+50ms', 'slow:0:20x@30ms+10ms'], { costs })
-    for (const at of [20_000, 35_000, 45_000, 60_000]) world.perform(0, at, send(1, 'm'))
-    world.until(100_000)
-    const arrivals = world.log(1).map((line) => Number(line.split(' ')[0]))
+    const { simulation } = underFaults(['slow:0:3x@0s+50ms', 'slow:0:20x@30ms+10ms'], { costs })
+    for (const at of [20_000, 35_000, 45_000, 60_000]) simulation.perform(0, at, send(1, 'm'))
+    simulation.until(100_000)
+    const arrivals = simulation.log(1).map((line) => Number(line.split(' ')[0]))
     expect(arrivals).toEqual([21_300, 38_000, 46_300, 61_100])
   })
 
   test('clock: the clock jumps, and jumps back when the fault ends', () => {
-    const { world } = underFaults(['clock:0:+1s@20ms+20ms', 'clock:0:-3ms@70ms'])
+    const { simulation } = underFaults(['clock:0:+1s@20ms+20ms', 'clock:0:-3ms@70ms'])
     const readings = [10, 30, 50, 80].map((at) => {
-      world.until(at * 1_000)
-      return world.world.hostOf(0).now()
+      simulation.until(at * 1_000)
+      return simulation.simulator.hostOf(0).now()
     })
     expect(readings).toEqual([10_000, 1_030_000, 50_000, 77_000])
   })
 
   test('drift: the clock and timers run at another rate until the fault ends', () => {
-    const { world } = underFaults(['drift:0:+100000ppm@10ms+20ms', 'drift:0:-500000ppm@15ms+5ms'])
-    const { clock } = world.world.hostOf(0)
+    const { simulation } = underFaults([
+      'drift:0:+100000ppm@10ms+20ms',
+      'drift:0:-500000ppm@15ms+5ms',
+    ])
+    const { clock } = simulation.simulator.hostOf(0)
     clock.setDrift(0, 50)
-    const own = new FaultDriver(world.world, [parseFault('drift:0:100ppm@40ms+10ms', 5, [])])
+    const own = new FaultDriver(simulation.simulator, [
+      parseFault('drift:0:100ppm@40ms+10ms', 5, []),
+    ])
     const rates = [5, 12, 17, 25, 35, 45, 55].map((at) => {
-      world.until(at * 1_000)
+      simulation.until(at * 1_000)
       return clock.driftPpm
     })
     // The first driver started with a clock without drift, and the second with one that is 50 ppm fast.
@@ -201,46 +206,46 @@ describe('a node fault', () => {
   })
 
   test('disk-slow and disk-lies: syncs are slower or ineffective until the fault ends', () => {
-    const { world } = underFaults(['disk-slow:0:10x@10ms+20ms', 'disk-slow:0:2x@10ms+40ms'])
-    for (const at of [20_000, 40_000, 60_000]) world.perform(0, at, record('r'))
-    world.until(100_000)
-    expect(world.log(0)).toEqual(['22000 durable 1', '40400 durable 2', '60200 durable 3'])
-    const lying = ({ world }: ScriptWorld) => world.hostOf(1).disk.lying
+    const { simulation } = underFaults(['disk-slow:0:10x@10ms+20ms', 'disk-slow:0:2x@10ms+40ms'])
+    for (const at of [20_000, 40_000, 60_000]) simulation.perform(0, at, record('r'))
+    simulation.until(100_000)
+    expect(simulation.log(0)).toEqual(['22000 durable 1', '40400 durable 2', '60200 durable 3'])
+    const lying = ({ simulator }: ScriptSimulation) => simulator.hostOf(1).disk.lying
     expect(timesMs(['disk-lies:1@10ms+20ms', 'disk-lies:all@20ms+20ms'], lying)).toEqual(
       every5(10, 35),
     )
   })
 
   test('disk-loss: the node restarts with an empty disk', () => {
-    const { world } = underFaults(['disk-loss:0@30ms+10ms'])
-    world.perform(0, 10_000, record('gone'), setTimer('alarm', 25_000)).until(100_000)
-    expect(world.node(0).notes).toEqual([])
-    expect(world.node(0).log).toEqual(['40000 start'])
+    const { simulation } = underFaults(['disk-loss:0@30ms+10ms'])
+    simulation.perform(0, 10_000, record('gone'), setTimer('alarm', 25_000)).until(100_000)
+    expect(simulation.node(0).notes).toEqual([])
+    expect(simulation.node(0).log).toEqual(['40000 start'])
   })
 
   test('disk-corrupt: the node stays down, even when other faults end', () => {
-    const { world, driver } = underFaults(['disk-corrupt:0@30ms+10ms', 'restart:0@50ms'])
-    world.perform(0, 10_000, record('rotten')).until(60_000)
+    const { simulation, driver } = underFaults(['disk-corrupt:0@30ms+10ms', 'restart:0@50ms'])
+    simulation.perform(0, 10_000, record('rotten')).until(60_000)
     driver.healForGood()
-    expect(world.until(100_000).world.hostOf(0).node).toBeUndefined()
+    expect(simulation.until(100_000).simulator.hostOf(0).node).toBeUndefined()
   })
 })
 
 describe('a target', () => {
   test('given as a role is the node that has that role when the fault is injected', () => {
-    const { world } = underFaults(['crash:king@20ms', 'crash:king@40ms'])
+    const { simulation } = underFaults(['crash:king@20ms', 'crash:king@40ms'])
     const crown: Action = record('crown')
-    world.perform(2, 10_000, crown)
-    world.perform(4, 30_000, crown)
-    world.perform(3, 50_000, crown).until(100_000)
-    expect([...world.world.alive().keys()]).toEqual([0, 1, 3])
+    simulation.perform(2, 10_000, crown)
+    simulation.perform(4, 30_000, crown)
+    simulation.perform(3, 50_000, crown).until(100_000)
+    expect([...simulation.simulator.alive().keys()]).toEqual([0, 1, 3])
   })
 
   test('is a smallest majority, a largest minority, all nodes or any node, drawn from the seed', () => {
     const down = (target: string, seed: number) => {
-      const { world } = underFaults([`crash:${target}@20ms`], { seed })
-      world.until(30_000)
-      return [0, 1, 2, 3, 4].filter((id) => !world.world.alive().has(id)).join()
+      const { simulation } = underFaults([`crash:${target}@20ms`], { seed })
+      simulation.until(30_000)
+      return [0, 1, 2, 3, 4].filter((id) => !simulation.simulator.alive().has(id)).join()
     }
     const seeds = Array.from({ length: 30 }, (_, seed) => seed)
     for (const [target, count] of [
@@ -259,7 +264,7 @@ describe('a target', () => {
 
 describe('permanent healing', () => {
   test('ends all active faults, and injects no more faults', () => {
-    const { world, driver } = underFaults([
+    const { simulation, driver } = underFaults([
       'crash:0@10ms',
       'pause:1@10ms+80ms',
       'partition:2|3@10ms',
@@ -271,18 +276,18 @@ describe('permanent healing', () => {
       'crash:2@70ms',
       'loss:50%@70ms',
     ])
-    world.until(50_000)
+    simulation.until(50_000)
     expect(driver.networkBroken).toBe(true)
     driver.healForGood()
-    const events = world.world.trace.length
+    const events = simulation.simulator.trace.length
     for (const at of [50_000, 100_000]) {
-      world.until(at)
+      simulation.until(at)
       expect(driver.networkBroken).toBe(false)
-      expect(world.world.network.connected(2, 3)).toBe(true)
-      expect([...world.world.alive().keys()]).toEqual([0, 1, 2, 3, 4])
-      const { paused } = world.world.hostOf(1)
-      const { cpu, disk } = world.world.hostOf(4)
-      const { clock } = world.world.hostOf(3)
+      expect(simulation.simulator.network.connected(2, 3)).toBe(true)
+      expect([...simulation.simulator.alive().keys()]).toEqual([0, 1, 2, 3, 4])
+      const { paused } = simulation.simulator.hostOf(1)
+      const { cpu, disk } = simulation.simulator.hostOf(4)
+      const { clock } = simulation.simulator.hostOf(3)
       expect({
         paused,
         slowness: cpu.slowness,
@@ -290,26 +295,26 @@ describe('permanent healing', () => {
         disk: disk.slowness,
         drifts: clock.driftPpm !== 0,
       }).toEqual({ paused: false, slowness: 1, lying: false, disk: 1, drifts: false })
-      expect(world.world.hostOf(4).now()).toBe(at)
+      expect(simulation.simulator.hostOf(4).now()).toBe(at)
     }
     expect(driver.injected.length).toBe(8)
-    expect(world.world.trace.length).toBe(events)
+    expect(simulation.simulator.trace.length).toBe(events)
   })
 
   test('lets a later intervention last its full duration', () => {
-    const { world, driver } = underFaults([])
+    const { simulation, driver } = underFaults([])
     driver.healForGood()
     driver.inject(parseFault('crash:1@0s+20ms', 5, []))
-    world.until(10_000)
-    expect(isDown(world)).toBe(true)
-    expect(isDown(world.until(30_000))).toBe(false)
+    simulation.until(10_000)
+    expect(isDown(simulation)).toBe(true)
+    expect(isDown(simulation.until(30_000))).toBe(false)
   })
 })
 
 test('the start and the end of every fault are trace events', () => {
-  const { world } = underFaults(['delay:1ms@10ms+20ms', 'crash:1@10ms', 'clock:all:+1ms@15ms'])
-  world.until(100_000)
-  const { trace } = world.world
+  const { simulation } = underFaults(['delay:1ms@10ms+20ms', 'crash:1@10ms', 'clock:all:+1ms@15ms'])
+  simulation.until(100_000)
+  const { trace } = simulation.simulator
   const faults = Array.from({ length: trace.length }, (_, i) => trace.at(i))
     .filter(({ kind }) => kind === 'fault' || kind === 'crash')
     .map(({ kind, timeMicros }) => `${timeMicros} ${kind}`)
@@ -320,6 +325,10 @@ test('the start and the end of every fault are trace events', () => {
     '15000 fault',
     '30000 fault',
   ])
-  const other = underFaults(['delay:2ms@10ms+20ms', 'crash:1@10ms', 'clock:all:+1ms@15ms']).world
-  expect(other.until(100_000).world.trace.hash).not.toBe(trace.hash)
+  const other = underFaults([
+    'delay:2ms@10ms+20ms',
+    'crash:1@10ms',
+    'clock:all:+1ms@15ms',
+  ]).simulation
+  expect(other.until(100_000).simulator.trace.hash).not.toBe(trace.hash)
 })

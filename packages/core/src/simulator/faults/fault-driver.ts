@@ -3,9 +3,9 @@ import { crashModelsOf } from '../../system-model/node-faults.ts'
 import { rolesOfNodes } from '../../system-model/role-assignment.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { CutId } from '../network/link.ts'
+import type { Simulator } from '../simulator.ts'
 import type { TriggerChain } from '../triggers/chain-spec.ts'
 import type { TriggerWatcher } from '../triggers/trigger-watcher.ts'
-import type { World } from '../world.ts'
 import type { Fault, FaultAction, MessageAction } from './fault.ts'
 import { formatFault } from './fault-spec.ts'
 import { definitionOf, type FaultControls, isNetworkFault } from './fault-table.ts'
@@ -35,7 +35,7 @@ export interface FaultDriverOptions {
   /** Called when a triggered fault is injected, with the time at which it ends. */
   readonly onTriggered?: (endMicros: Micros) => void
   readonly keepsOldMessages?: boolean
-  /** Injects the faults from time 0 at once where possible, so that they are in force when the world starts. */
+  /** Injects the faults from time 0 at once where possible, so that they are in force when the simulator starts. */
   readonly precedesStart?: boolean
 }
 
@@ -66,7 +66,7 @@ export class FaultDriver {
   readonly untriggered = new Set<Fault>()
   /** The partitions and cuts that were skipped because one side was empty. */
   readonly oneSided: Fault[] = []
-  private readonly world: World
+  private readonly simulator: Simulator
   private readonly options: FaultDriverOptions
   private readonly oldMessages: OldMessages | undefined
   private active: ActiveFault[] = []
@@ -75,25 +75,25 @@ export class FaultDriver {
   /** Set by `healForGood`. No scheduled fault is injected after that. */
   private over = false
 
-  constructor(world: World, faults: readonly Fault[], options: FaultDriverOptions = {}) {
-    this.world = world
+  constructor(simulator: Simulator, faults: readonly Fault[], options: FaultDriverOptions = {}) {
+    this.simulator = simulator
     this.options = options
-    this.oldMessages = options.keepsOldMessages ? new OldMessages(world) : undefined
-    options.triggers?.attach(world)
-    this.ownDriftPpm = world.hosts.map((host) => host.driftPpm)
+    this.oldMessages = options.keepsOldMessages ? new OldMessages(simulator) : undefined
+    options.triggers?.attach(simulator)
+    this.ownDriftPpm = simulator.hosts.map((host) => host.driftPpm)
     // A loss with the sender follows a crash at the same time, in whichever order the two are written.
     const rank = ({ action }: Fault) => Number(action.kind === 'drop-sent')
-    const roles = rolesOfNodes(world.options.protocol, world.options.nodes)
+    const roles = rolesOfNodes(simulator.options.protocol, simulator.options.nodes)
     for (const fault of faults.toSorted((one, other) => rank(one) - rank(other)))
       if (options.precedesStart && isInitialFault(fault, roles)) this.inject(fault)
       else this.schedule(fault)
   }
 
   schedule(fault: Fault): void {
-    const { world } = this
+    const { simulator } = this
     const { action, chain, forMicros } = fault
     if (!chain) {
-      world.at(fault.atMicros, () => {
+      simulator.at(fault.atMicros, () => {
         if (!this.over) this.inject(fault)
       })
       return
@@ -101,8 +101,8 @@ export class FaultDriver {
     this.untriggered.add(fault)
     this.follow(chain, (it) => {
       this.untriggered.delete(fault)
-      this.inject({ action, atMicros: world.nowMicros, forMicros }, it)
-      this.options.onTriggered?.(world.nowMicros + (forMicros ?? 0))
+      this.inject({ action, atMicros: simulator.nowMicros, forMicros }, it)
+      this.options.onTriggered?.(simulator.nowMicros + (forMicros ?? 0))
     })
   }
 
@@ -110,7 +110,7 @@ export class FaultDriver {
   follow(chain: TriggerChain, act: (it: NodeId | undefined) => void): void {
     const { triggers } = this.options
     if (!triggers) throw new Error('a chain of triggers needs a driver with a TriggerWatcher')
-    triggers.follow(this.world, chain, (it) => {
+    triggers.follow(this.simulator, chain, (it) => {
       if (!this.over) act(it)
       return !this.over
     })
@@ -133,32 +133,32 @@ export class FaultDriver {
     }
     const fault = { ...given, action }
     if ('message' in action) return this.applyMessageFault(fault, action)
-    const nodes = 'target' in action ? nodesOf(this.world, action.target, it) : []
-    this.world.noteFault(`${formatFault(fault)} ${nodes.join(',')}`)
-    const endMicros = this.world.nowMicros + (fault.forMicros ?? Number.POSITIVE_INFINITY)
+    const nodes = 'target' in action ? nodesOf(this.simulator, action.target, it) : []
+    this.simulator.noteFault(`${formatFault(fault)} ${nodes.join(',')}`)
+    const endMicros = this.simulator.nowMicros + (fault.forMicros ?? Number.POSITIVE_INFINITY)
     const begun = { action, nodes, endMicros }
     const redundancy = this.redundancyOf(begun)
     const injection = {
       ...fault,
-      atMicros: this.world.nowMicros,
+      atMicros: this.simulator.nowMicros,
       nodes,
       ...(redundancy && { redundancy }),
     }
-    const lostMessages = definitionOf(action).drops?.(this.world, nodes, action)
+    const lostMessages = definitionOf(action).drops?.(this.simulator, nodes, action)
     this.injected.push(lostMessages === undefined ? injection : { ...injection, lostMessages })
     if (lostMessages !== undefined) return
     this.begin(begun)
     if (fault.forMicros === undefined) return
-    this.world.at(endMicros, () => {
+    this.simulator.at(endMicros, () => {
       if (!this.active.includes(begun)) return
-      this.world.noteFault(`end of ${formatFault(fault)}`)
+      this.simulator.noteFault(`end of ${formatFault(fault)}`)
       this.end(begun)
     })
   }
 
   /** Why a fault that is about to begin will change nothing, or undefined. */
   private redundancyOf(fault: ActiveFault): string | undefined {
-    const hosts = fault.nodes.flatMap((node) => this.world.copiesOf(node))
+    const hosts = fault.nodes.flatMap((node) => this.simulator.copiesOf(node))
     switch (fault.action.kind) {
       case 'heal':
         return this.networkBroken ? undefined : 'the network had no fault'
@@ -186,10 +186,10 @@ export class FaultDriver {
   /** A partition or a cut with its sides resolved to node ids; undefined if it would separate no nodes. */
   private withResolvedSides(action: FaultAction, it: NodeId | undefined): FaultAction | undefined {
     if (!('sides' in action && action.sides)) return action
-    const { world } = this
-    const all = world.hosts.map((host) => host.self)
+    const { simulator } = this
+    const all = simulator.hosts.map((host) => host.self)
     const groups = sidesOf(action.sides, all, (target, free) =>
-      nodesOf(world, target, it, free),
+      nodesOf(simulator, target, it, free),
     ).filter((side) => side.length > 0)
     const [from, to] = groups
     if (!from || !to) return undefined
@@ -198,15 +198,15 @@ export class FaultDriver {
 
   /** Applies a fault to one message, if that message is in flight. */
   private applyMessageFault(fault: Fault, action: MessageAction): void {
-    const { world } = this
-    const { nowMicros } = world
-    world.noteFault(formatFault(fault))
+    const { simulator } = this
+    const { nowMicros } = simulator
+    simulator.noteFault(formatFault(fault))
     const { onMessage } = definitionOf(action)
-    const arrivesMicros = onMessage?.(world, action.message, fault.forMicros ?? 0)
+    const arrivesMicros = onMessage?.(simulator, action.message, fault.forMicros ?? 0)
     const injection = { ...fault, atMicros: nowMicros, nodes: [], arrivesMicros }
     if (arrivesMicros !== undefined) this.injected.push(injection)
     else {
-      const otherMessages = world.flights.similarTo(action.message).slice(0, maxSimilarMessages)
+      const otherMessages = simulator.flights.similarTo(action.message).slice(0, maxSimilarMessages)
       this.injected.push({ ...injection, otherMessages })
     }
   }
@@ -217,8 +217,8 @@ export class FaultDriver {
    */
   healForGood(): void {
     this.over = true
-    this.world.noteFault('heal for good')
-    const { protocol, nodes } = this.world.options
+    this.simulator.noteFault('heal for good')
+    const { protocol, nodes } = this.simulator.options
     const crashModels = crashModelsOf(protocol, nodes)
     const permanent = this.keeping('down').filter((fault) =>
       fault.nodes.some((node) => crashModels[node] === 'stop'),
@@ -228,41 +228,41 @@ export class FaultDriver {
 
   private begin(fault: ActiveFault): void {
     const { action, nodes } = fault
-    const { world } = this
+    const { simulator } = this
     const { once, begin, cut } = definitionOf(action)
     if (once) return once(this.controls, nodes, action)
     for (const node of nodes)
-      for (const host of world.copiesOf(node)) begin?.(host, action, world.nowMicros)
+      for (const host of simulator.copiesOf(node)) begin?.(host, action, simulator.nowMicros)
     this.active.push(fault)
-    fault.cut = cut?.(world, action, nodes)
+    fault.cut = cut?.(simulator, action, nodes)
     this.setConditions(fault)
   }
 
   private end(fault: ActiveFault): void {
     const { action, nodes } = fault
-    const { world } = this
+    const { simulator } = this
     const { keeps, end } = definitionOf(action)
     this.active = this.active.filter((other) => other !== fault)
-    if (fault.cut !== undefined) world.network.heal(fault.cut)
+    if (fault.cut !== undefined) simulator.network.heal(fault.cut)
     this.setConditions(fault)
     for (const node of nodes) {
       if (keeps && this.keeping(keeps).some((other) => other.nodes.includes(node))) continue
-      for (const host of world.copiesOf(node)) end?.(host, action, world.nowMicros)
+      for (const host of simulator.copiesOf(node)) end?.(host, action, simulator.nowMicros)
     }
   }
 
   private get controls(): FaultControls {
-    const { world } = this
+    const { simulator } = this
     return {
-      world,
+      simulator,
       restart: (nodes) => {
         for (const fault of this.keeping('down'))
           fault.nodes = fault.nodes.filter((node) => !nodes.includes(node))
-        for (const node of nodes) for (const host of world.copiesOf(node)) host.restart()
+        for (const node of nodes) for (const host of simulator.copiesOf(node)) host.restart()
       },
       heal: () => {
         this.active = this.active.filter(({ action }) => !isNetworkFault(action))
-        world.network.heal()
+        simulator.network.heal()
         this.setNetwork()
       },
       redeliver: (nodes) => {
@@ -288,16 +288,16 @@ export class FaultDriver {
       .flatMap(({ action }) => definitionOf(action).node?.(action) ?? [])
     const drifts = all.flatMap(({ driftPpm }) => driftPpm ?? [])
     const driftPpm = drifts.at(-1) ?? (this.ownDriftPpm[node] as number)
-    for (const { cpu, disk, clock } of this.world.copiesOf(node)) {
+    for (const { cpu, disk, clock } of this.simulator.copiesOf(node)) {
       cpu.slowness = worst(all, 'slowness', 1)
       disk.slowness = worst(all, 'diskSlowness', 1)
       disk.lying = all.some(({ lying }) => lying)
-      if (clock.driftPpm !== driftPpm) clock.setDrift(this.world.nowMicros, driftPpm)
+      if (clock.driftPpm !== driftPpm) clock.setDrift(this.simulator.nowMicros, driftPpm)
     }
   }
 
   private setNetwork(): void {
-    const { network } = this.world
+    const { network } = this.simulator
     const all = this.active.flatMap(({ action }) => definitionOf(action).network?.(action) ?? [])
     network.setLoss(worst(all, 'loss', 0))
     network.setDuplication(worst(all, 'duplication', 0))

@@ -6,7 +6,7 @@ import { dropSent, resetConnections } from '../in-flight/lost-in-flight.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { CutId } from '../network/link.ts'
 import type { SimulatedNode } from '../node/simulated-node.ts'
-import type { World } from '../world.ts'
+import type { Simulator } from '../simulator.ts'
 import {
   type ArgumentSpec,
   checkGroups,
@@ -27,7 +27,7 @@ import { formatDuration, formatShare, parseDuration, parseSignedDuration } from 
 
 /** What a fault that takes effect at once can ask of the driver. */
 export interface FaultControls {
-  readonly world: World
+  readonly simulator: Simulator
   restart(nodes: readonly NodeId[]): void
   heal(): void
   redeliver(nodes: readonly NodeId[]): void
@@ -38,13 +38,13 @@ interface Effects<Action> {
   /** Runs once. The fault has no duration. */
   once(controls: FaultControls, nodes: readonly NodeId[], action: Action): void
   /** Drops messages in flight, and returns their number. The fault has no duration. */
-  drops(world: World, nodes: readonly NodeId[], action: Action): number
+  drops(simulator: Simulator, nodes: readonly NodeId[], action: Action): number
   /** Changes one message, and returns its new arrival time; undefined if it is not in flight. */
-  onMessage(world: World, message: MessageName, forMicros: Micros): Micros | undefined
+  onMessage(simulator: Simulator, message: MessageName, forMicros: Micros): Micros | undefined
   /** Runs for each targeted node when the fault begins. */
   begin(host: SimulatedNode, action: Action, nowMicros: Micros): void
   /** Cuts links until the fault ends. */
-  cut(world: World, action: Action, nodes: readonly NodeId[]): CutId
+  cut(simulator: Simulator, action: Action, nodes: readonly NodeId[]): CutId
   /** The network's conditions while the fault is active. */
   network(action: Action): {
     loss?: number
@@ -186,7 +186,8 @@ export const faultTable: {
       `lose ${positions ? 'some of the' : 'the'} messages in flight from crashed ${whom} to ${nodesText(receivers, roles)}`,
     causes: 'lost with sender',
     changesDeliveries: true,
-    drops: (world, nodes, { receivers, positions }) => dropSent(world, nodes, receivers, positions),
+    drops: (simulator, nodes, { receivers, positions }) =>
+      dropSent(simulator, nodes, receivers, positions),
   },
   redeliver: {
     form: 'redeliver:TARGET@5s',
@@ -310,7 +311,7 @@ export const faultTable: {
     duration: 'none',
     text: (_, { message }, _micros, roles) => `drop ${messageText(message, roles)}`,
     causes: 'lost message',
-    onMessage: (world, message) => (world.drop(message) ? world.nowMicros : undefined),
+    onMessage: (simulator, message) => (simulator.drop(message) ? simulator.nowMicros : undefined),
   },
   deliver: {
     form: 'deliver:MESSAGE@160ms',
@@ -348,7 +349,7 @@ export const faultTable: {
     format: ({ seed }) => String(seed),
     text: () => 'reseed from here on',
     causes: 'nothing',
-    once: ({ world }, _, { seed }) => world.reseed(seed),
+    once: ({ simulator }, _, { seed }) => simulator.reseed(seed),
   },
 }
 

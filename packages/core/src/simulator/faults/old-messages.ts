@@ -1,7 +1,7 @@
 import type { AnyNode, NodeId } from '../../model/index.ts'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { Packet } from '../network/packets.ts'
-import type { World } from '../world.ts'
+import type { Simulator } from '../simulator.ts'
 
 /** For each message kind, this many of the first messages are kept, and as many of the latest. */
 const sampleSize = 3
@@ -24,19 +24,19 @@ interface Sample {
  * may mistake an old reply for a new one.
  */
 export class OldMessages {
-  readonly #world: World
+  readonly #simulator: Simulator
   /** By node and kind of message: the two latest samples, the older one first. */
   readonly #samples: Map<number, Sample[]>[]
 
-  constructor(world: World) {
-    this.#world = world
-    this.#samples = world.hosts.map(() => new Map())
-    world.deliveryListeners.push((to, from, packet) => this.#keep(to, { from, packet }))
+  constructor(simulator: Simulator) {
+    this.#simulator = simulator
+    this.#samples = simulator.hosts.map(() => new Map())
+    simulator.deliveryListeners.push((to, from, packet) => this.#keep(to, { from, packet }))
   }
 
   /** Redelivers the kept messages to a node now. */
   redeliver(to: NodeId): void {
-    const { wheel, nowMicros } = this.#world
+    const { wheel, nowMicros } = this.#simulator
     for (const { from, packet } of [...(this.#samples[to]?.values() ?? [])].flatMap(messagesOf))
       wheel.schedule(nowMicros, queuedKind.deliver, to, from, 0, packet)
   }
@@ -49,7 +49,7 @@ export class OldMessages {
     const samples = byKind.get(packet.kind) ?? []
     const isKept = (one: Received) => one.packet === packet && one.from === from
     if (samples.some(({ first, latest }) => first.some(isKept) || latest.some(isKept))) return
-    const { node: incarnation } = this.#world.hostOf(to)
+    const { node: incarnation } = this.#simulator.hostOf(to)
     const sample = samples.at(-1)
     if (!sample || sample.incarnation !== incarnation) {
       const begun = { incarnation, first: [received], latest: [] }

@@ -24,10 +24,10 @@ test('random-store hits one store', () => {
   const faults = ['crash:random-store@1s']
   expect(planWith(...faults).faults.map(formatFault)).toEqual(faults)
   for (let seed = 1; seed <= 12; seed += 1) {
-    const { world } = new Experiment(
+    const { world: simulator } = new Experiment(
       planOf({ protocol: stores.name, faults, seed, for: '2s' }),
     ).complete()
-    expect([world.alive().size, world.alive().has(0)]).toEqual([3, true])
+    expect([simulator.alive().size, simulator.alive().has(0)]).toEqual([3, true])
   }
 })
 

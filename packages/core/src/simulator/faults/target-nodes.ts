@@ -1,7 +1,7 @@
 import type { Random } from '../../base/random.ts'
 import { type Membership, membersOf, type NodeId } from '../../model/index.ts'
 import { rolesOfNodes } from '../../system-model/role-assignment.ts'
-import type { World } from '../world.ts'
+import type { Simulator } from '../simulator.ts'
 import type { MemberGroup, Side, Target } from './fault.ts'
 
 /**
@@ -10,27 +10,27 @@ import type { MemberGroup, Side, Target } from './fault.ts'
  * @param free the nodes to choose from
  */
 export function nodesOf(
-  world: World,
+  simulator: Simulator,
   target: Target,
   it: NodeId | undefined,
-  free: readonly NodeId[] = world.hosts.map((host) => host.self),
+  free: readonly NodeId[] = simulator.hosts.map((host) => host.self),
 ): readonly NodeId[] {
-  const { hosts, faultRandom } = world
+  const { hosts, faultRandom } = simulator
   const among = (nodes: readonly NodeId[]) => nodes.filter((node) => free.includes(node))
   switch (target.kind) {
     case 'it':
       return among(it === undefined ? [] : [it])
     case 'non-leader': {
-      const leader = leaderOf(world)
+      const leader = leaderOf(simulator)
       const others = free.filter((node) => node !== leader)
       return drawNodes({ kind: 'random' }, others, hosts.length, faultRandom)
     }
     case 'members':
-      return among(groupOf(membershipOf(world, it), target.group))
+      return among(groupOf(membershipOf(simulator, it), target.group))
     case 'role':
-      return among(nodesWithRole(world, target.role))
+      return among(nodesWithRole(simulator, target.role))
     case 'random': {
-      const candidates = target.role ? among(nodesWithRole(world, target.role)) : free
+      const candidates = target.role ? among(nodesWithRole(simulator, target.role)) : free
       return drawNodes(target, candidates, hosts.length, faultRandom)
     }
     default:
@@ -39,12 +39,12 @@ export function nodesOf(
 }
 
 /** A role with a count keeps its nodes while they are down. Any other role is read from the nodes' states. */
-function nodesWithRole(world: World, role: string): readonly NodeId[] {
-  const roles = rolesOfNodes(world.options.protocol, world.hosts.length)
-  return roles?.includes(role) ? membersOf({ roles }, role) : nodesPlaying(world, role)
+function nodesWithRole(simulator: Simulator, role: string): readonly NodeId[] {
+  const roles = rolesOfNodes(simulator.options.protocol, simulator.hosts.length)
+  return roles?.includes(role) ? membersOf({ roles }, role) : nodesPlaying(simulator, role)
 }
 
-function nodesPlaying({ hosts, options }: World, role: string): readonly NodeId[] {
+function nodesPlaying({ hosts, options }: Simulator, role: string): readonly NodeId[] {
   return hosts.flatMap(({ self, node }) =>
     node && options.protocol.roleOf(node) === role ? [self] : [],
   )
@@ -102,20 +102,20 @@ export function sidesOf(
 }
 
 /** A current leader, if there is one. */
-export function leaderOf(world: World): NodeId | undefined {
-  const { leader } = world.options.protocol
+export function leaderOf(simulator: Simulator): NodeId | undefined {
+  const { leader } = simulator.options.protocol
   if (leader === undefined) return undefined
-  return nodesPlaying(world, leader)[0]
+  return nodesPlaying(simulator, leader)[0]
 }
 
 /**
  * The current configuration. Nodes may disagree about it, so this asks `it` if that node is up, else the
  * leader, else the first node that is up.
  */
-export function membershipOf(world: World, it: NodeId | undefined): Membership | undefined {
-  const alive = world.alive()
-  const node = alive.get(it ?? -1) ?? alive.get(leaderOf(world) ?? -1) ?? [...alive.values()][0]
-  return node && world.options.protocol.membershipOf?.(node)
+export function membershipOf(simulator: Simulator, it: NodeId | undefined): Membership | undefined {
+  const alive = simulator.alive()
+  const node = alive.get(it ?? -1) ?? alive.get(leaderOf(simulator) ?? -1) ?? [...alive.values()][0]
+  return node && simulator.options.protocol.membershipOf?.(node)
 }
 
 function groupOf(membership: Membership | undefined, group: MemberGroup): readonly NodeId[] {

@@ -3,16 +3,18 @@ import type { Channels } from '../../model/channels.ts'
 import { FaultDriver } from '../faults/fault-driver.ts'
 import { parseFault } from '../faults/fault-spec.ts'
 import { script } from '../testing/script.protocol.ts'
-import { ScriptWorld, send } from '../testing/script-world.ts'
+import { ScriptSimulation, send } from '../testing/script-simulation.ts'
 
 /** At 10 ms, node 0 sends a, b and c to nodes 1 and 2. Returns what each of them receives. */
 function received(specs: readonly string[], channels: Channels = 'reliable'): string[] {
-  const world = new ScriptWorld({ protocol: { ...script, channels } })
+  const simulation = new ScriptSimulation({ protocol: { ...script, channels } })
   const faults = specs.map((spec) => parseFault(spec, 3, []))
-  void new FaultDriver(world.world, faults)
+  void new FaultDriver(simulation.simulator, faults)
   const sends = ['a', 'b', 'c'].flatMap((text) => [send(1, text), send(2, text)])
-  world.perform(0, 10_000, ...sends).until(20_000)
-  return [1, 2].map((node) => world.log(node).reduce((all, line) => all + line.split(' ')[1], ''))
+  simulation.perform(0, 10_000, ...sends).until(20_000)
+  return [1, 2].map((node) =>
+    simulation.log(node).reduce((all, line) => all + line.split(' ')[1], ''),
+  )
 }
 
 test.for([

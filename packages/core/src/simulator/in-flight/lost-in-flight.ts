@@ -3,19 +3,19 @@ import type { NodeId } from '../../model/index.ts'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { ScheduledEvent } from '../event-queue/scheduled-event.ts'
 import type { Packet } from '../network/packets.ts'
+import type { Simulator } from '../simulator.ts'
 import { eventCode } from '../trace.ts'
-import type { World } from '../world.ts'
 
 /** Drops every message in flight between one of these nodes and another node. Returns their number. */
-export function resetConnections(world: World, nodes: readonly NodeId[]): number {
-  const lost = world.wheel
+export function resetConnections(simulator: Simulator, nodes: readonly NodeId[]): number {
+  const lost = simulator.wheel
     .scheduledOf(queuedKind.deliver)
     .filter(({ a: from, node }) => {
-      const to = world.hostAt(node).self
+      const to = simulator.hostAt(node).self
       return from !== to && (nodes.includes(from) || nodes.includes(to))
     })
     .sort((left, right) => left.timeMicros - right.timeMicros || left.sequence - right.sequence)
-  for (const delivery of lost) lose(world, delivery)
+  for (const delivery of lost) lose(simulator, delivery)
   return lost.length
 }
 
@@ -25,20 +25,20 @@ export function resetConnections(world: World, nodes: readonly NodeId[]): number
  * link also loses all later messages, since it cannot have a gap.
  */
 export function dropSent(
-  world: World,
+  simulator: Simulator,
   senders: readonly NodeId[],
   receivers: readonly NodeId[],
   positions?: readonly number[],
 ): number {
-  const isOrdered = !channelFaultsOf(world.options.protocol).reorder
+  const isOrdered = !channelFaultsOf(simulator.options.protocol).reorder
   const isLost = (position: number) =>
     positions?.some((one) => (isOrdered ? one <= position : one === position)) ?? true
-  const deliveries = world.wheel
+  const deliveries = simulator.wheel
     .scheduledOf(queuedKind.deliver)
     .sort((left, right) => left.sequence - right.sequence)
-  const receivingHosts = receivers.flatMap((to) => world.copiesOf(to))
+  const receivingHosts = receivers.flatMap((to) => simulator.copiesOf(to))
   const lost = senders
-    .filter((from) => !world.hostOf(from).node)
+    .filter((from) => !simulator.hostOf(from).node)
     .flatMap((from) =>
       receivingHosts.flatMap(({ hostIndex }) =>
         deliveries
@@ -46,14 +46,14 @@ export function dropSent(
           .filter((_, index) => isLost(index + 1)),
       ),
     )
-  for (const delivery of lost) lose(world, delivery)
+  for (const delivery of lost) lose(simulator, delivery)
   return lost.length
 }
 
-function lose(world: World, delivery: ScheduledEvent): void {
-  const { wheel, trace, nowMicros } = world
+function lose(simulator: Simulator, delivery: ScheduledEvent): void {
+  const { wheel, trace, nowMicros } = simulator
   const { message, kind, hash, sentIn } = delivery.payload as Packet
   wheel.cancel(delivery)
-  trace.add(eventCode.lost, nowMicros, world.hostAt(delivery.node).self, delivery.a, kind, hash)
-  world.causes?.note(trace.length - 1, sentIn, message)
+  trace.add(eventCode.lost, nowMicros, simulator.hostAt(delivery.node).self, delivery.a, kind, hash)
+  simulator.causes?.note(trace.length - 1, sentIn, message)
 }

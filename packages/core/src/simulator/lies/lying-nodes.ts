@@ -11,14 +11,15 @@ import {
 } from '../../model/index.ts'
 import type { Adversary, Lies } from '../adversary.ts'
 import type { Packet } from '../network/packets.ts'
-import type { NodeWorld } from '../node/node-world.ts'
+import type { SimulatorForNodes } from '../node/simulator-for-nodes.ts'
 import type { Lie } from './changes.ts'
 import { echoOf, type LyingSender, lieAbout } from './lie.ts'
 import { RecentParts } from './recent-parts.ts'
 import { rehearse } from './rehearsal.ts'
 
-/** The part of a `World` that lying nodes use. */
-interface LyingWorld extends Pick<NodeWorld, 'options' | 'nowMicros' | 'signatures'> {
+/** The part of a `Simulator` that lying nodes use. */
+interface SimulatorForLyingNodes
+  extends Pick<SimulatorForNodes, 'options' | 'nowMicros' | 'signatures'> {
   readonly deliveryListeners: ((to: NodeId, from: NodeId, packet: Packet) => void)[]
   hostOf(id: NodeId): {
     readonly node: AnyNode | undefined
@@ -46,15 +47,19 @@ const receivedShare = 1 / 4
 const triesAtFullShare = 10
 
 /** Starts the lies of the nodes whose strategy is `lying`. */
-export function lyingNodesOf(world: LyingWorld, adversary: Adversary, random: Random): Lies {
-  const nodes = new LyingNodes(world, adversary, random)
-  world.deliveryListeners.push((to, from, { message }) => nodes.received(to, from, message))
+export function lyingNodesOf(
+  simulator: SimulatorForLyingNodes,
+  adversary: Adversary,
+  random: Random,
+): Lies {
+  const nodes = new LyingNodes(simulator, adversary, random)
+  simulator.deliveryListeners.push((to, from, { message }) => nodes.received(to, from, message))
   return nodes
 }
 
 /** Decides when the lying nodes lie, and to whom. They share what they have seen, and the keys of all Byzantine nodes. */
 class LyingNodes implements Lies {
-  readonly #world: LyingWorld
+  readonly #simulator: SimulatorForLyingNodes
   readonly #adversary: Adversary
   readonly #random: Random
   readonly #type: Type<unknown>
@@ -66,9 +71,9 @@ class LyingNodes implements Lies {
   /** True while a lying node sends a lie about a message that it has received, which must leave unchanged. */
   #isRelaying = false
 
-  constructor(world: LyingWorld, adversary: Adversary, random: Random) {
-    const { message, command } = world.options.node.schema
-    this.#world = world
+  constructor(simulator: SimulatorForLyingNodes, adversary: Adversary, random: Random) {
+    const { message, command } = simulator.options.node.schema
+    this.#simulator = simulator
     this.#adversary = adversary
     this.#random = random
     this.#type = message as Type<unknown>
@@ -85,7 +90,7 @@ class LyingNodes implements Lies {
     if (probability === 0 || this.#isRelaying) return undefined
     const receiver = this.#correctNode(to)
     if (!receiver) return undefined
-    const atMicros = this.#world.nowMicros
+    const atMicros = this.#simulator.nowMicros
     let broadcast = this.#broadcast
     const isSameStep = broadcast?.from === from && broadcast.atMicros === atMicros
     if (!broadcast || !isSameStep || !this.#type.equal(broadcast.truth, truth)) {
@@ -108,7 +113,7 @@ class LyingNodes implements Lies {
     this.#messages.add(message)
     const random = this.#streamFor(self, message)
     if (!this.#isTried(`${self} received`, message, probability * receivedShare, random)) return
-    const host = this.#world.hostOf(self)
+    const host = this.#simulator.hostOf(self)
     const receivers = host.peers.flatMap((peer) => this.#correctNode(peer) ?? [])
     if (receivers.length === 0) return
     const lie = this.#firstLie(this.#lyingNode(self, random.pick(receivers), random), (node) =>
@@ -127,7 +132,7 @@ class LyingNodes implements Lies {
 
   /** Undefined if the node is down or Byzantine. */
   #correctNode(id: NodeId): AnyNode | undefined {
-    return this.#adversary.strategyOf(id) ? undefined : this.#world.hostOf(id).node
+    return this.#adversary.strategyOf(id) ? undefined : this.#simulator.hostOf(id).node
   }
 
   /** The choices depend on the message rather than on its position in the run, so most survive shrinking. */
@@ -158,7 +163,7 @@ class LyingNodes implements Lies {
   }
 
   #lyingNode(self: NodeId, receiver: AnyNode, random: Random): LyingSender {
-    const { options, signatures } = this.#world
+    const { options, signatures } = this.#simulator
     const commands = this.#commands.parts()
     // The receiver's host would charge it processor time for these.
     const cryptography = { hash: sha256, verify: signatures.verify.bind(signatures) }

@@ -1,6 +1,6 @@
 import type { AnyNode, AnyNodeClass, FieldObject, Host, NodeId } from '../../model/index.ts'
 
-/** What a node did with a message, in a step that had no effect on the world. */
+/** What a node did with a message, in a step that had no effect on the simulator. */
 export interface Rehearsal {
   /** Whether it changed its state, called its host to act, or threw. */
   readonly hasReacted: boolean

@@ -5,7 +5,7 @@ import type { TimingWheel } from '../event-queue/timing-wheel.ts'
 import type { Lottery } from './lottery.ts'
 
 /**
- * Schedules a world's next block from the lottery, and redraws it whenever the miners or their difficulties
+ * Schedules a simulator's next block from the lottery, and redraws it whenever the miners or their difficulties
  * change.
  */
 export class Mining {

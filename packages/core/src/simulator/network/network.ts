@@ -19,7 +19,7 @@ export interface NetworkOptions {
   readonly nodes: number
   /** Nodes and clients together. */
   readonly endpoints: number
-  /** @internal See `WorldOptions`. */
+  /** @internal See `SimulatorOptions`. */
   readonly extraClients?: number | undefined
   readonly random: Pick<Random, 'split'>
   readonly synchrony: Synchrony

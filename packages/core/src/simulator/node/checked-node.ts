@@ -37,12 +37,12 @@ export class CheckedNode extends SimulatedNode {
 
   #checkMessage(to: NodeId, message: unknown): void {
     if (message !== undefined && message === this.#checkedMessage) return
-    checkMessage(this.world.options.node.schema.message as Type<unknown>, to, message)
+    checkMessage(this.simulator.options.node.schema.message as Type<unknown>, to, message)
     this.#checkedMessage = message
   }
 
   override persist(record: unknown): LogPosition {
-    checkMatches(this.world.options.node.schema.record as Type<unknown>, record, 'record')
+    checkMatches(this.simulator.options.node.schema.record as Type<unknown>, record, 'record')
     return super.persist(record)
   }
 
@@ -62,7 +62,7 @@ export class CheckedNode extends SimulatedNode {
   }
 
   override timeout(timer: number): void {
-    const { nowMicros } = this.world
+    const { nowMicros } = this.simulator
     this.#timeoutsAtInstant = nowMicros === this.#instantMicros ? this.#timeoutsAtInstant + 1 : 1
     this.#instantMicros = nowMicros
     super.timeout(timer)

@@ -1,27 +1,27 @@
 import type { Coalition } from '../../model/coalition.ts'
 import { checkDelay, checkReceiver } from '../../model/host-calls.ts'
 import type { AnyNode, NodeId } from '../../model/index.ts'
-import type { NodeWorld } from './node-world.ts'
+import type { SimulatorForNodes } from './simulator-for-nodes.ts'
 
 /** The coalition as one of its members uses it. */
 export function coalitionFor(
-  world: NodeWorld,
+  simulator: SimulatorForNodes,
   self: NodeId,
   members: readonly NodeId[],
 ): Coalition<unknown, AnyNode> {
   return {
     members,
-    memory: world.coalitionMemory,
-    observe: (node) => world.hostOf(node).node,
+    memory: simulator.coalitionMemory,
+    observe: (node) => simulator.hostOf(node).node,
     deliverAfter(to, message, delayMicros) {
-      checkReceiver(to, message, world.options.nodes)
+      checkReceiver(to, message, simulator.options.nodes)
       checkDelay('deliverAfter', delayMicros)
-      const { nowMicros, trace, transmission } = world
+      const { nowMicros, trace, transmission } = simulator
       const arrival = nowMicros + Math.max(0, Math.round(delayMicros))
       transmission.messageAt(self, to, message, trace.current, nowMicros, arrival)
     },
     signAs(member, bytes) {
-      if (members.includes(member)) return world.signatures.sign(member, bytes)
+      if (members.includes(member)) return simulator.signatures.sign(member, bytes)
       throw new RangeError(`signAs(${member}): only a Byzantine node shares its key`)
     },
   }

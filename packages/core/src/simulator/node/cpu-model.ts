@@ -3,7 +3,7 @@ import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { Packet } from '../network/packets.ts'
 import type { Request } from '../network/transmission.ts'
 import { Fifo } from './fifo.ts'
-import type { NodeWorld } from './node-world.ts'
+import type { SimulatorForNodes } from './simulator-for-nodes.ts'
 
 /** A message or request that has reached a node. It waits while the node is busy or paused. */
 export type Arrival =
@@ -21,7 +21,7 @@ export class CpuModel {
   departureMicros: Micros = 0
   /** @internal The CPU time that all steps have taken. */
   spentMicros: Micros = 0
-  readonly #world: NodeWorld
+  readonly #simulator: SimulatorForNodes
   readonly #hostIndex: number
   /** The node is busy until this time. */
   #busyUntilMicros: Micros = 0
@@ -30,13 +30,13 @@ export class CpuModel {
   /** Whether an event to handle the head of the inbox is scheduled. */
   #turnIsSet = false
 
-  constructor(world: NodeWorld, hostIndex: number) {
-    this.#world = world
+  constructor(simulator: SimulatorForNodes, hostIndex: number) {
+    this.#simulator = simulator
     this.#hostIndex = hostIndex
   }
 
   get busy(): boolean {
-    return this.#busyUntilMicros > this.#world.nowMicros
+    return this.#busyUntilMicros > this.#simulator.nowMicros
   }
 
   /** Whether the node can handle an arrival at once, unless it is paused. */
@@ -56,7 +56,7 @@ export class CpuModel {
 
   /** Starts a step, which preempts whatever the node is busy with. */
   beginStep(): void {
-    this.departureMicros = this.#world.nowMicros
+    this.departureMicros = this.#simulator.nowMicros
   }
 
   /** Charges CPU time to the current step. */
@@ -80,8 +80,8 @@ export class CpuModel {
   /** Schedules an event to handle the head of the inbox, in this incarnation of the node. */
   setTurn(life: number): void {
     if (this.#turnIsSet || this.#inbox.size === 0) return
-    const turn = Math.max(this.#world.nowMicros, this.#busyUntilMicros)
-    this.#world.wheel.schedule(turn, queuedKind.turn, this.#hostIndex, life, 0, undefined)
+    const turn = Math.max(this.#simulator.nowMicros, this.#busyUntilMicros)
+    this.#simulator.wheel.schedule(turn, queuedKind.turn, this.#hostIndex, life, 0, undefined)
     this.#turnIsSet = true
   }
 
@@ -89,6 +89,6 @@ export class CpuModel {
   end(): void {
     this.#inbox.clear()
     this.#turnIsSet = false
-    this.#busyUntilMicros = this.#world.nowMicros
+    this.#busyUntilMicros = this.#simulator.nowMicros
   }
 }

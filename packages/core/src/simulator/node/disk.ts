@@ -51,7 +51,7 @@ export type DiskCondition = 'intact' | 'torn' | 'corrupt' | 'lost'
  * record from a torn one, like a log that stores its synced length separately.
  *
  * Positions count all records ever persisted, as in the `Host` contract. The disk knows nothing about the
- * records or the protocol. The world calls `startSync` after a step, and `completeSync` at the time that this
+ * records or the protocol. The simulator calls `startSync` after a step, and `completeSync` at the time that this
  * returned.
  */
 export class Disk {

@@ -5,20 +5,20 @@ import type { Streams } from '../streams.ts'
 import { CheckedNode } from './checked-node.ts'
 import { Clock } from './clock.ts'
 import { Disk } from './disk.ts'
-import type { NodeWorld } from './node-world.ts'
 import { SimulatedNode } from './simulated-node.ts'
+import type { SimulatorForNodes } from './simulator-for-nodes.ts'
 
 /**
- * Builds the hosts of a world: the nodes by id, followed by the second copies of twins.
+ * Builds the hosts of a simulator: the nodes by id, followed by the second copies of twins.
  * @param unobserved the observers for Byzantine nodes
  */
 export function hostsOf(
-  world: NodeWorld,
+  simulator: SimulatorForNodes,
   random: Streams,
   adversary: Adversary | undefined,
   unobserved: Observers,
 ): SimulatedNode[] {
-  const { options, observers } = world
+  const { options, observers } = simulator
   // Filled afterwards, so that V8 keeps it as a generic array. Otherwise V8 would convert it during the run,
   // when a schema first measures it, and deoptimize all code that has seen it.
   const nodes = Array.from<NodeId>({ length: options.nodes })
@@ -30,7 +30,7 @@ export function hostsOf(
     const own = random.under(hostIndex === self ? `node ${self}` : `twin ${self}`)
     const strategy = adversary?.strategyOf(self)
     const isHonest = strategy === undefined && hostIndex === self
-    return new Host(world, self, {
+    return new Host(simulator, self, {
       place: hostIndex,
       nodeClass: classOf(strategy, options.node, options.protocol.attacks),
       accomplices: adversary?.accomplices ?? [],

@@ -21,7 +21,7 @@ import { coalitionFor } from './coalition.ts'
 import { CpuModel } from './cpu-model.ts'
 import type { Disk } from './disk.ts'
 import { NodeTimers } from './node-timers.ts'
-import type { NodeWorld } from './node-world.ts'
+import type { SimulatorForNodes } from './simulator-for-nodes.ts'
 
 /** The constructor arguments of a simulated node. */
 export interface SimulatedNodeParts {
@@ -57,7 +57,7 @@ export function deadlineAfter(nowMicros: Micros, delay: Micros, clock?: Clock): 
  */
 export abstract class NodeServices {
   readonly self: NodeId
-  /** The index among the world's hosts: the node's id, except for the second copy of a twin. */
+  /** The index among the simulator's hosts: the node's id, except for the second copy of a twin. */
   readonly hostIndex: number
   readonly accomplices: readonly NodeId[]
   readonly nodes: readonly NodeId[]
@@ -66,13 +66,13 @@ export abstract class NodeServices {
   readonly cpu: CpuModel
   protected readonly stream: Random
   readonly timers: NodeTimers
-  protected readonly world: NodeWorld
+  protected readonly simulator: SimulatorForNodes
 
   /** Computed lazily, because most nodes of a large mesh never need the full list. */
   #peers: readonly NodeId[] | undefined = undefined
 
-  constructor(world: NodeWorld, self: NodeId, parts: SimulatedNodeParts) {
-    this.world = world
+  constructor(simulator: SimulatorForNodes, self: NodeId, parts: SimulatedNodeParts) {
+    this.simulator = simulator
     this.self = self
     this.hostIndex = parts.place
     this.accomplices = parts.accomplices
@@ -80,12 +80,12 @@ export abstract class NodeServices {
     this.arena = parts.arena
     this.ownClock = parts.clock
     this.stream = parts.random
-    this.timers = new NodeTimers(world, self, this.hostIndex, parts.nodeClass.schema.timers)
-    this.cpu = new CpuModel(world, this.hostIndex)
+    this.timers = new NodeTimers(simulator, self, this.hostIndex, parts.nodeClass.schema.timers)
+    this.cpu = new CpuModel(simulator, this.hostIndex)
   }
 
   get clock(): Clock {
-    this.world.fastPathDriver?.observe(this.self)
+    this.simulator.fastPathDriver?.observe(this.self)
     return this.ownClock
   }
 
@@ -95,42 +95,42 @@ export abstract class NodeServices {
   }
 
   get peers(): readonly NodeId[] {
-    this.#peers ??= this.world.network.connections.neighboursOf(this.self)
+    this.#peers ??= this.simulator.network.connections.neighboursOf(this.self)
     return this.#peers
   }
 
   get roles(): readonly string[] | undefined {
-    return rolesOfNodes(this.world.options.protocol, this.nodes.length)
+    return rolesOfNodes(this.simulator.options.protocol, this.nodes.length)
   }
 
   get stakes(): readonly number[] | undefined {
-    return this.world.options.stakes
+    return this.simulator.options.stakes
   }
 
   get lottery(): VerifiableLottery {
-    return idealLottery(this.world.signatures, this.self)
+    return idealLottery(this.simulator.signatures, this.self)
   }
 
   /** A node stops erasing keys when it becomes Byzantine. */
   get expiringKeys(): ExpiringKeys {
-    const strategy = this.world.options.byzantine.get(this.self)
+    const strategy = this.simulator.options.byzantine.get(this.self)
     const corruptedMicros = strategy ? (strategy.sinceMicros ?? 0) : Number.POSITIVE_INFINITY
     const erasedUntil = () => Math.min(this.now(), corruptedMicros)
-    return idealExpiringKeys(this.world.signatures, this.self, erasedUntil)
+    return idealExpiringKeys(this.simulator.signatures, this.self, erasedUntil)
   }
 
   get coalition(): Coalition<unknown, AnyNode> | undefined {
-    const { world, self, accomplices } = this
-    return accomplices.includes(self) ? coalitionFor(world, self, accomplices) : undefined
+    const { simulator, self, accomplices } = this
+    return accomplices.includes(self) ? coalitionFor(simulator, self, accomplices) : undefined
   }
 
   now(): Micros {
-    return this.ownClock.localNow(this.world.nowMicros)
+    return this.ownClock.localNow(this.simulator.nowMicros)
   }
 
   setTimer(timer: string, delay: Micros): void {
     checkDelay(timer, delay)
-    this.timers.set(timer, deadlineAfter(this.world.nowMicros, delay, this.ownClock))
+    this.timers.set(timer, deadlineAfter(this.simulator.nowMicros, delay, this.ownClock))
   }
 
   cancelTimer(timer: string): void {
@@ -138,31 +138,31 @@ export abstract class NodeServices {
   }
 
   random(): number {
-    const { journal, options, nowMicros } = this.world
+    const { journal, options, nowMicros } = this.simulator
     const value = options.schedule?.draw(this.self, nowMicros) ?? this.stream.next()
     journal?.drawings.push({ node: this.self, timeMicros: nowMicros, value })
     return value
   }
 
   sign(bytes: Uint8Array): Signature {
-    this.cpu.spend(this.world.options.costs.signMicros)
-    return this.world.signatures.sign(this.self, bytes)
+    this.cpu.spend(this.simulator.options.costs.signMicros)
+    return this.simulator.signatures.sign(this.self, bytes)
   }
 
   verify(node: NodeId, bytes: Uint8Array, signature: Signature): boolean {
-    const { verifyMicros, requestWeight = 1 } = this.world.options.costs
+    const { verifyMicros, requestWeight = 1 } = this.simulator.options.costs
     // Clients sign under negative numbers.
     this.cpu.spend(node < 0 ? verifyMicros * requestWeight : verifyMicros)
-    return this.world.signatures.verify(node, bytes, signature)
+    return this.simulator.signatures.verify(node, bytes, signature)
   }
 
   hash(bytes: Uint8Array): Digest {
-    this.cpu.spend(this.world.options.costs.hashMicros)
+    this.cpu.spend(this.simulator.options.costs.hashMicros)
     return sha256(bytes)
   }
 
   mine(nBits: number): void {
-    const { protocol, hashesPerSecond } = this.world.options
+    const { protocol, hashesPerSecond } = this.simulator.options
     if (
       !protocol.expectedHashes ||
       !(protocol.initialHashesPerSecond || hashesPerSecond.some(Boolean))
@@ -171,14 +171,14 @@ export abstract class NodeServices {
         `${protocol.name} calls host.mine(), so it must declare expectedHashes(nBits) and initialHashesPerSecond(parameters)`,
       )
     }
-    this.world.mining.mine(this.self, nBits)
+    this.simulator.mining.mine(this.self, nBits)
   }
 
   stopMining(): void {
-    this.world.mining.stop(this.self)
+    this.simulator.mining.stop(this.self)
   }
 
   verifyWork(id: string, nBits: number): boolean {
-    return this.world.mining.verifyWork(id, nBits)
+    return this.simulator.mining.verifyWork(id, nBits)
   }
 }

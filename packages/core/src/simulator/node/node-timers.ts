@@ -1,9 +1,9 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { Timer, TimingWheel } from '../event-queue/timing-wheel.ts'
-import type { NodeWorld } from './node-world.ts'
+import type { SimulatorForNodes } from './simulator-for-nodes.ts'
 
-/** Maps the timers that a node's protocol declares to timers in the world's timing wheel. */
+/** Maps the timers that a node's protocol declares to timers in the simulator's timing wheel. */
 export class NodeTimers {
   readonly #wheel: TimingWheel
   readonly #names: readonly string[]
@@ -16,7 +16,7 @@ export class NodeTimers {
 
   /** @param hostIndex the host to which the timeouts are delivered */
   constructor(
-    { wheel, options }: Pick<NodeWorld, 'wheel' | 'options'>,
+    { wheel, options }: Pick<SimulatorForNodes, 'wheel' | 'options'>,
     node: NodeId,
     hostIndex: number,
     names: readonly string[],

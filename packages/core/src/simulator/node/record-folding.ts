@@ -5,7 +5,7 @@ import type {
   LogPosition,
   ParameterValues,
 } from '../../model/index.ts'
-import type { WorldOptions } from '../world-options.ts'
+import type { SimulatorOptions } from '../simulator-options.ts'
 import type { Disk } from './disk.ts'
 
 /**
@@ -33,7 +33,7 @@ export class RecordFolding {
   constructor(
     nodeClass: AnyNodeClass,
     host: Host<unknown, unknown, string>,
-    { parameters, protocol }: WorldOptions,
+    { parameters, protocol }: SimulatorOptions,
     disk: Disk,
   ) {
     this.#class = nodeClass

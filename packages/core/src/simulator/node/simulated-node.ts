@@ -24,9 +24,9 @@ import type { Arrival } from './cpu-model.ts'
 import type { Disk } from './disk.ts'
 import type { SimulatedNodeParts } from './node-services.ts'
 import { NodeServices } from './node-services.ts'
-import type { NodeWorld } from './node-world.ts'
 import { Outbox } from './outbox.ts'
 import { RecordFolding } from './record-folding.ts'
+import type { SimulatorForNodes } from './simulator-for-nodes.ts'
 
 /**
  * The host of one simulated node. The disk, the clock and the identity survive a crash. The protocol's state,
@@ -51,29 +51,29 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   readonly #outbox = new Outbox()
   #folding: RecordFolding
 
-  constructor(world: NodeWorld, self: NodeId, parts: SimulatedNodeParts) {
-    super(world, self, parts)
+  constructor(simulator: SimulatorForNodes, self: NodeId, parts: SimulatedNodeParts) {
+    super(simulator, self, parts)
     this.#class = parts.nodeClass
     this.observers = parts.observers
     this.#disk = parts.disk
-    this.#folding = new RecordFolding(parts.nodeClass, this, world.options, parts.disk)
-    this.application = world.options.machine()
+    this.#folding = new RecordFolding(parts.nodeClass, this, simulator.options, parts.disk)
+    this.application = simulator.options.machine()
   }
 
   /** The running protocol; undefined while the node is down. */
   get node(): AnyNode | undefined {
-    this.world.fastPathDriver?.observe(this.self)
+    this.simulator.fastPathDriver?.observe(this.self)
     return this.#node
   }
 
   get disk(): Disk {
-    this.world.fastPathDriver?.observe(this.self)
+    this.simulator.fastPathDriver?.observe(this.self)
     return this.#disk
   }
 
   /** Called before the protocol's class takes a step. */
   #beginStep(): void {
-    this.world.fastPathDriver?.handBack(this.hostIndex)
+    this.simulator.fastPathDriver?.handBack(this.hostIndex)
     this.cpu.beginStep()
   }
 
@@ -82,7 +82,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   send(to: NodeId, message: unknown): void {
     if (this.#disk.isSynced) return this.sendEagerly(to, message)
     checkReceiver(to, message, this.nodes.length)
-    const { transmission, trace, nowMicros: sentMicros } = this.world
+    const { transmission, trace, nowMicros: sentMicros } = this.simulator
     const held = transmission.handOver(message)
     const { current: event } = trace
     const position = this.#disk.position
@@ -91,47 +91,47 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
 
   sendEagerly(to: NodeId, message: unknown): void {
     checkReceiver(to, message, this.nodes.length)
-    this.#send(to, message, this.world.trace.current, this.world.nowMicros)
+    this.#send(to, message, this.simulator.trace.current, this.simulator.nowMicros)
   }
 
   #send(to: NodeId, message: unknown, sentIn: number, sentMicros: Micros): void {
     const { self, hostIndex } = this
     const leaves = this.cpu.departureMicros
     if (to === self) this.#hasSentToItself = true
-    this.world.transmission.message(self, hostIndex, to, message, leaves, sentIn, sentMicros)
+    this.simulator.transmission.message(self, hostIndex, to, message, leaves, sentIn, sentMicros)
   }
 
   persist(record: unknown): LogPosition {
     const type = this.#class.schema.record as Type<unknown>
-    const kept = handOver(this.world.options.passing, type, record)
+    const kept = handOver(this.simulator.options.passing, type, record)
     this.#folding.shadow?.apply(kept)
     this.observers.recorded(this.self, kept)
     return this.#disk.append(kept, type.size(kept))
   }
 
   output(event: Output): void {
-    this.world.onOutput?.(this.self, event)
+    this.simulator.onOutput?.(this.self, event)
     this.observers.output(this.self, event)
   }
 
   reply(request: RequestId, outcome: Outcome): void {
-    const { current: event } = this.world.trace
+    const { current: event } = this.simulator.trace
     if (this.#disk.isSynced) this.#reply(request, outcome, event)
     else
       this.#outbox.hold({ kind: 'reply', position: this.#disk.position, event, request, outcome })
   }
 
   replyEagerly(request: RequestId, outcome: Outcome): void {
-    this.#reply(request, outcome, this.world.trace.current)
+    this.#reply(request, outcome, this.simulator.trace.current)
   }
 
   #reply(request: RequestId, outcome: Outcome, sentIn: number): void {
     const leaves = this.cpu.departureMicros
     this.observers.replied(this.self, request, outcome)
-    this.world.transmission.reply(this.self, this.hostIndex, request, outcome, leaves, sentIn)
+    this.simulator.transmission.reply(this.self, this.hostIndex, request, outcome, leaves, sentIn)
   }
 
-  // Calls from the world.
+  // Calls from the simulator.
 
   /** Delivers a message. The node handles it now, or when it is no longer busy. */
   arrivePacket(from: NodeId, packet: Packet): void {
@@ -180,14 +180,14 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   finishFastPathStep(handling: 'recorded' | 'not routine', from: NodeId, message: unknown): void {
     this.cpu.beginStep()
     if (handling === 'recorded') return this.#stepped()
-    this.world.fastPathDriver?.handBack(this.hostIndex)
+    this.simulator.fastPathDriver?.handBack(this.hostIndex)
     this.#handle(this.#node as AnyNode, from, message)
   }
 
   #receive(node: AnyNode, from: NodeId, packet: Packet): void {
     this.cpu.beginStep()
-    this.cpu.spend(this.world.options.costs.messageMicros)
-    this.world.noteDelivery(this.self, from, packet)
+    this.cpu.spend(this.simulator.options.costs.messageMicros)
+    this.simulator.noteDelivery(this.self, from, packet)
     this.#handle(node, from, packet.message)
   }
 
@@ -201,7 +201,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   }
 
   #propose(node: AnyNode, { command, request, sentIn }: Request): void {
-    const { trace, nowMicros, options, causes } = this.world
+    const { trace, nowMicros, options, causes } = this.simulator
     this.#beginStep()
     this.cpu.spend(options.costs.messageMicros * (options.costs.requestWeight ?? 1))
     const type = this.#class.schema.command
@@ -226,12 +226,12 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
       this.timers.hold(timer)
       return
     }
-    const { trace, nowMicros, options } = this.world
+    const { trace, nowMicros, options } = this.simulator
     if (options.schedule) this.timers.wentOff(timer, nowMicros)
     trace.add(eventCode.timeout, nowMicros, this.self, -1, timer, 0)
     this.observers.hasTimedOut = true
     const name = this.#class.schema.timers[timer] as string
-    if (this.world.fastPathDriver?.timeout(this.hostIndex, timer)) return
+    if (this.simulator.fastPathDriver?.timeout(this.hostIndex, timer)) return
     this.#beginStep()
     try {
       node.timeout(name)
@@ -249,7 +249,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
       this.#syncedWhilePaused = true
       return
     }
-    const { trace, nowMicros } = this.world
+    const { trace, nowMicros } = this.simulator
     this.cpu.beginStep()
     const before = this.#disk.durablePosition
     const position = this.#disk.completeSync()
@@ -279,7 +279,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   mined(): void {
     const node = this.#node
     if (!node || this.paused) return
-    const { trace, nowMicros, mining } = this.world
+    const { trace, nowMicros, mining } = this.simulator
     this.#beginStep()
     trace.add(eventCode.mined, nowMicros, this.self, -1, -1, 0)
     try {
@@ -306,12 +306,12 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (!this.#disk.isSynced) {
       const syncedAt = this.#disk.startSync(this.cpu.departureMicros)
       if (syncedAt !== undefined) {
-        const { wheel } = this.world
+        const { wheel } = this.simulator
         wheel.schedule(syncedAt, queuedKind.sync, this.hostIndex, this.#life, 0, undefined)
       }
     }
     const fields =
-      this.world.options.verifyFold && this.#node && this.#folding.unrecorded(this.#node)
+      this.simulator.options.verifyFold && this.#node && this.#folding.unrecorded(this.#node)
     if (fields) {
       const what = `node ${this.self} changed ${fields} without a record`
       this.observers.report('fold', this.self, what)
@@ -327,7 +327,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
    */
   boot(code: number): void {
     if (this.#node || this.#disk.condition === 'corrupt') return
-    const { options, trace, nowMicros } = this.world
+    const { options, trace, nowMicros } = this.simulator
     const records = this.#disk.recover()
     this.application = options.machine()
     const disk = this.#disk
@@ -347,9 +347,9 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
 
   crash(): void {
     if (!this.#node) return
-    const { trace, nowMicros, mining } = this.world
+    const { trace, nowMicros, mining } = this.simulator
     trace.add(eventCode.crash, nowMicros, this.self, -1, -1, 0)
-    this.world.fastPathDriver?.handBack(this.hostIndex)
+    this.simulator.fastPathDriver?.handBack(this.hostIndex)
     this.#disk.crash()
     this.#node = undefined
     this.#folding.shadow = undefined
@@ -358,7 +358,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     this.timers.cancelAll()
     this.#syncedWhilePaused = false
     this.#outbox.clear()
-    if (this.#hasSentToItself) this.world.flights.dropOwn(this.self, this.hostIndex)
+    if (this.#hasSentToItself) this.simulator.flights.dropOwn(this.self, this.hostIndex)
     this.cpu.end()
     mining.stop(this.self)
     this.observers.crashed(this.self)
@@ -381,7 +381,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     this.observers = observers
     if (!attacks) return this.#folding.share()
     this.#class = nodeClass
-    this.#folding = new RecordFolding(nodeClass, this, this.world.options, this.#disk)
+    this.#folding = new RecordFolding(nodeClass, this, this.simulator.options, this.#disk)
     if (wasUp) this.restart()
   }
 
@@ -394,7 +394,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
 
   /** Suspends the node. Events wait until it resumes: then timers run first, then the disk, then messages. */
   pause(): void {
-    this.world.fastPathDriver?.handBack(this.hostIndex)
+    this.simulator.fastPathDriver?.handBack(this.hostIndex)
     if (this.#node) this.paused = true
   }
 

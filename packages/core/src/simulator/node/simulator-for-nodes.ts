@@ -8,13 +8,13 @@ import type { Packet } from '../network/packets.ts'
 import type { Transmission } from '../network/transmission.ts'
 import type { Observers } from '../observers.ts'
 import type { IdealSignatures } from '../signatures.ts'
+import type { SimulatorOptions } from '../simulator-options.ts'
 import type { Journal } from '../steps/journal.ts'
 import type { Trace } from '../trace.ts'
-import type { WorldOptions } from '../world-options.ts'
 
-/** The part of a `World` that its nodes use. `World` documents the members. */
-export interface NodeWorld {
-  readonly options: WorldOptions
+/** The part of a `Simulator` that its nodes use. `Simulator` documents the members. */
+export interface SimulatorForNodes {
+  readonly options: SimulatorOptions
   readonly nowMicros: Micros
   readonly wheel: TimingWheel
   readonly network: Network

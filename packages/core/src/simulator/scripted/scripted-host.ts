@@ -15,7 +15,7 @@ import type { IdealSignatures } from '../signatures.ts'
 import { Journal } from './journal.ts'
 
 /** The environment of scripted hosts: the services that they call, and the observer of their nodes. */
-export interface ScriptedWorld<Message, Record> {
+export interface ScriptedEnvironment<Message, Record> {
   readonly nodes: readonly NodeId[]
   /** The Byzantine nodes (default: none). */
   readonly accomplices?: readonly NodeId[]
@@ -51,32 +51,32 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
   /** The deadlines of the armed timers. */
   readonly timers: Map<Timer, Micros> = new Map()
   private readonly held: Held[] = []
-  private readonly world: ScriptedWorld<Message, Record>
+  private readonly environment: ScriptedEnvironment<Message, Record>
   private readonly emptyMachine: () => StateMachine
 
   constructor(
-    world: ScriptedWorld<Message, Record>,
+    environment: ScriptedEnvironment<Message, Record>,
     self: NodeId,
     emptyMachine: () => StateMachine = () => new Journal(),
   ) {
-    this.world = world
+    this.environment = environment
     this.self = self
-    this.nodes = world.nodes
-    this.peers = world.nodes.filter((node) => node !== self)
+    this.nodes = environment.nodes
+    this.peers = environment.nodes.filter((node) => node !== self)
     this.emptyMachine = emptyMachine
     this.application = emptyMachine()
   }
 
   get accomplices(): readonly NodeId[] {
-    return this.world.accomplices ?? []
+    return this.environment.accomplices ?? []
   }
 
   now(): Micros {
-    return this.world.now ?? 0
+    return this.environment.now ?? 0
   }
 
   random(): number {
-    return this.world.random?.() ?? 0.5
+    return this.environment.random?.() ?? 0.5
   }
 
   send(to: NodeId, message: Message): void {
@@ -84,12 +84,12 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
   }
 
   sendEagerly(to: NodeId, message: Message): void {
-    this.world.sent(this.self, to, message)
+    this.environment.sent(this.self, to, message)
   }
 
   setTimer(timer: Timer, delay: Micros): void {
     if (!Number.isInteger(delay) || delay < 0) throw new RangeError(`a delay of ${delay}`)
-    this.timers.set(timer, (this.world.now ?? 0) + delay)
+    this.timers.set(timer, (this.environment.now ?? 0) + delay)
   }
 
   cancelTimer(timer: Timer): void {
@@ -98,12 +98,12 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
 
   persist(record: Record): LogPosition {
     this.records.push(record)
-    this.world.recorded?.(this.self, record)
+    this.environment.recorded?.(this.self, record)
     return this.records.length
   }
 
   output(output: Output): void {
-    this.world.output(this.self, output)
+    this.environment.output(this.self, output)
   }
 
   reply(request: RequestId, outcome: Outcome): void {
@@ -111,7 +111,7 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
   }
 
   replyEagerly(request: RequestId, outcome: Outcome): void {
-    this.world.replied(this.self, request, outcome)
+    this.environment.replied(this.self, request, outcome)
   }
 
   private afterRecords(leave: () => void): void {
@@ -125,7 +125,7 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
    */
   reach(position: LogPosition): void {
     for (const record of this.records.slice(this.durable, position)) {
-      this.world.written?.(this.self, record)
+      this.environment.written?.(this.self, record)
     }
     this.durable = position
     while ((this.held[0]?.position ?? Number.POSITIVE_INFINITY) <= position) {
@@ -147,7 +147,7 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
   }
 
   private get signatures(): IdealSignatures {
-    const { signatures } = this.world
+    const { signatures } = this.environment
     if (signatures === undefined) throw new Error('this protocol has no signatures')
     return signatures
   }

@@ -11,7 +11,7 @@ import {
   type StateMachine,
   type Type,
 } from '../../model/index.ts'
-import { ScriptedHost, type ScriptedWorld } from './scripted-host.ts'
+import { type ScriptedEnvironment, ScriptedHost } from './scripted-host.ts'
 
 /** A message in flight. */
 export interface MessageInFlight<Message> {
@@ -47,7 +47,7 @@ export abstract class ScriptedNodes<
     Record,
     Timer
   >,
-> implements ScriptedWorld<Message, Record>
+> implements ScriptedEnvironment<Message, Record>
 {
   readonly nodes: readonly NodeId[]
   readonly hosts: readonly Host[]
@@ -66,7 +66,7 @@ export abstract class ScriptedNodes<
     readonly autoSync: boolean
     readonly emptyMachine?: () => StateMachine
     /** Creates a host, if `Host` is a subclass. */
-    readonly createHost?: (world: ScriptedWorld<Message, Record>, self: NodeId) => Host
+    readonly createHost?: (environment: ScriptedEnvironment<Message, Record>, self: NodeId) => Host
   }) {
     this.nodes = Array.from({ length: parts.nodes }, (_, id) => id)
     this.messages = parts.messages

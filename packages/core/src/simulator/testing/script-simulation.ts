@@ -2,12 +2,12 @@ import type { Checker, Reply, StateMachine } from '../../model/index.ts'
 import type { LatencyModel } from '../network/latency.ts'
 import type { NetworkProfile } from '../network/profile.ts'
 import { noCosts } from '../node/costs.ts'
-import { type Workload, World, type WorldOptions } from '../world.ts'
+import { Simulator, type SimulatorOptions, type Workload } from '../simulator.ts'
 import { type Action, Script, script } from './script.protocol.ts'
 
-/** The latency of every message in a `ScriptWorld`. */
+/** The latency of every message in a `ScriptSimulation`. */
 export const latencyMicros = 1_000
-/** The duration of every sync in a `ScriptWorld`. */
+/** The duration of every sync in a `ScriptSimulation`. */
 const syncMicros = 200
 
 /** One region with one latency model and unlimited bandwidth. */
@@ -42,20 +42,20 @@ class Answers implements Workload {
 
   woken(): void {}
 
-  replied(world: World, _client: number, { request, outcome }: Reply, from: number): void {
-    this.got.push(`${world.nowMicros} ${request.sequence} ${outcome.kind} by ${from}`)
+  replied(simulator: Simulator, _client: number, { request, outcome }: Reply, from: number): void {
+    this.got.push(`${simulator.nowMicros} ${request.sequence} ${outcome.kind} by ${from}`)
   }
 }
 
-/** A world of three scripted nodes and one client, in which everything takes a fixed time. */
-export class ScriptWorld {
-  readonly world: World
+/** A simulation of three scripted nodes and one client, in which everything takes a fixed time. */
+export class ScriptSimulation {
+  readonly simulator: Simulator
   readonly answers = new Answers()
   private sequence = 0
 
-  constructor(options: Partial<WorldOptions> = {}, checkers: readonly Checker[] = []) {
+  constructor(options: Partial<SimulatorOptions> = {}, checkers: readonly Checker[] = []) {
     const nodes = options.nodes ?? 3
-    this.world = new World(
+    this.simulator = new Simulator(
       {
         protocol: script,
         node: Script,
@@ -84,27 +84,27 @@ export class ScriptWorld {
       },
       this.answers,
     )
-    this.world.start()
+    this.simulator.start()
   }
 
   /** Sends a node a request with these actions, which arrives at `atMicros`. */
   perform(node: number, atMicros: number, ...actions: Action[]): this {
     this.sequence++
     const request = { client: 0, sequence: this.sequence }
-    this.world.at(Math.max(0, atMicros - latencyMicros), () => {
-      this.world.request(0, node, { kind: 'run', actions }, request)
+    this.simulator.at(Math.max(0, atMicros - latencyMicros), () => {
+      this.simulator.request(0, node, { kind: 'run', actions }, request)
     })
     return this
   }
 
   /** Runs until the given time. */
   until(micros: number): this {
-    this.world.advance(micros)
+    this.simulator.advance(micros)
     return this
   }
 
   node(id: number): Script {
-    return this.world.hostOf(id).node as unknown as Script
+    return this.simulator.hostOf(id).node as unknown as Script
   }
 
   /** Returns a node's log, without its start and the requests. */

@@ -149,7 +149,7 @@ export class Script extends machine({
   }
 }
 
-/** The subset of a protocol declaration that a world uses. */
+/** The subset of a protocol declaration that a simulator uses. */
 export const script = {
   name: 'script',
   title: 'Script',

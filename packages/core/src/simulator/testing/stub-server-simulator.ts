@@ -1,20 +1,20 @@
 import { KeyValueStore } from '../../machines/key-value-store.ts'
 import { noCosts } from '../node/costs.ts'
 import { instantDisk } from '../node/disk.ts'
-import { type Workload, World, type WorldOptions } from '../world.ts'
-import { networkWith } from './script-world.ts'
+import { Simulator, type SimulatorOptions, type Workload } from '../simulator.ts'
+import { networkWith } from './script-simulation.ts'
 import { StubServer, stubServer } from './stub-server.protocol.ts'
 
-/** Creates a world of three `StubServer` nodes, one millisecond from their clients. Everything else is instant. */
-export function stubServerWorld(
+/** Creates a simulation of three `StubServer` nodes, one millisecond from their clients. Everything else is instant. */
+export function stubServerSimulator(
   workload: Workload,
   clients: number,
-  options: Partial<WorldOptions> = {},
-): World {
+  options: Partial<SimulatorOptions> = {},
+): Simulator {
   const nodes = options.nodes ?? 3
   // All nodes share one store, so it does not matter which one serves a request.
   const store = new KeyValueStore()
-  const world = new World(
+  const simulator = new Simulator(
     {
       protocol: stubServer,
       node: StubServer,
@@ -38,15 +38,15 @@ export function stubServerWorld(
     },
     workload,
   )
-  world.start()
-  return world
+  simulator.start()
+  return simulator
 }
 
-export function serverOf(world: World, id: number): StubServer {
-  return world.hostOf(id).node as unknown as StubServer
+export function serverOf(simulator: Simulator, id: number): StubServer {
+  return simulator.hostOf(id).node as unknown as StubServer
 }
 
 /** Sets the mode of all nodes. */
-export function setModeOfAll(world: World, mode: StubServer['mode']): void {
-  for (const host of world.hosts) (host.node as unknown as StubServer).mode = mode
+export function setModeOfAll(simulator: Simulator, mode: StubServer['mode']): void {
+  for (const host of simulator.hosts) (host.node as unknown as StubServer).mode = mode
 }

@@ -93,7 +93,7 @@ export class StubServer extends machine({
   }
 }
 
-/** The subset of a protocol declaration that a world uses. */
+/** The subset of a protocol declaration that a simulator uses. */
 export const stubServer = {
   name: 'stubServer',
   title: 'StubServer',

@@ -1,5 +1,5 @@
 import type { AnyNode, Checker, NodeId, Output, Protocol, Trigger } from '../../model/index.ts'
-import type { World } from '../world.ts'
+import type { Simulator } from '../simulator.ts'
 import type { TriggerChain } from './chain-spec.ts'
 import { receivedTrigger, stateTriggersOf, wroteTrigger } from './trigger-list.ts'
 
@@ -34,11 +34,11 @@ export class TriggerWatcher implements Checker {
     this.#watched = stateTriggersOf(protocol).filter(({ name }) => used.includes(name))
   }
 
-  /** Connects the triggers for events that checkers do not see. Call it before the world starts. */
-  attach(world: World): void {
-    const names = world.options.node.schema.message.kinds.map(receivedTrigger)
-    world.deliveryListeners.push((to, _from, { kind }) => {
-      if (!world.options.byzantine.has(to)) this.fire(names[kind] as string, to)
+  /** Connects the triggers for events that checkers do not see. Call it before the simulator starts. */
+  attach(simulator: Simulator): void {
+    const names = simulator.options.node.schema.message.kinds.map(receivedTrigger)
+    simulator.deliveryListeners.push((to, _from, { kind }) => {
+      if (!simulator.options.byzantine.has(to)) this.fire(names[kind] as string, to)
     })
   }
 
@@ -59,7 +59,11 @@ export class TriggerWatcher implements Checker {
    * @param act is given the node that fired the chain's last trigger; it returns false to end the
    * repetition
    */
-  follow(world: World, chain: TriggerChain, act: (it: NodeId | undefined) => boolean): void {
+  follow(
+    simulator: Simulator,
+    chain: TriggerChain,
+    act: (it: NodeId | undefined) => boolean,
+  ): void {
     const { waits, repeats } = chain
     const proceed = (index: number, it: NodeId | undefined): void => {
       const wait = waits[index]
@@ -79,13 +83,13 @@ export class TriggerWatcher implements Checker {
       // A leading time is a period, so that chains with the same period stay in step.
       const [period] = waits
       if (typeof period === 'number' && period > 0)
-        after(period - (world.nowMicros % period), () => proceed(1, undefined))
+        after(period - (simulator.nowMicros % period), () => proceed(1, undefined))
       else after(restMicros, () => proceed(0, undefined))
     }
     // At least a microsecond passes. A fault that is written with that time, as in a shrunk run,
     // then also comes after the step that fired the trigger.
     const after = (micros: number, next: () => void) =>
-      world.at(world.nowMicros + Math.max(1, micros), next)
+      simulator.at(simulator.nowMicros + Math.max(1, micros), next)
     proceed(0, undefined)
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import type { Simulator } from '../simulator.ts'
 import { type StubServer, stubForms } from '../testing/stub-server.protocol.ts'
-import { serverOf, setModeOfAll, stubServerWorld } from '../testing/stub-server-world.ts'
-import type { World } from '../world.ts'
+import { serverOf, setModeOfAll, stubServerSimulator } from '../testing/stub-server-simulator.ts'
 import { Administrator } from './administrator.ts'
 import { ClientGroups } from './client-groups.ts'
 import { KeyValueWorkload } from './key-value.ts'
@@ -10,21 +10,21 @@ import { defaultKeyValueSettings } from './key-value-settings.ts'
 const paceMicros = 20_000
 const untilMicros = 5_000_000
 
-function start(): { world: World; administrator: Administrator } {
+function start(): { simulator: Simulator; administrator: Administrator } {
   const administrator = new Administrator(stubForms, 0, paceMicros, untilMicros)
-  return { administrator, world: stubServerWorld(administrator, 1, { nodes: 5 }) }
+  return { administrator, simulator: stubServerSimulator(administrator, 1, { nodes: 5 }) }
 }
 
-const asked = (world: World): StubServer['asked'] =>
-  world.hosts
-    .flatMap(({ self }) => serverOf(world, self).asked)
+const asked = (simulator: Simulator): StubServer['asked'] =>
+  simulator.hosts
+    .flatMap(({ self }) => serverOf(simulator, self).asked)
     .sort((one, other) => one.atMicros - other.atMicros)
 
 describe('an administrator', () => {
   test('periodically requests membership changes and leader transfers until its time is up', () => {
-    const { world, administrator } = start()
-    world.advance(8_000_000)
-    const changes = asked(world)
+    const { simulator, administrator } = start()
+    simulator.advance(8_000_000)
+    const changes = asked(simulator)
     // Given the interval and the 2 ms round trip, 227 changes are due. Some of them are requested twice.
     expect(Math.abs(administrator.granted - 227)).toBeLessThan(60)
     expect(administrator.granted / changes.length).toBeGreaterThan(0.8)
@@ -47,15 +47,15 @@ describe('an administrator', () => {
   })
 
   test('follows a leader hint, and abandons a change after a few attempts', () => {
-    const { world, administrator } = start()
-    for (const id of [1, 2, 3, 4]) serverOf(world, id).mode = 'refer'
-    world.advance(1_000_000)
+    const { simulator, administrator } = start()
+    for (const id of [1, 2, 3, 4]) serverOf(simulator, id).mode = 'refer'
+    simulator.advance(1_000_000)
     expect(administrator.granted).toBeGreaterThan(10)
-    expect(administrator.granted / serverOf(world, 0).asked.length).toBeGreaterThan(0.8)
-    setModeOfAll(world, 'drop')
-    const before = asked(world).length
-    world.advance(5_000_000)
-    const changes = asked(world)
+    expect(administrator.granted / serverOf(simulator, 0).asked.length).toBeGreaterThan(0.8)
+    setModeOfAll(simulator, 'drop')
+    const before = asked(simulator).length
+    simulator.advance(5_000_000)
+    const changes = asked(simulator)
       .slice(before)
       .map(({ command }) => JSON.stringify(command))
     const attempts = changes
@@ -77,11 +77,11 @@ test('each group of clients receives only its own replies', () => {
     { workload: keyValue, firstClient: 0 },
     { workload: administrator, firstClient: 2 },
   ])
-  const world = stubServerWorld(groups, 3)
-  world.advance(500_000)
+  const simulator = stubServerSimulator(groups, 3)
+  simulator.advance(500_000)
   expect(keyValue.completed).toBeGreaterThan(400)
   expect(administrator.granted).toBeGreaterThan(10)
-  for (const { client, command } of asked(world)) {
+  for (const { client, command } of asked(simulator)) {
     const ofAdministrator = command.kind === 'configure' || command.kind === 'transfer'
     expect(client % 3 === 2).toBe(ofAdministrator)
   }

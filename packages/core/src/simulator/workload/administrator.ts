@@ -1,5 +1,5 @@
 import type { Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
-import type { Workload, World } from '../world.ts'
+import type { Simulator, Workload } from '../simulator.ts'
 
 /** The number of attempts before the administrator gives up on a change. */
 const attempts = 6
@@ -23,52 +23,52 @@ export class Administrator implements Workload {
     this.untilMicros = untilMicros
   }
 
-  start(world: World): void {
-    this.waitFor(world, this.paceMicros)
+  start(simulator: Simulator): void {
+    this.waitFor(simulator, this.paceMicros)
   }
 
-  woken(world: World): void {
-    if (this.change) this.again(world, world.workloadRandom.below(world.options.nodes))
-    else if (world.nowMicros < this.untilMicros) {
-      const command = this.drawChange(world)
+  woken(simulator: Simulator): void {
+    if (this.change) this.again(simulator, simulator.workloadRandom.below(simulator.options.nodes))
+    else if (simulator.nowMicros < this.untilMicros) {
+      const command = this.drawChange(simulator)
       if (command === undefined) return
       this.change = { command, attempt: 0 }
-      this.again(world, world.workloadRandom.below(world.options.nodes))
+      this.again(simulator, simulator.workloadRandom.below(simulator.options.nodes))
     }
   }
 
-  replied(world: World, _client: number, reply: Reply): void {
+  replied(simulator: Simulator, _client: number, reply: Reply): void {
     if (!this.change || reply.request.sequence !== this.sequence) return
     if (reply.outcome.kind === 'refused' && reply.outcome.leader !== undefined) {
-      this.again(world, reply.outcome.leader)
+      this.again(simulator, reply.outcome.leader)
       return
     }
     if (reply.outcome.kind === 'done') {
       this.granted++
       this.change = undefined
     }
-    this.waitFor(world, this.paceMicros)
+    this.waitFor(simulator, this.paceMicros)
   }
 
-  private again(world: World, node: NodeId): void {
+  private again(simulator: Simulator, node: NodeId): void {
     const { change } = this
     if (!change || change.attempt >= attempts) {
       this.change = undefined
-      this.waitFor(world, this.paceMicros)
+      this.waitFor(simulator, this.paceMicros)
       return
     }
     change.attempt++
     this.sequence++
-    world.request(this.client, node, change.command, {
+    simulator.request(this.client, node, change.command, {
       client: this.client,
       sequence: this.sequence,
     })
-    this.waitFor(world, this.paceMicros)
+    this.waitFor(simulator, this.paceMicros)
   }
 
-  private drawChange(world: World): unknown {
-    const random = world.workloadRandom
-    const nodes = world.hosts.map((host) => host.self)
+  private drawChange(simulator: Simulator): unknown {
+    const random = simulator.workloadRandom
+    const nodes = simulator.hosts.map((host) => host.self)
     random.shuffle(nodes)
     if (this.forms.transfer && random.bernoulli(0.3)) {
       return this.forms.transfer(random.bernoulli(0.5) ? nodes[0] : undefined)
@@ -79,8 +79,8 @@ export class Administrator implements Workload {
     return this.forms.configure?.(voters.sort(ascending), learners.sort(ascending))
   }
 
-  private waitFor(world: World, micros: Micros): void {
-    const delay = 1 + Math.round(world.workloadRandom.exponential(micros))
-    world.wakeAt(world.nowMicros + delay, this.client)
+  private waitFor(simulator: Simulator, micros: Micros): void {
+    const delay = 1 + Math.round(simulator.workloadRandom.exponential(micros))
+    simulator.wakeAt(simulator.nowMicros + delay, this.client)
   }
 }

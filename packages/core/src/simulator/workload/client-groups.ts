@@ -1,7 +1,7 @@
 import type { NodeId, Reply } from '../../model/index.ts'
-import type { Workload, World } from '../world.ts'
+import type { Simulator, Workload } from '../simulator.ts'
 
-/** Combines several workloads in one world. Each has a range of consecutive clients. */
+/** Combines several workloads in one simulator. Each has a range of consecutive clients. */
 export class ClientGroups implements Workload {
   private readonly groups: readonly { readonly workload: Workload; readonly firstClient: number }[]
 
@@ -10,16 +10,16 @@ export class ClientGroups implements Workload {
     this.groups = groups
   }
 
-  start(world: World): void {
-    for (const { workload } of this.groups) workload.start(world)
+  start(simulator: Simulator): void {
+    for (const { workload } of this.groups) workload.start(simulator)
   }
 
-  woken(world: World, client: number): void {
-    this.groupOf(client).woken(world, client)
+  woken(simulator: Simulator, client: number): void {
+    this.groupOf(client).woken(simulator, client)
   }
 
-  replied(world: World, client: number, reply: Reply, from: NodeId): void {
-    this.groupOf(client).replied(world, client, reply, from)
+  replied(simulator: Simulator, client: number, reply: Reply, from: NodeId): void {
+    this.groupOf(client).replied(simulator, client, reply, from)
   }
 
   private groupOf(client: number): Workload {

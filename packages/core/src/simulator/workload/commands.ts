@@ -15,7 +15,7 @@ import type {
   RequestId,
 } from '../../model/index.ts'
 import { rolesOfNodes } from '../../system-model/role-assignment.ts'
-import type { Workload, World } from '../world.ts'
+import type { Simulator, Workload } from '../simulator.ts'
 import { Answers } from './answers.ts'
 import { type CommandName, CommandNames, type Situation } from './command-names.ts'
 import { MatchingAnswers } from './matching-answers.ts'
@@ -88,7 +88,7 @@ export class CommandWorkload implements Workload {
   readonly #clients: ClientState[]
   protected readonly retries: boolean
   protected readonly names: CommandNames
-  /** The name of each request's command, if the world keeps a journal. */
+  /** The name of each request's command, if the simulator keeps a journal. */
   readonly #sent = new Map<string, CommandName>()
 
   constructor(protocol: Protocol, settings: CommandSettings) {
@@ -114,31 +114,31 @@ export class CommandWorkload implements Workload {
     this.completedSinceMark = this.#clients.map(() => 0)
   }
 
-  start(world: World): void {
+  start(simulator: Simulator): void {
     for (const state of this.#clients) {
-      state.node = state.client % world.options.nodes
-      this.pause(world, state, this.#settings.thinkMicros)
+      state.node = state.client % simulator.options.nodes
+      this.pause(simulator, state, this.#settings.thinkMicros)
     }
   }
 
-  woken(world: World, client: number): void {
+  woken(simulator: Simulator, client: number): void {
     const state = this.stateOf(client)
     const { current } = state
-    if (!current) return this.beginNext(world, state)
-    state.node = randomOf(world, state).below(world.options.nodes)
-    if (this.retries) return this.send(world, state, current)
-    this.giveUp(world, state, current)
+    if (!current) return this.beginNext(simulator, state)
+    state.node = randomOf(simulator, state).below(simulator.options.nodes)
+    if (this.retries) return this.send(simulator, state, current)
+    this.giveUp(simulator, state, current)
   }
 
-  replied(world: World, client: number, { request, outcome }: Reply, from: NodeId): void {
+  replied(simulator: Simulator, client: number, { request, outcome }: Reply, from: NodeId): void {
     const state = this.stateOf(client)
     const pending = state.pending.get(request.sequence)
     if (!pending || request.client !== client) return
     // Without a rule that protects clients, the model checker ignores a Byzantine node's replies too.
-    if (!this.#protocol.clients && world.options.byzantine.has(from)) return
+    if (!this.#protocol.clients && simulator.options.byzantine.has(from)) return
     if (!pending.answers.note(from, outcome)) return
-    if (outcome.kind === 'done') this.#complete(world, state, pending, outcome.result, from)
-    else this.#refuse(world, state, pending, outcome)
+    if (outcome.kind === 'done') this.#complete(simulator, state, pending, outcome.result, from)
+    else this.#refuse(simulator, state, pending, outcome)
   }
 
   markProgress(): void {
@@ -146,7 +146,7 @@ export class CommandWorkload implements Workload {
   }
 
   /** How long each outstanding request has waited so far. */
-  *waits({ nowMicros }: World): Generator<Micros, void> {
+  *waits({ nowMicros }: Simulator): Generator<Micros, void> {
     for (const { current } of this.#clients) if (current) yield nowMicros - current.calledMicros
   }
 
@@ -170,7 +170,7 @@ export class CommandWorkload implements Workload {
     return { request: { client, sequence }, command: plainValueWords(command), calledMicros, node }
   }
 
-  /** The name of a request's command. Undefined unless the world keeps a journal. */
+  /** The name of a request's command. Undefined unless the simulator keeps a journal. */
   nameOf({ client, sequence }: RequestId): CommandName | undefined {
     return this.#sent.get(`${client} ${sequence}`)
   }
@@ -180,24 +180,29 @@ export class CommandWorkload implements Workload {
   }
 
   /** Begins the request that follows from the previous one, or else a drawn one. */
-  protected beginNext(world: World, state: ClientState): void {
+  protected beginNext(simulator: Simulator, state: ClientState): void {
     const { next } = state
     if (next === undefined && this.isStopping) return
-    this.begin(world, state, next ?? this.#commands.draw(this.#contextOf(world, state)))
+    this.begin(simulator, state, next ?? this.#commands.draw(this.#contextOf(simulator, state)))
   }
 
   /** @param name the command's name, if it is known already */
-  protected begin(world: World, state: ClientState, command: unknown, name?: CommandName): void {
+  protected begin(
+    simulator: Simulator,
+    state: ClientState,
+    command: unknown,
+    name?: CommandName,
+  ): void {
     const { client } = state
-    const { nowMicros, options } = world
-    if (world.journal)
+    const { nowMicros, options } = simulator
+    if (simulator.journal)
       this.#sent.set(
         `${client} ${state.sequence + 1}`,
-        name ?? this.names.nameOf(command, this.situationOf(world, state)),
+        name ?? this.names.nameOf(command, this.situationOf(simulator, state)),
       )
     state.next = undefined
     state.sequence += 1
-    state.node = this.#serverFor(world, state, command)
+    state.node = this.#serverFor(simulator, state, command)
     state.current = {
       sequence: state.sequence,
       command,
@@ -210,47 +215,57 @@ export class CommandWorkload implements Workload {
     state.pending.set(state.sequence, state.current)
     this.sentKinds.add(kindOfCommand(command))
     this.unanswered.begin(client, nowMicros)
-    this.send(world, state, state.current)
+    this.send(simulator, state, state.current)
   }
 
   /** Keeps the node if it has a role that takes the command, and otherwise draws one that has. */
-  #serverFor(world: World, state: ClientState, command: unknown): NodeId {
+  #serverFor(simulator: Simulator, state: ClientState, command: unknown): NodeId {
     const { node } = state
-    const servers = world.serversOf(command)
-    return !servers || servers.includes(node) ? node : randomOf(world, state).pick(servers)
+    const servers = simulator.serversOf(command)
+    return !servers || servers.includes(node) ? node : randomOf(simulator, state).pick(servers)
   }
 
-  protected send(world: World, state: ClientState, { command, sequence, answers }: Pending): void {
-    state.node = this.#serverFor(world, state, command)
+  protected send(
+    simulator: Simulator,
+    state: ClientState,
+    { command, sequence, answers }: Pending,
+  ): void {
+    state.node = this.#serverFor(simulator, state, command)
     const { client, node } = state
     const asksAll = this.#protocol.clients?.asks === 'all' || answers.hasAny
     for (const to of asksAll
-      ? (world.serversOf(command) ?? world.hosts.map(({ self }) => self))
+      ? (simulator.serversOf(command) ?? simulator.hosts.map(({ self }) => self))
       : [node])
-      world.request(client, to, command, { client, sequence })
-    world.wakeAt(world.nowMicros + (this.retries ? retryMicros : timeoutMicros), client)
+      simulator.request(client, to, command, { client, sequence })
+    simulator.wakeAt(simulator.nowMicros + (this.retries ? retryMicros : timeoutMicros), client)
   }
 
-  #complete(world: World, state: ClientState, pending: Pending, result: Uint8Array, from: NodeId) {
+  #complete(
+    simulator: Simulator,
+    state: ClientState,
+    pending: Pending,
+    result: Uint8Array,
+    from: NodeId,
+  ) {
     const { client } = state
-    const { nowMicros } = world
-    const random = randomOf(world, state)
+    const { nowMicros } = simulator
+    const random = randomOf(simulator, state)
     state.pending.delete(pending.sequence)
     if (pending.operation !== undefined) {
       this.history.return(pending.operation, nowMicros, toHex(result))
-      this.answers.note(client, pending.calledMicros, from, world.moment().event)
+      this.answers.note(client, pending.calledMicros, from, simulator.moment().event)
     }
     this.completedSinceMark[client] = (this.completedSinceMark[client] as number) + 1
     this.unanswered.end(client, nowMicros)
     this.onResult?.()
     if (pending !== state.current) return
     this.onLatency?.(nowMicros - pending.calledMicros)
-    if (random.bernoulli(switchShare)) state.node = random.below(world.options.nodes)
-    this.#goOn(world, state, pending, result)
+    if (random.bernoulli(switchShare)) state.node = random.below(simulator.options.nodes)
+    this.#goOn(simulator, state, pending, result)
   }
 
   #refuse(
-    world: World,
+    simulator: Simulator,
     state: ClientState,
     pending: Pending,
     { leader }: Extract<Outcome, { kind: 'refused' }>,
@@ -263,55 +278,60 @@ export class CommandWorkload implements Workload {
     }
     if (pending !== state.current) return
     const isServer =
-      leader !== undefined && (world.serversOf(pending.command)?.includes(leader) ?? true)
+      leader !== undefined && (simulator.serversOf(pending.command)?.includes(leader) ?? true)
     const isRedirected = isServer && leader !== state.node
-    state.node = isRedirected ? leader : randomOf(world, state).below(world.options.nodes)
+    state.node = isRedirected ? leader : randomOf(simulator, state).below(simulator.options.nodes)
     state.refusals += 1
     if (retries) {
-      if (isRedirected) this.send(world, state, pending)
-      else this.pause(world, state, backoffMicros)
-    } else if (state.refusals >= maxRefusals) this.giveUp(world, state, pending)
+      if (isRedirected) this.send(simulator, state, pending)
+      else this.pause(simulator, state, backoffMicros)
+    } else if (state.refusals >= maxRefusals) this.giveUp(simulator, state, pending)
     else {
       state.current = undefined
       state.next = pending.command
-      this.pause(world, state, isRedirected ? 0 : backoffMicros)
+      this.pause(simulator, state, isRedirected ? 0 : backoffMicros)
     }
   }
 
-  protected giveUp(world: World, state: ClientState, pending: Pending): void {
+  protected giveUp(simulator: Simulator, state: ClientState, pending: Pending): void {
     this.givenUp += 1
-    this.onLatency?.(world.nowMicros - pending.calledMicros, true)
-    this.#goOn(world, state, pending, undefined)
+    this.onLatency?.(simulator.nowMicros - pending.calledMicros, true)
+    this.#goOn(simulator, state, pending, undefined)
   }
 
-  #goOn(world: World, state: ClientState, { command }: Pending, result: Uint8Array | undefined) {
+  #goOn(
+    simulator: Simulator,
+    state: ClientState,
+    { command }: Pending,
+    result: Uint8Array | undefined,
+  ) {
     state.current = undefined
     state.refusals = 0
     state.finished = { command, result }
-    state.next = this.#commands.after(this.#contextOf(world, state), command, result)
-    this.pause(world, state, this.#settings.thinkMicros)
+    state.next = this.#commands.after(this.#contextOf(simulator, state), command, result)
+    this.pause(simulator, state, this.#settings.thinkMicros)
   }
 
-  protected situationOf(world: World, state: ClientState): Situation {
+  protected situationOf(simulator: Simulator, state: ClientState): Situation {
     const { finished, refusals, next } = state
     const refused = refusals > 0 ? next : undefined
-    return { context: this.#contextOf(world, state), finished, refused }
+    return { context: this.#contextOf(simulator, state), finished, refused }
   }
 
-  #contextOf(world: World, state: ClientState): ClientContext {
+  #contextOf(simulator: Simulator, state: ClientState): ClientContext {
     const { client, sequence } = state
-    const nodes = world.hosts.map(({ self }) => self)
+    const nodes = simulator.hosts.map(({ self }) => self)
     const roles = rolesOfNodes(this.#protocol, nodes.length)
-    return { client, sequence: sequence + 1, nodes, roles, random: randomOf(world, state) }
+    return { client, sequence: sequence + 1, nodes, roles, random: randomOf(simulator, state) }
   }
 
   /** The pause varies around its mean, so that clients overlap in many ways. */
-  protected pause(world: World, state: ClientState, meanMicros: Micros): void {
-    const micros = Math.round(randomOf(world, state).uniform(0, 2 * meanMicros))
-    world.wakeAt(world.nowMicros + Math.max(1, micros), state.client)
+  protected pause(simulator: Simulator, state: ClientState, meanMicros: Micros): void {
+    const micros = Math.round(randomOf(simulator, state).uniform(0, 2 * meanMicros))
+    simulator.wakeAt(simulator.nowMicros + Math.max(1, micros), state.client)
   }
 }
 
-function randomOf(world: World, { random }: ClientState): Random {
-  return random ?? world.workloadRandom
+function randomOf(simulator: Simulator, { random }: ClientState): Random {
+  return random ?? simulator.workloadRandom
 }

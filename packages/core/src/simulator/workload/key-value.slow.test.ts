@@ -2,27 +2,27 @@ import { describe, expect, test } from 'vitest'
 import { keyValueModel } from '../../checkers/linearizability/key-value-model.ts'
 import { checkLinearizability } from '../../checkers/linearizability/linearizability.ts'
 import { decodeCommand } from '../../machines/key-value-command.ts'
+import type { Simulator, SimulatorOptions } from '../simulator.ts'
 import type { StubServer } from '../testing/stub-server.protocol.ts'
 import { stubForms } from '../testing/stub-server.protocol.ts'
-import { serverOf, setModeOfAll, stubServerWorld } from '../testing/stub-server-world.ts'
-import type { World, WorldOptions } from '../world.ts'
+import { serverOf, setModeOfAll, stubServerSimulator } from '../testing/stub-server-simulator.ts'
 import { KeyValueWorkload } from './key-value.ts'
 import { defaultKeyValueSettings, type KeyValueSettings } from './key-value-settings.ts'
 
 function start(
   settings: Partial<KeyValueSettings> = {},
-  options: Partial<WorldOptions> = {},
-): { world: World; workload: KeyValueWorkload } {
+  options: Partial<SimulatorOptions> = {},
+): { simulator: Simulator; workload: KeyValueWorkload } {
   const all = { ...defaultKeyValueSettings, clients: 1, ...settings }
   const workload = new KeyValueWorkload(all, stubForms)
-  return { world: stubServerWorld(workload, all.clients, options), workload }
+  return { simulator: stubServerSimulator(workload, all.clients, options), workload }
 }
 
 /** Returns every request that reached a node, with that node, in time order. */
-function asked(world: World): (StubServer['asked'][number] & { node: number })[] {
-  return world.hosts
+function asked(simulator: Simulator): (StubServer['asked'][number] & { node: number })[] {
+  return simulator.hosts
     .flatMap(({ self }) =>
-      serverOf(world, self).asked.map((request) => ({ ...request, node: self })),
+      serverOf(simulator, self).asked.map((request) => ({ ...request, node: self })),
     )
     .sort((one, other) => one.atMicros - other.atMicros)
 }
@@ -35,8 +35,8 @@ const readsOnly = { readShare: 1 }
 
 describe('clients in a closed loop', () => {
   test('send one request at a time, and the next after the reply', () => {
-    const { world, workload } = start({ clients: 3, thinkMicros: 500 })
-    world.advance(1_000_000)
+    const { simulator, workload } = start({ clients: 3, thinkMicros: 500 })
+    simulator.advance(1_000_000)
     const history = workload.history.history()
     // A round trip takes 2 ms, and the think time is half a millisecond.
     expect(workload.completed).toBeGreaterThan(3 * 380)
@@ -54,21 +54,21 @@ describe('clients in a closed loop', () => {
   })
 
   test('start at different times', () => {
-    const { world } = start({ clients: 20 })
-    world.advance(15_000)
+    const { simulator } = start({ clients: 20 })
+    simulator.advance(15_000)
     const first = new Map<number, number>()
-    for (const { client, atMicros } of asked(world)) {
+    for (const { client, atMicros } of asked(simulator)) {
       if (!first.has(client % 20)) first.set(client % 20, atMicros)
     }
     expect(new Set(first.values()).size).toBeGreaterThan(10)
   })
 
   test('number the writes of a session consecutively, and reads in a separate sequence', () => {
-    const { world } = start({ clients: 2 })
-    world.advance(1_000_000)
+    const { simulator } = start({ clients: 2 })
+    simulator.advance(1_000_000)
     for (let client = 0; client < 2; client++) {
       const numbers = (stream: number) =>
-        asked(world)
+        asked(simulator)
           .filter((request) => request.client === client + stream * 2)
           .map(({ sequence, command }) => ({ sequence, kind: command.kind }))
       for (const [stream, kind] of ['write', 'read'].entries()) {
@@ -80,9 +80,9 @@ describe('clients in a closed loop', () => {
   })
 
   test('send the configured shares of reads and lease reads', () => {
-    const { world } = start({ clients: 5, readShare: 0.3, leaseShare: 0.6 })
-    world.advance(2_000_000)
-    const requests = asked(world)
+    const { simulator } = start({ clients: 5, readShare: 0.3, leaseShare: 0.6 })
+    simulator.advance(2_000_000)
+    const requests = asked(simulator)
     const reads = requests.filter(({ command }) => command.kind === 'read')
     const byLease = reads.filter(({ command }) => command.kind === 'read' && command.lease === 1)
     expect(reads.length / requests.length).toBeCloseTo(0.3, 1)
@@ -90,9 +90,9 @@ describe('clients in a closed loop', () => {
   })
 
   test('never write the same value twice', () => {
-    const { world } = start({ clients: 3, ...writesOnly })
-    world.advance(1_000_000)
-    const values = asked(world).flatMap(({ command }) => {
+    const { simulator } = start({ clients: 3, ...writesOnly })
+    simulator.advance(1_000_000)
+    const values = asked(simulator).flatMap(({ command }) => {
       const operation = decodeCommand((command as { body: Uint8Array }).body)
       return operation && 'value' in operation ? [operation.value] : []
     })
@@ -101,10 +101,10 @@ describe('clients in a closed loop', () => {
   })
 
   test('report the latency of each reply', () => {
-    const { world, workload } = start()
+    const { simulator, workload } = start()
     const latencies: number[] = []
     workload.onLatency = (micros) => latencies.push(micros)
-    world.advance(100_000)
+    simulator.advance(100_000)
     expect(new Set(latencies)).toEqual(new Set([2_000]))
     expect(latencies.length).toBe(workload.completed)
   })
@@ -112,30 +112,30 @@ describe('clients in a closed loop', () => {
 
 describe('clients that get no reply', () => {
   test('count the latency until they give up, and report the number of abandoned operations', () => {
-    const { world, workload } = start({ clients: 1, attempts: 4, timeoutMicros: 50_000 })
-    setModeOfAll(world, 'drop')
+    const { simulator, workload } = start({ clients: 1, attempts: 4, timeoutMicros: 50_000 })
+    setModeOfAll(simulator, 'drop')
     const latencies: number[] = []
     workload.onLatency = (micros) => latencies.push(micros)
-    world.advance(1_000_000)
+    simulator.advance(1_000_000)
     expect(workload.givenUp).toBeGreaterThan(2)
     expect(latencies).toEqual(new Array(workload.givenUp).fill(200_000))
   })
 
   test('report how long they have waited so far', () => {
-    const { world, workload } = start({ clients: 3 })
-    setModeOfAll(world, 'drop')
-    world.advance(1_000_000)
-    const waits = [...workload.waits(world)]
+    const { simulator, workload } = start({ clients: 3 })
+    setModeOfAll(simulator, 'drop')
+    simulator.advance(1_000_000)
+    const waits = [...workload.waits(simulator)]
     expect(waits).toHaveLength(3)
     // They began within the first ten milliseconds.
     expect(Math.min(...waits)).toBeGreaterThanOrEqual(990_000)
   })
 
   test('in an open loop also count the operations queued behind the outstanding one', () => {
-    const { world, workload } = start({ clients: 5, operationsPerSecond: 100 })
-    setModeOfAll(world, 'drop')
-    world.advance(1_500_000)
-    const waits = [...workload.waits(world)]
+    const { simulator, workload } = start({ clients: 5, operationsPerSecond: 100 })
+    setModeOfAll(simulator, 'drop')
+    simulator.advance(1_500_000)
+    const waits = [...workload.waits(simulator)]
     expect(Math.abs(waits.length - 150)).toBeLessThan(4 * Math.sqrt(150))
     expect(Math.max(...waits)).toBeLessThanOrEqual(1_500_000)
   })
@@ -143,8 +143,8 @@ describe('clients that get no reply', () => {
 
 describe('clients in an open loop', () => {
   test('send requests at the configured rate, at random times', () => {
-    const { world, workload } = start({ clients: 10, operationsPerSecond: 200 })
-    world.advance(10_000_000)
+    const { simulator, workload } = start({ clients: 10, operationsPerSecond: 200 })
+    simulator.advance(10_000_000)
     expect(Math.abs(workload.completed - 2_000)).toBeLessThan(4 * Math.sqrt(2_000))
     const calls = workload.history.history().map(({ call }) => call)
     const gaps = calls.slice(1).map((call, i) => call - (calls[i] as number))
@@ -155,9 +155,9 @@ describe('clients in an open loop', () => {
 
   test('measure latency from when an operation was due, even if its client was busy', () => {
     const latencies: number[] = []
-    const { world, workload } = start({ clients: 1, operationsPerSecond: 1_000 })
+    const { simulator, workload } = start({ clients: 1, operationsPerSecond: 1_000 })
     workload.onLatency = (micros) => latencies.push(micros)
-    world.advance(1_000_000)
+    simulator.advance(1_000_000)
     // A reply takes 2 ms, so a client completes only half of the due operations, and falls behind.
     expect(latencies.length).toBeCloseTo(500, -2)
     expect(latencies[0]).toBeLessThan(5_000)
@@ -166,14 +166,14 @@ describe('clients in an open loop', () => {
 
   test('continue with the next due operation after abandoning one', () => {
     const settings = { operationsPerSecond: 20, attempts: 1, timeoutMicros: 10_000 }
-    const { world, workload } = start({ ...writesOnly, ...settings })
-    setModeOfAll(world, 'drop')
+    const { simulator, workload } = start({ ...writesOnly, ...settings })
+    setModeOfAll(simulator, 'drop')
     const latencies: number[] = []
     workload.onLatency = (micros) => latencies.push(micros)
-    world.advance(5_000_000)
-    setModeOfAll(world, 'serve')
-    world.advance(10_000_000)
-    expect(asked(world).length).toBeGreaterThan(150)
+    simulator.advance(5_000_000)
+    setModeOfAll(simulator, 'serve')
+    simulator.advance(10_000_000)
+    expect(asked(simulator).length).toBeGreaterThan(150)
     expect(latencies.length).toBeGreaterThan(60)
     expect(latencies.at(-1)).toBeLessThan(200_000)
   })
@@ -181,13 +181,13 @@ describe('clients in an open loop', () => {
 
 describe('a client whose request is rejected', () => {
   test('follows the leader hint at once, and stays there', () => {
-    const { world, workload } = start({ clients: 5 })
-    for (const id of [1, 2]) serverOf(world, id).mode = 'refer'
-    world.advance(500_000)
-    const elsewhere = asked(world).filter(({ node }) => node !== 0)
+    const { simulator, workload } = start({ clients: 5 })
+    for (const id of [1, 2]) serverOf(simulator, id).mode = 'refer'
+    simulator.advance(500_000)
+    const elsewhere = asked(simulator).filter(({ node }) => node !== 0)
     expect(elsewhere.length).toBeGreaterThan(0)
     for (const { client, sequence, atMicros } of elsewhere) {
-      const again = asked(world).find(
+      const again = asked(simulator).find(
         (request) =>
           request.node === 0 && request.client === client && request.sequence === sequence,
       )
@@ -198,25 +198,25 @@ describe('a client whose request is rejected', () => {
   })
 
   test('retries elsewhere with backoff, and finally gives up an operation that had no effect', () => {
-    const { world, workload } = start({ ...writesOnly, attempts: 5 })
-    setModeOfAll(world, 'refuse')
-    world.advance(6_000_000)
-    const first = asked(world).filter(({ sequence }) => sequence === 1)
+    const { simulator, workload } = start({ ...writesOnly, attempts: 5 })
+    setModeOfAll(simulator, 'refuse')
+    simulator.advance(6_000_000)
+    const first = asked(simulator).filter(({ sequence }) => sequence === 1)
     expect(first).toHaveLength(5)
     for (const [i, { node, atMicros }] of first.slice(1).entries()) {
       expect(node).not.toBe(first[i]?.node)
       expect(atMicros).toBeGreaterThan((first[i]?.atMicros as number) + 2_000)
     }
-    expect(asked(world).at(-1)?.sequence).toBeGreaterThan(1)
+    expect(asked(simulator).at(-1)?.sequence).toBeGreaterThan(1)
     // Rejected operations are dropped from the history. Only the last operation may be pending.
     expect(workload.history.history().length).toBeLessThanOrEqual(1)
   })
 
   test('starts no new operation before the current one ends', () => {
-    const { world } = start({ attempts: 5 })
-    setModeOfAll(world, 'refuse')
-    world.advance(3_000_000)
-    const names = asked(world).map(({ client, sequence }) => `${client} ${sequence}`)
+    const { simulator } = start({ attempts: 5 })
+    setModeOfAll(simulator, 'refuse')
+    simulator.advance(3_000_000)
+    const names = asked(simulator).map(({ client, sequence }) => `${client} ${sequence}`)
     const changes = names.filter((name, i) => name !== names[i - 1])
     expect(changes.length).toBe(new Set(names).size)
   })
@@ -226,12 +226,12 @@ describe('a client that gets no reply', () => {
   const timeoutMicros = 20_000
 
   test('retries at another node with the same request id, and gets one reply', () => {
-    const { world, workload } = start({ ...writesOnly, timeoutMicros })
-    setModeOfAll(world, 'swallow')
-    world.advance(20_000)
-    setModeOfAll(world, 'serve')
-    world.advance(60_000)
-    const [one, other] = asked(world)
+    const { simulator, workload } = start({ ...writesOnly, timeoutMicros })
+    setModeOfAll(simulator, 'swallow')
+    simulator.advance(20_000)
+    setModeOfAll(simulator, 'serve')
+    simulator.advance(60_000)
+    const [one, other] = asked(simulator)
     expect(other).toMatchObject({ client: one?.client, sequence: one?.sequence })
     expect(other?.atMicros).toBe((one?.atMicros as number) + timeoutMicros)
     expect(other?.node).not.toBe(one?.node)
@@ -241,33 +241,33 @@ describe('a client that gets no reply', () => {
   })
 
   test('eventually abandons a write, and leaves it pending in the history', () => {
-    const { world, workload } = start({ ...writesOnly, timeoutMicros, attempts: 3 })
-    setModeOfAll(world, 'swallow')
-    world.advance(150_000)
-    setModeOfAll(world, 'serve')
-    world.advance(600_000)
+    const { simulator, workload } = start({ ...writesOnly, timeoutMicros, attempts: 3 })
+    setModeOfAll(simulator, 'swallow')
+    simulator.advance(150_000)
+    setModeOfAll(simulator, 'serve')
+    simulator.advance(600_000)
     const open = workload.history.history().filter((operation) => operation.return === undefined)
     expect(open.length).toBeGreaterThanOrEqual(2)
     expect(workload.completed).toBeGreaterThan(50)
-    const attempts = asked(world).filter(({ sequence }) => sequence === 1)
+    const attempts = asked(simulator).filter(({ sequence }) => sequence === 1)
     expect(attempts).toHaveLength(3)
     expect(judged(workload)).toBe('linearizable')
   })
 
   test('drops an abandoned read from the history, because it has no effect', () => {
-    const { world, workload } = start({ ...readsOnly, timeoutMicros, attempts: 3 })
-    setModeOfAll(world, 'drop')
-    world.advance(500_000)
-    expect(new Set(asked(world).map(({ sequence }) => sequence)).size).toBeGreaterThan(3)
+    const { simulator, workload } = start({ ...readsOnly, timeoutMicros, attempts: 3 })
+    setModeOfAll(simulator, 'drop')
+    simulator.advance(500_000)
+    expect(new Set(asked(simulator).map(({ sequence }) => sequence)).size).toBeGreaterThan(3)
     expect(workload.history.history().length).toBeLessThanOrEqual(1)
   })
 
   test('keeps a rejected write pending if an earlier attempt got no reply', () => {
-    const { world, workload } = start({ ...writesOnly, timeoutMicros, attempts: 3 })
-    setModeOfAll(world, 'swallow')
-    world.advance(25_000)
-    setModeOfAll(world, 'refuse')
-    world.advance(300_000)
+    const { simulator, workload } = start({ ...writesOnly, timeoutMicros, attempts: 3 })
+    setModeOfAll(simulator, 'swallow')
+    simulator.advance(25_000)
+    setModeOfAll(simulator, 'refuse')
+    simulator.advance(300_000)
     expect(workload.completed).toBe(0)
     const [first, ...others] = workload.history.history()
     expect(first).toMatchObject({ return: undefined })
@@ -277,13 +277,13 @@ describe('a client that gets no reply', () => {
   test('accepts a late reply from the first node that it tried, and names that node', () => {
     // Node 0 is so slow that its reply arrives after the client has retried at another node, which drops the
     // request.
-    const { world, workload } = start(
+    const { simulator, workload } = start(
       { ...writesOnly, timeoutMicros, attempts: 3 },
       { byzantine: new Map([[0, { kind: 'delayed', delayMicros: 30_000 }]]), seed: 3 },
     )
-    serverOf(world, 1).mode = 'refer'
-    serverOf(world, 2).mode = 'drop'
-    world.advance(1_000_000)
+    serverOf(simulator, 1).mode = 'refer'
+    serverOf(simulator, 2).mode = 'drop'
+    simulator.advance(1_000_000)
     expect(workload.completed).toBeGreaterThan(5)
     expect([...workload.answers].map(({ node }) => node)).toEqual(
       new Array<number>(workload.completed).fill(0),
@@ -296,31 +296,31 @@ describe('a client that gets no reply', () => {
   })
 
   test('ignores replies to abandoned operations', () => {
-    const { world, workload } = start(
+    const { simulator, workload } = start(
       { ...writesOnly, timeoutMicros: 5_000, attempts: 1 },
       { nodes: 1, byzantine: new Map([[0, { kind: 'delayed', delayMicros: 100_000 }]]) },
     )
-    world.advance(3_000_000)
+    simulator.advance(3_000_000)
     expect(workload.completed).toBe(0)
-    expect(serverOf(world, 0).ran.length).toBeGreaterThan(10)
+    expect(serverOf(simulator, 0).ran.length).toBeGreaterThan(10)
     expect(judged(workload)).toBe('linearizable')
   })
 })
 
 describe('a client whose session is lost', () => {
   test('starts a new one with an unused id, and counts from one', () => {
-    const { world, workload } = start({ clients: 2, ...writesOnly })
-    world.advance(20_000)
-    setModeOfAll(world, 'expire')
-    world.advance(23_000)
-    setModeOfAll(world, 'serve')
-    world.advance(60_000)
-    setModeOfAll(world, 'expire')
-    world.advance(63_000)
-    setModeOfAll(world, 'serve')
-    world.advance(90_000)
+    const { simulator, workload } = start({ clients: 2, ...writesOnly })
+    simulator.advance(20_000)
+    setModeOfAll(simulator, 'expire')
+    simulator.advance(23_000)
+    setModeOfAll(simulator, 'serve')
+    simulator.advance(60_000)
+    setModeOfAll(simulator, 'expire')
+    simulator.advance(63_000)
+    setModeOfAll(simulator, 'serve')
+    simulator.advance(90_000)
     const sessions = new Map<number, number[]>()
-    for (const { client, sequence } of asked(world)) {
+    for (const { client, sequence } of asked(simulator)) {
       sessions.set(client, [...(sessions.get(client) ?? []), sequence])
     }
     // The two clients use streams 0, 2, 3 and so on; stream 1 is for reads.
@@ -339,14 +339,14 @@ describe('a client whose session is lost', () => {
 })
 
 test('a store that loses a write is detected by its clients alone', () => {
-  const { world, workload } = start({ clients: 3, keys: 2 })
-  world.advance(50_000)
-  for (const host of world.hosts) host.application.restore(emptySnapshot)
-  world.advance(100_000)
+  const { simulator, workload } = start({ clients: 3, keys: 2 })
+  simulator.advance(50_000)
+  for (const host of simulator.hosts) host.application.restore(emptySnapshot)
+  simulator.advance(100_000)
   expect(judged(workload)).toBe('violated')
 })
 
 const emptySnapshot = (() => {
-  const { world } = start()
-  return world.hostOf(0).application.snapshot()
+  const { simulator } = start()
+  return simulator.hostOf(0).application.snapshot()
 })()

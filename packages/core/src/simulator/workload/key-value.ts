@@ -23,7 +23,7 @@ import {
   signedRequest,
 } from '../../model/index.ts'
 import { sessionExpired } from '../../model/output.ts'
-import type { Workload, World } from '../world.ts'
+import type { Simulator, Workload } from '../simulator.ts'
 import { Answers } from './answers.ts'
 import { DrawnCommands, type Encoded, sessionConfirmation } from './drawn-commands.ts'
 import { defaultMaxOperations, type KeyValueSettings } from './key-value-settings.ts'
@@ -165,27 +165,28 @@ export class KeyValueWorkload implements Workload {
     }))
   }
 
-  start(world: World): void {
+  start(simulator: Simulator): void {
     const { startMicros = 0, rampUpMicros = 10_000, firstNodeOf } = this.settings
     for (const state of this.clients.slice(0, this.settings.clients)) {
-      state.node = firstNodeOf?.(state.client) ?? world.workloadRandom.below(world.options.nodes)
+      state.node =
+        firstNodeOf?.(state.client) ?? simulator.workloadRandom.below(simulator.options.nodes)
       state.dueMicros = startMicros
       // Stagger the clients: starting them all at once would be an artificial pattern.
       if (this.settings.operationsPerSecond === undefined) {
-        this.wait(world, state, startMicros + world.workloadRandom.below(rampUpMicros))
-      } else this.rest(world, state, 0)
+        this.wait(simulator, state, startMicros + simulator.workloadRandom.below(rampUpMicros))
+      } else this.rest(simulator, state, 0)
     }
   }
 
   /** Hands an operation to a scripted client, which sends it once its previous one has ended. */
-  submit(world: World, scriptedClient: number, submission: Submission): void {
+  submit(simulator: Simulator, scriptedClient: number, submission: Submission): void {
     const state = this.clients[this.settings.clients + scriptedClient] as ClientState
     state.submitted?.push(submission)
-    if (!state.pending) this.begin(world, state)
+    if (!state.pending) this.begin(simulator, state)
   }
 
   /** How long each outstanding or queued operation has waited so far. */
-  *waits({ nowMicros }: World): Generator<Micros, void> {
+  *waits({ nowMicros }: Simulator): Generator<Micros, void> {
     const { operationsPerSecond } = this.settings
     for (const { pending, dueMicros, submitted } of this.clients) {
       if (operationsPerSecond === undefined || submitted) {
@@ -223,29 +224,29 @@ export class KeyValueWorkload implements Workload {
   }
 
   /** Called when a node has applied this request. */
-  ran(world: World, { client, sequence }: RequestId): void {
+  ran(simulator: Simulator, { client, sequence }: RequestId): void {
     const operation = this.writes.get(client)?.[sequence - 1]
     if (operation === undefined) return
-    const { pending } = this.clients[client % world.options.clients] as ClientState
+    const { pending } = this.clients[client % simulator.options.clients] as ClientState
     const open = pending?.operation === operation ? pending.open : this.abandoned.get(operation)
     if (open) this.points.takeEffect(open)
   }
 
-  woken(world: World, client: number): void {
+  woken(simulator: Simulator, client: number): void {
     const state = this.clients[client] as ClientState
     const { pending } = state
     if (!pending) {
-      this.begin(world, state)
+      this.begin(simulator, state)
       return
     }
     if (!state.isBackingOff) {
       pending.uncertain = true
-      state.node = this.anotherNode(world, state.node)
+      state.node = this.anotherNode(simulator, state.node)
     }
-    this.again(world, state, pending)
+    this.again(simulator, state, pending)
   }
 
-  replied(world: World, client: number, reply: Reply, from: NodeId): void {
+  replied(simulator: Simulator, client: number, reply: Reply, from: NodeId): void {
     const state = this.clients[client] as ClientState
     const { pending } = state
     const { request, outcome } = reply
@@ -255,57 +256,60 @@ export class KeyValueWorkload implements Workload {
     if (!pending.answers.note(from, outcome)) return
     pending.submission?.onOutcome(outcome)
     if (outcome.kind === 'done') {
-      this.complete(world, state, pending, outcome.result, from)
+      this.complete(simulator, state, pending, outcome.result, from)
       return
     }
     if (outcome.reason === sessionExpired) {
-      this.abandon(world, state, pending)
-      this.renewSession(world, state)
+      this.abandon(simulator, state, pending)
+      this.renewSession(simulator, state)
       return
     }
     const unknownLeader = outcome.leader === undefined || outcome.leader === state.node
-    state.node = unknownLeader ? this.anotherNode(world, state.node) : (outcome.leader as NodeId)
+    state.node = unknownLeader
+      ? this.anotherNode(simulator, state.node)
+      : (outcome.leader as NodeId)
     if (unknownLeader) {
-      this.wait(world, state, this.backoff(world, pending))
+      this.wait(simulator, state, this.backoff(simulator, pending))
       state.isBackingOff = true
-    } else this.again(world, state, pending)
+    } else this.again(simulator, state, pending)
   }
 
-  private begin(world: World, state: ClientState): void {
+  private begin(simulator: Simulator, state: ClientState): void {
     if (this.history.length >= this.maxOperations) {
       this.reachedLimit = this.maxOperations
-      world.stopped = true
+      simulator.stopped = true
       return
     }
     const submission = state.submitted?.shift()
     if ((state.submitted || this.isStopping) && !submission) return
     const next = submission
       ? { command: submission.command, body: encodeCommand(submission.command) }
-      : this.commands.draw(world.workloadRandom)
+      : this.commands.draw(simulator.workloadRandom)
     if (this.settings.confirmsSession && !submission && next.command.kind !== 'get')
-      this.call(world, state, sessionConfirmation).nextWrite = next
-    else this.call(world, state, next, submission)
+      this.call(simulator, state, sessionConfirmation).nextWrite = next
+    else this.call(simulator, state, next, submission)
   }
 
   private call(
-    world: World,
+    simulator: Simulator,
     state: ClientState,
     { command, body }: Encoded,
     submission?: Submission,
   ): Pending {
-    const random = world.workloadRandom
+    const random = simulator.workloadRandom
     const reading = command.kind === 'get'
     if (submission) state.node = submission.to ?? state.node
-    else if (reading && this.settings.spreadsReads) state.node = random.below(world.options.nodes)
+    else if (reading && this.settings.spreadsReads)
+      state.node = random.below(simulator.options.nodes)
     if (reading) state.reads++
     else state.writes++
     const request = reading
-      ? { client: state.client + world.options.clients, sequence: state.reads }
+      ? { client: state.client + simulator.options.clients, sequence: state.reads }
       : { client: state.session, sequence: state.writes }
-    const signature = this.rule.signs ? signatureOf(world, request, body) : undefined
-    const operation = this.history.call(state.client, world.nowMicros, command)
-    this.firstCallMicros ??= world.nowMicros
-    if (!submission) this.unanswered.begin(state.client, world.nowMicros)
+    const signature = this.rule.signs ? signatureOf(simulator, request, body) : undefined
+    const operation = this.history.call(state.client, simulator.nowMicros, command)
+    this.firstCallMicros ??= simulator.nowMicros
+    if (!submission) this.unanswered.begin(state.client, simulator.nowMicros)
     if (!reading) this.recordWrite(state.session, operation)
     state.pending = {
       operation,
@@ -319,12 +323,12 @@ export class KeyValueWorkload implements Workload {
           )
         : this.forms.write(body, signature),
       request,
-      answers: new MatchingAnswers(this.rule.matchingReplies(world.options.nodes)),
-      calledMicros: world.nowMicros,
+      answers: new MatchingAnswers(this.rule.matchingReplies(simulator.options.nodes)),
+      calledMicros: simulator.nowMicros,
       firstNode: state.node,
       dueMicros:
         this.settings.operationsPerSecond === undefined || submission
-          ? world.nowMicros
+          ? simulator.nowMicros
           : state.dueMicros,
       nextWrite: undefined,
       confirmationMicros: 0,
@@ -332,7 +336,7 @@ export class KeyValueWorkload implements Workload {
       uncertain: false,
     }
     state.last = state.pending
-    this.send(world, state, state.pending)
+    this.send(simulator, state, state.pending)
     return state.pending
   }
 
@@ -342,40 +346,41 @@ export class KeyValueWorkload implements Workload {
     else this.writes.set(session, [operation])
   }
 
-  private send(world: World, state: ClientState, pending: Pending): void {
+  private send(simulator: Simulator, state: ClientState, pending: Pending): void {
     // After a reply the request has probably run, and only the other replies were lost. Each node repeats its own.
     const { form, request } = pending
-    const servers = world.serversOf(form)
-    if (servers && !servers.includes(state.node)) state.node = world.workloadRandom.pick(servers)
+    const servers = simulator.serversOf(form)
+    if (servers && !servers.includes(state.node))
+      state.node = simulator.workloadRandom.pick(servers)
     if (this.rule.asks === 'one' && !pending.answers.hasAny)
-      world.request(state.client, this.targetOf(world, state, pending), form, request)
+      simulator.request(state.client, this.targetOf(simulator, state, pending), form, request)
     else
-      for (const node of servers ?? world.hosts.map(({ self }) => self))
-        world.request(state.client, node, form, request)
-    this.wait(world, state, this.settings.timeoutMicros)
+      for (const node of servers ?? simulator.hosts.map(({ self }) => self))
+        simulator.request(state.client, node, form, request)
+    this.wait(simulator, state, this.settings.timeoutMicros)
   }
 
-  private targetOf({ hosts }: World, state: ClientState, { open }: Pending): NodeId {
+  private targetOf({ hosts }: Simulator, state: ClientState, { open }: Pending): NodeId {
     const { readNodeOf } = this.settings
     if (!readNodeOf || open.command.kind !== 'get') return state.node
     return readNodeOf(state.client, (node) => hosts[node]?.node !== undefined) ?? state.node
   }
 
-  private again(world: World, state: ClientState, pending: Pending): void {
-    const halfwayMicros = (pending.calledMicros + world.nowMicros) / 2
+  private again(simulator: Simulator, state: ClientState, pending: Pending): void {
+    const halfwayMicros = (pending.calledMicros + simulator.nowMicros) / 2
     const givesUp =
       pending.attempt >= this.settings.attempts &&
       (pending.submission !== undefined || !this.mustRetry(halfwayMicros))
     if (givesUp || pending.submission?.to !== undefined) {
-      this.abandon(world, state, pending)
+      this.abandon(simulator, state, pending)
       return
     }
     pending.attempt++
-    this.send(world, state, pending)
+    this.send(simulator, state, pending)
   }
 
   private complete(
-    world: World,
+    simulator: Simulator,
     state: ClientState,
     pending: Pending,
     result: Uint8Array,
@@ -384,39 +389,39 @@ export class KeyValueWorkload implements Workload {
     const decoded = resultOf(pending.open.command, result)
     // A malformed reply is ignored.
     if (decoded === undefined) return
-    this.history.return(pending.operation, world.nowMicros, decoded)
+    this.history.return(pending.operation, simulator.nowMicros, decoded)
     this.points.return(pending.open, decoded)
-    this.answers.note(state.client, pending.calledMicros, from, world.moment().event)
-    const answerMicros = world.nowMicros - pending.calledMicros + pending.confirmationMicros
+    this.answers.note(state.client, pending.calledMicros, from, simulator.moment().event)
+    const answerMicros = simulator.nowMicros - pending.calledMicros + pending.confirmationMicros
     if (pending.nextWrite) {
-      this.call(world, state, pending.nextWrite).confirmationMicros = answerMicros
+      this.call(simulator, state, pending.nextWrite).confirmationMicros = answerMicros
       return
     }
     this.completed++
-    this.firstAnswerWaitMicros ??= world.nowMicros - (this.firstCallMicros as Micros)
+    this.firstAnswerWaitMicros ??= simulator.nowMicros - (this.firstCallMicros as Micros)
     this.fastestAnswerMicros = Math.min(answerMicros, this.fastestAnswerMicros ?? answerMicros)
     if (!state.submitted) {
       this.completedSinceMark[state.client] = (this.completedSinceMark[state.client] as number) + 1
-      this.unanswered.end(state.client, world.nowMicros)
+      this.unanswered.end(state.client, simulator.nowMicros)
     }
-    this.onLatency?.(world.nowMicros - pending.dueMicros)
+    this.onLatency?.(simulator.nowMicros - pending.dueMicros)
     const isRead = pending.open.command.kind === 'get'
     this.onCompleted?.(state.client, answerMicros, isRead)
     state.pending = undefined
-    this.rest(world, state, 0)
+    this.rest(simulator, state, 0)
   }
 
   /** Waits for the think time, or in an open loop until the next operation is due. Backs off after a failure. */
-  private rest(world: World, state: ClientState, backoffMicros: Micros): void {
+  private rest(simulator: Simulator, state: ClientState, backoffMicros: Micros): void {
     const { operationsPerSecond, thinkMicros } = this.settings
     if (operationsPerSecond === undefined || state.submitted) {
-      this.wait(world, state, thinkMicros + backoffMicros)
+      this.wait(simulator, state, thinkMicros + backoffMicros)
       return
     }
     const meanMicros = this.meanMicros(operationsPerSecond)
-    state.dueMicros += Math.max(1, Math.round(world.workloadRandom.exponential(meanMicros)))
-    if (state.dueMicros < world.nowMicros) this.queued++
-    this.wait(world, state, Math.max(backoffMicros, state.dueMicros - world.nowMicros))
+    state.dueMicros += Math.max(1, Math.round(simulator.workloadRandom.exponential(meanMicros)))
+    if (state.dueMicros < simulator.nowMicros) this.queued++
+    this.wait(simulator, state, Math.max(backoffMicros, state.dueMicros - simulator.nowMicros))
   }
 
   /** The average time between two operations of one client, in an open loop. */
@@ -428,46 +433,46 @@ export class KeyValueWorkload implements Workload {
    * Gives up on an operation. A read changes nothing, and a write that was rejected every time did not take
    * effect. Any other write stays pending in the history.
    */
-  private abandon(world: World, state: ClientState, pending: Pending): void {
+  private abandon(simulator: Simulator, state: ClientState, pending: Pending): void {
     const reading = pending.open.command.kind === 'get'
     if (reading || !pending.uncertain) {
       this.history.refuse(pending.operation)
       this.points.refuse(pending.open)
     } else this.abandoned.set(pending.operation, pending.open)
     this.givenUp++
-    this.onLatency?.(world.nowMicros - pending.dueMicros, true)
+    this.onLatency?.(simulator.nowMicros - pending.dueMicros, true)
     state.pending = undefined
-    this.rest(world, state, this.backoff(world, pending))
-    if (this.settings.restsAfterGivingUp && state.dueMicros > world.nowMicros)
+    this.rest(simulator, state, this.backoff(simulator, pending))
+    if (this.settings.restsAfterGivingUp && state.dueMicros > simulator.nowMicros)
       this.unanswered.cancel(state.client)
   }
 
-  private renewSession(world: World, state: ClientState): void {
-    const endpoints = world.options.clients
+  private renewSession(simulator: Simulator, state: ClientState): void {
+    const endpoints = simulator.options.clients
     const stream = Math.floor(state.session / endpoints)
     state.session = state.client + endpoints * (stream === 0 ? 2 : stream + 1)
     state.writes = 0
   }
 
   /** Sets a client's timer, replacing the previous deadline. */
-  private wait(world: World, state: ClientState, micros: Micros): void {
+  private wait(simulator: Simulator, state: ClientState, micros: Micros): void {
     state.isBackingOff = false
-    world.wakeAt(world.nowMicros + Math.max(1, micros), state.client)
+    simulator.wakeAt(simulator.nowMicros + Math.max(1, micros), state.client)
   }
 
-  private backoff(world: World, pending: Pending): Micros {
+  private backoff(simulator: Simulator, pending: Pending): Micros {
     const { maxBackoffMicros = 1_000_000 } = this.settings
     const maxMicros = Math.min(maxBackoffMicros, 20_000 * 2 ** Math.min(pending.attempt, 6))
-    return 1 + world.workloadRandom.below(maxMicros)
+    return 1 + simulator.workloadRandom.below(maxMicros)
   }
 
-  private anotherNode(world: World, node: NodeId): NodeId {
-    const { nodes } = world.options
+  private anotherNode(simulator: Simulator, node: NodeId): NodeId {
+    const { nodes } = simulator.options
     if (nodes === 1) return node
-    return (node + 1 + world.workloadRandom.below(nodes - 1)) % nodes
+    return (node + 1 + simulator.workloadRandom.below(nodes - 1)) % nodes
   }
 }
 
-function signatureOf(world: World, request: RequestId, body: Uint8Array): Signature {
-  return world.signatures.sign(clientSigner(request.client), signedRequest(request, body))
+function signatureOf(simulator: Simulator, request: RequestId, body: Uint8Array): Signature {
+  return simulator.signatures.sign(clientSigner(request.client), signedRequest(request, body))
 }

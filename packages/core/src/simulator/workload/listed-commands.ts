@@ -1,6 +1,6 @@
 import { Random } from '../../base/random.ts'
 import type { Micros, NodeId, Protocol } from '../../model/index.ts'
-import type { World } from '../world.ts'
+import type { Simulator } from '../simulator.ts'
 import type { CommandName } from './command-names.ts'
 import {
   type ClientState,
@@ -44,52 +44,52 @@ export class ListedCommandWorkload extends CommandWorkload {
     )
   }
 
-  protected override pause(world: World, state: ClientState, meanMicros: Micros): void {
+  protected override pause(simulator: Simulator, state: ClientState, meanMicros: Micros): void {
     const { client, current, next } = state
-    const { nowMicros } = world
-    if (this.#drawing.has(client)) return super.pause(world, state, meanMicros)
+    const { nowMicros } = simulator
+    if (this.#drawing.has(client)) return super.pause(simulator, state, meanMicros)
     // A list may leave a client idle, or send it only to nodes that are down. The protocol is to blame for neither.
     if (!current) this.unanswered.cancel(client)
     const listed = current
       ? this.#nextRetry(state, nowMicros + 2 * meanMicros)
-      : this.#next(world, state)
-    if (!listed && (current || next !== undefined)) return super.pause(world, state, meanMicros)
+      : this.#next(simulator, state)
+    if (!listed && (current || next !== undefined)) return super.pause(simulator, state, meanMicros)
     // Without a listed command, the wake-up only replaces the timeout of the last request.
     const dueMicros = Math.min(listed?.atMicros ?? nowMicros, nowMicros + pollMicros)
-    world.wakeAt(Math.max(nowMicros + 1, dueMicros), client)
+    simulator.wakeAt(Math.max(nowMicros + 1, dueMicros), client)
   }
 
-  protected override beginNext(world: World, state: ClientState): void {
-    if (this.#drawing.has(state.client)) return super.beginNext(world, state)
-    const listed = this.#next(world, state)
-    if (!listed) return state.next === undefined ? undefined : super.beginNext(world, state)
-    if (listed.atMicros > world.nowMicros) return this.pause(world, state, 0)
+  protected override beginNext(simulator: Simulator, state: ClientState): void {
+    if (this.#drawing.has(state.client)) return super.beginNext(simulator, state)
+    const listed = this.#next(simulator, state)
+    if (!listed) return state.next === undefined ? undefined : super.beginNext(simulator, state)
+    if (listed.atMicros > simulator.nowMicros) return this.pause(simulator, state, 0)
     this.#take(state, listed)
     const { command: name } = listed
     if (typeof name !== 'string') {
-      const command = this.names.commandOf(name, this.situationOf(world, state))
-      return this.begin(world, state, command, name)
+      const command = this.names.commandOf(name, this.situationOf(simulator, state))
+      return this.begin(simulator, state, command, name)
     }
     this.#drawing.add(state.client)
-    super.beginNext(world, state)
+    super.beginNext(simulator, state)
   }
 
-  protected override send(world: World, state: ClientState, pending: Pending): void {
-    const isRetry = pending.calledMicros < world.nowMicros
-    const listed = isRetry && this.#nextRetry(state, world.nowMicros)
+  protected override send(simulator: Simulator, state: ClientState, pending: Pending): void {
+    const isRetry = pending.calledMicros < simulator.nowMicros
+    const listed = isRetry && this.#nextRetry(state, simulator.nowMicros)
     if (listed) this.#take(state, listed)
-    super.send(world, state, pending)
+    super.send(simulator, state, pending)
   }
 
   /** The listed command with which an idle client goes on. Those that the client cannot send are dropped. */
-  #next(world: World, state: ClientState): ListedCommand | undefined {
+  #next(simulator: Simulator, state: ClientState): ListedCommand | undefined {
     const list = this.#lists[state.client] as ListedCommand[]
     if (this.isStopping) return undefined
     for (let listed = list.at(-1); listed; listed = list.at(-1)) {
       const { command } = listed
       if (command === 'drawn') return listed
       if (command !== 'retry') {
-        if (this.names.commandOf(command, this.situationOf(world, state))) return listed
+        if (this.names.commandOf(command, this.situationOf(simulator, state))) return listed
         // The listed command may become possible after the one that the client must send first.
         if (state.next !== undefined) return undefined
       }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { stubForms } from '../testing/stub-server.protocol.ts'
-import { serverOf, setModeOfAll, stubServerWorld } from '../testing/stub-server-world.ts'
+import { serverOf, setModeOfAll, stubServerSimulator } from '../testing/stub-server-simulator.ts'
 import { type PaymentSettings, PaymentWorkload } from './payments.ts'
 
 const settings: PaymentSettings = {
@@ -14,15 +14,15 @@ const settings: PaymentSettings = {
 function start(changes: Partial<PaymentSettings> = {}, nodes = 3) {
   const all = { ...settings, ...changes }
   const workload = new PaymentWorkload(all, stubForms.pay)
-  return { workload, world: stubServerWorld(workload, all.clients, { nodes }) }
+  return { workload, simulator: stubServerSimulator(workload, all.clients, { nodes }) }
 }
 
 describe('payment clients', () => {
   test('send one payment at a time through a random node, to another node, within the maximum amount', () => {
-    const { workload, world } = start()
+    const { workload, simulator } = start()
     const latencies: number[] = []
     workload.onLatency = (micros) => latencies.push(micros)
-    world.advance(3_000_000)
+    simulator.advance(3_000_000)
     const payments = workload.finalPayments
     // A payment and the think time after it take 12 ms.
     expect(payments.length).toBeGreaterThan(4 * 240)
@@ -31,7 +31,7 @@ describe('payment clients', () => {
     expect(payments.every(({ from, to }) => from !== to && to >= 0 && to < 3)).toBe(true)
     const amounts = payments.map(({ amount }) => amount)
     expect([Math.min(...amounts), Math.max(...amounts)]).toEqual([1, 50])
-    const asked = serverOf(world, 0).asked.map(({ command }) => command)
+    const asked = serverOf(simulator, 0).asked.map(({ command }) => command)
     for (const command of asked) expect(command).toMatchObject({ kind: 'pay', fee: 7 })
     for (let client = 0; client < 4; client++) {
       const sequences = payments
@@ -42,11 +42,11 @@ describe('payment clients', () => {
   })
 
   test('retry at the same node with the same request id until they get a reply', () => {
-    const { workload, world } = start({ clients: 1 })
-    setModeOfAll(world, 'drop')
-    world.advance(200_000)
+    const { workload, simulator } = start({ clients: 1 })
+    setModeOfAll(simulator, 'drop')
+    simulator.advance(200_000)
     expect(workload.finalPayments).toEqual([])
-    const asked = world.hosts.map(({ self }) => serverOf(world, self).asked)
+    const asked = simulator.hosts.map(({ self }) => serverOf(simulator, self).asked)
     const [requests, ...others] = asked.filter((requests) => requests.length > 0)
     expect(others).toEqual([])
     expect(requests?.length).toBeGreaterThan(5)
@@ -57,17 +57,17 @@ describe('payment clients', () => {
   })
 
   test('continue with the next payment after a rejection', () => {
-    const { workload, world } = start({ clients: 1 })
-    setModeOfAll(world, 'refuse')
-    world.advance(100_000)
-    setModeOfAll(world, 'serve')
-    world.advance(200_000)
+    const { workload, simulator } = start({ clients: 1 })
+    setModeOfAll(simulator, 'refuse')
+    simulator.advance(100_000)
+    setModeOfAll(simulator, 'serve')
+    simulator.advance(200_000)
     expect(workload.finalPayments[0]?.request.sequence).toBeGreaterThan(3)
   })
 
   test('pay themselves if there is no other node', () => {
-    const { workload, world } = start({}, 1)
-    world.advance(100_000)
+    const { workload, simulator } = start({}, 1)
+    simulator.advance(100_000)
     expect(workload.finalPayments.length).toBeGreaterThan(10)
     for (const { from, to } of workload.finalPayments) expect([from, to]).toEqual([0, 0])
   })

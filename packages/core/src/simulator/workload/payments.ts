@@ -1,5 +1,5 @@
 import type { Micros, NodeId, Reply, RequestForms, RequestId } from '../../model/index.ts'
-import type { Workload, World } from '../world.ts'
+import type { Simulator, Workload } from '../simulator.ts'
 
 export interface PaymentSettings {
   readonly clients: number
@@ -57,51 +57,55 @@ export class PaymentWorkload implements Workload {
     }))
   }
 
-  start(world: World): void {
+  start(simulator: Simulator): void {
     for (let client = 0; client < this.clients.length; client++) {
-      this.wait(world, client, world.workloadRandom.below(Math.max(1, this.settings.thinkMicros)))
+      this.wait(
+        simulator,
+        client,
+        simulator.workloadRandom.below(Math.max(1, this.settings.thinkMicros)),
+      )
     }
   }
 
-  woken(world: World, client: number): void {
+  woken(simulator: Simulator, client: number): void {
     const state = this.clients[client] as ClientState
     if (!state.pending) {
-      const { nodes } = world.options
-      const random = world.workloadRandom
+      const { nodes } = simulator.options
+      const random = simulator.workloadRandom
       const from = this.payersOf ? random.pick(this.payersOf(client)) : random.below(nodes)
       const to = nodes === 1 ? from : (from + 1 + random.below(nodes - 1)) % nodes
       state.sequence++
       const amount = 1 + random.below(this.settings.maximumAmount)
-      state.pending = { from, to, amount, calledMicros: world.nowMicros }
+      state.pending = { from, to, amount, calledMicros: simulator.nowMicros }
     }
     const { from, to, amount } = state.pending
-    world.request(client, from, this.pay(to, amount, this.settings.fee), {
+    simulator.request(client, from, this.pay(to, amount, this.settings.fee), {
       client,
       sequence: state.sequence,
     })
-    this.wait(world, client, this.settings.timeoutMicros)
+    this.wait(simulator, client, this.settings.timeoutMicros)
   }
 
-  replied(world: World, client: number, reply: Reply): void {
+  replied(simulator: Simulator, client: number, reply: Reply): void {
     const state = this.clients[client] as ClientState
     const { pending } = state
     if (!pending || reply.request.sequence !== state.sequence) return
     if (reply.outcome.kind === 'done') {
       const { from, to, amount, calledMicros } = pending
       this.finalPayments.push({ request: reply.request, from, to, amount })
-      this.onLatency?.(world.nowMicros - calledMicros)
-      this.onReply?.(from, world.nowMicros - calledMicros)
+      this.onLatency?.(simulator.nowMicros - calledMicros)
+      this.onReply?.(from, simulator.nowMicros - calledMicros)
     }
     state.pending = undefined
-    this.wait(world, client, this.settings.thinkMicros)
+    this.wait(simulator, client, this.settings.thinkMicros)
   }
 
   /** How long each outstanding payment has waited so far. */
-  *waits({ nowMicros }: World): Generator<Micros, void> {
+  *waits({ nowMicros }: Simulator): Generator<Micros, void> {
     for (const { pending } of this.clients) if (pending) yield nowMicros - pending.calledMicros
   }
 
-  private wait(world: World, client: number, micros: Micros): void {
-    world.wakeAt(world.nowMicros + Math.max(1, micros), client)
+  private wait(simulator: Simulator, client: number, micros: Micros): void {
+    simulator.wakeAt(simulator.nowMicros + Math.max(1, micros), client)
   }
 }

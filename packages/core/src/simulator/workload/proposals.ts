@@ -1,7 +1,7 @@
 import type { Random } from '../../base/random.ts'
 import { utf8Bytes } from '../../base/utf8.ts'
 import type { Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
-import type { Workload, World } from '../world.ts'
+import type { Simulator, Workload } from '../simulator.ts'
 
 export interface ProposalSettings {
   /** Client i proposes to node i, counted modulo the nodes. */
@@ -40,42 +40,42 @@ export class ProposalWorkload implements Workload {
     this.propose = propose
   }
 
-  start(world: World): void {
+  start(simulator: Simulator): void {
     const { clients, spreadMicros } = this.settings
-    const random = world.workloadRandom
+    const random = simulator.workloadRandom
     const values = this.drawValues(random)
     const servers =
-      values[0] === undefined ? undefined : world.serversOf(this.propose(utf8Bytes(values[0])))
+      values[0] === undefined ? undefined : simulator.serversOf(this.propose(utf8Bytes(values[0])))
     this.clients = Array.from({ length: clients }, (_, client) => ({
       value: utf8Bytes(values[client] as string),
-      firstMicros: world.nowMicros + (spreadMicros > 0 ? random.below(spreadMicros) : 0),
-      node: servers?.[client % servers.length] ?? client % world.options.nodes,
+      firstMicros: simulator.nowMicros + (spreadMicros > 0 ? random.below(spreadMicros) : 0),
+      node: servers?.[client % servers.length] ?? client % simulator.options.nodes,
       answered: false,
     }))
     for (const [client, { firstMicros }] of this.clients.entries()) {
-      if (spreadMicros === 0) this.ask(world, client)
-      else world.wakeAt(firstMicros, client)
+      if (spreadMicros === 0) this.ask(simulator, client)
+      else simulator.wakeAt(firstMicros, client)
     }
   }
 
-  woken(world: World, client: number): void {
-    this.ask(world, client)
+  woken(simulator: Simulator, client: number): void {
+    this.ask(simulator, client)
   }
 
-  replied(world: World, client: number, { outcome }: Reply): void {
+  replied(simulator: Simulator, client: number, { outcome }: Reply): void {
     const state = this.clients[client] as ClientState
     if (state.answered) return
     state.answered = true
-    if (outcome.kind === 'done') this.onLatency?.(world.nowMicros - state.firstMicros)
+    if (outcome.kind === 'done') this.onLatency?.(simulator.nowMicros - state.firstMicros)
     this.onAnswer?.()
   }
 
   /** How long each client has waited so far for a node that could reply. */
-  *waits(world: World): Generator<Micros, void> {
-    const nodes = world.correct()
+  *waits(simulator: Simulator): Generator<Micros, void> {
+    const nodes = simulator.correct()
     for (const { answered, node, firstMicros } of this.clients) {
-      if (!answered && nodes.has(node) && firstMicros <= world.nowMicros)
-        yield world.nowMicros - firstMicros
+      if (!answered && nodes.has(node) && firstMicros <= simulator.nowMicros)
+        yield simulator.nowMicros - firstMicros
     }
   }
 
@@ -84,11 +84,11 @@ export class ProposalWorkload implements Workload {
     return this.clients.some(({ answered, node }) => !answered && nodes.has(node))
   }
 
-  private ask(world: World, client: number): void {
+  private ask(simulator: Simulator, client: number): void {
     const state = this.clients[client] as ClientState
     if (state.answered) return
-    world.request(client, state.node, this.propose(state.value), { client, sequence: 1 })
-    world.wakeAt(world.nowMicros + this.settings.timeoutMicros, client)
+    simulator.request(client, state.node, this.propose(state.value), { client, sequence: 1 })
+    simulator.wakeAt(simulator.nowMicros + this.settings.timeoutMicros, client)
   }
 
   private drawValues(random: Random): string[] {

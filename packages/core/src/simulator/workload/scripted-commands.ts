@@ -1,6 +1,6 @@
 import type { Micros, NodeId, Outcome, Reply } from '../../model/index.ts'
 import { leaderOf } from '../faults/target-nodes.ts'
-import type { Workload, World } from '../world.ts'
+import type { Simulator, Workload } from '../simulator.ts'
 
 const retryMicros = 500_000
 /** The backoff after a rejection without a leader hint, such as during an election. */
@@ -36,10 +36,15 @@ export class ScriptedCommands implements Workload {
    * @param to the node to send it to, without retries. If undefined, the client finds the leader and retries.
    * @param onOutcome called with every reply
    */
-  send(world: World, command: unknown, to: NodeId | undefined, onOutcome: Pending['onOutcome']) {
-    const node = to ?? leaderOf(world) ?? 0
+  send(
+    simulator: Simulator,
+    command: unknown,
+    to: NodeId | undefined,
+    onOutcome: Pending['onOutcome'],
+  ) {
+    const node = to ?? leaderOf(simulator) ?? 0
     const isPinned = to !== undefined
-    this.#attempt(world, {
+    this.#attempt(simulator, {
       command,
       isPinned,
       onOutcome,
@@ -58,33 +63,38 @@ export class ScriptedCommands implements Workload {
     // Each command has a separate timer.
   }
 
-  replied(world: World, _client: number, { request, outcome }: Reply): void {
+  replied(simulator: Simulator, _client: number, { request, outcome }: Reply): void {
     const pending = request.client === this.client && this.#pending.get(request.sequence)
     if (!pending || pending.isDone) return
     pending.onOutcome(outcome)
     pending.isDone = outcome.kind === 'done'
     if (outcome.kind === 'done' || pending.isPinned) return
     if (outcome.leader === undefined || outcome.leader === pending.node)
-      this.#retryAfter(world, request.sequence, backoffMicros, outcome.leader)
-    else this.#retryAfter(world, request.sequence, 1, outcome.leader)
+      this.#retryAfter(simulator, request.sequence, backoffMicros, outcome.leader)
+    else this.#retryAfter(simulator, request.sequence, 1, outcome.leader)
   }
 
-  #attempt(world: World, pending: Pending): void {
+  #attempt(simulator: Simulator, pending: Pending): void {
     const sequence = ++this.#sequence
     pending.attempts++
     pending.sequence = sequence
     this.#pending.set(sequence, pending)
-    world.request(this.client, pending.node, pending.command, { client: this.client, sequence })
-    if (!pending.isPinned) this.#retryAfter(world, sequence, retryMicros, undefined)
+    simulator.request(this.client, pending.node, pending.command, { client: this.client, sequence })
+    if (!pending.isPinned) this.#retryAfter(simulator, sequence, retryMicros, undefined)
   }
 
-  #retryAfter(world: World, sequence: number, micros: Micros, leader: NodeId | undefined): void {
-    world.at(world.nowMicros + micros, () => {
+  #retryAfter(
+    simulator: Simulator,
+    sequence: number,
+    micros: Micros,
+    leader: NodeId | undefined,
+  ): void {
+    simulator.at(simulator.nowMicros + micros, () => {
       const pending = this.#pending.get(sequence)
       if (pending?.sequence !== sequence || pending.isDone || pending.attempts >= maxAttempts)
         return
-      pending.node = leader ?? (pending.node + 1) % world.options.nodes
-      this.#attempt(world, pending)
+      pending.node = leader ?? (pending.node + 1) % simulator.options.nodes
+      this.#attempt(simulator, pending)
     })
   }
 }

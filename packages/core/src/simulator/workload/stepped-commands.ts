@@ -1,6 +1,6 @@
 import type { Protocol } from '../../model/index.ts'
+import type { Simulator } from '../simulator.ts'
 import type { Step } from '../steps/step.ts'
-import type { World } from '../world.ts'
 import { parseCommandName } from './command-names.ts'
 import { type CommandSettings, CommandWorkload } from './commands.ts'
 
@@ -23,8 +23,8 @@ export class SteppedCommandWorkload extends CommandWorkload {
     this.#asks = asks
   }
 
-  override start(world: World): void {
-    for (const ask of this.#asks) world.at(ask.sentMicros, () => this.#ask(world, ask))
+  override start(simulator: Simulator): void {
+    for (const ask of this.#asks) simulator.at(ask.sentMicros, () => this.#ask(simulator, ask))
   }
 
   protected override pause(): void {
@@ -35,29 +35,29 @@ export class SteppedCommandWorkload extends CommandWorkload {
     // The steps say when a request is sent, and to which node.
   }
 
-  #ask(world: World, ask: Ask): void {
+  #ask(simulator: Simulator, ask: Ask): void {
     const { client, operation, to, takesMicros } = ask
-    if (this.#latest.get(client)?.operation !== operation) this.#beginAsked(world, ask)
+    if (this.#latest.get(client)?.operation !== operation) this.#beginAsked(simulator, ask)
     const latest = this.#latest.get(client)
     const { current } = this.stateOf(client)
     if (!current || latest?.operation !== operation) return
     const asksAll = this.#protocol.clients !== undefined
     const maySend = this.retries || latest.nodes.size === 0 || (asksAll && !latest.nodes.has(to))
-    if (!maySend || world.serversOf(current.command)?.includes(to) === false) return
+    if (!maySend || simulator.serversOf(current.command)?.includes(to) === false) return
     latest.nodes.add(to)
     const request = { client, sequence: current.sequence }
-    world.requestListed(client, to, current.command, request, takesMicros)
+    simulator.requestListed(client, to, current.command, request, takesMicros)
   }
 
-  #beginAsked(world: World, { client, operation, to, command: text }: Ask): void {
+  #beginAsked(simulator: Simulator, { client, operation, to, command: text }: Ask): void {
     const state = this.stateOf(client)
     if (state.current && this.retries) return
-    if (state.current) this.giveUp(world, state, state.current)
+    if (state.current) this.giveUp(simulator, state, state.current)
     const name = parseCommandName(text, this.#protocol)
-    const command = this.names.commandOf(name, this.situationOf(world, state))
+    const command = this.names.commandOf(name, this.situationOf(simulator, state))
     if (command === undefined) return
     state.node = to
-    this.begin(world, state, command, name)
+    this.begin(simulator, state, command, name)
     this.#latest.set(client, { operation, nodes: new Set() })
   }
 }

@@ -11,7 +11,7 @@ import type {
 } from '../../model/index.ts'
 import { storedTransaction, type TextWithNonce } from '../../model/transaction-nonce.ts'
 import { type Examined, examined } from '../../model/verdict.ts'
-import type { Workload, World } from '../world.ts'
+import type { Simulator, Workload } from '../simulator.ts'
 import { DrawnTransactions } from './drawn-transactions.ts'
 
 interface TransactionSettings {
@@ -82,37 +82,40 @@ export class TransactionWorkload implements Workload {
     this.completedSinceMark = this.#clients.map(() => 0)
   }
 
-  start(world: World): void {
-    const nodes = world.hosts.map(({ self }) => self)
-    this.#trusted = nodes.filter((node) => !world.options.byzantine.has(node))
+  start(simulator: Simulator): void {
+    const nodes = simulator.hosts.map(({ self }) => self)
+    this.#trusted = nodes.filter((node) => !simulator.options.byzantine.has(node))
     if (this.#trusted.length === 0) return
-    for (const client of this.#clients.keys()) this.#think(world, client)
+    for (const client of this.#clients.keys()) this.#think(simulator, client)
   }
 
-  woken(world: World, client: number): void {
+  woken(simulator: Simulator, client: number): void {
     const state = this.#clients[client] as ClientState
     if (state.calledMicros === undefined) {
       if (this.isStopping) return
       state.sequence++
-      state.transaction = this.#newTransaction(world, client, state)
-      this.unanswered.begin(client, world.nowMicros)
-      state.calledMicros = world.nowMicros
+      state.transaction = this.#newTransaction(simulator, client, state)
+      this.unanswered.begin(client, simulator.nowMicros)
+      state.calledMicros = simulator.nowMicros
     }
     const { sequence } = state
     const transaction = utf8Bytes(state.transaction)
     const command = this.#submit(transaction, this.awaitsOf(client))
-    world.request(client, world.workloadRandom.pick(this.#trusted), command, { client, sequence })
-    world.wakeAt(world.nowMicros + this.#settings.timeoutMicros, client)
+    simulator.request(client, simulator.workloadRandom.pick(this.#trusted), command, {
+      client,
+      sequence,
+    })
+    simulator.wakeAt(simulator.nowMicros + this.#settings.timeoutMicros, client)
   }
 
-  replied(world: World, client: number, { request, outcome }: Reply, from: NodeId): void {
+  replied(simulator: Simulator, client: number, { request, outcome }: Reply, from: NodeId): void {
     const state = this.#clients[client] as ClientState
     const { calledMicros } = state
     if (calledMicros === undefined || request.sequence !== state.sequence) return
     if (outcome.kind === 'done') {
       this.receipts += 1
-      this.onLatency?.(world.nowMicros - calledMicros)
-      this.onReply?.(client, from, world.nowMicros - calledMicros)
+      this.onLatency?.(simulator.nowMicros - calledMicros)
+      this.onReply?.(client, from, simulator.nowMicros - calledMicros)
     } else {
       const reason = refusalReasonOf(outcome)
       if (reason === undefined) return
@@ -121,9 +124,9 @@ export class TransactionWorkload implements Workload {
     }
     if (state.drawn !== undefined) this.drawn.add([state.drawn, refusalReasonOf(outcome) ?? null])
     this.completedSinceMark[client] = (this.completedSinceMark[client] as number) + 1
-    this.unanswered.end(client, world.nowMicros)
+    this.unanswered.end(client, simulator.nowMicros)
     state.calledMicros = undefined
-    this.#think(world, client)
+    this.#think(simulator, client)
   }
 
   /**
@@ -144,18 +147,18 @@ export class TransactionWorkload implements Workload {
   }
 
   /** How long each outstanding transaction has waited so far. */
-  *waits({ nowMicros }: World): Generator<Micros, void> {
+  *waits({ nowMicros }: Simulator): Generator<Micros, void> {
     for (const { calledMicros } of this.#clients) {
       if (calledMicros !== undefined) yield nowMicros - calledMicros
     }
   }
 
-  #newTransaction(world: World, client: number, state: ClientState): string {
+  #newTransaction(simulator: Simulator, client: number, state: ClientState): string {
     const { sequence } = state
     const { draw, clients, scripted = [] } = this.#settings
     if (!draw) return `tx ${client}.${sequence}`.padEnd(this.minTransactionBytes)
-    const nodes = world.hosts.map(({ self }) => self)
-    const text = draw({ client, sequence, nodes, random: world.workloadRandom })
+    const nodes = simulator.hosts.map(({ self }) => self)
+    const text = draw({ client, sequence, nodes, random: simulator.workloadRandom })
     state.drawn = text
     const nonce = (sequence - 1) * clients + client + 1
     const isTaken = scripted.some((one) => one.nonce === nonce && one.text === text)
@@ -163,8 +166,8 @@ export class TransactionWorkload implements Workload {
   }
 
   /** The pause varies around its mean, or every transaction would arrive at the same point of a slot. */
-  #think(world: World, client: number): void {
-    const micros = world.workloadRandom.uniform(0, 2 * this.#settings.thinkMicros)
-    world.wakeAt(world.nowMicros + Math.max(1, Math.round(micros)), client)
+  #think(simulator: Simulator, client: number): void {
+    const micros = simulator.workloadRandom.uniform(0, 2 * this.#settings.thinkMicros)
+    simulator.wakeAt(simulator.nowMicros + Math.max(1, Math.round(micros)), client)
   }
 }

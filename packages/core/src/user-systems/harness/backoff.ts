@@ -1,11 +1,11 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import { minLongOutageMicros } from './minority-outages.ts'
-import type { TestPlan } from './plan.ts'
+import type { SystemTestPlan } from './system-test-plan.ts'
 import { minProbingMicros } from './workload-clients.ts'
 
 interface RunParts {
-  readonly plan: TestPlan
+  readonly plan: SystemTestPlan
   readonly injector: FaultInjector
 }
 

@@ -6,12 +6,12 @@ import type { FaultInjector } from './fault-injector.ts'
 import { withoutLateReplies } from './late-replies.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import type { Operator } from './operator.ts'
-import type { TestPlan } from './plan.ts'
+import type { SystemTestPlan } from './system-test-plan.ts'
 import type { Timeline } from './timeline.ts'
 import { probeIntervalMicros, type WorkloadClients } from './workload-clients.ts'
 
 interface RunParts {
-  readonly plan: TestPlan
+  readonly plan: SystemTestPlan
   readonly workload: Workload
   readonly timeline: Timeline
   readonly clients: WorkloadClients

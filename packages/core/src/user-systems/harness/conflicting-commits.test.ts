@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { firstViolation } from '../results/report.ts'
-import { drawPlan } from './plan.ts'
+import { drawPlan } from './system-test-plan.ts'
 import { echoSettings } from './testing/echo-settings.ts'
 import { runScript } from './testing/scripted-nodes.ts'
 

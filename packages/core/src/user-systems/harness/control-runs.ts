@@ -1,7 +1,7 @@
 import type { Micros } from '../../model/index.ts'
 import type { FinalParts } from './final-rounds.ts'
-import { type Control, type TestPlan, withoutFaults } from './plan.ts'
 import { hostsInRoleOf, isLastingCrash } from './role-faults.ts'
+import { type Control, type SystemTestPlan, withoutFaults } from './system-test-plan.ts'
 import { faultNodes, formatTestFault } from './test-fault.ts'
 import type { SentRequest } from './workload-clients.ts'
 
@@ -35,7 +35,7 @@ export function controlPlans(run: FinalParts, { sent, endMicros }: Before, contr
       : latest?.type === 'ok',
   )
   return (effective.length < sent.length ? [sent, effective] : [sent]).map(
-    (some): TestPlan => ({
+    (some): SystemTestPlan => ({
       ...withoutFaults(run.plan),
       requests: some.map(({ request }) => request),
       faults: lossesOfRoles(run),

@@ -17,7 +17,7 @@ import {
 } from './role-faults.ts'
 import { hostsOf, numberOf, type TestSettings, workloadNamed } from './settings.ts'
 import type { Shutdowns } from './shutdowns.ts'
-import type { Supervisor } from './supervisor.ts'
+import type { SystemSupervisor } from './system-supervisor.ts'
 import {
   aimsAtHolder,
   candidatesFor,
@@ -51,7 +51,7 @@ interface Victims {
   readonly holders?: Holders | undefined
   readonly operator: Operator
   /** @internal */
-  readonly supervisor: Supervisor
+  readonly supervisor: SystemSupervisor
   /** @internal */
   readonly shutdowns: Shutdowns
   readonly random: Random

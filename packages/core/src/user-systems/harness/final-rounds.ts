@@ -2,9 +2,9 @@ import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import { type Invocation, maxLeaseMicros, type Workload } from '../protocol/workload.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import type { Holders } from './holders/holders.ts'
-import type { TestPlan } from './plan.ts'
 import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './stalled-requests.ts'
-import { minRecoveryMicros } from './supervisor.ts'
+import { minRecoveryMicros } from './system-supervisor.ts'
+import type { SystemTestPlan } from './system-test-plan.ts'
 
 /** How the final rounds of a run went. */
 export interface FinalRounds {
@@ -22,7 +22,7 @@ export interface FinalParts extends StalledParts {
   readonly finalRounds: FinalRounds
   readonly injector: FaultInjector
   readonly workload: Workload
-  readonly plan: TestPlan
+  readonly plan: SystemTestPlan
   readonly holders: Holders | undefined
 }
 

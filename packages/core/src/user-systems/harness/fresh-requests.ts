@@ -3,7 +3,7 @@ import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
 import { type Attempts, type Before, controlPlans, differs } from './control-runs.ts'
 import { type FinalParts, recoveryLimitMicros } from './final-rounds.ts'
-import type { TestPlan } from './plan.ts'
+import type { SystemTestPlan } from './system-test-plan.ts'
 
 // The final requests may all be reads, and a server that never writes again answers those. So a run ends with fresh
 // requests of each type. No property sees them, since a further write could hide a lost one.
@@ -56,7 +56,9 @@ export class FreshRequests {
    * Finds out whether a type that has failed in all its attempts works without the faults.
    * @param runPlan runs a control, and returns its attempts
    */
-  async compareWithControls(runPlan: (plan: TestPlan) => Promise<FreshRequests>): Promise<void> {
+  async compareWithControls(
+    runPlan: (plan: SystemTestPlan) => Promise<FreshRequests>,
+  ): Promise<void> {
     if (!this.#isOver || !this.#before) return
     for (const type of this.failingTypes) {
       const control = { type, failures: this.attempts.get(type)?.count ?? 0, rounds: this.#rounds }

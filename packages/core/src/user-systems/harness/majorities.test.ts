@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { firstViolation } from '../results/report.ts'
-import { drawPlan } from './plan.ts'
 import type { TestSettings } from './settings.ts'
+import { drawPlan } from './system-test-plan.ts'
 import { echoSettings } from './testing/echo-settings.ts'
 import { runScript, type Script } from './testing/scripted-nodes.ts'
 

@@ -4,13 +4,13 @@ import type { HistoryEvent, Workload } from '../protocol/workload.ts'
 import type { Facts } from './facts.ts'
 import type { FaultInjector, FaultSpan } from './fault-injector.ts'
 import { withoutLateReplies } from './late-replies.ts'
-import type { TestPlan } from './plan.ts'
 import { hostsOf } from './settings.ts'
+import type { SystemTestPlan } from './system-test-plan.ts'
 import type { TestAction } from './test-fault.ts'
 import type { WorkloadClients } from './workload-clients.ts'
 
 interface RunParts {
-  readonly plan: TestPlan
+  readonly plan: SystemTestPlan
   readonly workload: Workload
   readonly injector: FaultInjector
   readonly clients: WorkloadClients

@@ -4,9 +4,9 @@ import type { JsonObject } from '../protocol/json.ts'
 import type { LockstepProgram } from '../protocol/lockstep.ts'
 import { testReportOf } from '../results/report.ts'
 import { shrinkTest } from '../results/shrink.ts'
-import { drawPlan, type TestPlan } from './plan.ts'
 import { drawSearchPlan } from './search/search-plan.ts'
 import { faultKinds, type TestSettings } from './settings.ts'
+import { drawPlan, type SystemTestPlan } from './system-test-plan.ts'
 import { formatTestFault, parseTestFault } from './test-fault.ts'
 import { echoSettings } from './testing/echo-settings.ts'
 import { runInVirtualTime } from './virtual-time.ts'
@@ -209,7 +209,7 @@ describe('the operator', () => {
       'inconclusive',
       'no node has reported "[quorate] supports members"',
     ])
-    const plan: TestPlan = { ...drawPlan(defaults, 1), faults, skipsUnsupported: true }
+    const plan: SystemTestPlan = { ...drawPlan(defaults, 1), faults, skipsUnsupported: true }
     const skipping = testReportOf(await runInVirtualTime(plan, operated('supports snapshot')))
     expect([skipping.verdict, skipping.faults]).toEqual(['held', ['snapshot:1@2s']])
   })

@@ -1,7 +1,7 @@
 import { timeSpan } from '../../base/quantity.ts'
 import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
-import { drawPlan, type TestPlan } from './plan.ts'
 import { maxRequests, nodeRolesOf } from './settings.ts'
+import { drawPlan, type SystemTestPlan } from './system-test-plan.ts'
 import { parseTestFault, type TestFault } from './test-fault.ts'
 
 /** A run that has grown has requests for this long after its last fault. */
@@ -15,7 +15,7 @@ const maxBursts = 30
  * Lengthens a plan until the faults that the user has given fit into it.
  * @throws RangeError if the run would be too long
  */
-export function withRoomForGivenFaults(plan: TestPlan): TestPlan {
+export function withRoomForGivenFaults(plan: SystemTestPlan): SystemTestPlan {
   const { settings, seed } = plan
   const faults = settings.faults.map((spec) =>
     parseTestFault(spec, settings.nodeIds, nodeRolesOf(settings)),
@@ -25,7 +25,7 @@ export function withRoomForGivenFaults(plan: TestPlan): TestPlan {
     startOf(fault) >= plan.endMicros || endOf(fault) > plan.endMicros
   // When a trigger fires is known only in the run.
   const awaitsFaults = faults.some(({ chain }) => chain !== undefined)
-  const fitted: TestPlan = { ...plan, ...(awaitsFaults && { awaitsFaults }) }
+  const fitted: SystemTestPlan = { ...plan, ...(awaitsFaults && { awaitsFaults }) }
   if (!faults.some(isOutside)) return fitted
   const endMicros = maxOf(edges, 0) + tailMicros
   const timeLimitSeconds = endMicros / microsPerSecond

@@ -1,8 +1,8 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import type { Invocation } from '../protocol/workload.ts'
 import { type FinalParts, repeatFinalRequests } from './final-rounds.ts'
-import type { TestPlan } from './plan.ts'
 import { hasPassMarks, workloadNamed } from './settings.ts'
+import type { SystemTestPlan } from './system-test-plan.ts'
 
 // A property that holds once need not stay true: a job may come back when its visibility timeout ends.
 
@@ -16,7 +16,7 @@ const pollMicros = 5 * microsPerSecond
 const marginMicros = 5 * microsPerSecond
 
 /** Every third seed of a system looks again. Minutes of heartbeats would decide a pass mark. */
-export function withSecondLook(plan: TestPlan): TestPlan {
+export function withSecondLook(plan: SystemTestPlan): SystemTestPlan {
   const { settings, seed } = plan
   const mayLook = workloadNamed(settings.workload).system && !hasPassMarks(settings)
   return mayLook && seed % seedsPerTurn === 1 ? { ...plan, looksAgain: true } : plan

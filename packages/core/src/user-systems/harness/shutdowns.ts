@@ -1,16 +1,16 @@
 import { type Micros, microsPerSecond } from '../../model/index.ts'
 import { endedWithoutListener } from '../protocol/lockstep.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
-import type { TestPlan } from './plan.ts'
 import { hostsInRoleOf } from './role-faults.ts'
-import type { Supervisor } from './supervisor.ts'
+import type { SystemSupervisor } from './system-supervisor.ts'
+import type { SystemTestPlan } from './system-test-plan.ts'
 import type { Timeline } from './timeline.ts'
 
 interface ShutdownsContext {
-  readonly plan: TestPlan
+  readonly plan: SystemTestPlan
   readonly timeline: Timeline
   readonly nodes: ReadonlyMap<string, NodeUnderTest>
-  readonly supervisor: Supervisor
+  readonly supervisor: SystemSupervisor
 }
 
 const pollMicros = 100_000

@@ -5,7 +5,6 @@ import { servicesOf, type Workload } from '../protocol/workload.ts'
 import type { ClientCalls } from './client-calls.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
-import { faultsOf, type TestPlan } from './plan.ts'
 import { deploymentOf } from './role-faults.ts'
 import {
   isTimeout,
@@ -15,17 +14,18 @@ import {
   startFailure,
 } from './set-up-failure.ts'
 import { hostsOf } from './settings.ts'
-import type { Supervisor } from './supervisor.ts'
+import type { SystemSupervisor } from './system-supervisor.ts'
+import { faultsOf, type SystemTestPlan } from './system-test-plan.ts'
 import { waitsForFirstStart } from './test-fault.ts'
 import type { Timeline } from './timeline.ts'
 
 interface StartUpContext {
-  readonly plan: TestPlan
+  readonly plan: SystemTestPlan
   readonly workload: Workload
   readonly timeline: Timeline
   readonly calls: ClientCalls
   readonly injector: FaultInjector
-  readonly supervisor: Supervisor
+  readonly supervisor: SystemSupervisor
   failed(node: string, failure: SetUpFailure): void
   /** All nodes are ready, so the test begins. */
   ready(): void

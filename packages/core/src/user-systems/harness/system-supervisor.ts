@@ -25,7 +25,7 @@ export interface ProcessExit {
   readonly error: HostError | undefined
 }
 
-interface SupervisorContext {
+interface SystemSupervisorContext {
   readonly settings: TestSettings
   readonly timeline: Timeline
   readonly trace: TestTrace
@@ -62,10 +62,10 @@ const maxRestartsBeforeTest = 3
 const calmMicros = 60 * microsPerSecond
 const minCrashesInLoop = 3
 
-/** Stops and restarts the processes of a system, as Docker, systemd or Kubernetes would. */
-export class Supervisor {
+/** Stops and restarts the processes of a system under `quorate test`, as Docker, systemd or Kubernetes would. */
+export class SystemSupervisor {
   readonly exits: ProcessExit[] = []
-  readonly #context: SupervisorContext
+  readonly #context: SystemSupervisorContext
   readonly #terminations = new Map<string, Termination>()
   /** The hosts that wait for their restart. */
   readonly #down = new Set<string>()
@@ -78,7 +78,7 @@ export class Supervisor {
     | { fromMicros: Micros; limitMicros: Micros; readonly crashes: Map<string, number> }
     | undefined
 
-  constructor(context: SupervisorContext) {
+  constructor(context: SystemSupervisorContext) {
     this.#context = context
   }
 

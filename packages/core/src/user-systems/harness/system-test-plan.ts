@@ -20,8 +20,11 @@ export interface Control {
   readonly rounds: number
 }
 
-/** One run as data. Requests and faults are drawn beforehand, so that removing one leaves the others as they are. */
-export interface TestPlan {
+/**
+ * The requests and faults of one run of `quorate test`, which a plan file stores. They are drawn beforehand, so that
+ * removing one leaves the others as they are. A `Plan`, in contrast, describes a simulated run of a protocol.
+ */
+export interface SystemTestPlan {
   readonly settings: TestSettings
   readonly seed: number
   readonly requests: readonly PlannedRequest[]
@@ -58,7 +61,7 @@ export interface TestPlan {
 export const defaultWallStartMicros = 1_893_456_000_000_000
 
 /** @throws RangeError for settings that do not fit together */
-export function drawPlan(settings: TestSettings, seed: number): TestPlan {
+export function drawPlan(settings: TestSettings, seed: number): SystemTestPlan {
   const { rate, timeLimitSeconds, concurrency } = settings
   if (rate * timeLimitSeconds > maxRequests)
     throw new RangeError(
@@ -95,10 +98,10 @@ export function drawPlan(settings: TestSettings, seed: number): TestPlan {
   }
 }
 
-export function faultsOf({ faults, settings }: TestPlan): TestFault[] {
+export function faultsOf({ faults, settings }: SystemTestPlan): TestFault[] {
   return faults.map((spec) => parseTestFault(spec, settings.nodeIds))
 }
 
-export function withoutFaults(plan: TestPlan): TestPlan {
+export function withoutFaults(plan: SystemTestPlan): SystemTestPlan {
   return { ...plan, settings: { ...plan.settings, randomFaults: [], faults: [] }, faults: [] }
 }

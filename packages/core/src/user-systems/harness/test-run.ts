@@ -27,7 +27,6 @@ import { isClient, type Message, parseLine } from './message.ts'
 import { maxFailoverMicros, minorityOutagesOf } from './minority-outages.ts'
 import { type NodeContext, NodeUnderTest } from './node-under-test.ts'
 import { Operator } from './operator.ts'
-import type { TestPlan } from './plan.ts'
 import { replicasKeepEntries } from './replica-facts.ts'
 import { RestoredData } from './restored-data.ts'
 import { inAnyOrderOfSenders } from './resume-order.ts'
@@ -37,7 +36,8 @@ import { hostsOf, workloadNamed } from './settings.ts'
 import { Shutdowns } from './shutdowns.ts'
 import { awaitStalledRequests, hasStalledRequests } from './stalled-requests.ts'
 import { StartUp } from './start-up.ts'
-import { Supervisor, stopsCrashing } from './supervisor.ts'
+import { SystemSupervisor, stopsCrashing } from './system-supervisor.ts'
+import type { SystemTestPlan } from './system-test-plan.ts'
 import { parseTestFault, requestsIn, waitsForFirstStart } from './test-fault.ts'
 import { TestNetwork } from './test-network.ts'
 import { TestTrace } from './test-trace.ts'
@@ -93,7 +93,7 @@ const maxInFlightBytes = 512 << 20
  */
 export class TestRun {
   /** Once the nodes are ready, it lacks the requests that they do not support, if it may skip them. */
-  plan: TestPlan
+  plan: SystemTestPlan
   readonly workload: Workload
   readonly timeline = new Timeline()
   readonly trace = new TestTrace(this.timeline)
@@ -102,7 +102,7 @@ export class TestRun {
   readonly injector: FaultInjector
   readonly operator: Operator
   /** @internal */
-  readonly supervisor: Supervisor
+  readonly supervisor: SystemSupervisor
   /** @internal */
   readonly restored = new RestoredData(this.timeline, this.trace)
   readonly quorums: CommitQuorums
@@ -140,7 +140,7 @@ export class TestRun {
   readonly #shutdowns: Shutdowns
   readonly #startUp: StartUp
 
-  constructor(plan: TestPlan, options: RunOptions) {
+  constructor(plan: SystemTestPlan, options: RunOptions) {
     const { settings } = plan
     const { timeline, trace } = this
     const random = new Random(plan.seed)
@@ -192,9 +192,9 @@ export class TestRun {
     })
   }
 
-  #newSupervisor(): Supervisor {
+  #newSupervisor(): SystemSupervisor {
     const { timeline, trace, nodes, plan } = this
-    return new Supervisor({
+    return new SystemSupervisor({
       settings: plan.settings,
       timeline,
       trace,

@@ -12,7 +12,7 @@ import {
 } from '../protocol/lockstep.ts'
 import { delayName } from './delays.ts'
 import type { NodeProcess, NodeUnderTest } from './node-under-test.ts'
-import { defaultWallStartMicros, faultsOf, type TestPlan } from './plan.ts'
+import { defaultWallStartMicros, faultsOf, type SystemTestPlan } from './system-test-plan.ts'
 import { needsDisk } from './test-fault.ts'
 import { type RunListeners, TestRun } from './test-run.ts'
 import type { Timer } from './timeline.ts'
@@ -39,7 +39,7 @@ const maxFileCalls = 16
  * @throws EscapedAdapter
  */
 export async function runInVirtualTime(
-  plan: TestPlan,
+  plan: SystemTestPlan,
   program: LockstepProgram,
   options: VirtualOptions = {},
 ): Promise<TestRun> {

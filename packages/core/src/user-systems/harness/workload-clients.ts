@@ -10,8 +10,8 @@ import type { Client, HistoryEvent, Invocation, Workload } from '../protocol/wor
 import { type ClientCalls, ConnectionRefused, type Outcome } from './client-calls.ts'
 import { withoutLateReplies } from './late-replies.ts'
 import { excerptOf } from './message.ts'
-import type { PlannedRequest } from './plan.ts'
 import { hostsOf, type TestSettings } from './settings.ts'
+import type { PlannedRequest } from './system-test-plan.ts'
 import type { TestTrace } from './test-trace.ts'
 import type { Timeline } from './timeline.ts'
 

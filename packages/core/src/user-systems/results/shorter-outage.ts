@@ -1,9 +1,9 @@
 import type { Micros } from '../../model/index.ts'
-import { faultsOf, type TestPlan } from '../harness/plan.ts'
+import { faultsOf, type SystemTestPlan } from '../harness/system-test-plan.ts'
 import { earliestMicros, formatTestFault, isOutage, type TestFault } from '../harness/test-fault.ts'
 
 /** The plan's longest outage, and how much of it lies before the plan's end. */
-export function mainOutageOf(plan: TestPlan) {
+export function mainOutageOf(plan: SystemTestPlan) {
   const lengthOf = (fault: TestFault) =>
     Math.min(
       fault.forMicros ?? 0,
@@ -16,7 +16,7 @@ export function mainOutageOf(plan: TestPlan) {
 }
 
 /** The plan with time passing faster during its longest outage, so that the outage lasts this long. */
-export function withShorterOutage(plan: TestPlan, micros: Micros): TestPlan {
+export function withShorterOutage(plan: SystemTestPlan, micros: Micros): SystemTestPlan {
   const outage = mainOutageOf(plan)
   if (!outage) return plan
   const savedShare = 1 - micros / outage.micros

@@ -4,8 +4,8 @@ import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { type Delays, delayKinds, parseDelayName } from '../harness/delays.ts'
 import { minLongOutageMicros } from '../harness/minority-outages.ts'
-import { faultsOf, type PlannedRequest, type TestPlan } from '../harness/plan.ts'
 import { mayReorder, type TestSettings } from '../harness/settings.ts'
+import { faultsOf, type PlannedRequest, type SystemTestPlan } from '../harness/system-test-plan.ts'
 import {
   earliestMicros,
   faultNodes,
@@ -63,7 +63,7 @@ const gentlerModels: {
 }
 
 /** Runs a plan. It gives `abandoned` for a run that takes far too long, and undefined once there is no time for more. */
-type Attempt = (plan: TestPlan) => Promise<TestRun | 'abandoned' | undefined>
+type Attempt = (plan: SystemTestPlan) => Promise<TestRun | 'abandoned' | undefined>
 
 /** The end of a shrunk run is moved to this long after its last request or fault, if it still fails then. */
 const tailMicros = microsPerSecond
@@ -103,7 +103,7 @@ class Shrinker {
   }
 
   /** A failure that has come before the second look needs none, and each attempt that holds would wait for it. */
-  get #plan(): TestPlan {
+  get #plan(): SystemTestPlan {
     const { plan, finalRounds } = this.best.run
     const { looksAgain: _, ...shorter } = plan
     return finalRounds.heldMicros === undefined ? shorter : plan
@@ -183,7 +183,7 @@ class Shrinker {
    * @param keepsRequests whether to try each length also with the requests at their old times
    */
   async #shortenOutage(precision: number, keepsRequests = false): Promise<void> {
-    const lengthOf = (plan: TestPlan) => mainOutageOf(plan)?.micros ?? 0
+    const lengthOf = (plan: SystemTestPlan) => mainOutageOf(plan)?.micros ?? 0
     this.#hadLongOutage ||= lengthOf(this.#plan) >= minLongOutageMicros
     for (let holds = 0; this.#hadLongOutage && !this.isOutOfTime; ) {
       const fails = lengthOf(this.#plan)
@@ -253,7 +253,7 @@ class Shrinker {
 
   async #minimize<T>(
     items: readonly T[],
-    changeOf: (kept: readonly T[]) => Partial<TestPlan>,
+    changeOf: (kept: readonly T[]) => Partial<SystemTestPlan>,
   ): Promise<void> {
     const search = new DeltaDebugger(items)
     while (!search.over && !this.isOutOfTime)
@@ -261,7 +261,7 @@ class Shrinker {
   }
 
   /** @returns whether the plan is smaller with this change, and still fails */
-  async #try(change: Partial<TestPlan>): Promise<boolean> {
+  async #try(change: Partial<SystemTestPlan>): Promise<boolean> {
     const plan = { ...this.#plan, ...change }
     const { requests, faults, endMicros } = this.#plan
     const isSmaller =
@@ -271,7 +271,7 @@ class Shrinker {
     return isSmaller && (await this.#fails(plan))
   }
 
-  async #fails(plan: TestPlan): Promise<boolean> {
+  async #fails(plan: SystemTestPlan): Promise<boolean> {
     if (this.isOutOfTime) return false
     const key = keyOf(plan)
     // Any other plan that has run either holds, or has been improved on.
@@ -281,7 +281,7 @@ class Shrinker {
   }
 
   /** A plan that fails in the same way becomes the best one. */
-  async #failsInRun(plan: TestPlan): Promise<boolean> {
+  async #failsInRun(plan: SystemTestPlan): Promise<boolean> {
     const run = await this.#attempt(plan)
     this.isOutOfTime = !run
     if (!run) return false
@@ -296,7 +296,7 @@ class Shrinker {
 }
 
 /** A request may contain a bigint, which `fingerprint` cannot serialize. */
-function keyOf(plan: TestPlan): string {
+function keyOf(plan: SystemTestPlan): string {
   return fingerprint(canonicalText(plan as unknown as Json))
 }
 
@@ -320,7 +320,7 @@ export function operationsInEvidence(checked: CheckedRun): Operation[] {
 }
 
 /** Drops what comes after the violation. Requests get their actual start times, so that removing one does not move the next. */
-function cutAtViolation(failing: CheckedRun): Partial<TestPlan> {
+function cutAtViolation(failing: CheckedRun): Partial<SystemTestPlan> {
   const { plan, timeline, clients } = failing.run
   const times = evidenceOf(failing).map(({ timeMicros }) => timeMicros)
   const atMicros = times.length > 0 ? maxOf(times, 0) : timeline.testMicros
@@ -374,12 +374,12 @@ function requestsOnSameKeys(failing: CheckedRun): readonly PlannedRequest[] {
   )
 }
 
-function earlyEndOf(plan: TestPlan): Micros {
+function earlyEndOf(plan: SystemTestPlan): Micros {
   // An earlier end must not cut a fault short, or the plan would say more than happens.
   const ends = faultsOf(plan).map((fault) => earliestMicros(fault) + (fault.forMicros ?? 0))
   return Math.min(plan.endMicros, maxOf(ends, plan.requests.at(-1)?.atMicros ?? 0) + tailMicros)
 }
 
-function startOf(spec: string, { settings }: TestPlan): Micros {
+function startOf(spec: string, { settings }: SystemTestPlan): Micros {
   return earliestMicros(parseTestFault(spec, settings.nodeIds))
 }

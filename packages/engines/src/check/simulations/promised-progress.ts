@@ -27,7 +27,7 @@ export class PromisedProgress {
    * @param property the liveness property that it has missed, if that is known
    */
   isDue(experiment: Experiment, property?: string): boolean {
-    const { plan, faults, world, decided } = experiment
+    const { plan, faults, world: simulator, decided } = experiment
     const { protocol, byzantine, nodes, network } = plan
     // The declaration has no bound on delays, and fixed timeouts may be shorter than a round trip around the world.
     if (network.name === 'wan' && !protocol.defaultParameters && protocol.shape !== 'chain')
@@ -40,7 +40,7 @@ export class PromisedProgress {
     const faulty = isOwn ? faultyAfterCrash(protocol, nodes, failed) : failed
     // A node without its values on disk recovers them from the others, so enough of those must keep running.
     if (!recovers && !tolerates(protocol, nodes, faulty)) return false
-    const absent = world.hosts.filter(({ node, self }) => !node || byzantine.has(self))
+    const absent = simulator.hosts.filter(({ node, self }) => !node || byzantine.has(self))
     const missing = absent.map(({ self }) => self)
     if (assumptionBrokenBy(protocol, nodes, missing, plan.parameters)) return false
     const { eventually } = protocol
@@ -54,7 +54,7 @@ export class PromisedProgress {
       // or its crash has cut the broadcast of the decision short.
       (protocol.shape === 'decision' &&
         !hasLostWithSender(experiment) &&
-        [...world.correct().keys()].some((node) => decided.has(node)) &&
+        [...simulator.correct().keys()].some((node) => decided.has(node)) &&
         absent.every(({ self }) => byzantine.has(self) || models[self] === 'stop'))
     if (absent.length === 0 || isPromised) return true
     return !this.#isNeeded(plan, missing)

@@ -12,17 +12,17 @@ export class SeenFaults {
   }
 
   /** Call it before the run's first event. */
-  watch({ plan, world }: Experiment): void {
+  watch({ plan, world: simulator }: Experiment): void {
     if (hasDelayBound(plan.protocol) || this.#seen.has('delay')) return
-    world.deliveryListeners.push((to, from) => {
+    simulator.deliveryListeners.push((to, from) => {
       if (from !== to) this.#seen.add('delay')
     })
   }
 
   /** Call it when the run has stopped. The run must have collected evidence. */
   add(experiment: Experiment): void {
-    const { plan, world, faults } = experiment
-    const { hosts, observers, nowMicros } = world
+    const { plan, world: simulator, faults } = experiment
+    const { hosts, observers, nowMicros } = simulator
     const { injected } = faults
     const hits = injected.flatMap(({ action, nodes }) => (nodes.length > 0 ? [action] : []))
     const happened: { readonly [kind in DeclaredFault]?: boolean } = {
@@ -41,6 +41,6 @@ export class SeenFaults {
     }
     for (const [kind, isSeen] of Object.entries(happened))
       if (isSeen) this.#seen.add(kind as DeclaredFault)
-    for (const kind of world.transmission.seen?.until(nowMicros) ?? []) this.#seen.add(kind)
+    for (const kind of simulator.transmission.seen?.until(nowMicros) ?? []) this.#seen.add(kind)
   }
 }

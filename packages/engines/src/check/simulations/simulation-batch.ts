@@ -230,11 +230,11 @@ export class SimulationBatch {
   }
 
   #end(experiment: Experiment): void {
-    const { world } = experiment
-    const isCutShort = !experiment.isOver || world.backlog.storm !== undefined
+    const { world: simulator } = experiment
+    const isCutShort = !experiment.isOver || simulator.backlog.storm !== undefined
     this.#runs += 1
     if (isCutShort) this.#cutShort += 1
-    this.#events += world.trace.length
+    this.#events += simulator.trace.length
     this.#work += workOf(experiment)
     this.#seen.add(experiment)
     for (const { name, reached } of experiment.evidence?.report() ?? [])
@@ -292,20 +292,20 @@ export class SimulationBatch {
     if (property) this.#failure = failedRun(shorter, property)
   }
 
-  #noteProgress({ plan, world, decisions }: Experiment): void {
-    if (decisions !== this.#progress.decisions || world.nowMicros < faultsEndOf(plan))
-      this.#progress = { decisions, events: world.trace.length }
+  #noteProgress({ plan, world: simulator, decisions }: Experiment): void {
+    if (decisions !== this.#progress.decisions || simulator.nowMicros < faultsEndOf(plan))
+      this.#progress = { decisions, events: simulator.trace.length }
   }
 
   #stormIn(experiment: Experiment): MessageStorm | undefined {
-    const { plan, world, isOver } = experiment
+    const { plan, world: simulator, isOver } = experiment
     // Where messages take no time, a protocol that never rests has a huge number of events between two requests.
     if (delayPatternOf(plan.synchrony)) return undefined
     const { shape, requests } = plan.protocol
-    const events = world.trace.length - this.#progress.events
-    const backlog = world.backlog.storm ?? world.backlog.summary()
+    const events = simulator.trace.length - this.#progress.events
+    const backlog = simulator.backlog.storm ?? simulator.backlog.summary()
     // Chaos draws its faults from the length of the run.
-    const scenario = isOver || plan.chaos ? plan.scenario : scenarioFor(plan, world.nowMicros)
+    const scenario = isOver || plan.chaos ? plan.scenario : scenarioFor(plan, simulator.nowMicros)
     const mustDecide = shape === 'decision' || (shape === 'log' && requests.write)
     // Such a run would take too long to reach the time bound of liveness.
     const isStalled = mustDecide && events >= stormEventsPerNode * plan.nodes
@@ -334,13 +334,13 @@ export class SimulationBatch {
 
   /** Only a chaos run goes on by itself until a stall is decided. */
   #extendIfStalled(experiment: Experiment, { properties }: RunReport): void {
-    const { plan, world } = experiment
+    const { plan, world: simulator } = experiment
     const isStalled = properties.some(({ kind, undecided }) => kind === 'liveness' && undecided)
     const boundMicros = progressBoundOf(plan)
     const isLongEnough =
       plan.endMicros >= faultsEndOf(plan) + boundMicros + 1_000_000 && !plan.until
     if (!isStalled || plan.chaos || isLongEnough || !this.#promised.isDue(experiment)) return
-    const seconds = Math.ceil((world.nowMicros + boundMicros) / 1_000_000) + 1
+    const seconds = Math.ceil((simulator.nowMicros + boundMicros) / 1_000_000) + 1
     this.#begin(() => scenarioFor(plan, seconds * 1_000_000))
   }
 }
@@ -352,13 +352,13 @@ function safetyOf(experiment: Experiment): RunReport {
 }
 
 function failedRun(experiment: Experiment, property: PropertyReport): FailedRun {
-  const { plan, world } = experiment
+  const { plan, world: simulator } = experiment
   // Shrinking follows a run's main violation, so the scenario must not check another one that comes first.
   const isMain = mainViolation(experiment.properties())?.name === property.name
   return {
     scenario: isMain ? plan.scenario : { ...plan.scenario, properties: [property.name] },
     property,
-    workPerEvent: workOf(experiment) / Math.max(1, world.trace.length),
+    workPerEvent: workOf(experiment) / Math.max(1, simulator.trace.length),
   }
 }
 
@@ -373,6 +373,6 @@ function scenarioUntilNow(experiment: Experiment): Scenario {
   return { ...explicitScenario(experiment), for: formatDuration(endMicros) }
 }
 
-function workOf({ world }: Experiment): number {
-  return world.trace.length + world.transmission.bytes / bytesPerWork
+function workOf({ world: simulator }: Experiment): number {
+  return simulator.trace.length + simulator.transmission.bytes / bytesPerWork
 }

@@ -97,7 +97,7 @@ export async function trialsFor(
   const { subject } = await prepareCheck(probe, userSettings(declaration), () => {})
   if (!subject.deep) throw new Error('the probe has no deep search')
   const trials: TrialTask[] = []
-  for (const trial of trialsOf({ ...subject.deep.plan, seed: 1 }))
+  for (const trial of trialsOf({ ...subject.deep.inputs, seed: 1 }))
     if (trials.push({ ...trial, protocol: probe.name, steps }) === count) break
   return trials
 }

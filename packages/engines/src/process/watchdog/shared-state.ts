@@ -11,5 +11,5 @@ export const cells = {
 } as const
 
 export interface WatchdogData extends Omit<JobWatch, 'limitSeconds'> {
-  readonly supervisorFd: number | undefined
+  readonly parentFd: number | undefined
 }

@@ -18,9 +18,9 @@ export class WatchdogLink {
   #onAnswer = () => {}
 
   /** Resolves when the watchdog is watching. */
-  begin(supervisorFd?: number): Promise<void> {
+  begin(parentFd?: number): Promise<void> {
     this.#watching ??= new Promise((resolve) => {
-      const worker = this.#worker ?? this.#startWorker(supervisorFd)
+      const worker = this.#worker ?? this.#startWorker(parentFd)
       if (worker.threadId === -1) return resolve()
       worker.ref()
       this.#onAnswer = () => {
@@ -38,10 +38,10 @@ export class WatchdogLink {
     Atomics.store(this.state, cells.hasThreads, 0)
   }
 
-  #startWorker(supervisorFd: number | undefined): Worker {
+  #startWorker(parentFd: number | undefined): Worker {
     // A process that Quorate starts has the flags from the beginning, since a change invalidates the compile cache.
     for (const flag of interruptibleLoops) setFlagsFromString(flag)
-    const workerData: WatchdogData = { probeKey: this.probeKey, state: this.state, supervisorFd }
+    const workerData: WatchdogData = { probeKey: this.probeKey, state: this.state, parentFd }
     const file = workerFile('watchdog-worker', import.meta.url)
     // The thread must not run the modules that `NODE_OPTIONS` preloads.
     const env = { ...process.env, NODE_OPTIONS: '' }

@@ -11,7 +11,7 @@ import { type InspectedThread, inspectThreads } from './inspected-thread.ts'
 import { cells, type WatchdogData } from './shared-state.ts'
 import { type Surroundings, ThreadWatch } from './thread-watch.ts'
 
-const { probeKey, state, supervisorFd } = workerData as WatchdogData
+const { probeKey, state, parentFd } = workerData as WatchdogData
 const intervalMs = 100
 /** The owner's event loop may be blocked for this long before the watchdog looks at it. */
 const quietMs = 500
@@ -71,8 +71,8 @@ function end(): void {
 
 parentPort?.on('message', (order: 'begin' | 'end') => (order === 'begin' ? begin() : end()))
 
-if (supervisorFd !== undefined) {
-  new Socket({ fd: supervisorFd, writable: false })
+if (parentFd !== undefined) {
+  new Socket({ fd: parentFd, writable: false })
     .on('data', () => {
       surroundings.interruptedMs ??= performance.now()
     })

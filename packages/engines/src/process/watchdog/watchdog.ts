@@ -41,13 +41,13 @@ export async function withWatchdog<T>(limitSeconds: Limit, job: () => Promise<T>
 /**
  * Puts a process that does only one job under the watchdog, for the rest of its life.
  * @param onStop must end the process. It is called if code outside any stoppable part has been stopped.
- * @param supervisorFd a socket to a supervising process. Data on it means that the user has asked the job to end, so
+ * @param parentFd a socket to the parent process. Data on it means that the user has asked the job to end, so
  * code that then blocks the event loop is stopped. This process is killed when the socket closes.
  */
-export function watchProcess(limitSeconds: Limit, onStop: Stopper, supervisorFd?: number): void {
+export function watchProcess(limitSeconds: Limit, onStop: Stopper, parentFd?: number): void {
   beginJob(limitSeconds)
   stoppers.set(jobCode(), [(error) => setImmediate(onStop, error)])
-  if (supervisorFd !== undefined) void link?.begin(supervisorFd)
+  if (parentFd !== undefined) void link?.begin(parentFd)
 }
 
 /** Starts the watchdog, which a job with built-in code only can do without. Resolves when the watchdog is ready. */

@@ -2,7 +2,7 @@
  * Tells a program that cannot be loaded or started from one that fails its test. Only the second gets a verdict. The
  * decision uses what the harness has recorded, and never a program's log or the wording of an error.
  */
-import type { TestPlan, TestRun } from '@quorate/core/user-systems/index'
+import type { SystemTestPlan, TestRun } from '@quorate/core/user-systems/index'
 import { hasBegun, type SetupError } from './evidence.ts'
 import { exitError } from './exit-error.ts'
 import { unservedError } from './unserved-errors.ts'
@@ -15,7 +15,7 @@ export interface Trial {
   readonly hasStarted: boolean
   readonly signal: AbortSignal
   /** Runs a plan in virtual time. */
-  run(plan: TestPlan, mustEnd?: (run: TestRun) => boolean): Promise<TestRun>
+  run(plan: SystemTestPlan, mustEnd?: (run: TestRun) => boolean): Promise<TestRun>
   /** Starts one node in real time. */
   exitsWithoutInput(withinMs: number): Promise<boolean>
 }
@@ -71,7 +71,10 @@ async function failsAtEveryStart(failed: TestRun, trial: Trial): Promise<boolean
 }
 
 /** Plans for the next seeds. They also have no delays, so that a node's asynchronous start ends before its first message. */
-function plansWithoutFaults({ delays: _delays, ...plan }: TestPlan, length: number): TestPlan[] {
+function plansWithoutFaults(
+  { delays: _delays, ...plan }: SystemTestPlan,
+  length: number,
+): SystemTestPlan[] {
   const seeds = Array.from({ length }, (_, index) => plan.seed + index + 1)
   return seeds.map((seed) => ({ ...plan, seed, faults: [] }))
 }

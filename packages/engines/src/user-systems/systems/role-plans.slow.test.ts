@@ -1,5 +1,5 @@
 import { faultNodes } from '@quorate/core/user-systems/harness/test-fault'
-import { parseTestFault, type TestPlan } from '@quorate/core/user-systems/index'
+import { parseTestFault, type SystemTestPlan } from '@quorate/core/user-systems/index'
 import { expect, test } from 'vitest'
 import { optionWarnings } from '../option-warnings.ts'
 import type { TestOptions } from '../test-options.ts'
@@ -15,7 +15,7 @@ async function plansWith(members: string, options: TestOptions = {}) {
   return { planOf, plans: indexes.map((index) => planOf(index, true)) }
 }
 
-const faultsLike = (plans: readonly TestPlan[], pattern: RegExp) =>
+const faultsLike = (plans: readonly SystemTestPlan[], pattern: RegExp) =>
   plans.flatMap(({ faults }) => faults.filter((spec) => pattern.test(spec)))
 
 const withRedis = (members = '') =>
@@ -54,7 +54,7 @@ test("a list of faults with shutdown gets a warning for a role with crashes: 'st
 })
 
 /** Each fault of these plans, with the hosts that it names. Those of a partition are the hosts on its first side. */
-function faultsIn(plans: readonly TestPlan[]) {
+function faultsIn(plans: readonly SystemTestPlan[]) {
   return plans.flatMap(({ faults, settings }) =>
     faults.map((spec) => {
       const fault = parseTestFault(spec, settings.nodeIds)
@@ -65,7 +65,7 @@ function faultsIn(plans: readonly TestPlan[]) {
   )
 }
 
-function expectEachFault(plans: readonly TestPlan[], roles: readonly (readonly number[])[]) {
+function expectEachFault(plans: readonly SystemTestPlan[], roles: readonly (readonly number[])[]) {
   for (const role of roles) {
     const own = faultsIn(plans).filter(({ nodes }) => nodes.some((node) => role.includes(node)))
     const kinds = own.map(({ kind, seconds }) => (seconds >= 150 ? `long ${kind}` : kind))

@@ -15,7 +15,10 @@ import {
   type Type,
   type Violation,
 } from '@quorate/core/model'
-import type { ScriptedHost, ScriptedWorld } from '@quorate/core/simulator/scripted/scripted-host'
+import type {
+  ScriptedEnvironment,
+  ScriptedHost,
+} from '@quorate/core/simulator/scripted/scripted-host'
 import { ScriptedNodes } from '@quorate/core/simulator/scripted/scripted-nodes'
 import { IdealSignatures } from '@quorate/core/simulator/signatures'
 import { errorText } from '../../error-text.ts'
@@ -33,7 +36,7 @@ interface ClusterOptions<Node extends AnyNode, Message> {
   readonly emptyMachine?: () => StateMachine
   /** For a protocol that needs more of its host, such as stakes or mining. */
   readonly createHost?: (
-    world: ScriptedWorld<Message, unknown>,
+    environment: ScriptedEnvironment<Message, unknown>,
     self: NodeId,
   ) => ClusterHost<Node, Message>
 }

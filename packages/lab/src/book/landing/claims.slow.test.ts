@@ -168,7 +168,7 @@ test('scene 9: only a longer branch is followed, and with most of the power Sam 
     expect(race.isAdopted).toBe(race.isPublished && race.isAhead)
     expect(narration.includes('Ann has lost')).toBe(race.isAdopted && race.hasGoods)
     expect(offered).toContain('race')
-    if (race.setting.share < 0.5) return
+    if (race.config.share < 0.5) return
     expect(narration).not.toContain('hardly')
     if (race.isPublished && !race.isAdopted) expect(narration).toMatch(/too early|in the end/)
   })

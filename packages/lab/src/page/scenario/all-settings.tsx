@@ -7,7 +7,7 @@ import {
   settings as table,
 } from '@quorate/core/settings'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { Setting as GivenSetting } from '../../setting-texts.ts'
+import type { SettingText as GivenSetting } from '../../setting-texts.ts'
 import type { Edits } from '../../state/edits.ts'
 
 /** A form with every scenario setting, named as on the command line. */

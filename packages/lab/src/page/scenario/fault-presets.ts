@@ -2,13 +2,13 @@ import { nodeName } from '@quorate/core/model/roles'
 import type { RecordedProtocol } from '@quorate/core/recording'
 import { formatDuration } from '@quorate/core/simulator/faults/units'
 import { exampleCoin } from '../../example-coin.ts'
-import { fragmentOf, type Setting } from '../../setting-texts.ts'
+import { fragmentOf, type SettingText } from '../../setting-texts.ts'
 import { inWords } from '../../state/catalogue.ts'
 
 /** A choice of faults: its text in the scenario's sentence, and its settings. */
 export interface FaultPreset {
   readonly text: string
-  readonly settings: readonly Setting[]
+  readonly settings: readonly SettingText[]
 }
 
 /** The settings that specify faults. */
@@ -80,7 +80,10 @@ function timesOf({ name, shape, blockIntervalMicros }: Parameters<typeof faultPr
 }
 
 /** Describes the faults in these settings. */
-export function faultsText(settings: readonly Setting[], known: readonly FaultPreset[]): string {
+export function faultsText(
+  settings: readonly SettingText[],
+  known: readonly FaultPreset[],
+): string {
   const here = faultsIn(settings)
   const same = known.find((preset) => fragmentOf(faultsIn(preset.settings)) === fragmentOf(here))
   if (same) return same.text
@@ -88,14 +91,14 @@ export function faultsText(settings: readonly Setting[], known: readonly FaultPr
   return here.length === 1 ? 'one thing breaks' : `${here.length} things break`
 }
 
-function faultsIn(settings: readonly Setting[]): Setting[] {
+function faultsIn(settings: readonly SettingText[]): SettingText[] {
   return settings.filter(([name]) => faultSettings.includes(name) && name !== 'allow-excess-faults')
 }
 
 /** Replaces the faults in these settings with a preset. */
 export function withFaultPreset(
-  settings: readonly Setting[],
+  settings: readonly SettingText[],
   preset: FaultPreset,
-): readonly Setting[] {
+): readonly SettingText[] {
   return [...settings.filter(([name]) => !faultSettings.includes(name)), ...preset.settings]
 }

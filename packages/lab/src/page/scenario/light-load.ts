@@ -1,6 +1,6 @@
 import type { RecordedProtocol } from '@quorate/core/recording'
 import { exampleCoin } from '../../example-coin.ts'
-import { type Setting, settingsOf } from '../../setting-texts.ts'
+import { type SettingText, settingsOf } from '../../setting-texts.ts'
 
 const lightLoad: { readonly [shape in RecordedProtocol['shape']]: string } = {
   log: 'network=wan&clients=2&reads=0&think-time=250ms&for=10s',
@@ -20,7 +20,10 @@ const stakeChains = new Map([
 ])
 
 /** Settings with a load that is light enough to watch. The command line's defaults apply full load. */
-export function lightLoadSettings(variant: string, shape: RecordedProtocol['shape']): Setting[] {
+export function lightLoadSettings(
+  variant: string,
+  shape: RecordedProtocol['shape'],
+): SettingText[] {
   const [name = ''] = variant.split('+')
   return settingsOf(stakeChains.get(name) ?? lightLoad[shape])
 }
@@ -29,9 +32,9 @@ export function lightLoadSettings(variant: string, shape: RecordedProtocol['shap
  * A new protocol gets new settings, because the old faults and parameters may not apply. A planted bug
  * needs chaos to show up.
  */
-export function firstSettings(variant: string, shape: RecordedProtocol['shape']): Setting[] {
+export function firstSettings(variant: string, shape: RecordedProtocol['shape']): SettingText[] {
   if (variant === exampleCoin.name) return [['protocol', variant], ...exampleCoin.settings]
-  const rest: Setting[] = variant.includes('+')
+  const rest: SettingText[] = variant.includes('+')
     ? [['chaos', '']]
     : lightLoadSettings(variant, shape)
   return [['protocol', variant], ...rest]

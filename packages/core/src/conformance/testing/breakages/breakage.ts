@@ -1,5 +1,5 @@
 import type { AnyNode, AnyNodeClass, Host } from '../../../model/index.ts'
-import type { HostUnderTest, Setting } from '../host-under-test.ts'
+import type { HostConfig, HostUnderTest } from '../host-under-test.ts'
 import { simulatedHost } from '../simulated-host.ts'
 
 export type AnyHost = Host<unknown, unknown, string>
@@ -13,15 +13,15 @@ export interface Breakage {
   readonly host: HostUnderTest
 }
 
-/** The simulator, running a different class or setting from the one that it was given. */
+/** The simulator, running a different class or configuration from the one that it was given. */
 export function simulatorWith(
   classOf: (nodeClass: AnyNodeClass) => AnyNodeClass,
-  settingOf: (setting: Setting) => Setting = (setting) => setting,
+  configOf: (config: HostConfig) => HostConfig = (config) => config,
 ): HostUnderTest {
   return {
     ...simulatedHost,
-    start: (nodeClass, setting, listener) =>
-      simulatedHost.start(classOf(nodeClass), settingOf(setting), listener),
+    start: (nodeClass, config, listener) =>
+      simulatedHost.start(classOf(nodeClass), configOf(config), listener),
   }
 }
 

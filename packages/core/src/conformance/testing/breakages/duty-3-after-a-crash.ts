@@ -166,8 +166,8 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     detectedBy: ['lets a node that is down do nothing, and keeps nothing for it'],
     host: {
       ...simulatedHost,
-      async start(nodeClass, setting, listener) {
-        const system = await simulatedHost.start(nodeClass, setting, listener)
+      async start(nodeClass, config, listener) {
+        const system = await simulatedHost.start(nodeClass, config, listener)
         const waiting: (() => void | Promise<void>)[] = []
         return {
           ...system,

@@ -53,7 +53,7 @@ export const breakagesOfDuty6: readonly Breakage[] = [
     ],
     host: simulatorWith(
       (nodeClass) => nodeClass,
-      (setting) => ({ ...setting, passing: 'reference' }),
+      (config) => ({ ...config, passing: 'reference' }),
     ),
   },
   {
@@ -61,10 +61,8 @@ export const breakagesOfDuty6: readonly Breakage[] = [
     detectedBy: ['gives the same run by reference, frozen and encoded'],
     host: simulatorWith(
       (nodeClass) => nodeClass,
-      (setting) =>
-        setting.passing === 'encoded'
-          ? { ...setting, linkMicros: setting.linkMicros + 1 }
-          : setting,
+      (config) =>
+        config.passing === 'encoded' ? { ...config, linkMicros: config.linkMicros + 1 } : config,
     ),
   },
 ]

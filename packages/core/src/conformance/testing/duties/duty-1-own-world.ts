@@ -2,7 +2,7 @@ import { sha256 } from '../../../base/sha256.ts'
 import type { NodeId } from '../../../model/index.ts'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
 import type { ProbeTimer } from '../probe.protocol.ts'
-import { defaultSetting, mustEqual, mustHold, shortMicros, Trial } from '../trial.ts'
+import { defaultHostConfig, mustEqual, mustHold, shortMicros, Trial } from '../trial.ts'
 
 /** The difficulty of Bitcoin's regtest network, at which a block takes two hashes on average. */
 const easiest = 0x207fffff
@@ -10,7 +10,7 @@ const easiest = 0x207fffff
 const noCancel = { cancels: false } as const
 
 async function identity(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     for (const node of [0, 1, 2]) await trial.perform(node, { kind: 'look' })
     for (const node of [0, 1, 2]) {
       await trial.until(`node ${node} looks`, () => trial.observations(node, 'looked').length > 0)
@@ -25,7 +25,7 @@ async function identity(host: HostUnderTest): Promise<void> {
 }
 
 async function oneTimeAStep(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     for (let round = 1; round <= 10; round += 1) {
       await trial.perform(0, { kind: 'look' })
       await trial.until('node 0 looks', () => trial.observations(0, 'looked').length === round)
@@ -41,7 +41,7 @@ async function oneTimeAStep(host: HostUnderTest): Promise<void> {
 }
 
 async function timersAreDue(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const delayMicros = 20_000
     await trial.perform(0, { kind: 'setTimer', timer: 'first', delayMicros, ...noCancel })
     const fired = () => trial.observations(0, 'fired')
@@ -55,7 +55,7 @@ async function timersAreDue(host: HostUnderTest): Promise<void> {
 }
 
 async function timersMove(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const delayMicros = 60_000
     // Reset the timer repeatedly before it is due, and then let it fire.
     for (let i = 0; i < 6; i += 1) {
@@ -81,7 +81,7 @@ async function timersMove(host: HostUnderTest): Promise<void> {
 }
 
 async function cancelledTimers(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const delayMicros = 20_000
     const set = (timer: ProbeTimer) =>
       ({ kind: 'setTimer', timer, delayMicros, ...noCancel }) as const
@@ -101,7 +101,7 @@ async function cancelledTimers(host: HostUnderTest): Promise<void> {
 }
 
 async function undeclaredTimers(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     await trial.perform(0, { kind: 'setUndeclaredTimer' })
     const tried = (kind: 'prevented' | 'allowed') => trial.observations(0, kind).length
     await trial.until('it is tried', () => tried('prevented') + tried('allowed') > 0)
@@ -111,7 +111,7 @@ async function undeclaredTimers(host: HostUnderTest): Promise<void> {
 
 /** Both timers of a paused node are due when it resumes, and the first to fire cancels the other. */
 async function cancelledAfterAPause(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const set = (timer: ProbeTimer, delayMicros: number) =>
       ({ kind: 'setTimer', timer, delayMicros, cancels: true }) as const
     await trial.perform(0, set('first', 20_000), set('second', 21_000))
@@ -129,7 +129,7 @@ async function cancelledAfterAPause(host: HostUnderTest): Promise<void> {
 }
 
 async function chance(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const nodes: NodeId[] = [0, 1, 2]
     for (const node of nodes) await trial.perform(node, { kind: 'look' }, { kind: 'look' })
     for (const node of nodes) {
@@ -146,7 +146,7 @@ async function chance(host: HostUnderTest): Promise<void> {
 }
 
 async function oracles(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const content = Uint8Array.of(1, 2, 3)
     await trial.perform(1, { kind: 'hash', content }, { kind: 'sign', content })
     await trial.until('the signature arrives', () => trial.observations(0, 'verified').length > 0)
@@ -158,7 +158,7 @@ async function oracles(host: HostUnderTest): Promise<void> {
 }
 
 async function work(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     await trial.pass(shortMicros)
     await trial.perform(1, { kind: 'mine', nBits: easiest })
     await trial.until('two blocks', () => trial.observations(1, 'mined').length >= 2)
@@ -180,7 +180,7 @@ async function work(host: HostUnderTest): Promise<void> {
 async function sameSeed(host: HostUnderTest): Promise<void> {
   const logOf = async (seed: number): Promise<string> => {
     let log = ''
-    await Trial.run(host, { ...defaultSetting, seed, syncMicros: 2_000 }, async (trial) => {
+    await Trial.run(host, { ...defaultHostConfig, seed, syncMicros: 2_000 }, async (trial) => {
       for (let round = 0; round < 30; round += 1) {
         const node = round % 3
         const to = (node + 1) % 3

@@ -2,7 +2,7 @@ import { Random } from '../../../base/random.ts'
 import type { RequestId } from '../../../model/index.ts'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
 import {
-  defaultSetting,
+  defaultHostConfig,
   longMicros,
   mustEqual,
   mustHold,
@@ -95,7 +95,7 @@ async function eagerlyAtOnce(host: HostUnderTest): Promise<void> {
 }
 
 async function positionsInOrder(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, { ...defaultSetting, syncMicros: 5_000 }, async (trial) => {
+  await Trial.run(host, { ...defaultHostConfig, syncMicros: 5_000 }, async (trial) => {
     const records = 30
     for (let i = 1; i <= records; i += 1) {
       await trial.perform(0, { kind: 'record', note: `r${i}` })
@@ -122,7 +122,7 @@ async function positionsInOrder(host: HostUnderTest): Promise<void> {
 /** Random records, messages, replies and crashes: whatever was sent must survive. */
 async function acknowledgedSurvives(host: HostUnderTest, seed: number): Promise<void> {
   const random = new Random(seed)
-  await Trial.run(host, { ...defaultSetting, seed, syncMicros: 4_000 }, async (trial) => {
+  await Trial.run(host, { ...defaultHostConfig, seed, syncMicros: 4_000 }, async (trial) => {
     const requests: RequestId[] = []
     const check = (): void => {
       const kept = trial.recovered(0)

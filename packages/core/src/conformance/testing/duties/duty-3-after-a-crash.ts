@@ -1,6 +1,6 @@
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
 import {
-  defaultSetting,
+  defaultHostConfig,
   longMicros,
   mustEqual,
   mustHold,
@@ -15,7 +15,7 @@ const isPrefix = (some: readonly string[], all: readonly string[]): boolean =>
   some.length <= all.length && some.every((note, i) => note === all[i])
 
 async function durableComesBack(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     for (const note of notes) await trial.perform(0, { kind: 'record', note })
     await trial.until('every record is durable', () =>
       trial.observations(0, 'durable').some(({ seen }) => seen.position === notes.length),
@@ -77,7 +77,7 @@ async function prefixComesBack(host: HostUnderTest): Promise<void> {
 }
 
 async function nothingElse(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const first = trial.observations(0, 'started')[0]?.seen
     await trial.perform(1, { kind: 'sendBytes', to: 0, content: Uint8Array.of(1, 2, 3) })
     await trial.perform(0, { kind: 'apply', command: Uint8Array.of(0, 1) })
@@ -93,7 +93,7 @@ async function nothingElse(host: HostUnderTest): Promise<void> {
 }
 
 async function timersDie(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const delayMicros = 50_000
     await trial.perform(0, { kind: 'setTimer', timer: 'first', delayMicros, cancels: false })
     await trial.perform(0, {
@@ -140,7 +140,7 @@ async function downIsDown(host: HostUnderTest): Promise<void> {
 }
 
 async function startsOnceAndFirst(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, { ...defaultSetting, syncMicros: 4_000 }, async (trial) => {
+  await Trial.run(host, { ...defaultHostConfig, syncMicros: 4_000 }, async (trial) => {
     for (let life = 0; life < 4; life += 1) {
       for (let i = 0; i < 4; i += 1) {
         await trial.perform(0, { kind: 'record', note: `${life}.${i}` })

@@ -1,7 +1,7 @@
 import type { FieldObject } from '../../../model/index.ts'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
 import { Probe } from '../probe.protocol.ts'
-import { defaultSetting, mustEqual, mustHold, Trial } from '../trial.ts'
+import { defaultHostConfig, mustEqual, mustHold, Trial } from '../trial.ts'
 
 const { state } = Probe
 
@@ -9,7 +9,7 @@ async function busyTrial(
   host: HostUnderTest,
   test: (trial: Trial) => Promise<void>,
 ): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     for (let round = 0; round < 5; round += 1) {
       await trial.perform(
         0,

@@ -1,8 +1,8 @@
-import type { DutyTest, HostUnderTest, Setting } from '../host-under-test.ts'
-import { defaultSetting, mustEqual, shortMicros, Trial } from '../trial.ts'
+import type { DutyTest, HostConfig, HostUnderTest } from '../host-under-test.ts'
+import { defaultHostConfig, mustEqual, shortMicros, Trial } from '../trial.ts'
 
 /** With zero latencies, a host is most likely to call back synchronously. */
-const instant: Setting = { ...defaultSetting, linkMicros: 0, syncMicros: 0 }
+const instant: HostConfig = { ...defaultHostConfig, linkMicros: 0, syncMicros: 0 }
 
 async function mustNotReenter(trial: Trial): Promise<void> {
   await trial.pass(shortMicros)

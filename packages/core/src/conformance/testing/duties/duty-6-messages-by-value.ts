@@ -1,7 +1,7 @@
-import type { DutyTest, HostUnderTest, Setting } from '../host-under-test.ts'
+import type { DutyTest, HostConfig, HostUnderTest } from '../host-under-test.ts'
 import { everythingSeen } from '../probe.protocol.ts'
 import {
-  defaultSetting,
+  defaultHostConfig,
   longMicros,
   mustEqual,
   mustHold,
@@ -10,10 +10,10 @@ import {
   Trial,
 } from '../trial.ts'
 
-const modes: readonly Setting['passing'][] = ['reference', 'frozen', 'encoded']
+const modes: readonly HostConfig['passing'][] = ['reference', 'frozen', 'encoded']
 
 async function asItWasSent(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     await trial.perform(0, { kind: 'sendEverything', to: 1 })
     await trial.until('it arrives', () => trial.received(1).length > 0)
     mustEqual('what arrived', trial.received(1), [everythingSeen])
@@ -22,7 +22,7 @@ async function asItWasSent(host: HostUnderTest): Promise<void> {
 
 /** A node may keep references into a message, so the host must not reuse the message's frame. */
 async function messagesStayIntact(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const contents = Array.from({ length: 20 }, (_, i) => new Uint8Array(10 + (i % 3)).fill(i))
     for (const content of contents) {
       await trial.perform(0, { kind: 'sendBytes', to: 1, content })
@@ -40,7 +40,7 @@ async function messagesStayIntact(host: HostUnderTest): Promise<void> {
 
 /** Likewise, a node may keep references into records and requests. */
 async function recordsStayIntact(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, defaultSetting, async (trial) => {
+  await Trial.run(host, defaultHostConfig, async (trial) => {
     const notes = Array.from({ length: 20 }, (_, i) => `note ${i} ${'x'.repeat(i)}`)
     for (const note of notes) await trial.perform(0, { kind: 'record', note })
     await trial.until('all are durable', () =>
@@ -56,7 +56,7 @@ async function recordsStayIntact(host: HostUnderTest): Promise<void> {
 async function sameInEveryMode(host: HostUnderTest): Promise<void> {
   const logs: string[] = []
   for (const passing of modes) {
-    await Trial.run(host, { ...defaultSetting, passing }, async (trial) => {
+    await Trial.run(host, { ...defaultHostConfig, passing }, async (trial) => {
       for (let round = 0; round < 20; round += 1) {
         await trial.perform(
           round % 3,
@@ -81,9 +81,9 @@ async function sameInEveryMode(host: HostUnderTest): Promise<void> {
  * this.
  */
 async function changesAreFound(host: HostUnderTest): Promise<void> {
-  for (const setting of [defaultSetting, slowDisk]) {
+  for (const config of [defaultHostConfig, slowDisk]) {
     for (const passing of ['frozen', 'encoded'] as const) {
-      await Trial.run(host, { ...setting, passing }, async (trial) => {
+      await Trial.run(host, { ...config, passing }, async (trial) => {
         const notes = ['a', 'b']
         // A slow disk holds the message back, and it must not change meanwhile either.
         await trial.perform(
@@ -107,7 +107,7 @@ async function changesAreFound(host: HostUnderTest): Promise<void> {
 /** Likewise, mutating a record must be detected, because the disk returns it after a crash. */
 async function changedRecordsAreFound(host: HostUnderTest): Promise<void> {
   for (const passing of ['frozen', 'encoded'] as const) {
-    await Trial.run(host, { ...defaultSetting, passing }, async (trial) => {
+    await Trial.run(host, { ...defaultHostConfig, passing }, async (trial) => {
       await trial.perform(0, { kind: 'recordList', notes: ['a', 'b'] })
       await trial.until('it is durable', () => trial.observations(0, 'durable').length > 0)
       await trial.crash(0)

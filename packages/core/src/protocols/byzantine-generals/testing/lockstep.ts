@@ -1,6 +1,9 @@
 import { Random } from '../../../base/random.ts'
 import type { Host, NodeId, Outcome, RequestId } from '../../../model/index.ts'
-import { ScriptedHost, type ScriptedWorld } from '../../../simulator/scripted/scripted-host.ts'
+import {
+  type ScriptedEnvironment,
+  ScriptedHost,
+} from '../../../simulator/scripted/scripted-host.ts'
 import type { MessageInFlight } from '../../../simulator/scripted/scripted-nodes.ts'
 import { IdealSignatures } from '../../../simulator/signatures.ts'
 import {
@@ -35,7 +38,7 @@ export class Lockstep<G extends Generals> {
     },
   ) {
     this.traitors = new Set(options.traitors)
-    const world: ScriptedWorld<GeneralsMessage, GeneralsRecord> = {
+    const environment: ScriptedEnvironment<GeneralsMessage, GeneralsRecord> = {
       nodes: Array.from({ length: options.nodes }, (_, id) => id),
       signatures: new IdealSignatures(new Random(1)),
       sent: (from, to, honest) => {
@@ -48,8 +51,9 @@ export class Lockstep<G extends Generals> {
       output: () => {},
       replied: (_, request, outcome) => this.replies.push({ request, outcome }),
     }
-    this.generals = world.nodes.map(
-      (self) => new node(new ScriptedHost(world, self), { traitors: options.m, roundMs: 100 }),
+    this.generals = environment.nodes.map(
+      (self) =>
+        new node(new ScriptedHost(environment, self), { traitors: options.m, roundMs: 100 }),
     )
     for (const general of this.generals) general.start()
   }

@@ -97,7 +97,7 @@ export class ScriptedNetwork extends ScriptedNodes<
       nodes,
       messages: NakamotoMessage,
       autoSync: true,
-      createHost: (world, self) => new MinerHost(world, self),
+      createHost: (environment, self) => new MinerHost(environment, self),
     })
     this.options = options
     this.parameters = parameterValues(nakamotoParameters, options.parameters)

@@ -25,12 +25,12 @@ test('a distinguished proposer decides in four message delays: two phases of two
     parameters: { proposers: 1 },
   })
   const experiment = new Experiment(plan)
-  const { world } = experiment
-  const begun = () => (world.alive().get(0) as Paxos | undefined)?.phase === 'prepare'
+  const { world: simulator } = experiment
+  const begun = () => (simulator.alive().get(0) as Paxos | undefined)?.phase === 'prepare'
   while (!begun() && !experiment.advance(1));
-  const beganMicros = world.nowMicros
+  const beganMicros = simulator.nowMicros
   while (experiment.decisions < 5 && !experiment.advance(1));
-  expect(Math.floor((world.nowMicros - beganMicros) / 10_000)).toBe(4)
+  expect(Math.floor((simulator.nowMicros - beganMicros) / 10_000)).toBe(4)
   // Prepare, promise, accept; then every acceptor notifies every learner.
   const others = 4
   expect(experiment.report(0).metrics.messages).toBe(3 * others + 5 * others)
@@ -44,8 +44,10 @@ describe('two proposers with symmetric message delays', () => {
     for: '61s',
     parameters: { proposers: 2, backoffMs },
   })
-  const highest = ({ world }: Experiment): number =>
-    Math.max(...[...world.alive().values()].map((node) => Number(Reflect.get(node, 'promised'))))
+  const highest = ({ world: simulator }: Experiment): number =>
+    Math.max(
+      ...[...simulator.alive().values()].map((node) => Number(Reflect.get(node, 'promised'))),
+    )
 
   test('duel indefinitely without backoff', () => {
     for (let seed = 1; seed <= 5; seed += 1) {

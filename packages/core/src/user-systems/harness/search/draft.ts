@@ -1,7 +1,7 @@
 import type { Random } from '../../../base/random.ts'
 import { type Micros, microsPerSecond } from '../../../model/index.ts'
-import type { TestPlan } from '../plan.ts'
 import type { TestSettings } from '../settings.ts'
+import type { SystemTestPlan } from '../system-test-plan.ts'
 import type { TestFault } from '../test-fault.ts'
 
 /** The settings that the user has given. A search chooses the others. */
@@ -33,7 +33,7 @@ export interface Draft {
   readonly keepsRequestAt?: (atMicros: Micros) => boolean
   /** These replace the search's settings. The report demands evidence for the kinds in `randomFaults` (default: none). */
   readonly settings?: Partial<TestSettings>
-  readonly plan?: Partial<TestPlan>
+  readonly plan?: Partial<SystemTestPlan>
 }
 
 /** The time in which a run must end, which is infinite unless the user has given a limit. */

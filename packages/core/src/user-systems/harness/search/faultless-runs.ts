@@ -1,7 +1,7 @@
 import { microsPerSecond } from '../../../model/index.ts'
 import { type Leases, maxLeaseMicros } from '../../protocol/workload.ts'
-import { type TestPlan, withoutFaults } from '../plan.ts'
 import { limitMicrosOf, workloadNamed } from '../settings.ts'
+import { type SystemTestPlan, withoutFaults } from '../system-test-plan.ts'
 import type { TestRun } from '../test-run.ts'
 import type { Draft, Draw } from './draft.ts'
 
@@ -29,7 +29,11 @@ export function drawFaultless({ settings, fixed }: Draw): Draft {
 }
 
 /** If no request has succeeded, either the faults have left no time, or the system has a bug such as a deadlock. This plan tells which. */
-export function planOfUnservedRun({ plan, clients, injector }: TestRun): TestPlan | undefined {
+export function planOfUnservedRun({
+  plan,
+  clients,
+  injector,
+}: TestRun): SystemTestPlan | undefined {
   const { history } = clients
   const isUnserved = history.length > 0 && !history.some(({ type }) => type === 'ok')
   if (!isUnserved || injector.struck.length === 0) return undefined

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { firstViolation } from '../../results/report.ts'
 import { shrinkTest } from '../../results/shrink.ts'
-import { drawPlan, type PlannedRequest, type TestPlan } from '../plan.ts'
 import { basicFaultKinds, type TestSettings } from '../settings.ts'
+import { drawPlan, type PlannedRequest, type SystemTestPlan } from '../system-test-plan.ts'
 import { parseTestFault } from '../test-fault.ts'
 import { echoSettings } from '../testing/echo-settings.ts'
 import { runScript, type Script, scriptedNodes } from '../testing/scripted-nodes.ts'
@@ -14,11 +14,11 @@ const search = { ...defaults, randomFaults: basicFaultKinds }
 const seeds = Array.from({ length: 40 }, (_, index) => index + 1)
 const planOf = (settings: Partial<TestSettings>) => drawPlan({ ...defaults, ...settings }, 1)
 
-const longFaultsOf = ({ faults, settings }: TestPlan) =>
+const longFaultsOf = ({ faults, settings }: SystemTestPlan) =>
   faults
     .map((spec) => parseTestFault(spec, settings.nodeIds))
     .filter(({ forMicros = 0 }) => forMicros >= 10e6)
-const outageSecondsOf = (plan: TestPlan) => (longFaultsOf(plan)[0]?.forMicros ?? 0) / 1e6
+const outageSecondsOf = (plan: SystemTestPlan) => (longFaultsOf(plan)[0]?.forMicros ?? 0) / 1e6
 
 describe('a search', () => {
   test('has a long outage in every fifth seed, and half of them last over 135 s', () => {
@@ -92,7 +92,7 @@ test('shrinking finds nearly the shortest outage that fails', async () => {
   const script: Script = ({ seconds }) => ({ log: `[quorate] always ${seconds < 30} early` })
   const plan = planOf({ faults: ['isolate:0@1s+160s'], timeLimitSeconds: 170 })
   const late = { ...plan, requests: [{ ...plan.requests[0], atMicros: 161e6 } as PlannedRequest] }
-  const onlyWithOutage = (smaller: TestPlan) =>
+  const onlyWithOutage = (smaller: SystemTestPlan) =>
     runInVirtualTime(smaller, scriptedNodes(smaller.faults.length > 0 ? script : () => undefined))
   const { shortestOutageMicros } = await shrinkTest(await runScript(late, script), onlyWithOutage)
   expect(shortestOutageMicros).toBeGreaterThanOrEqual(28e6)

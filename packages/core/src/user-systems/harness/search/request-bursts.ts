@@ -1,5 +1,5 @@
 import type { Random } from '../../../base/random.ts'
-import type { PlannedRequest } from '../plan.ts'
+import type { PlannedRequest } from '../system-test-plan.ts'
 
 // A race may have a window of a millisecond or less, which requests that are 100 ms apart rarely hit.
 

@@ -1,8 +1,8 @@
 import { Random } from '../../../base/random.ts'
 import { microsPerSecond } from '../../../model/index.ts'
-import { drawPlan, type TestPlan } from '../plan.ts'
 import { plannedFaults } from '../planned-faults.ts'
 import { latencyDistributions, maxRequests, type TestSettings, workloadNamed } from '../settings.ts'
+import { drawPlan, type SystemTestPlan } from '../system-test-plan.ts'
 import type { TestRun } from '../test-run.ts'
 import type { Draft, Draw, FixedSettings } from './draft.ts'
 import { withBursts } from './request-bursts.ts'
@@ -15,7 +15,7 @@ export function drawSearchPlan(
   settings: TestSettings,
   seed: number,
   fixed: FixedSettings,
-): TestPlan {
+): SystemTestPlan {
   const { draw, draft } = draftOf(settings, seed, fixed)
   return planOf(draw, draft)
 }
@@ -53,7 +53,7 @@ export function drawFurtherPlans(
   settings: TestSettings,
   first: TestRun,
   fixed: FixedSettings,
-): TestPlan[] {
+): SystemTestPlan[] {
   const { kind, draw } = drawOf(settings, first.plan.seed, fixed)
   return (kind.further?.(draw, first) ?? [])
     .filter((draft) => fits(draft, settings))
@@ -76,7 +76,7 @@ function fits({ endMicros }: Draft, { rate }: TestSettings): boolean {
   return (rate * endMicros) / microsPerSecond <= maxRequests
 }
 
-function planOf({ settings: ofSearch, fixed, seed }: Draw, draft: Draft): TestPlan {
+function planOf({ settings: ofSearch, fixed, seed }: Draw, draft: Draft): SystemTestPlan {
   const { faults, endMicros, keepsRequestAt = () => true } = draft
   const timeLimitSeconds = endMicros / microsPerSecond
   const settings = { ...ofSearch, randomFaults: [], timeLimitSeconds, ...draft.settings, ...fixed }

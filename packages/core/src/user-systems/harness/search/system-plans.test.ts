@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { drawPlan, type TestPlan } from '../plan.ts'
 import {
   basicFaultKinds,
   defaultFaultsOfSystem,
@@ -7,6 +6,7 @@ import {
   type TestSettings,
   workloadNamed,
 } from '../settings.ts'
+import { drawPlan, type SystemTestPlan } from '../system-test-plan.ts'
 import { earliestMicros, parseTestFault } from '../test-fault.ts'
 import { echoSettings } from '../testing/echo-settings.ts'
 import { runScript } from '../testing/scripted-nodes.ts'
@@ -37,9 +37,9 @@ const search: TestSettings = {
 }
 const plansOf = (settings: Partial<TestSettings> = {}, given = {}) =>
   Array.from({ length: 30 }, (_, i) => drawSearchPlan({ ...search, ...settings }, i + 1, given))
-const having = (pattern: RegExp, plans: readonly TestPlan[]) =>
+const having = (pattern: RegExp, plans: readonly SystemTestPlan[]) =>
   plans.filter(({ faults }) => faults.some((spec) => pattern.test(spec)))
-const hasBursts = ({ requests }: TestPlan) =>
+const hasBursts = ({ requests }: SystemTestPlan) =>
   requests.filter(({ atMicros }, i) => atMicros === requests[i - 1]?.atMicros).length > 5
 
 describe('a search of a system', () => {

@@ -2,7 +2,7 @@ import type { Micros } from '../../../model/index.ts'
 import type { JsonObject } from '../../protocol/json.ts'
 import type { LockstepProgram } from '../../protocol/lockstep.ts'
 import { testReportOf } from '../../results/report.ts'
-import type { TestPlan } from '../plan.ts'
+import type { SystemTestPlan } from '../system-test-plan.ts'
 import { runInVirtualTime } from '../virtual-time.ts'
 
 interface ScriptedRequest {
@@ -62,7 +62,7 @@ export function scriptedNodes(script: Script): LockstepProgram {
   }
 }
 
-export async function runScript(plan: TestPlan, script: Script) {
+export async function runScript(plan: SystemTestPlan, script: Script) {
   const run = await runInVirtualTime(plan, scriptedNodes(script))
   return { run, report: testReportOf(run) }
 }

@@ -19,7 +19,8 @@ export interface GasperState {
   lastMove: string | undefined
 }
 
-interface Setting extends Omit<Game<GasperState>, 'start' | 'moves' | 'play' | 'narration'> {
+interface GasperGameConfig
+  extends Omit<Game<GasperState>, 'start' | 'moves' | 'play' | 'narration'> {
   readonly offered: RegExp
   readonly introduction: string
 }
@@ -70,10 +71,10 @@ function runWith({ runs, bugs, history }: GasperState, stake: number): Validator
   return validators
 }
 
-function gasperGame(setting: Setting): Game<GasperState> {
-  const { offered, introduction } = setting
+function gasperGame(config: GasperGameConfig): Game<GasperState> {
+  const { offered, introduction } = config
   return {
-    ...setting,
+    ...config,
     start(bugs) {
       const validators = new Validators(stakeChoices[0], bugs)
       const runs = new Map([[stakeChoices[0], { validators, moves: 0 }]])

@@ -21,7 +21,7 @@ export const tones = { attack: 'A', retreat: 'B' } as const
 
 const coloured = (order: Order, words: string = order) => `{${tones[order]}:${words}}`
 
-interface Setting extends Pick<Game<GeneralsState>, 'title' | 'goal' | 'options'> {
+interface GeneralsGameConfig extends Pick<Game<GeneralsState>, 'title' | 'goal' | 'options'> {
   readonly generals: number
   readonly isSigned: boolean
   readonly solution: NonNullable<Game<GeneralsState>['solution']>
@@ -32,12 +32,12 @@ interface Setting extends Pick<Game<GeneralsState>, 'title' | 'goal' | 'options'
  * The reader is the traitor, at first as the last lieutenant. `switch1` changes what he says to lieutenant 1,
  * and `be0` makes him the commander instead. Every move runs the protocol again from the start.
  */
-function generalsGame(setting: Setting): Game<GeneralsState> {
-  const { generals, isSigned } = setting
+function generalsGame(config: GeneralsGameConfig): Game<GeneralsState> {
+  const { generals, isSigned } = config
   const last = generals - 1
   return {
     isWon: ({ run }) => disagree(run) || disobey(run),
-    ...setting,
+    ...config,
     start(switched) {
       const nodeClass = isSigned
         ? SignedGenerals

@@ -30,7 +30,7 @@ function chanceText(chance: number): string {
 function Picture(props: PictureProps<RaceState>) {
   const { state, play, isNarrow, hasBegun } = props
   if (!hasBegun) return <RacePicture {...props} />
-  const { share, confirmations } = state.race.setting
+  const { share, confirmations } = state.race.config
   const [left, step, base] = isNarrow
     ? [30, 59.6, branchesHeight + 96]
     : [284, 78, branchesHeight + 74]
@@ -94,7 +94,7 @@ function Actions(props: PictureProps<RaceState>) {
           <Choice
             label="Sam’s power"
             options={percents.map((percent) => `${percent}%`)}
-            chosen={percents.indexOf(Math.round(100 * props.state.race.setting.share))}
+            chosen={percents.indexOf(Math.round(100 * props.state.race.config.share))}
             onChoose={(index) => props.play(`power${percents[index]}`)}
           />
         </div>

@@ -1,5 +1,5 @@
 import { type Game, verdict } from '../../kit/game.ts'
-import { Race, type RaceSetting } from './race.ts'
+import { Race, type RaceConfig } from './race.ts'
 
 export const percents = [10, 20, 30, 60]
 export const waits = [1, 2, 3, 4, 5, 6]
@@ -20,9 +20,9 @@ export interface RaceState {
 const introduction =
   'Sam has paid {A:Ann} in public. He also has one secret block, in which the same money pays {B:Ben}.'
 
-function restart(state: RaceState, change: Partial<RaceSetting>): void {
-  const { setting } = state.race
-  state.race = new Race({ ...setting, ...change, seed: setting.seed + 1 })
+function restart(state: RaceState, change: Partial<RaceConfig>): void {
+  const { config } = state.race
+  state.race = new Race({ ...config, ...change, seed: config.seed + 1 })
   state.races += 1
   state.narration = introduction
   if (Object.keys(change).length > 0) state.tally = { attempts: 0, wins: 0 }
@@ -33,7 +33,7 @@ export const isOver = ({ race, races }: RaceState) => race.isPublished && races 
 const isDecided = (race: Race) => (race.hasGoods && race.isAhead) || race.isHopeless
 
 /** With most of the power Sam would catch up in the end, but the branches must fit the picture. */
-const isCutShort = (race: Race) => race.isTooLong && !race.isAhead && race.setting.share > 0.5
+const isCutShort = (race: Race) => race.isTooLong && !race.isAhead && race.config.share > 0.5
 const cutShortText =
   'The picture has no room for more blocks, but with most of the power **he would catch up in the end**.'
 
@@ -60,7 +60,7 @@ function publish(state: RaceState): string {
   }
   if (race.isAdopted)
     return 'Everybody switches to Sam’s branch, but **too early**. Ann sees her payment vanish, and keeps the goods.'
-  const early = race.setting.share > 0.5 ? ' He gave up too early.' : ''
+  const early = race.config.share > 0.5 ? ' He gave up too early.' : ''
   if (isCutShort(race)) return `Sam’s branch is not yet the longer one. ${cutShortText}`
   return race.isAhead
     ? 'Sam’s branch has a block {fault:without proof of work}, so everybody rejects it. **Ann’s payment stands.**'
@@ -94,7 +94,7 @@ export function raceGame(
     'title' | 'goal' | 'solution' | 'rules' | 'rulesNote' | 'options'
   > & {
     readonly offered: readonly string[]
-    first(switched: ReadonlySet<string>): RaceSetting
+    first(switched: ReadonlySet<string>): RaceConfig
   },
 ): Game<RaceState> {
   const moves = (state: RaceState) => {

@@ -10,9 +10,9 @@ const rows = { A: 50, B: 128 }
 /** The public branch and Sam's, without a canvas, so that a figure can draw more below them. */
 export function Branches({ state: { race, tally }, isNarrow }: PictureProps<RaceState>) {
   const [width, forkWidth] = isNarrow ? [358, 30] : [704, 56]
-  const { secret, publicBlocks, setting, isPublished, isAdopted } = race
+  const { secret, publicBlocks, config, isPublished, isAdopted } = race
   const left = forkWidth + 14
-  const columns = Math.max(setting.confirmations, publicBlocks, secret.length, 4)
+  const columns = Math.max(config.confirmations, publicBlocks, secret.length, 4)
   const firstWidth = isNarrow ? 58 : 72
   const step = Math.min(64, (width - left - firstWidth) / (columns - 1))
   const centreOf = (index: number) =>
@@ -59,14 +59,14 @@ export function Branches({ state: { race, tally }, isNarrow }: PictureProps<Race
         y={84}
         anchor="start"
         tone="A"
-        text={`Everybody else: ${percentText(1 - setting.share, { maxDecimals: 0 })} of the power`}
+        text={`Everybody else: ${percentText(1 - config.share, { maxDecimals: 0 })} of the power`}
       />
       <Label
         x={left}
         y={163}
         anchor="start"
         tone="B"
-        text={`Sam${isPublished ? '' : ', in secret'}: ${percentText(setting.share, { maxDecimals: 0 })}`}
+        text={`Sam${isPublished ? '' : ', in secret'}: ${percentText(config.share, { maxDecimals: 0 })}`}
       />
       {tally.attempts > 0 && (
         <Label

@@ -10,7 +10,10 @@ import { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
 import type { NakamotoMessage } from '@quorate/core/protocols/nakamoto/nakamoto.messages'
 import { nakamotoParameters } from '@quorate/core/protocols/nakamoto/nakamoto.parameters'
 import { chooseCoins, signedPayment } from '@quorate/core/protocols/nakamoto/wallet'
-import { ScriptedHost, type ScriptedWorld } from '@quorate/core/simulator/scripted/scripted-host'
+import {
+  type ScriptedEnvironment,
+  ScriptedHost,
+} from '@quorate/core/simulator/scripted/scripted-host'
 import { Cluster } from '../../kit/cluster.ts'
 
 const sam = 0
@@ -22,7 +25,7 @@ const requests = { ann: { client: 1, sequence: 1 }, ben: { client: 2, sequence: 
 const minChance = 0.005
 const maxBlocks = 40
 
-export interface RaceSetting {
+export interface RaceConfig {
   /** Sam's share of the hash power. */
   readonly share: number
   readonly confirmations: number
@@ -38,11 +41,11 @@ class MinerHost extends ScriptedHost<Nakamoto, NakamotoMessage, unknown, string>
   readonly #hasWork: (id: string) => boolean
 
   constructor(
-    world: ScriptedWorld<NakamotoMessage, unknown>,
+    environment: ScriptedEnvironment<NakamotoMessage, unknown>,
     self: NodeId,
     hasWork: (id: string) => boolean,
   ) {
-    super(world, self)
+    super(environment, self)
     this.#hasWork = hasWork
   }
 
@@ -60,7 +63,7 @@ class MinerHost extends ScriptedHost<Nakamoto, NakamotoMessage, unknown, string>
  * block in which the same coin pays Ben, as in Rosenfeld's analysis.
  */
 export class Race {
-  readonly setting: RaceSetting
+  readonly config: RaceConfig
   /** Whether each of Sam's blocks has a proof of work. */
   readonly secret: boolean[] = []
   publicBlocks = 0
@@ -70,19 +73,23 @@ export class Race {
   readonly #lottery: Random
   readonly #toBen: Transaction
 
-  constructor(setting: RaceSetting) {
-    const { confirmations, nodeClass = Nakamoto, checksWork = true } = setting
+  constructor(config: RaceConfig) {
+    const { confirmations, nodeClass = Nakamoto, checksWork = true } = config
     const auditor = new ChainAuditor(parameterValues(nakamotoParameters, { confirmations }))
-    this.setting = setting
-    this.#lottery = new Random(setting.seed)
+    this.config = config
+    this.#lottery = new Random(config.seed)
     this.#cluster = new Cluster<Nakamoto, NakamotoMessage>({
       nodeClass,
       nodes: 2,
       parameters: { confirmations },
       // The first one shows the auditor the blocks that the second asks it about.
       checkers: [new MostWork(2, auditor), new FinalPayments(2, confirmations, auditor)],
-      createHost: (world, self) =>
-        new MinerHost(world, self, (id) => self === sam || !checksWork || this.#mined.has(id)),
+      createHost: (environment, self) =>
+        new MinerHost(
+          environment,
+          self,
+          (id) => self === sam || !checksWork || this.#mined.has(id),
+        ),
     })
     const wallet = this.#cluster.node(sam)
     while (chooseCoins(wallet, 1) === undefined) this.#mine(sam, true)
@@ -104,7 +111,7 @@ export class Race {
   /** The confirmations that Ann's wallet really waits for, which a planted bug may make fewer. */
   get awaitedBlocks(): number {
     const wallet = this.#cluster.node(network)
-    return wallet.isFinal(wallet.tip.height) ? 1 : this.setting.confirmations
+    return wallet.isFinal(wallet.tip.height) ? 1 : this.config.confirmations
   }
 
   get isAhead(): boolean {
@@ -116,7 +123,7 @@ export class Race {
   }
 
   get isHopeless(): boolean {
-    const { share } = this.setting
+    const { share } = this.config
     const chance = (share / (1 - share)) ** (this.publicBlocks - this.secret.length + 1)
     return this.isTooLong || (this.hasGoods && !this.isAhead && chance < minChance)
   }
@@ -132,7 +139,7 @@ export class Race {
 
   /** Lets the lottery pick the next block's miner. Returns whether that was Sam. */
   draw(): boolean {
-    const isSams = this.#lottery.next() < this.setting.share
+    const isSams = this.#lottery.next() < this.config.share
     if (isSams) this.addSecretBlock(true)
     else {
       this.#mine(network, true)

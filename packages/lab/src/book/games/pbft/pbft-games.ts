@@ -17,7 +17,7 @@ export interface PbftState {
   narration: string
 }
 
-interface PbftSetting
+interface PbftGameConfig
   extends Pick<
     Game<PbftState>,
     'title' | 'goal' | 'solution' | 'rules' | 'options' | 'verdicts' | 'next'
@@ -37,16 +37,16 @@ export function offeredMoves({ views, offered }: PbftState): string[] {
 
 const timeOutFirst = { hint: 'Press “Time out” to start a view change.', firstMove: 'timeout' }
 
-function pbftGame(setting: PbftSetting): Game<PbftState> {
-  const { reader, offered = /./, hint, firstMove } = setting
+function pbftGame(config: PbftGameConfig): Game<PbftState> {
+  const { reader, offered = /./, hint, firstMove } = config
   return {
-    ...setting,
+    ...config,
     start(switched) {
       const views = new PbftViews(withPlantedBugs<Pbft>(Pbft, pbftMutants, switched), reader)
-      const { moves, narration } = setting.opening(switched)
+      const { moves, narration } = config.opening(switched)
       for (const move of moves?.split(' ') ?? []) views.play(move)
       // The picture must not suggest another first move than the rule's hints do.
-      const rule = setting.rules?.find(({ name }) => switched.has(name))
+      const rule = config.rules?.find(({ name }) => switched.has(name))
       const suggestion = rule?.moves.startsWith('timeout') ? timeOutFirst : { hint, firstMove }
       return { views, offered, ...suggestion, narration }
     },
@@ -54,11 +54,11 @@ function pbftGame(setting: PbftSetting): Game<PbftState> {
     play(state, move) {
       state.narration = playAndNarrate(state.views, move)
     },
-    next: setting.next ?? nextStep,
+    next: config.next ?? nextStep,
     narration: ({ views, narration }, viewer) =>
       viewer === undefined ? narration : viewText(views, viewer),
     limit: ({ views }) => views.view === lastView && 'This is the last view of the figure.',
-    isWon: ({ views }) => setting.isReached(views),
+    isWon: ({ views }) => config.isReached(views),
     behaviour: ({ views }) => [
       views.isChanging,
       views.correct.map((id) => [views.proposalAt(id), views.isPrepared(id), views.executedBy(id)]),

@@ -6,7 +6,7 @@ import { Moving, Target } from '../../kit/targets.tsx'
 import { letters, type Value, type ValueNames, values } from '../../kit/values.ts'
 import './overlap.css'
 
-interface Setting {
+interface OverlapConfig {
   readonly title: string
   readonly goal: string
   readonly nodes: number
@@ -18,7 +18,7 @@ interface Setting {
   readonly names?: ValueNames
 }
 
-export interface State extends Setting {
+export interface State extends OverlapConfig {
   /** The first node of each quorum. The others follow it. */
   readonly first: { [value in Value]: NodeId }
 }
@@ -50,17 +50,17 @@ function narration(state: State): string {
 }
 
 /** Two quorums, as frames that the reader pulls apart. */
-export function overlapFigure(setting: Setting) {
-  const { otherSize = setting.size - 1 } = setting
+export function overlapFigure(config: OverlapConfig) {
+  const { otherSize = config.size - 1 } = config
   const option =
-    otherSize < setting.size
+    otherSize < config.size
       ? { name: 'smaller', label: `Let ${numbers[otherSize - 1]} be a quorum` }
       : { name: 'larger', label: `Require quorums of ${numbers[otherSize - 1]}` }
   const game: Game<State> = {
-    ...setting,
+    ...config,
     start: (switched) => ({
-      ...setting,
-      size: switched.has(option.name) ? otherSize : setting.size,
+      ...config,
+      size: switched.has(option.name) ? otherSize : config.size,
       first: { A: 0, B: 0 },
     }),
     moves: ({ nodes, size }) =>
@@ -79,7 +79,7 @@ export function overlapFigure(setting: Setting) {
     ],
     isWon: ({ first, nodes, size }) => Math.abs(first.A - first.B) === nodes - size,
     solution: {
-      moves: Array.from({ length: setting.nodes - setting.size }, (_, step) => `B${step + 1}`).join(
+      moves: Array.from({ length: config.nodes - config.size }, (_, step) => `B${step + 1}`).join(
         ' ',
       ),
     },

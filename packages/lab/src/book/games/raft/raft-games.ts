@@ -20,7 +20,7 @@ export function raftMoves({ servers, offered, endsWithWin, isWon }: RaftState): 
   return endsWithWin && isWon ? [] : servers.moves().filter((move) => offered.test(move))
 }
 
-interface RaftSetting
+interface RaftGameConfig
   extends Pick<Game<RaftState>, 'title' | 'goal' | 'solution' | 'rules' | 'options'> {
   /** The moves that were made before the reader's first. */
   readonly opening?: string
@@ -32,11 +32,11 @@ interface RaftSetting
 }
 
 /** A game with three Raft servers. */
-export function raftGame(setting: RaftSetting): Game<RaftState> {
-  const { opening, offered, firstMove, introduction, isReached, verdicts = raftVerdicts } = setting
-  const endsWithWin = setting.rules !== undefined
+export function raftGame(config: RaftGameConfig): Game<RaftState> {
+  const { opening, offered, firstMove, introduction, isReached, verdicts = raftVerdicts } = config
+  const endsWithWin = config.rules !== undefined
   return {
-    ...setting,
+    ...config,
     start(switched) {
       const servers = new RaftServers(3, switched)
       for (const move of opening?.split(' ') ?? []) servers.play(move)
@@ -47,7 +47,7 @@ export function raftGame(setting: RaftSetting): Game<RaftState> {
       state.narration = playAndNarrate(state.servers, move)
       state.isWon ||= isReached(state.servers)
     },
-    ...(setting.rules && { next: (state) => helpfulMove(state.servers, raftMoves(state)) }),
+    ...(config.rules && { next: (state) => helpfulMove(state.servers, raftMoves(state)) }),
     narration: ({ servers, narration }, viewer) =>
       viewer === undefined ? narration : viewText(servers, viewer),
     verdicts: ({ servers }) => verdicts(servers),

@@ -16,7 +16,7 @@ import type { Cheating, NodeView, Snapshot } from './snapshot.ts'
 const retryMicros = microsPerSecond
 
 /** What Sam's node needs to lie as a leader. */
-export interface LeadersPlan {
+export interface LeaderAttack {
   /** Sam is the client of both payments, so both have valid signatures. */
   readonly payments: Readonly<Record<Value, Request>>
   hasLied: boolean
@@ -27,7 +27,7 @@ export interface LeadersPlan {
  * empty command. The bank works if an honest node commits the probe.
  */
 export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<Node> {
-  readonly #plan: LeadersPlan = {
+  readonly #attack: LeaderAttack = {
     payments: {
       A: this.#signed(clients.A, 1, bytesOf('A')),
       B: this.#signed(clients.B, 1, bytesOf('B')),
@@ -45,22 +45,22 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
   protected abstract receiversFor(node: Node): readonly NodeId[]
   /** Whether a request of this client is waiting in the node's log or queue. */
   protected abstract isWaiting(client: number, node: Node): boolean
-  protected abstract lyingLeader(plan: LeadersPlan): AnyNodeClass
+  protected abstract lyingLeader(attack: LeaderAttack): AnyNodeClass
 
   /** Starts the five members. */
   protected start(): void {
-    const { world } = this
+    const { simulator } = this
     for (const id of members) this.#admitOnlyMembers(id)
     // This never happens while the hosts refuse the stranger, but the verdict must come from the run.
-    world.deliveryListeners.push((to, from) => {
+    simulator.deliveryListeners.push((to, from) => {
       if (from === stranger && to !== stranger) this.stranger = 'has a say'
     })
-    world.onOutput = (id, output) => {
+    simulator.onOutput = (id, output) => {
       const request = output.kind === 'committed' && this.isHonest(id) ? output.request : undefined
       if (request?.client === clients.probe && request.sequence === this.#probes)
         this.#isProbeCommitted = true
     }
-    for (const id of members) world.hostOf(id).restart()
+    for (const id of members) simulator.hostOf(id).restart()
     this.passTimeAfter()
     this.handOver()
   }
@@ -70,7 +70,7 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
    * stranger runs the same class, with a list to which it has added itself.
    */
   #admitOnlyMembers(id: NodeId): void {
-    const host = this.world.hostOf(id)
+    const host = this.simulator.hostOf(id)
     const peers = members.filter((peer) => peer !== id)
     Object.defineProperties(host, { nodes: { value: members }, peers: { value: peers } })
     host.accepts = (from) => {
@@ -82,7 +82,7 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
 
   #signed(client: number, sequence: number, body: Uint8Array): Request {
     const id = { client, sequence }
-    const signature = this.world.signatures.sign(clientSigner(client), signedRequest(id, body))
+    const signature = this.simulator.signatures.sign(clientSigner(client), signedRequest(id, body))
     return Request({ ...id, body, signature })
   }
 
@@ -91,7 +91,7 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
   }
 
   protected cheat(): void {
-    if (!this.isCheating) this.corruptSamsNode(this.lyingLeader(this.#plan))
+    if (!this.isCheating) this.corruptSamsNode(this.lyingLeader(this.#attack))
   }
 
   protected passTimeAfter(): void {
@@ -99,7 +99,8 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
     this.#isProbeCommitted = false
     const probe = this.#signed(clients.probe, this.#probes, new Uint8Array(0))
     for (let passed = 0; passed < actionMicros; passed += retryMicros) {
-      for (const payee of values) this.#submit(this.#plan.payments[payee], this.#unanswered(payee))
+      for (const payee of values)
+        this.#submit(this.#attack.payments[payee], this.#unanswered(payee))
       if (!this.#isProbeCommitted) this.#submit(probe, members)
       this.advance(retryMicros)
     }
@@ -114,14 +115,15 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
 
   /** A request reaches only the nodes that its entry node can reach. */
   #submit(request: Request, entryNodes: readonly NodeId[]): void {
-    const { world } = this
+    const { simulator } = this
     const receivers = entryNodes.flatMap((id) => {
       const node = this.nodeAt(id)
-      return node ? this.receiversFor(node).filter((to) => world.network.connected(id, to)) : []
+      return node ? this.receiversFor(node).filter((to) => simulator.network.connected(id, to)) : []
     })
     const { client, sequence } = request
     const command = this.commandOf(request)
-    for (const to of new Set(receivers)) world.request(client, to, command, { client, sequence })
+    for (const to of new Set(receivers))
+      simulator.request(client, to, command, { client, sequence })
   }
 
   protected isFinal(payee: Value, node: Node): boolean {
@@ -137,7 +139,7 @@ export abstract class LogNetwork<Node extends AnyNode> extends SandboxNetwork<No
   }
 
   protected get cheating(): Cheating {
-    return { stage: this.#plan.hasLied ? 'lied' : 'waiting' }
+    return { stage: this.#attack.hasLied ? 'lied' : 'waiting' }
   }
 
   protected get bank(): Snapshot['bank'] {

@@ -15,7 +15,7 @@ export class HonestMiner extends Nakamoto {
   }
 }
 
-export interface MinersPlan {
+export interface MinerAttack {
   /** Both spend the same coin. */
   readonly payments: Readonly<Record<Value, Transaction>>
   hasPublished: boolean
@@ -26,8 +26,8 @@ export interface MinersPlan {
  * public payment is final and the branch is longer. Then it mines honestly.
  * @param firstPayee whom Sam pays in public, unless his node has the other payment already
  */
-export function secretMiner(plan: MinersPlan, firstPayee: Value): AnyNodeClass {
-  const { A: toAnn, B: toBen } = plan.payments
+export function secretMiner(attack: MinerAttack, firstPayee: Value): AnyNodeClass {
+  const { A: toAnn, B: toBen } = attack.payments
   return class extends SecretBranch {
     override get chosenChain(): ChainParameters {
       return withFixedDifficulty(super.chosenChain)
@@ -36,7 +36,7 @@ export function secretMiner(plan: MinersPlan, firstPayee: Value): AnyNodeClass {
     private get publicPayment(): Transaction {
       const isPublic = (payment: Transaction) =>
         this.pool.has(payment.id) || this.confirmedHeight(payment) > 0
-      return [toAnn, toBen].find(isPublic) ?? plan.payments[firstPayee]
+      return [toAnn, toBen].find(isPublic) ?? attack.payments[firstPayee]
     }
 
     override start(): void {
@@ -46,7 +46,7 @@ export function secretMiner(plan: MinersPlan, firstPayee: Value): AnyNodeClass {
     }
 
     override publicGrew(): void {
-      if (plan.hasPublished) return
+      if (attack.hasPublished) return
       const payment = this.publicPayment
       const height = this.confirmedHeight(payment)
       if (height === 0 && this.acceptTransaction(payment) === undefined)
@@ -59,13 +59,14 @@ export function secretMiner(plan: MinersPlan, firstPayee: Value): AnyNodeClass {
     }
 
     override secretTransactions(): readonly Transaction[] {
-      if (plan.hasPublished) return this.chooseTransactions().map(({ transaction }) => transaction)
+      if (attack.hasPublished)
+        return this.chooseTransactions().map(({ transaction }) => transaction)
       return this.secret.length > 0 ? [] : [this.publicPayment === toAnn ? toBen : toAnn]
     }
 
     override secretGrew(): void {
-      plan.hasPublished ||= this.isAhead && this.isFinal(this.confirmedHeight(this.publicPayment))
-      if (plan.hasPublished) this.show(this.secret.length)
+      attack.hasPublished ||= this.isAhead && this.isFinal(this.confirmedHeight(this.publicPayment))
+      if (attack.hasPublished) this.show(this.secret.length)
     }
   }
 }

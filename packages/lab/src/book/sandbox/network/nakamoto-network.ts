@@ -11,7 +11,7 @@ import { effectsOf } from '@quorate/core/protocols/nakamoto/utxo-set'
 import { chooseCoins, signedPayment } from '@quorate/core/protocols/nakamoto/wallet'
 import { type Value, values } from '../../kit/values.ts'
 import { type Action, allNodes, members, samsNode, stranger } from './actions.ts'
-import { HonestMiner, type MinersPlan, secretMiner } from './miners.ts'
+import { HonestMiner, type MinerAttack, secretMiner } from './miners.ts'
 import { actionMicros, clients, type RunOptions, SandboxNetwork } from './sandbox-network.ts'
 import {
   type BlockView,
@@ -39,7 +39,7 @@ const minuteMicros = 60 * microsPerSecond
 
 export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
   readonly #hashRates: number[]
-  readonly #plan: MinersPlan
+  readonly #attack: MinerAttack
   /** The transaction that gave Sam his $100, and the height of the chain when the reader took over. */
   readonly #funding: Transaction
   readonly #startHeight: number
@@ -56,20 +56,20 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
     const hashesPerSecond = allNodes.map(() => hashRatePerNode)
     const protocol = { name: 'nakamoto', shape: 'chain', expectedHashes } as const
     super({ ...options, protocol, node: HonestMiner, parameters, hashesPerSecond })
-    const { world } = this
+    const { simulator } = this
     this.#hashRates = hashesPerSecond
-    world.start()
+    simulator.start()
     const wallet = this.nodeAt(samsNode) as Nakamoto
     this.#funding = this.#fund(wallet)
     const coins = [...wallet.ownCoins].filter(([, { coinbase }]) => !coinbase)
     const payment = (payee: Value) => signedPayment(wallet, coins, keys[payee], samsDollars, 0)
-    this.#plan = { payments: { A: payment('A'), B: payment('B') }, hasPublished: false }
+    this.#attack = { payments: { A: payment('A'), B: payment('B') }, hasPublished: false }
     // The stranger has the blocks so far, so that no branch can lack Sam's $100.
     this.advance(actionMicros)
-    world.hostOf(stranger).crash()
+    simulator.hostOf(stranger).crash()
     this.#startHeight = wallet.tip.height
     this.handOver()
-    world.onOutput = (id, output) => {
+    simulator.onOutput = (id, output) => {
       if (output.kind === 'mined' && id === stranger) this.#strangersBlocks.add(output.block)
       if (output.kind !== 'adopted' || id === stranger || !this.isHonest(id)) return
       if (output.connected.some((block) => this.#strangersBlocks.has(block)))
@@ -79,7 +79,7 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
 
   /** Sam mines the first blocks, and turns a reward into the only coin that is not a reward. */
   #fund(wallet: Nakamoto): Transaction {
-    const host = this.world.hostOf(samsNode)
+    const host = this.simulator.hostOf(samsNode)
     while (chooseCoins(wallet, samsDollars) === undefined) host.mined()
     const coins = chooseCoins(wallet, samsDollars) ?? []
     const fee = coins.reduce((sum, [, { value }]) => sum + value, -samsDollars)
@@ -91,10 +91,10 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
 
   protected pay(payee: Value, id: NodeId): void {
     const client = clients[payee]
-    const command = { kind: 'submit', transaction: encodeTransaction(this.#plan.payments[payee]) }
+    const command = { kind: 'submit', transaction: encodeTransaction(this.#attack.payments[payee]) }
     this.#receivedBy[payee].add(id)
     this.#requests += 1
-    this.world.request(client, id, command, { client, sequence: this.#requests })
+    this.simulator.request(client, id, command, { client, sequence: this.#requests })
   }
 
   /** The other nodes keep their hash power, and Sam gets as much as his share needs. */
@@ -103,15 +103,15 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
     this.#hashRates[samsNode] = (Math.max(1, others) * hashRatePerNode * percent) / (100 - percent)
     if (!this.isCheating) return this.#corrupt()
     // The lottery reads a node's hash rate when the node starts to mine.
-    this.world.mining.stop(samsNode)
+    this.simulator.mining.stop(samsNode)
     this.fireTimer(samsNode, 'refresh')
   }
 
   /** The restart empties the mempool, and Sam must not forget which payment is public. */
   #corrupt(): void {
-    const { payments } = this.#plan
+    const { payments } = this.#attack
     const isBenFirst = this.nodeAt(samsNode)?.pool.has(payments.B.id) === true
-    this.corruptSamsNode(secretMiner(this.#plan, isBenFirst ? 'B' : 'A'))
+    this.corruptSamsNode(secretMiner(this.#attack, isBenFirst ? 'B' : 'A'))
   }
 
   protected passTimeAfter({ kind }: Action): void {
@@ -147,7 +147,7 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
   #heightOf(payee: Value, node: Nakamoto): number {
     let heights = this.#heightsByTip.get(node.activeTip)
     if (!heights) {
-      const { A, B } = this.#plan.payments
+      const { A, B } = this.#attack.payments
       heights = { A: node.confirmedHeight(A), B: node.confirmedHeight(B) }
       this.#heightsByTip.set(node.activeTip, heights)
     }
@@ -155,7 +155,7 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
   }
 
   #isInMempool(payee: Value, node: Nakamoto): boolean {
-    return node.pool.has(this.#plan.payments[payee].id)
+    return node.pool.has(this.#attack.payments[payee].id)
   }
 
   protected isFinal(payee: Value, node: Nakamoto): boolean {
@@ -171,13 +171,13 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
     const held = this.#paymentAt(node)
     if (held === undefined) return undefined
     if (held === payee) return this.isFinal(payee, node) ? 'final' : 'pending'
-    if (!this.isHonest(id) && !this.#plan.hasPublished) return 'secret'
+    if (!this.isHonest(id) && !this.#attack.hasPublished) return 'secret'
     if (this.#confirmedBy[payee].has(id)) return 'undone'
     return this.#receivedBy[payee].has(id) ? 'refused' : undefined
   }
 
   protected viewOf(id: NodeId, node: Nakamoto): NodeView {
-    const { payments } = this.#plan
+    const { payments } = this.#attack
     const unspent = ({ creates }: Transaction) =>
       creates.reduce((sum, outpoint) => sum + (node.coins.get(outpoint)?.value ?? 0), 0)
     const rates = this.#hashRates.map((rate, miner) => (this.nodeAt(miner) ? rate : 0))
@@ -203,7 +203,7 @@ export class NakamotoNetwork extends SandboxNetwork<Nakamoto> {
   }
 
   protected get cheating(): Cheating {
-    if (this.#plan.hasPublished) return { stage: 'published' }
+    if (this.#attack.hasPublished) return { stage: 'published' }
     const node = this.nodeAt(samsNode) as SecretBranch | undefined
     if (!node) return { stage: 'waiting' }
     const { own, others } = node.lengths()

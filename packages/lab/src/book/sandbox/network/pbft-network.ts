@@ -5,7 +5,7 @@ import { Batch, type PbftCommand } from '@quorate/core/protocols/pbft/pbft.messa
 import { pbftParameters } from '@quorate/core/protocols/pbft/pbft.parameters'
 import { members, sides } from './actions.ts'
 import { bankOf } from './bank.ts'
-import { type LeadersPlan, LogNetwork } from './log-network.ts'
+import { type LeaderAttack, LogNetwork } from './log-network.ts'
 import type { RunOptions } from './sandbox-network.ts'
 
 const parameters = parameterValues(pbftParameters, {
@@ -39,8 +39,8 @@ export class PbftNetwork extends LogNetwork<Pbft> {
     return node.requests.has(client)
   }
 
-  protected lyingLeader(plan: LeadersPlan): AnyNodeClass {
-    return lyingPrimary(plan)
+  protected lyingLeader(attack: LeaderAttack): AnyNodeClass {
+    return lyingPrimary(attack)
   }
 }
 
@@ -48,15 +48,15 @@ export class PbftNetwork extends LogNetwork<Pbft> {
  * While Sam still has his money, his node proposes Ann's payment to the left side and Ben's to the right, under one
  * sequence number, and signs a commit for each. It cannot take the lead, because PBFT's primaries take turns.
  */
-function lyingPrimary(plan: LeadersPlan): AnyNodeClass {
+function lyingPrimary(attack: LeaderAttack): AnyNodeClass {
   return class extends Pbft {
     override prePrepareBatch(honestBatch: Batch): void {
       if (bankOf(this).balances.Sam === 0) return super.prePrepareBatch(honestBatch)
-      plan.hasLied = true
+      attack.hasLied = true
       this.assigned += 1
       const { view, assigned: sequence } = this
       for (const to of this.host.peers) {
-        const request = plan.payments[sides.left.includes(to) ? 'A' : 'B']
+        const request = attack.payments[sides.left.includes(to) ? 'A' : 'B']
         const batch = Batch({ requests: [request] })
         const digest = this.digestOf(Batch, batch)
         const prePrepare = this.signPrePrepare(view, sequence, digest)

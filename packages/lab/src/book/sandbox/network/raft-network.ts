@@ -9,7 +9,7 @@ import {
 } from '@quorate/core/protocols/raft/raft.messages'
 import { raftParameters } from '@quorate/core/protocols/raft/raft.parameters'
 import { sides } from './actions.ts'
-import { type LeadersPlan, LogNetwork } from './log-network.ts'
+import { type LeaderAttack, LogNetwork } from './log-network.ts'
 import { clients, type RunOptions } from './sandbox-network.ts'
 
 export class RaftNetwork extends LogNetwork<Raft> {
@@ -18,7 +18,7 @@ export class RaftNetwork extends LogNetwork<Raft> {
     const protocol = { name: 'raft', shape: 'log' } as const
     super({ ...options, protocol, node: Raft, parameters, hashesPerSecond: [] })
     // A real node saves its commit index too. Without it, a restarted node would show no payment until it has a leader.
-    for (const host of this.world.hosts) {
+    for (const host of this.simulator.hosts) {
       const saveCommitIndex = (savedCommitIndex: number) =>
         Object.assign(host, { savedCommitIndex })
       Object.assign(host, { saveCommitIndex, savedCommitIndex: 0 })
@@ -42,8 +42,8 @@ export class RaftNetwork extends LogNetwork<Raft> {
     return node.log.some((entry) => clientOf(entry) === client)
   }
 
-  protected lyingLeader(plan: LeadersPlan): AnyNodeClass {
-    return lyingRaftLeader(plan)
+  protected lyingLeader(attack: LeaderAttack): AnyNodeClass {
+    return lyingRaftLeader(attack)
   }
 }
 
@@ -60,7 +60,7 @@ function isPayment(entry: Entry): boolean {
  * Sam's node takes the lead, and pays Ann unless its log has a payment already. It sends the right side the other
  * payment in place of the first. Raft compares entries only by index and term, so no follower notices.
  */
-function lyingRaftLeader(plan: LeadersPlan): AnyNodeClass {
+function lyingRaftLeader(attack: LeaderAttack): AnyNodeClass {
   return class extends Raft {
     /** Voters believe a candidate who claims that the leader has handed over to it. */
     override receive(from: NodeId, message: RaftMessage): void {
@@ -73,7 +73,7 @@ function lyingRaftLeader(plan: LeadersPlan): AnyNodeClass {
     override afterCommit(): void {
       super.afterCommit()
       if (this.role !== 'leader' || this.log.some(isPayment)) return
-      const { client, sequence, body } = plan.payments.A
+      const { client, sequence, body } = attack.payments.A
       this.propose({ kind: 'write', body }, { client, sequence })
     }
 
@@ -85,8 +85,8 @@ function lyingRaftLeader(plan: LeadersPlan): AnyNodeClass {
     }
 
     private forge(entry: Entry): Entry {
-      plan.hasLied = true
-      const { client, sequence, body } = plan.payments[clientOf(entry) === clients.A ? 'B' : 'A']
+      attack.hasLied = true
+      const { client, sequence, body } = attack.payments[clientOf(entry) === clients.A ? 'B' : 'A']
       const content = { kind: 'write', request: { client, sequence }, body } as const
       return Entry({ term: entry.term, content })
     }

@@ -9,7 +9,7 @@ import {
 import { wan } from '@quorate/core/simulator/network/profiles'
 import { noCosts } from '@quorate/core/simulator/node/costs'
 import { instantDisk } from '@quorate/core/simulator/node/disk'
-import { World, type WorldOptions } from '@quorate/core/simulator/world'
+import { Simulator, type SimulatorOptions } from '@quorate/core/simulator/simulator'
 import { type Value, values } from '../../kit/values.ts'
 import { type Action, allNodes, type ProtocolName, samsNode, sides } from './actions.ts'
 import { Bank } from './bank.ts'
@@ -21,7 +21,7 @@ export const actionMicros = 10 * microsPerSecond
 /** Each of Sam's two payments has a client of its own, and so has the probe that tells whether the bank works. */
 export const clients = { A: 0, B: 1, probe: 2 }
 
-export type RunOptions = Pick<WorldOptions, 'seed' | 'checkers'>
+export type RunOptions = Pick<SimulatorOptions, 'seed' | 'checkers'>
 
 /**
  * What the simulator reads of a protocol's declaration. The whole declaration would bring every checker, attack and
@@ -31,7 +31,7 @@ type Declaration = Pick<Protocol, 'shape' | 'expectedHashes'> & { readonly name:
 
 /** The reader's six nodes in the simulator. A subclass adds what depends on the protocol. */
 export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
-  readonly world: World
+  readonly simulator: Simulator
   protected isCheating = false
   protected stranger: Snapshot['stranger'] = 'unheard'
   protected readonly reverted = new Set<Value>()
@@ -44,7 +44,7 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
 
   constructor(
     options: RunOptions &
-      Pick<WorldOptions, 'node' | 'parameters' | 'hashesPerSecond'> & {
+      Pick<SimulatorOptions, 'node' | 'parameters' | 'hashesPerSecond'> & {
         readonly protocol: Declaration
       },
   ) {
@@ -56,7 +56,7 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
       stepped: (id: NodeId, node: AnyNode) => this.#isHandedOver && this.observe(id, node as Node),
     }
     const protocol: Partial<Protocol> = { ...options.protocol, channels: 'lossy', attacks: [] }
-    this.world = new World({
+    this.simulator = new Simulator({
       ...options,
       protocol: protocol as Protocol,
       checkers: [observer, ...options.checkers],
@@ -88,7 +88,7 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
   /** Ends the setup. The reader's clock starts here. */
   protected handOver(): void {
     this.#isHandedOver = true
-    this.#startMicros = this.world.nowMicros
+    this.#startMicros = this.simulator.nowMicros
   }
 
   /** Carries out an action, and lets a bounded time pass. */
@@ -99,23 +99,23 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
   }
 
   #begin(action: Action): void {
-    const { world } = this
+    const { simulator } = this
     switch (action.kind) {
       case 'pay':
         if (!this.nodeAt(action.node)) return
         this.#noteSent(action.payee)
         return this.pay(action.payee, action.node)
       case 'off':
-        return world.hostOf(action.node).crash()
+        return simulator.hostOf(action.node).crash()
       case 'on':
-        return world.hostOf(action.node).restart()
+        return simulator.hostOf(action.node).restart()
       case 'cheat':
         return this.cheat(action.percent)
       case 'cut':
       case 'heal':
         this.#isCut = action.kind === 'cut'
-        world.network.heal()
-        if (this.#isCut) world.network.partition([sides.left, sides.right])
+        simulator.network.heal()
+        if (this.#isCut) simulator.network.partition([sides.left, sides.right])
         return
       case 'wait':
     }
@@ -123,8 +123,8 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
 
   snapshot(): Snapshot {
     return {
-      protocol: this.world.options.protocol.name as ProtocolName,
-      elapsedMicros: this.world.nowMicros - this.#startMicros,
+      protocol: this.simulator.options.protocol.name as ProtocolName,
+      elapsedMicros: this.simulator.nowMicros - this.#startMicros,
       isCut: this.#isCut,
       nodes: allNodes.map((id) => {
         const node = this.nodeAt(id)
@@ -147,19 +147,19 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
       const sentMicros = this.#sentMicros[payee]
       if (sentMicros === undefined || this.#microsUntilFinal[payee] !== undefined) continue
       if (this.isFinal(payee, node))
-        this.#microsUntilFinal[payee] = this.world.nowMicros - sentMicros
+        this.#microsUntilFinal[payee] = this.simulator.nowMicros - sentMicros
     }
   }
 
   #noteSent(payee: Value): void {
-    this.#sentMicros[payee] ??= this.world.nowMicros
+    this.#sentMicros[payee] ??= this.simulator.nowMicros
   }
 
   /** Restarts Sam's node from its disk, with a class that cheats. From then on, that node has both payments. */
   protected corruptSamsNode(nodeClass: AnyNodeClass): void {
     this.isCheating = true
     for (const payee of values) this.#noteSent(payee)
-    this.world.hostOf(samsNode).turnByzantine(nodeClass, this.world.observers)
+    this.simulator.hostOf(samsNode).turnByzantine(nodeClass, this.simulator.observers)
   }
 
   protected isHonest(id: NodeId): boolean {
@@ -168,16 +168,18 @@ export abstract class SandboxNetwork<Node extends AnyNode = AnyNode> {
 
   /** Undefined while the node is switched off. */
   protected nodeAt(id: NodeId): Node | undefined {
-    return this.world.hostOf(id).node as Node | undefined
+    return this.simulator.hostOf(id).node as Node | undefined
   }
 
   protected fireTimer(id: NodeId, timer: string): void {
-    this.world.hostOf(id).timeout(this.world.options.node.schema.timers.indexOf(timer))
+    this.simulator.hostOf(id).timeout(this.simulator.options.node.schema.timers.indexOf(timer))
   }
 
   protected advance(micros: Micros): void {
-    const { world } = this
-    if (world.advance(world.nowMicros + micros) === 'stopped')
-      throw new Error(`the simulation stopped: ${world.violation?.message ?? 'too many messages'}`)
+    const { simulator } = this
+    if (simulator.advance(simulator.nowMicros + micros) === 'stopped')
+      throw new Error(
+        `the simulation stopped: ${simulator.violation?.message ?? 'too many messages'}`,
+      )
   }
 }

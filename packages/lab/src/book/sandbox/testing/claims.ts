@@ -78,7 +78,7 @@ function hasBranches(
 }
 
 function hasShare({ network, running, protocol }: JudgedRun, percent: string): boolean {
-  const rates = network.world.options.hashesPerSecond
+  const rates = network.simulator.options.hashesPerSecond
   const total = [...running].reduce((sum, id) => sum + Number(rates[id]), 0)
   return (
     protocol === 'nakamoto' && Math.abs((100 * Number(rates[5])) / total - Number(percent)) < 0.51
@@ -110,9 +110,9 @@ function areFinal(run: JudgedRun, expected: string, onlyHonest: string): boolean
 export const claims: readonly Claim[] = [
   [
     /The network is cut, so the two sides cannot hear each other/,
-    (run) => !run.network.world.network.connected(2, 3),
+    (run) => !run.network.simulator.network.connected(2, 3),
   ],
-  [/The network is whole again/, (run) => run.network.world.network.connected(2, 3)],
+  [/The network is whole again/, (run) => run.network.simulator.network.connected(2, 3)],
   [/You waited (.*)/, (run, duration) => isDuration(duration, run.stepMicros)],
   [
     /(Node \d|Sam’s node|The stranger) is (on|off)/,

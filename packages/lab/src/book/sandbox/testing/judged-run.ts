@@ -32,7 +32,7 @@ export class JudgedRun {
     this.replay = new PlainReplay(protocol)
     this.network = startNetwork(protocol, { seed, checkers: [this.replay] })
     this.firstBlocks = this.replay.ledgerOf(this.node(0)).miners.length
-    const { transmission } = this.network.world
+    const { transmission } = this.network.simulator
     const send = transmission.message.bind(transmission)
     transmission.message = (from, hostIndex, to, message, ...rest) => {
       if (from === 0) this.#noteProposals(message as RaftMessage | PbftMessage)
@@ -43,8 +43,8 @@ export class JudgedRun {
   }
 
   act(action: Action): void {
-    const { world } = this.network
-    const startMicros = world.nowMicros
+    const { simulator } = this.network
+    const startMicros = simulator.nowMicros
     const send = (payee: Payee) =>
       this.sentMicros.has(payee) || this.sentMicros.set(payee, startMicros)
     if (action.kind === 'cut' || action.kind === 'heal') this.isCut = action.kind === 'cut'
@@ -61,12 +61,12 @@ export class JudgedRun {
     }
     this.replay.dropped.clear()
     this.network.act(action)
-    this.stepMicros = world.nowMicros - startMicros
+    this.stepMicros = simulator.nowMicros - startMicros
     this.hasEverStopped ||= this.bank === 'stopped'
   }
 
   node<N extends Raft | Pbft | Nakamoto>(id: number): N {
-    return this.network.world.hostOf(id).node as N
+    return this.network.simulator.hostOf(id).node as N
   }
 
   get quorum(): number {

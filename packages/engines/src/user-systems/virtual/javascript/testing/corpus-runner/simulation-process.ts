@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url'
 import {
   drawPlan,
   runInVirtualTime,
-  type TestPlan,
+  type SystemTestPlan,
   type TestRun,
 } from '@quorate/core/user-systems/index'
 import { emptyDirectory } from '../../../../node-directory.ts'
@@ -34,7 +34,7 @@ async function answerOf(question: Question): Promise<Answer> {
   const system = join(runnerFolder, `${systemNames[question.kind] ?? 'one-host'}.system.mjs`)
   try {
     const { program, beginCoverage } = await programOf(system)
-    const plan = await planOf(system, question)
+    const plan = await systemTestPlanOf(system, question)
     emptyDirectory(directory)
     // A search records coverage, which must not change what a program does.
     const endCoverage = beginCoverage?.(plan.seed)
@@ -55,7 +55,10 @@ async function programOf(system: string): Promise<PreparedProgram> {
   return program
 }
 
-async function planOf(system: string, { subject, kind, seed }: Question): Promise<TestPlan> {
+async function systemTestPlanOf(
+  system: string,
+  { subject, kind, seed }: Question,
+): Promise<SystemTestPlan> {
   const { faults = [] } = (await import(pathToFileURL(system).href)) as { faults?: string[] }
   const fault = seed % 2 === 1 ? [...faults, diskFault] : faults
   const plan = drawPlan(settingsOf({ system, fault, rate: 0, timeLimit: 1 }), seed)
