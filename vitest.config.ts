@@ -16,7 +16,7 @@ const folders = '{packages/*/{src,bin},bench,scripts,lint,tests}'
 /** Their tests import the book's figures, whose JSX and style sheets only Vite can load. */
 const bookFolders = 'packages/lab/src/book/{chapters,landing}'
 /** Their tests only compute, so they leave no sockets or timers behind. */
-const computingFolders = 'packages/{core/src,engines/src/check,engines/src/user-chains}'
+const computingFolders = 'packages/{core/src,check/src,incentives/src/job}'
 
 /**
  * Many slow tests wait for timeouts and other processes, so it takes four workers to keep two cores busy.

@@ -3,7 +3,7 @@
  * latency and throughput beside what `quorate compare` predicts. docs/evidence.md has the results.
  */
 import { availableParallelism, loadavg } from 'node:os'
-import { variantNamed } from '@quorate/core/protocols'
+import { variantNamed } from '@quorate/protocols'
 import {
   calibrateLatency,
   calibrateMix,

@@ -3,13 +3,13 @@
  * a full mempool, which the node applies again at each new head.
  */
 
-import { defineChain } from '@quorate/core'
-import { utf8Bytes } from '@quorate/core/base/utf8'
-import { Random } from '@quorate/core/model'
-import { chainParameters } from '@quorate/core/protocols/chains/chain-node'
-import { genesisBlock } from '@quorate/core/user-chains/messages'
-import { inColumns } from '@quorate/engines/output/text-layout'
-import { LoneNode } from '../packages/core/src/user-chains/state/testing/lone-node.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import { Random } from '@quorate/protocol-api'
+import { chainParameters } from '@quorate/protocols/chains/chain-node'
+import { inColumns } from '@quorate/reports/output/text-layout'
+import { genesisBlock } from '@quorate/user-chains/messages'
+import { defineChain } from 'quorate'
+import { LoneNode } from '../packages/user-chains/src/state/testing/lone-node.ts'
 import { sized } from './size.ts'
 
 const paymentsPerBlock = 100

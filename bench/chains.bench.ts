@@ -3,18 +3,18 @@
  * lottery loop and the simulator scale with the length of a chain.
  */
 
-import { Experiment, planOf } from '@quorate/core/experiments'
-import { parameterValues, Random } from '@quorate/core/model'
-import { Budget } from '@quorate/core/user-chains/budget'
-import { builtInPolicy, policyParameters } from '@quorate/core/user-chains/built-in-policies'
-import { mineBatches } from '@quorate/core/user-chains/incentives/lottery'
-import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
-import { Rules } from '@quorate/core/user-chains/rules'
-import { type IncentivesOptions, incentives } from '@quorate/engines'
-import { inColumns } from '@quorate/engines/output/text-layout'
-import { chainNamed } from '@quorate/engines/user-chains/subject'
-import { loadProtocols } from '@quorate/engines/user-files/user-protocol'
-import { percentText, secondsText } from './quantity.ts'
+import { mineBatches } from '@quorate/incentives/attacks/lottery'
+import { chainNamed } from '@quorate/incentives/job/subject'
+import { parameterValues, Random } from '@quorate/protocol-api'
+import { inColumns } from '@quorate/reports/output/text-layout'
+import { loadProtocols } from '@quorate/runner/user-files/user-protocol'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
+import { Budget } from '@quorate/user-chains/budget'
+import { builtInPolicy, policyParameters } from '@quorate/user-chains/built-in-policies'
+import { studyPace } from '@quorate/user-chains/pace/study-pace'
+import { Rules } from '@quorate/user-chains/rules'
+import { type IncentivesOptions, incentives } from 'quorate/engines'
+import { percentText, secondsText } from '../packages/primitives/src/quantity.ts'
 import { sized } from './size.ts'
 
 type Search = readonly [chain: string, options: IncentivesOptions, published?: string]

@@ -35,9 +35,9 @@ export function checkoutOf(commit: string): string {
       // The test runner would find the copies.
       filter: (path) => !path.endsWith('.test.ts'),
     })
-  cpSync(join(root, 'packages/core/src/base/quantity.ts'), join(folder, 'bench/quantity.ts'))
+  cpSync(join(root, 'packages/primitives/src/quantity.ts'), join(folder, 'bench/quantity.ts'))
   // Both versions read the outside data of this checkout.
-  const locator = 'packages/core/src/testing'
+  const locator = 'packages/primitives/src/testing'
   rmSync(join(folder, locator), { recursive: true, force: true })
   symlinkSync(join(root, locator), join(folder, locator))
   return folder

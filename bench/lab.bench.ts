@@ -6,14 +6,18 @@
  * sandbox and the book's figures, and `--book` measures only those.
  */
 
-import { addAll } from '@quorate/core/base/long-lists'
-import { maxOf } from '@quorate/core/model'
+import { addAll } from '@quorate/primitives/long-lists'
+import { maxOf } from '@quorate/protocol-api'
 import type { Page } from 'playwright-core'
 import { chapterNames } from '../packages/lab/src/book/testing/chapter-texts.ts'
 import { firstMoveSelectors } from '../packages/lab/src/book/testing/operate.ts'
 import { buildAndServe } from '../packages/lab/src/testing/built-page.ts'
-import { chromiumFound, launchChromium, unlessFound } from '../packages/lab/src/testing/chromium.ts'
 import { downloadSizes, loadedFiles } from '../packages/lab/src/testing/download-sizes.ts'
+import {
+  chromiumFound,
+  launchChromium,
+  unlessFound,
+} from '../packages/platform/src/testing/chromium.ts'
 import { sandboxTimes } from './sandbox-times.ts'
 import { sized } from './size.ts'
 

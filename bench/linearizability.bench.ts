@@ -4,6 +4,10 @@
  * `npm run data`. Without them, their rows are left out.
  */
 
+import { guessedObject } from '@quorate/histories/readers/object-functions'
+import { guessedFormat } from '@quorate/histories/readers/read-history'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { minOf } from '@quorate/protocol-api'
 import {
   checkLinearizability,
   type KeyValueAction,
@@ -13,14 +17,11 @@ import {
   type Operation,
   objectHistory,
   readHistory,
-} from '@quorate/core/checkers'
-import { guessedFormat, guessedObject } from '@quorate/core/checkers/linearizability'
-import { formatInteger } from '@quorate/core/experiments'
-import { minOf } from '@quorate/core/model'
-import { Random } from '../packages/core/src/base/random.ts'
-import { etcdLogs } from '../packages/core/src/testing/etcd-logs.ts'
-import { ifPresent, outsideText } from '../packages/core/src/testing/outside-data.ts'
-import { secondsText } from './quantity.ts'
+} from 'quorate/checkers'
+import { secondsText } from '../packages/primitives/src/quantity.ts'
+import { Random } from '../packages/primitives/src/random.ts'
+import { etcdLogs } from '../packages/primitives/src/testing/etcd-logs.ts'
+import { ifPresent, outsideText } from '../packages/primitives/src/testing/outside-data.ts'
 import { sized } from './size.ts'
 
 const counted = sized(5, 1)

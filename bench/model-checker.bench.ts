@@ -5,10 +5,10 @@
  * code optimized for one does not affect the next.
  */
 import { spawnSync } from 'node:child_process'
-import type { AnyNode, Protocol } from '@quorate/core/model'
-import { Exploration, type ExploreOptions, worldOptions } from '@quorate/core/model-checker'
-import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
-import { protocolNamed } from '@quorate/core/protocols'
+import { Exploration, type ExploreOptions, worldOptions } from '@quorate/model-checker'
+import { referenceModels } from '@quorate/model-checker/models/reference-models'
+import type { AnyNode, Protocol } from '@quorate/protocol-api'
+import { protocolNamed } from '@quorate/protocols'
 import { isTiny, sized } from './size.ts'
 
 interface BenchmarkWorld {

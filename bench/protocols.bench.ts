@@ -2,7 +2,7 @@
  * The CPU time of a simulated event of each newer protocol, relative to one of HotStuff, with default settings and
  * all checkers. The target is at most 2. The protocols take turns, so a busy machine slows them all alike.
  */
-import type { Scenario } from '@quorate/core/experiments'
+import type { Scenario } from '@quorate/simulator/experiments'
 import { measure } from './simulated-run.ts'
 import { sized } from './size.ts'
 

@@ -1,5 +1,5 @@
 /// <reference lib="dom" />
-import { Random } from '@quorate/core/base/random'
+import { Random } from '@quorate/primitives/random'
 import type { Browser, Locator } from 'playwright-core'
 import { readFragment } from '../packages/lab/src/book/sandbox/link.ts'
 import { protocolTitles } from '../packages/lab/src/book/sandbox/network/actions.ts'

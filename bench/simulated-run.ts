@@ -2,7 +2,9 @@
  * Times one simulated run. Rates are given per second of processor time as well as of wall time, since
  * machines are shared. The first run warms up the compiler, and is not counted.
  */
-import { Experiment, formatInteger, planOf, type Scenario } from '@quorate/core/experiments'
+
+import { formatInteger } from '@quorate/primitives/quantity'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { sized } from './size.ts'
 
 export interface Run {

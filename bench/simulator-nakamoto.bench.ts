@@ -2,7 +2,8 @@
  * The simulator on Nakamoto consensus: blocks per second with 1,000 nodes on the `bitcoin` network, and the
  * memory per node.
  */
-import { formatInteger, type Scenario } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { type Scenario } from '@quorate/simulator/experiments'
 import { heapBytesOf, measure, show } from './simulated-run.ts'
 import { sized } from './size.ts'
 

@@ -1,5 +1,5 @@
 /** The simulator on Raft: five nodes with everything on (clients, disks, checkers), with and without a recorded trace. */
-import type { Scenario } from '@quorate/core/experiments'
+import type { Scenario } from '@quorate/simulator/experiments'
 import { measure, show } from './simulated-run.ts'
 import { sized } from './size.ts'
 

@@ -4,25 +4,24 @@
  * bench -- sizes` runs all jobs. With JOBS=raft,trace it runs only those whose names contain one of
  * these words.
  */
-import { causalOrderOf } from '@quorate/core/causality'
-import { checkLinearizability, objectHistory, readHistory } from '@quorate/core/checkers'
-import { guessedFormat, guessedObject } from '@quorate/core/checkers/linearizability'
+
+import { guessedObject } from '@quorate/histories/readers/object-functions'
+import { guessedFormat } from '@quorate/histories/readers/read-history'
+import { Exploration } from '@quorate/model-checker'
+import { referenceModels } from '@quorate/model-checker/models/reference-models'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { maxOf, minOf } from '@quorate/protocol-api'
+import { causalOrderOf } from '@quorate/simulator/causality'
 import {
   decodeTraceFile,
   Experiment,
   encodeTraceFile,
-  formatInteger,
   planOf,
-  type RunRow,
   type Scenario,
-  SweepPlan,
-  sweepReport,
-  sweepRun,
-} from '@quorate/core/experiments'
-import { maxOf, minOf } from '@quorate/core/model'
-import { Exploration } from '@quorate/core/model-checker'
-import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
-import { Random } from '../packages/core/src/base/random.ts'
+} from '@quorate/simulator/experiments'
+import { type RunRow, SweepPlan, sweepReport, sweepRun } from '@quorate/simulator/sweep-rows'
+import { checkLinearizability, objectHistory, readHistory } from 'quorate/checkers'
+import { Random } from '../packages/primitives/src/random.ts'
 import { sized } from './size.ts'
 
 interface Job {

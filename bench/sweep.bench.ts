@@ -9,7 +9,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { formatInteger, formatNumber } from '@quorate/core/experiments'
+import { formatInteger, formatNumber } from '@quorate/primitives/quantity'
 import { sized } from './size.ts'
 
 const launcher = new URL('../packages/cli/bin/quorate.js', import.meta.url).pathname

@@ -2,10 +2,10 @@
  * Compares the simulator's event queue with a binary heap, in millions of events per second. Each removed
  * event is replaced with a new one, as in a run with a steady load.
  */
-import { Random } from '../packages/core/src/base/random.ts'
-import { EventHeap } from '../packages/core/src/simulator/event-queue/event-heap.ts'
-import { ScheduledEvent } from '../packages/core/src/simulator/event-queue/scheduled-event.ts'
-import { TimingWheel } from '../packages/core/src/simulator/event-queue/timing-wheel.ts'
+import { Random } from '../packages/primitives/src/random.ts'
+import { EventHeap } from '../packages/simulator/src/simulation/event-queue/event-heap.ts'
+import { ScheduledEvent } from '../packages/simulator/src/simulation/event-queue/scheduled-event.ts'
+import { TimingWheel } from '../packages/simulator/src/simulation/event-queue/timing-wheel.ts'
 import { sized } from './size.ts'
 
 type Queue = Pick<TimingWheel, 'schedule' | 'take'>

@@ -10,14 +10,14 @@ import { spawnSync } from 'node:child_process'
 import { appendFileSync, createReadStream, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { formatInteger } from '@quorate/core/experiments'
-import { maxOf, minOf } from '@quorate/core/model'
-import type { TransactionReport } from '@quorate/core/transactions'
+import type { TransactionReport } from '@quorate/histories/isolation'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { maxOf, minOf } from '@quorate/protocol-api'
 import {
   type Behaviour,
   simulatedHistory,
-} from '../packages/core/src/checkers/transactions/testing/simulated-database.ts'
-import { secondsText } from './quantity.ts'
+} from '../packages/histories/src/isolation/testing/simulated-database.ts'
+import { secondsText } from '../packages/primitives/src/quantity.ts'
 import { sized } from './size.ts'
 
 const maxRatio = 2.5

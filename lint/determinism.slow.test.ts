@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { describe, expect, test } from 'vitest'
 
-const inCore = 'packages/core/src/simulator'
+const inCore = 'packages/simulator/src/simulation'
 const inProtocol = 'packages/core/src/protocols/planted'
 
 /** A file with one planted violation: its folder, its source, and the rule that must detect it. */

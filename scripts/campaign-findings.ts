@@ -1,5 +1,5 @@
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
 
 /** The outcome of the search for one planted bug. */
 export interface Finding {

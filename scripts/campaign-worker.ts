@@ -5,10 +5,10 @@ import {
   replayCommand,
   shrink,
   sizeText,
-} from '@quorate/core/experiments'
-import { checkLiveness, Exploration, worldOptions } from '@quorate/core/model-checker'
-import { variantNamed } from '@quorate/core/protocols'
-import { answerTasks } from '../packages/engines/src/process/thread-pool.ts'
+} from '@quorate/simulator/experiments'
+import { checkLiveness, Exploration, worldOptions } from 'quorate/model-checker'
+import { variantNamed } from 'quorate/protocols'
+import { answerTasks } from '../packages/runner/src/process/thread-pool.ts'
 
 /** A task for a worker: some runs of a protocol without bugs, or the search for a planted bug. */
 export type Task =

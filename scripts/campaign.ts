@@ -11,15 +11,11 @@
 
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import {
-  campaignVariants,
-  formatInteger,
-  pluralize,
-  storeVariants,
-} from '@quorate/core/experiments'
-import { addAll } from '@quorate/core/model'
-import { catalogue } from '@quorate/core/protocols'
-import { ThreadPool } from '../packages/engines/src/process/thread-pool.ts'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { addAll } from '@quorate/protocol-api'
+import { campaignVariants, storeVariants } from '@quorate/simulator/experiments'
+import { catalogue } from 'quorate/protocols'
+import { ThreadPool } from '../packages/runner/src/process/thread-pool.ts'
 import { type Finding, findingsText } from './campaign-findings.ts'
 import { runScaledTests } from './campaign-tests.ts'
 import type { Failure, Task, TaskResult } from './campaign-worker.ts'

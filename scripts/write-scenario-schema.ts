@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { scenarioFileSchema } from '@quorate/core/experiments/scenario/scenario-file-schema'
+import { scenarioFileSchema } from '@quorate/simulator/experiments/scenario/scenario-file-schema'
 
 const path = fileURLToPath(new URL('../docs/scenario.schema.json', import.meta.url))
 // Puts short lists on one line, as the formatter does.

@@ -3,7 +3,7 @@
  * at first. After a payment and 36 more blocks, each node is asked once for its block six below alice's tip, and for
  * the payee's balance.
  */
-import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
+import { satoshisPerCoin } from '@quorate/bitcoin-rules'
 import { sized } from '../size.ts'
 import {
   heightOf,

@@ -4,7 +4,7 @@
  */
 
 import { setTimeout } from 'node:timers/promises'
-import { maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/protocol-api'
 import { sized } from '../size.ts'
 import { peakMegabytesOf, processorPercents, untilDownloaded } from './observation.ts'
 import { startJoiners, startNetwork, stopAll } from './processes.ts'

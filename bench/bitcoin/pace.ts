@@ -6,8 +6,8 @@
  * is about 10%.
  */
 
-import { fast } from '@quorate/core/bitcoin-rules'
-import { maxOf } from '@quorate/core/model'
+import { fast } from '@quorate/bitcoin-rules'
+import { maxOf } from '@quorate/protocol-api'
 import { defaultHashesPerSecond } from '../../packages/bitcoin/src/network/hash-rate.ts'
 import { sized } from '../size.ts'
 import {

@@ -2,7 +2,7 @@
  * The elapsed time from typing `up bitcoin` until `submit` reports the first payment in a block, at the default
  * spacing. Each round starts a new network.
  */
-import { maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/protocol-api'
 import { median } from '../service/table.ts'
 import { sized } from '../size.ts'
 import { nowSeconds } from './observation.ts'

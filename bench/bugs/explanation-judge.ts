@@ -1,5 +1,3 @@
-import type { Protocol } from '@quorate/core/model'
-import { assertHeld, type CheckReport, type RunResult } from '@quorate/engines'
 import {
   hasOrder,
   listModel,
@@ -8,7 +6,9 @@ import {
   printedOperations,
   storeModel,
   type WordModel,
-} from '@quorate/engines/output/testing/printed-evidence'
+} from '@quorate/check/explanation/testing/printed-evidence'
+import type { Protocol } from '@quorate/protocol-api'
+import { assertHeld, type CheckReport, type RunResult } from 'quorate/engines'
 import { expect } from 'vitest'
 
 /**

@@ -1,8 +1,8 @@
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Protocol } from '@quorate/core/model'
-import { catalogue } from '@quorate/core/protocols'
-import { check } from '@quorate/engines'
+import type { Protocol } from '@quorate/protocol-api'
+import { catalogue } from '@quorate/protocols'
+import { check } from 'quorate/engines'
 import { expect, test } from 'vitest'
 import { judgeExplanation } from './explanation-judge.ts'
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import type { Protocol } from '@quorate/core/model'
-import { check, run } from '@quorate/engines'
+import type { Protocol } from '@quorate/protocol-api'
+import { check, run } from 'quorate/engines'
 import { expect, test } from 'vitest'
 import { judgeExplanation } from './explanation-judge.ts'
 

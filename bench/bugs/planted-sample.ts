@@ -1,6 +1,6 @@
-import type { Mutant, Protocol } from '@quorate/core/model'
-import { Random } from '@quorate/core/model'
-import { catalogue } from '@quorate/core/protocols'
+import type { Mutant, Protocol } from '@quorate/protocol-api'
+import { Random } from '@quorate/protocol-api'
+import { catalogue } from 'quorate/protocols'
 
 const livenessProperties = new Set([
   'timely election',

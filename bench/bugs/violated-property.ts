@@ -1,4 +1,4 @@
-import type { CheckReport } from '@quorate/engines'
+import type { CheckReport } from 'quorate/engines'
 
 /** A violation that a simulation found is in none of the report's worlds, so only its properties tell. */
 export function violatedProperty({ properties }: CheckReport) {

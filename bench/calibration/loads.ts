@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client } from '@quorate/cluster'
-import { maxIdleSessionMs } from '@quorate/core/machines/session'
-import { Random } from '@quorate/core/model'
+import { Random } from '@quorate/protocol-api'
+import { maxIdleSessionMs } from '@quorate/state-machines/session'
 import type { ProxiedCluster } from './proxied-cluster.ts'
 
 export interface Throughput {

@@ -1,12 +1,12 @@
+import { type Compared } from '@quorate/comparison/measurements/compared'
+import { compared } from '@quorate/comparison/measurements/comparison'
 import {
-  type Compared,
   type ComparisonSettings,
-  compared,
   defaultComparison,
-} from '@quorate/core/experiments'
-import { fullSizePlan } from '../../packages/core/src/comparison/deployed-plan.ts'
-import { deploymentOf } from '../../packages/core/src/comparison/deployment.ts'
-import { lightRateOf } from '../../packages/core/src/comparison/latency.ts'
+} from '@quorate/comparison/measurements/comparison-settings'
+import { fullSizePlan } from '../../packages/comparison/src/measurements/deployed-plan.ts'
+import { deploymentOf } from '../../packages/comparison/src/measurements/deployment.ts'
+import { lightRateOf } from '../../packages/comparison/src/measurements/latency.ts'
 import type { Deployment } from './deployment.ts'
 import type { ClusterSettings } from './proxied-cluster.ts'
 

@@ -10,7 +10,7 @@ export interface ProxiedNodeSettings {
 
 // The benchmark starts forty nodes, and would otherwise compile the sources for each.
 enableCompileCache()
-const { runNode } = await import('@quorate/cluster/run-node')
+const { runNode } = await import('@quorate/cluster/node/run-node')
 
 const { proxyPorts, hasLeaseReads } = JSON.parse(
   process.argv.at(-1) as string,
@@ -22,7 +22,7 @@ await runNode(process.argv.slice(2, -1), {
 
 /** A normal node never asks Raft for a lease read, so that its reads do not depend on clocks. */
 async function raftWithLeaseReads() {
-  const { protocol } = (await import('@quorate/core/protocols')).variantNamed('raft')
+  const { protocol } = (await import('quorate/protocols')).variantNamed('raft')
   const read = (body: Uint8Array) => protocol.requests.read?.(body, true)
   return { ...protocol, requests: { ...protocol.requests, read } }
 }

@@ -1,4 +1,4 @@
-import { maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/protocol-api'
 import { print, row } from '../service/table.ts'
 import { sized } from '../size.ts'
 import { loadUntilSnapshots, payloadBytes } from './large-snapshot.ts'

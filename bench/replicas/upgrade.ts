@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/protocol-api'
 import { median, print, row } from '../service/table.ts'
 import { sized } from '../size.ts'
 import type { MachineName } from './machines.ts'

@@ -1,5 +1,5 @@
 import { connect } from '@quorate/cluster'
-import { putRequest, rangeRequest } from '@quorate/core/machines/etcd'
+import { putRequest, rangeRequest } from '@quorate/state-machines/etcd'
 import { Etcd3 } from 'etcd3'
 import { GrpcClient } from '../../packages/cluster/src/etcd/testing/grpc-client.ts'
 

@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { getHeapStatistics } from 'node:v8'
 import { parseNodeOptions } from '@quorate/cluster/config/node-options'
 import { ClusterNode } from '@quorate/cluster/node/cluster-node'
-import { calls, EtcdStore, encodeCall, putRequest } from '@quorate/core/machines/etcd'
-import type { Outcome } from '@quorate/core/model'
+import type { Outcome } from '@quorate/protocol-api'
+import { calls, EtcdStore, encodeCall, putRequest } from '@quorate/state-machines/etcd'
 
 /** Put keys, or wait for them, until the store has this many. */
 export interface Command {

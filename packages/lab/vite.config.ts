@@ -63,7 +63,7 @@ export default defineConfig({
   resolve: {
     conditions: ['quorate-lab', sources, ...defaultClientConditions],
     // The example coin imports the library as a user's file does.
-    alias: [{ find: /^quorate$/, replacement: beside('../core/src/user-chains/define-chain.ts') }],
+    alias: [{ find: /^quorate$/, replacement: beside('../user-chains/src/define-chain.ts') }],
   },
   worker: {
     format: 'es',

@@ -9,18 +9,18 @@ const pages = await cachedApiPages()
 
 /** These imports also tell knip that the public names are used, although our own code may not need them. */
 const modules = {
-  quorate: await import('@quorate/core'),
+  quorate: await import('quorate'),
   'quorate/bitcoin': await import('@quorate/bitcoin'),
-  'quorate/causality': await import('@quorate/core/causality'),
-  'quorate/checkers': await import('@quorate/core/checkers'),
+  'quorate/causality': await import('quorate/causality'),
+  'quorate/checkers': await import('quorate/checkers'),
   'quorate/cluster': await import('@quorate/cluster'),
-  'quorate/diagram': await import('@quorate/core/diagram'),
-  'quorate/engines': await import('@quorate/engines'),
-  'quorate/machines': await import('@quorate/core/machines'),
-  'quorate/model-checker': await import('@quorate/core/model-checker'),
-  'quorate/protocols': await import('@quorate/core/protocols'),
-  'quorate/system': await import('@quorate/core/system'),
-  'quorate/transactions': await import('@quorate/core/transactions'),
+  'quorate/diagram': await import('quorate/diagram'),
+  'quorate/engines': await import('quorate/engines'),
+  'quorate/machines': await import('quorate/machines'),
+  'quorate/model-checker': await import('quorate/model-checker'),
+  'quorate/protocols': await import('quorate/protocols'),
+  'quorate/system': await import('quorate/system'),
+  'quorate/transactions': await import('quorate/transactions'),
 }
 
 /** The page `quorate.cluster.md` belongs to `quorate/cluster`. The pages without an entry point are parts of `quorate`. */

@@ -1,7 +1,7 @@
 /** The command `.ci/run`: reads its arguments, chooses the stages and runs them. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { maxOf } from '../../packages/core/src/base/long-lists.ts'
+import { maxOf } from '../../packages/primitives/src/long-lists.ts'
 import { stagesSince } from './changes.ts'
 import { recordTimes } from './processor-times.ts'
 import { closingLine, type Results } from './results.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { memoized } from '../../packages/core/src/testing/memoized.ts'
+import { memoized } from '../../packages/primitives/src/testing/memoized.ts'
 import { stagesAffectedBy } from './changes.ts'
 import { lintStage, packageStage, stageNames, stageOf, stages } from './stages.ts'
 import { gitPaths, testFiles, testFilesOf } from './test-files.ts'

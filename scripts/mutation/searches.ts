@@ -1,14 +1,14 @@
-import { campaignRun } from '@quorate/core/experiments'
-import type { Protocol } from '@quorate/core/model'
+import { DeepSearch, sampleSettings } from '@quorate/model-checker/deep/deep-search'
+import type { Protocol } from '@quorate/protocol-api'
+import { campaignRun } from '@quorate/simulator/experiments'
 import {
   type CheckWorld,
   checkLiveness,
   Exploration,
   ImpossibleOpening,
   worldOptions,
-} from '@quorate/core/model-checker'
-import { DeepSearch, sampleSettings } from '@quorate/core/model-checker/deep/deep-search'
-import { variantNamed } from '@quorate/core/protocols'
+} from 'quorate/model-checker'
+import { variantNamed } from 'quorate/protocols'
 
 /** One world of the model checker, by its name, or one chaos run, by its seed. */
 export type SearchName = { readonly world: string } | { readonly seed: number }

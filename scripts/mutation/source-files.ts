@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
 const repository = resolve(import.meta.dirname, '../..')
-const protocolsFolder = join(repository, 'packages/core/src/protocols')
+const protocolsFolder = join(repository, 'packages/protocols/src')
 
 export interface SourceFile {
   /** Relative to the repository. */

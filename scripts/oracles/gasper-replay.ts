@@ -1,13 +1,13 @@
 /** Replays a recording of the specification on Gasper's store, and compares the two after every call. */
 import { isDeepStrictEqual } from 'node:util'
-import { microsPerSecond, parameterValues } from '../../packages/core/src/model/index.ts'
+import { microsPerSecond, parameterValues } from '../../packages/protocol-api/src/contract/index.ts'
 import {
   BeaconState,
   genesisState,
   stateTransition,
   Validator,
-} from '../../packages/core/src/protocols/gasper/beacon-state.ts'
-import { ForkChoice } from '../../packages/core/src/protocols/gasper/fork-choice.ts'
+} from '../../packages/protocols/src/gasper/beacon-state.ts'
+import { ForkChoice } from '../../packages/protocols/src/gasper/fork-choice.ts'
 import {
   Attestation,
   AttesterSlashing,
@@ -15,9 +15,9 @@ import {
   Checkpoint,
   Header,
   ProposerSlashing,
-} from '../../packages/core/src/protocols/gasper/gasper.messages.ts'
-import { gasperParameters } from '../../packages/core/src/protocols/gasper/gasper.parameters.ts'
-import { genesis } from '../../packages/core/src/protocols/gasper/gasper.ts'
+} from '../../packages/protocols/src/gasper/gasper.messages.ts'
+import { gasperParameters } from '../../packages/protocols/src/gasper/gasper.parameters.ts'
+import { genesis } from '../../packages/protocols/src/gasper/gasper.ts'
 
 type CheckpointJson = { readonly epoch: number; readonly root: string }
 type AttestationJson = Pick<Attestation, 'slot' | 'head' | 'validators'> &

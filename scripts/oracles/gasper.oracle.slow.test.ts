@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { gasperMutants } from '../../packages/core/src/protocols/gasper/checks/gasper.mutants.ts'
-import { ForkChoice } from '../../packages/core/src/protocols/gasper/fork-choice.ts'
-import type { Block } from '../../packages/core/src/protocols/gasper/gasper.messages.ts'
+import { gasperMutants } from '../../packages/protocols/src/gasper/checks/gasper.mutants.ts'
+import { ForkChoice } from '../../packages/protocols/src/gasper/fork-choice.ts'
+import type { Block } from '../../packages/protocols/src/gasper/gasper.messages.ts'
 import { firstDifference, type Recording } from './gasper-replay.ts'
 import { isInstalled, recordingsOf } from './gasper-specification.ts'
 

@@ -2,16 +2,16 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { parameterValues, Random, toHex } from '@quorate/core/model'
-import { rules } from '../../packages/core/src/protocols/snow/snow.parameters.ts'
-import { Snowball } from '../../packages/core/src/protocols/snow/snowball.ts'
+import { parameterValues, Random, toHex } from '@quorate/protocol-api'
+import { rules } from '../../packages/protocols/src/snow/snow.parameters.ts'
+import { Snowball } from '../../packages/protocols/src/snow/snowball.ts'
 import {
   addChoice,
   isFinalised,
   preferenceOf,
   recordVotes,
   SnowflakeTree,
-} from '../../packages/core/src/protocols/snow/snowflake-tree.ts'
+} from '../../packages/protocols/src/snow/snowflake-tree.ts'
 
 const driver = join(import.meta.dirname, '../../node_modules/.cache/oracles/snow')
 

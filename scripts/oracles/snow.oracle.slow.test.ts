@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
-import { snowballMutants } from '../../packages/core/src/protocols/snow/checks/snow.mutants.ts'
+import { snowballMutants } from '../../packages/protocols/src/snow/checks/snow.mutants.ts'
 import {
   compareWithAvalanchego,
   isInstalled,

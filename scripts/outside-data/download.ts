@@ -4,8 +4,8 @@ import { hash } from 'node:crypto'
 import { mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { writeAndRename } from '../../packages/cluster/src/runtime/write-and-rename.ts'
-import { downloadFolder, outsidePath } from '../../packages/core/src/testing/outside-data.ts'
+import { writeAndRename } from '../../packages/platform/src/write-and-rename.ts'
+import { downloadFolder, outsidePath } from '../../packages/primitives/src/testing/outside-data.ts'
 
 const requestTimeoutMs = 120_000
 const maxParallelRequests = 8

@@ -1,5 +1,5 @@
-import { catalogue, protocolNamed } from '@quorate/core/protocols'
-import { realSystems } from '@quorate/core/protocols/real-systems'
+import { catalogue, protocolNamed } from '@quorate/protocols'
+import { realSystems } from '@quorate/protocols/real-systems'
 import { expect, test } from 'vitest'
 
 test('every consensus protocol is on the map', () => {

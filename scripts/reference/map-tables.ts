@@ -1,6 +1,6 @@
-import { type DesignAxes, designAxes } from '@quorate/core/model'
-import { catalogue } from '@quorate/core/protocols'
-import { realSystems } from '@quorate/core/protocols/real-systems'
+import { type DesignAxes, designAxes } from '@quorate/protocol-api'
+import { realSystems } from '@quorate/protocols/real-systems'
+import { catalogue } from 'quorate/protocols'
 import { table } from './markdown-table.ts'
 
 const axes = Object.keys(designAxes) as (keyof DesignAxes)[]

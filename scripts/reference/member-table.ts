@@ -1,11 +1,8 @@
 import { join } from 'node:path'
-import type { JsonShape } from '@quorate/core/base/json-shape'
-import {
-  type StandardProperty,
-  standardProperties,
-} from '@quorate/core/checkers/standard-properties'
-import { declarationTable } from '@quorate/core/user-protocols/declaration-table'
-import { worldShape } from '@quorate/core/worlds/world-shape'
+import type { JsonShape } from '@quorate/primitives/json-shape'
+import { type StandardProperty, standardProperties } from '@quorate/properties/standard-properties'
+import { worldShape } from '@quorate/protocol-api/worlds/world-shape'
+import { declarationTable } from '@quorate/protocols/user-protocols/declaration-table'
 import { table, withTable } from './markdown-table.ts'
 
 export const protocolPage = join(import.meta.dirname, '../../docs/reference/protocol-definition.md')

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, vi } from 'vitest'
 import { firstOfFreePorts } from '../../packages/cli/src/testing/consecutive-ports.ts'
-import { sourcesHash } from '../../packages/engines/src/program.ts'
-import { chromiumFound, launchChromium } from '../../packages/lab/src/testing/chromium.ts'
+import { chromiumFound, launchChromium } from '../../packages/platform/src/testing/chromium.ts'
+import { sourcesHash } from '../../packages/runner/src/program.ts'
 import { type Project, root } from './project.ts'
 
 export const run = promisify(execFile)

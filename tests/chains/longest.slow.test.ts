@@ -1,10 +1,10 @@
 // If the most blocks win, a small attacker wins a race of many retarget periods.
 
-import { studyPayments } from '@quorate/core/user-chains/double-spend/payment-study'
-import { rulesOf } from '@quorate/core/user-chains/incentives/study'
-import { paymentsAnswer } from '@quorate/engines/user-chains/payments-report'
+import { rulesOf } from '@quorate/incentives/attacks/study'
+import { paymentsAnswer } from '@quorate/incentives/job/payments-report'
+import { studyPayments } from '@quorate/user-chains/double-spend/payment-study'
 import { expect, test } from 'vitest'
-import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
+import { longUnless } from '../../packages/primitives/src/testing/long-tier.ts'
 import { longestChainRaces } from './testing/longest-race.ts'
 import { loadSubject } from './testing/subject.ts'
 import { subjects } from './testing/subjects.ts'

@@ -1,13 +1,13 @@
 // What the rules of real chains are known to do. The attacks on the pace have their default budget.
 
-import { Budget, budgets } from '@quorate/core/user-chains/budget'
-import { calibrate } from '@quorate/core/user-chains/incentives/calibrate'
-import { attackPace } from '@quorate/core/user-chains/incentives/pace-attacks'
-import { rulesOf, Study } from '@quorate/core/user-chains/incentives/study'
-import { studyPace } from '@quorate/core/user-chains/pace/study-pace'
-import { paceAnswer } from '@quorate/engines/user-chains/pace-report'
+import { calibrate } from '@quorate/incentives/attacks/calibrate'
+import { attackPace } from '@quorate/incentives/attacks/pace-attacks'
+import { rulesOf, Study } from '@quorate/incentives/attacks/study'
+import { paceAnswer } from '@quorate/incentives/job/pace-report'
+import { Budget, budgets } from '@quorate/user-chains/budget'
+import { studyPace } from '@quorate/user-chains/pace/study-pace'
 import { expect, test } from 'vitest'
-import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
+import { longUnless } from '../../packages/primitives/src/testing/long-tier.ts'
 import { loadSubject } from './testing/subject.ts'
 import { subjects } from './testing/subjects.ts'
 

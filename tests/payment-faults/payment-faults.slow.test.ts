@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { launcher } from '../../packages/cli/src/testing/command.ts'
-import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
-import { temporaryFolder } from '../../packages/engines/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
+import { longUnless } from '../../packages/primitives/src/testing/long-tier.ts'
 import { type FaultKind, faultKinds, Judge } from './testing/judge.ts'
 
 /** Fails each write and each sync in turn. @returns the calls that failed */

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
 import { quorateIn } from '../../packages/cli/src/testing/command.ts'
 import { bytesOf, copyOf, expectUnchanged } from './testing/released-files.ts'

@@ -1,7 +1,7 @@
 // A link is stored data too: it must show the run that its author saw.
 
-import { Experiment, planOf } from '@quorate/core/experiments'
-import { run } from '@quorate/engines'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
+import { run } from 'quorate/engines'
 import { expect, test } from 'vitest'
 import { readFragment } from '../../packages/lab/src/book/sandbox/link.ts'
 import { startNetwork } from '../../packages/lab/src/book/sandbox/network/networks.ts'

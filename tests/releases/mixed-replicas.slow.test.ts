@@ -1,10 +1,11 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { bundleRelease, hasCommit, previousRelease } from '@quorate/cluster/testing/earlier-release'
+import { freePorts } from '@quorate/platform/free-ports'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { bundled, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
+import { bundled } from '../../packages/cli/src/testing/command.ts'
+import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
 import { ReplicaProcess } from './testing/replica-process.ts'
 import type { OpenOptions } from './testing/replica-program.ts'
 

@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Experiment, planOf } from '@quorate/core/experiments'
-import { run } from '@quorate/engines'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
+import { run } from 'quorate/engines'
 import { expect, test } from 'vitest'
 import { quorateIn } from '../../packages/cli/src/testing/command.ts'
 import { expectSameRun, type FileOutcome, recordedIn } from './testing/recorded-runs.ts'

@@ -1,8 +1,9 @@
 // The short form of `npm run replica-search`: see README.md.
-import type { TestResult } from '@quorate/engines'
+import type { TestResult } from 'quorate/engines'
 import { describe, expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../../packages/cli/src/testing/command.ts'
-import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
+import { quorateIn } from '../../packages/cli/src/testing/command.ts'
+import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
+import { longUnless } from '../../packages/primitives/src/testing/long-tier.ts'
 import { bundleSystem, type SystemVariant } from './testing/bundle-system.ts'
 import type { Case } from './testing/facts.ts'
 import {

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../packages/cli/src/testing/command.ts'
-import { longUnless } from '../../packages/core/src/testing/long-tier.ts'
+import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
+import { longUnless } from '../../packages/primitives/src/testing/long-tier.ts'
 import { whyNoPrefix } from './testing/history.ts'
 
 const inTesting = (name: string) => new URL(`testing/${name}`, import.meta.url)

@@ -11,7 +11,7 @@
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { programsOf, readProjects } from './testing/archive.ts'
 import { comparable, comparableCrash, folderPrefix } from './testing/output.ts'

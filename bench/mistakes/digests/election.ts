@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { elected } from '@quorate/core/system'
 import type { Redis } from 'ioredis'
+import { elected } from 'quorate/system'
 import { hasMistake } from '../catalog.ts'
 
 const leaseMs = Number(process.env.LEASE_MS)

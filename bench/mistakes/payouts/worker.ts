@@ -1,7 +1,7 @@
 /** Prepares batches of payouts under a lock, so that each batch gets the next number. */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { acquired } from '@quorate/core/system'
+import { acquired } from 'quorate/system'
 import { hasMistake } from '../catalog.ts'
 import { connectRedis } from '../connect-redis.ts'
 import { serveJson } from '../json-server.ts'

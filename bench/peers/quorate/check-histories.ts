@@ -1,12 +1,10 @@
 /** Checks recorded histories. Reading the files is not timed. Usage: check-histories decide|explain FILE... */
 import { readFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
-import { checkLinearizability, objectHistory, readHistory } from '@quorate/core/checkers'
-import {
-  decideLinearizability,
-  guessedFormat,
-  guessedObject,
-} from '@quorate/core/checkers/linearizability'
+import { guessedObject } from '@quorate/histories/readers/object-functions'
+import { guessedFormat } from '@quorate/histories/readers/read-history'
+import { decideLinearizability } from '@quorate/properties/linearizability'
+import { checkLinearizability, objectHistory, readHistory } from 'quorate/checkers'
 import { printMeasurement } from '../measurement.ts'
 
 const [task, ...files] = process.argv.slice(2)

@@ -1,6 +1,6 @@
-import type { AnyNode, Host, NodeId } from '@quorate/core'
-import { parameterValues } from '@quorate/core/model'
-import { variantNamed } from '@quorate/core/protocols'
+import { parameterValues } from '@quorate/protocol-api'
+import type { AnyNode, Host, NodeId } from 'quorate'
+import { variantNamed } from 'quorate/protocols'
 
 const nodes: readonly NodeId[] = [0, 1, 2]
 const noBytes = new Uint8Array(0)

@@ -1,4 +1,4 @@
-import { digestBytes } from '../base/sha256.ts'
+import { digestBytes } from '@quorate/primitives/sha256'
 import { type Block, maxBlockWeight } from './block.ts'
 import type { ChainParameters } from './chain-parameters.ts'
 import { checkHeader } from './header-rules.ts'

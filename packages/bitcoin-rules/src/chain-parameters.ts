@@ -1,4 +1,4 @@
-import { fromHex } from '../base/hex.ts'
+import { fromHex } from '@quorate/primitives/hex'
 import { Block } from './block.ts'
 import { BlockHeader } from './header.ts'
 import { type Identifier, nullIdentifier } from './identifier.ts'

@@ -1,6 +1,7 @@
+import { ifPresent } from '@quorate/primitives/testing/outside-data'
+import { DecodeError } from '@quorate/protocol-api/contract/schema'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { DecodeError } from '../model/schema/index.ts'
 import { type Block, decodeBlock, encodeBlock } from './block.ts'
 import {
   compactBlockOf,
@@ -13,7 +14,7 @@ import {
   shortIdOf,
 } from './compact-block.ts'
 import { damaged } from './testing/arbitrary.ts'
-import { ifPresent, realBlock } from './testing/reference-data.ts'
+import { realBlock } from './testing/reference-data.ts'
 import { blockOf, coinbaseAt, input, payment, payTo } from './testing/sample-blocks.ts'
 import { Transaction } from './transaction.ts'
 

@@ -1,5 +1,5 @@
-import { sha256 } from '../base/sha256.ts'
-import { DecodeError } from '../model/schema/decode-error.ts'
+import { sha256 } from '@quorate/primitives/sha256'
+import { DecodeError } from '@quorate/protocol-api/contract/schema/decode-error'
 import { Block } from './block.ts'
 import { type BlockHeader, encodeHeader, headerBytes, readHeader, writeHeader } from './header.ts'
 import { hashOf, type Identifier } from './identifier.ts'

@@ -1,4 +1,4 @@
-import { digestBytes } from '../base/sha256.ts'
+import { digestBytes } from '@quorate/primitives/sha256'
 import { type Identifier, nullIdentifier } from './identifier.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 

@@ -1,3 +1,4 @@
+import { ifPresent } from '@quorate/primitives/testing/outside-data'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { mainnet, regtest, testnet3, withoutHashing } from './chain-parameters.ts'
@@ -6,7 +7,7 @@ import { BlockHeader, decodeHeader, encodeHeader, headerBytes } from './header.t
 import type { HeaderChainStart } from './header-chain.ts'
 import { type HeaderLink, LinkedHistory } from './header-history.ts'
 import { nullIdentifier } from './identifier.ts'
-import { ifPresent, realHeaders, realHeadersStart } from './testing/reference-data.ts'
+import { realHeaders, realHeadersStart } from './testing/reference-data.ts'
 import { minedHeaders, withFields } from './testing/sample-blocks.ts'
 import { verifyHeaderChain } from './testing/verify-header-chain.ts'
 

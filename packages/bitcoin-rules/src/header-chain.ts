@@ -1,4 +1,4 @@
-import { digestBytes, doubleSha256Into } from '../base/sha256.ts'
+import { digestBytes, doubleSha256Into } from '@quorate/primitives/sha256'
 import type { ChainParameters } from './chain-parameters.ts'
 import { checkTargetRange, targetText, workOf } from './difficulty.ts'
 import { headerBytes, headerOffset } from './header.ts'

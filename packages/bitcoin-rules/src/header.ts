@@ -1,4 +1,4 @@
-import { doubleSha256 } from '../base/sha256.ts'
+import { doubleSha256 } from '@quorate/primitives/sha256'
 import { type Identifier, identifierAt } from './identifier.ts'
 import { ImmutableValue } from './immutable-value.ts'
 import { WireReader } from './wire-reader.ts'

@@ -1,5 +1,5 @@
-import { fromHex, toHex } from '../base/hex.ts'
-import { digestBytes } from '../base/sha256.ts'
+import { fromHex, toHex } from '@quorate/primitives/hex'
+import { digestBytes } from '@quorate/primitives/sha256'
 
 /**
  * A block hash or txid in display order: the double SHA-256 with its bytes reversed, as 64 hex digits.

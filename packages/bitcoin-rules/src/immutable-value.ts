@@ -1,4 +1,4 @@
-import type { SharedMark } from '../model/schema/type.ts'
+import type { SharedMark } from '@quorate/protocol-api/contract/schema/type'
 
 /**
  * Headers, transactions and blocks extend this class. It is empty at run time. To the type checker

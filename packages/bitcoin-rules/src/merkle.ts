@@ -1,4 +1,4 @@
-import { digestBytes, doubleSha256Into } from '../base/sha256.ts'
+import { digestBytes, doubleSha256Into } from '@quorate/primitives/sha256'
 import { hashOf, type Identifier, identifierAt, nullIdentifier } from './identifier.ts'
 
 /**

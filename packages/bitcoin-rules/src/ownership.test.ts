@@ -1,6 +1,6 @@
+import { fromHex } from '@quorate/primitives/hex'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { fromHex } from '../base/hex.ts'
 import { mainnet } from './chain-parameters.ts'
 import { isSignedByOwner, lockTo, ownerOf, unlockWith } from './ownership.ts'
 import { input, owner, payTo, sign, verify } from './testing/sample-blocks.ts'

@@ -1,6 +1,6 @@
+import { toHex } from '@quorate/primitives/hex'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { toHex } from '../base/hex.ts'
 import { type SipKey, sipHash24 } from './siphash.ts'
 
 /** The key 00 01 02 ... 0f of the reference implementation. */

@@ -1,5 +1,5 @@
-import { doubleSha256 } from '../base/sha256.ts'
-import { DecodeError } from '../model/schema/decode-error.ts'
+import { doubleSha256 } from '@quorate/primitives/sha256'
+import { DecodeError } from '@quorate/protocol-api/contract/schema/decode-error'
 import { type Identifier, identifierAt, nullIdentifier } from './identifier.ts'
 import { ImmutableValue } from './immutable-value.ts'
 import { isUnspendable } from './script/script-pubkey.ts'

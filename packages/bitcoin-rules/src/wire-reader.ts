@@ -1,5 +1,5 @@
-import { digestBytes } from '../base/sha256.ts'
-import { DecodeError } from '../model/schema/decode-error.ts'
+import { digestBytes } from '@quorate/primitives/sha256'
+import { DecodeError } from '@quorate/protocol-api/contract/schema/decode-error'
 import { type Identifier, identifierAt } from './identifier.ts'
 
 /** No length or count in the P2P protocol may be larger (MAX_SIZE in Bitcoin Core). */

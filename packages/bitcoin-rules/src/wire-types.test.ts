@@ -1,6 +1,6 @@
+import { decode, encode, finish, type Infer, union } from '@quorate/protocol-api/contract/schema'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { decode, encode, finish, type Infer, union } from '../model/schema/index.ts'
 import type { Block } from './block.ts'
 import { anyTransaction } from './testing/arbitrary.ts'
 import { blockOf } from './testing/sample-blocks.ts'

@@ -1,11 +1,11 @@
+import { equalBytes } from '@quorate/primitives/equal-bytes'
 import {
-  equalBytes,
   immutable,
   mix,
   naturalSize,
   type Type,
   type View,
-} from '../model/schema/index.ts'
+} from '@quorate/protocol-api/contract/schema'
 import { type Block, decodeBlock, encodeBlock } from './block.ts'
 import { type BlockHeader, decodeHeader, encodeHeader, headerBytes } from './header.ts'
 import {

@@ -1,4 +1,4 @@
-import { digestBytes } from '../base/sha256.ts'
+import { digestBytes } from '@quorate/primitives/sha256'
 import { hashOf, type Identifier } from './identifier.ts'
 
 /** Writes Bitcoin's formats into exactly as many bytes as were asked for. */

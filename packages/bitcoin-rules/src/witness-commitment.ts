@@ -1,4 +1,4 @@
-import { digestBytes, doubleSha256 } from '../base/sha256.ts'
+import { digestBytes, doubleSha256 } from '@quorate/primitives/sha256'
 import type { Block } from './block.ts'
 import { hashOf, identifierAt } from './identifier.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'

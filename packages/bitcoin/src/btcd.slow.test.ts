@@ -11,7 +11,7 @@ import {
   satoshisPerCoin,
   Transaction,
   witnessCommitment,
-} from '@quorate/core/bitcoin-rules'
+} from '@quorate/bitcoin-rules'
 import { describe, expect, test, vi } from 'vitest'
 import type { NetworkNode } from './network-node.ts'
 import { systemSeconds } from './node/node-clock.ts'

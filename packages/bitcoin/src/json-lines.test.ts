@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { Random } from '@quorate/core/base/random'
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
 import { readJsonLines } from './json-lines.ts'
 import { newDirectory } from './testing/private-network.ts'

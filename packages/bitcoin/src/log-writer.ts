@@ -1,6 +1,6 @@
 import { appendFileSync, closeSync, fsyncSync, openSync, statSync, truncateSync } from 'node:fs'
 import { open } from 'node:fs/promises'
-import { plainReason } from '@quorate/core/base/error-text'
+import { plainReason } from '@quorate/primitives/error-text'
 
 /** A write has failed, and has left no trace in its file. The node can go on. */
 export class WriteRefused extends Error {

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import type { Block } from '@quorate/core/bitcoin-rules'
+import type { Block } from '@quorate/bitcoin-rules'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { decodeAddresses } from './discovery/address-message.ts'
 import { KnownPeers } from './discovery/known-peers.ts'

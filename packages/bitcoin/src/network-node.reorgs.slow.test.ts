@@ -1,6 +1,6 @@
 /** Which of several versions of a payment a node sends again after a reorg. */
-import { decodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
-import { fromHex, Random } from '@quorate/core/model'
+import { decodeTransaction, type Transaction } from '@quorate/bitcoin-rules'
+import { fromHex, Random } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
 import {
   agreed,

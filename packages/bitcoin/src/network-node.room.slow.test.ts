@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
-import { fast } from '@quorate/core/bitcoin-rules'
+import { fast } from '@quorate/bitcoin-rules'
 import { expect, onTestFinished, test } from 'vitest'
 import { NetworkClient } from './network/network-client.ts'
 import { decodeNodeInfo, encodeNodeInfo } from './network/node-info.ts'

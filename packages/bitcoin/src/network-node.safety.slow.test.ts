@@ -9,12 +9,7 @@ import {
 } from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
-import {
-  type BlockHeader,
-  decodeHeader,
-  encodeHeader,
-  Transaction,
-} from '@quorate/core/bitcoin-rules'
+import { type BlockHeader, decodeHeader, encodeHeader, Transaction } from '@quorate/bitcoin-rules'
 import { expect, test } from 'vitest'
 import { findNonce } from './node/regtest-machine.ts'
 import type { Frame } from './p2p/frames.ts'

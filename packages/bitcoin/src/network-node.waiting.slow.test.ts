@@ -1,5 +1,5 @@
 /** Payments that a reorg has removed from the chain, and that exceed the mempool's limit of 25 ancestors. */
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
 import {
   agreed,

@@ -1,4 +1,4 @@
-import type { ActivationHeights } from '@quorate/core/bitcoin-rules'
+import type { ActivationHeights } from '@quorate/bitcoin-rules'
 import type { Features } from './features.ts'
 import type { MempoolPolicy } from './policy/mempool-policy.ts'
 import type { WalletSettings } from './wallet/wallet-settings.ts'

@@ -1,4 +1,4 @@
-import { scriptVerifier } from '@quorate/core/bitcoin-rules/script'
+import { scriptVerifier } from '@quorate/bitcoin-rules/script'
 import { curve } from './keys/curve.ts'
 
 /** Verifies Bitcoin Script with secp256k1, for `ChainParameters.verifyScripts`. */

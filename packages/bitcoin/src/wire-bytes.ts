@@ -1,4 +1,4 @@
-import { countSize, WireWriter } from '@quorate/core/bitcoin-rules'
+import { countSize, WireWriter } from '@quorate/bitcoin-rules'
 
 /** Four bytes, little-endian. */
 export function int32Bytes(value: number): Uint8Array {

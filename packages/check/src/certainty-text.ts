@@ -1,6 +1,5 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
-import type { Certainty } from '@quorate/core/model-checker/fingerprints/certainty'
+import type { Certainty } from '@quorate/model-checker/fingerprints/certainty'
+import { formatInteger, formatNumber, percentText, pluralize } from '@quorate/primitives/quantity'
 
 /** Describes the certainty of a search; undefined if it is exact. */
 export function certaintyText(certainty: Certainty): string | undefined {

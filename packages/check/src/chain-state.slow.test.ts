@@ -1,7 +1,8 @@
-import { type ChainDeclaration, defineChain } from '@quorate/core'
-import { explanationLines } from '@quorate/core/explanation/explanation-text'
+import { explanationLines } from '@quorate/reports/explanation/explanation-text'
+import { run } from '@quorate/simulator/run/run'
+import { type ChainDeclaration } from '@quorate/user-chains/declaration'
+import { defineChain } from '@quorate/user-chains/define-chain'
 import { describe, expect, test } from 'vitest'
-import { run } from '../run/run.ts'
 import { check } from './check.ts'
 
 type Members = Partial<ChainDeclaration<never, number>>

@@ -1,26 +1,28 @@
-import { diagramOfCounterexample, diagramOfRun, type MessageDiagram } from '@quorate/core/diagram'
+import {
+  decodeCounterexample,
+  encodeCounterexample,
+  replayCounterexample,
+} from '@quorate/model-checker'
+import { diagramOfCounterexample } from '@quorate/model-checker/diagram/counterexample-diagram'
+import type { View } from '@quorate/protocol-api'
+import { type MessageDiagram } from '@quorate/reports/diagram/message-diagram'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import { shortCommand } from '@quorate/reports/output/explanation-report'
+import { OutputFile } from '@quorate/reports/output/output-file'
+import { DiagramFiles, type DiagramFlags } from '@quorate/reports/pages/diagram-files'
+import type { DiagramPage } from '@quorate/reports/pages/diagram-page'
+import { version } from '@quorate/runner/version'
+import { diagramOfRun } from '@quorate/simulator/diagram/run-diagram'
 import {
   Experiment,
   planOf,
   replayCommand,
   type Scenario,
   traceFilePieces,
-} from '@quorate/core/experiments'
-import { explainCounterexample } from '@quorate/core/explanation/explain-counterexample'
-import { explainRun } from '@quorate/core/explanation/explain-run'
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import type { View } from '@quorate/core/model'
-import {
-  decodeCounterexample,
-  encodeCounterexample,
-  replayCounterexample,
-} from '@quorate/core/model-checker'
-import { shortCommand } from '../output/explanation-report.ts'
-import { OutputFile } from '../output/output-file.ts'
-import { DiagramFiles, type DiagramFlags } from '../pictures/diagram-files.ts'
-import type { DiagramPage } from '../pictures/diagram-page.ts'
-import { version } from '../version.ts'
+} from '@quorate/simulator/experiments'
+import { explainRun } from '@quorate/simulator/explanation/explain-run'
 import type { CheckReport } from './check-report.ts'
+import { explainCounterexample } from './explanation/explain-counterexample.ts'
 import { neededGuessesText } from './guessed-finding.ts'
 import type { SimulationFailure } from './simulations/simulations-report.ts'
 

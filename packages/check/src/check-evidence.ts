@@ -1,21 +1,18 @@
-import {
-  type Unexercised,
-  unexercisedIn,
-} from '@quorate/core/checkers/specification/declared-checks'
-import { goalsOf } from '@quorate/core/checkers/specification/goals'
+import { livenessPropertiesOf } from '@quorate/model-checker/liveness/progress'
+import { maxExamined } from '@quorate/model-checker/world/history'
+import { type Unexercised, unexercisedIn } from '@quorate/properties/specification/declared-checks'
+import { goalsOf } from '@quorate/properties/specification/goals'
 import {
   ifUnexercised,
   promisesResults,
   standardPropertiesOf,
-} from '@quorate/core/checkers/standard-properties'
-import type { Evidence } from '@quorate/core/model'
-import { chainStateOf } from '@quorate/core/model/chain-state'
-import { checkedName } from '@quorate/core/model/checked-name'
-import { witnesses } from '@quorate/core/model/evidence'
-import { compareExamined, examined } from '@quorate/core/model/verdict'
-import type { CheckWorld } from '@quorate/core/model-checker'
-import { livenessPropertiesOf } from '@quorate/core/model-checker/liveness/progress'
-import { maxExamined } from '@quorate/core/model-checker/world/history'
+} from '@quorate/properties/standard-properties'
+import type { Evidence } from '@quorate/protocol-api'
+import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { checkedName } from '@quorate/protocol-api/contract/checked-name'
+import { witnesses } from '@quorate/protocol-api/contract/evidence'
+import { compareExamined, examined } from '@quorate/protocol-api/contract/verdict'
 import type { CheckSubject } from './check-subject.ts'
 import { commandKindsIn } from './not-covered.ts'
 import type { DeepOutcome } from './random-searches.ts'

@@ -1,9 +1,15 @@
-import type { CheckWorld } from '@quorate/core/model-checker'
-import type { TableOf } from '../input/option-table.ts'
-import { onOrOff, parsedByJob, repeatedText, text, wholeNumber } from '../input/option-types.ts'
-import { timeBudget } from '../input/time-budget.ts'
-import type { JobOptions } from '../job.ts'
-import { redisOption } from '../queue/redis-option.ts'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import type { TableOf } from '@quorate/runner/input/option-table'
+import {
+  onOrOff,
+  parsedByJob,
+  repeatedText,
+  text,
+  wholeNumber,
+} from '@quorate/runner/input/option-types'
+import { timeBudget } from '@quorate/runner/input/time-budget'
+import type { JobOptions } from '@quorate/runner/job'
+import { redisOption } from '@quorate/runner/queue/redis-option'
 import type { SearchOptions } from './search-choice.ts'
 
 /** The options of `check`. */

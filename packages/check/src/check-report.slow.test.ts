@@ -1,5 +1,5 @@
-import { defineProtocol } from '@quorate/core'
-import { FirstCome } from '@quorate/core/user-protocols/testing/first-come'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { FirstCome } from '@quorate/protocols/user-protocols/testing/first-come'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -1,9 +1,9 @@
-import type { ShrinkOptions } from '@quorate/core/experiments'
-import { maxSlots } from '@quorate/core/model-checker/deep/run'
-import { defaultDeepSteps, userSettingsOf } from '@quorate/core/model-checker/deep/trials'
-import type { Job } from '../job.ts'
-import { optionalPart, stoppable } from '../process/watchdog/watchdog.ts'
-import { UsageError } from '../usage-error.ts'
+import { maxSlots } from '@quorate/model-checker/deep/run'
+import { defaultDeepSteps, userSettingsOf } from '@quorate/model-checker/deep/trials'
+import type { Job } from '@quorate/runner/job'
+import { optionalPart, stoppable } from '@quorate/runner/process/watchdog/watchdog'
+import { UsageError } from '@quorate/runner/usage-error'
+import type { ShrinkOptions } from '@quorate/simulator/experiments'
 import { type CheckOutcome, type CheckReport, checkReport } from './check-report.ts'
 import type { CheckSubject, DeepSubject } from './check-subject.ts'
 import { ExhaustiveSearches, hasLimit } from './exhaustive-searches.ts'
@@ -170,6 +170,6 @@ function checkReduction({ worlds, title }: CheckSubject, { reduction }: SearchCh
 async function checkRedis({ deep }: CheckSubject, address: string, job: Job): Promise<void> {
   if (!deep) throw new UsageError('workers cannot search a --model: leave out --engine and --redis')
   // Imported only here, since it takes long to load.
-  const { RedisLink } = await import('../queue/redis-link.ts')
+  const { RedisLink } = await import('@quorate/runner/queue/redis-link')
   await RedisLink.to(address, job.notify)
 }

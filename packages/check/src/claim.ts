@@ -1,5 +1,5 @@
-import type { CheckWorld, NodeId } from '@quorate/core/model'
-import type { WorldBound, WorldCommand } from '@quorate/core/model/check-world'
+import type { CheckWorld, NodeId } from '@quorate/protocol-api'
+import type { WorldBound, WorldCommand } from '@quorate/protocol-api/contract/check-world'
 
 /**
  * What the model checker has proved in one world that it explored in full. Of the runs that the protocol's system model

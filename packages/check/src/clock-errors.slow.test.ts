@@ -1,5 +1,6 @@
-import { defineProtocol, encode, int, machine, natural, type RequestId, union } from '@quorate/core'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { encode, int, machine, natural, type RequestId, union } from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -1,5 +1,5 @@
-import { maxOf, type Protocol } from '@quorate/core/model'
-import { optionsOfSubject } from '@quorate/core/model-checker/counterexample/counterexample-replay'
+import { optionsOfSubject } from '@quorate/model-checker/counterexample/counterexample-replay'
+import { maxOf, type Protocol } from '@quorate/protocol-api'
 import { type DeepOutcome, stepsOf } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'
 import { worldText } from './world-text.ts'

@@ -2,9 +2,9 @@ import { parentPort } from 'node:worker_threads'
 import {
   type ExploredSubject,
   optionsOfSubject,
-} from '@quorate/core/model-checker/counterexample/counterexample-replay'
-import type { Tally } from '@quorate/core/model-checker/search/combined-result'
-import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
+} from '@quorate/model-checker/counterexample/counterexample-replay'
+import type { Tally } from '@quorate/model-checker/search/combined-result'
+import { loadInheritedProtocols } from '@quorate/runner/user-files/user-protocol'
 import { limited, type SearchLimits } from './search-limits.ts'
 import type { SharedMemory } from './shared-work.ts'
 import { ThreadSearch } from './thread-search.ts'

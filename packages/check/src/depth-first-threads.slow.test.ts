@@ -1,9 +1,9 @@
-import { explore } from '@quorate/core/model-checker'
+import { explore } from '@quorate/model-checker'
 import {
   type ExploredSubject,
   optionsOfSubject,
-} from '@quorate/core/model-checker/counterexample/counterexample-replay'
-import { longUnless } from '@quorate/core/testing/long-tier'
+} from '@quorate/model-checker/counterexample/counterexample-replay'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { exploreInThreads } from './depth-first-threads.ts'
 

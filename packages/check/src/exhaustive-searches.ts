@@ -1,19 +1,16 @@
-import type { Protocol } from '@quorate/core/model'
-import {
-  type CheckWorld,
-  type ExplorationResult,
-  ImpossibleOpening,
-} from '@quorate/core/model-checker'
+import { type ExplorationResult, ImpossibleOpening } from '@quorate/model-checker'
 import {
   containsWorld,
   smallerWorlds,
   withRequestsAtAnyNode,
-} from '@quorate/core/model-checker/setup/world-sizes'
-import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
-import { isDerived } from '@quorate/core/system-model/derived-members'
-import { worldsWithAllProposals } from '@quorate/core/user-protocols/default-worlds'
-import type { Job } from '../job.ts'
-import { UsageError } from '../usage-error.ts'
+} from '@quorate/model-checker/setup/world-sizes'
+import type { Protocol } from '@quorate/protocol-api'
+import { type CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { ClusterSizes } from '@quorate/protocol-api/system-model/cluster-sizes'
+import { isDerived } from '@quorate/protocol-api/system-model/derived-members'
+import { worldsWithAllProposals } from '@quorate/protocols/user-protocols/default-worlds'
+import type { Job } from '@quorate/runner/job'
+import { UsageError } from '@quorate/runner/usage-error'
 import type { SkippedWorld } from './check-report.ts'
 import { type CheckedWorld, type CheckSubject, derivedWorld } from './check-subject.ts'
 import type { SearchChoice } from './search-choice.ts'

@@ -1,4 +1,5 @@
-import { defineProtocol, machine, natural, type RequestId, union } from '@quorate/core'
+import { machine, natural, type RequestId, union } from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -1,14 +1,14 @@
-import { Experiment, planOf, type Scenario } from '@quorate/core/experiments'
-import type { Protocol } from '@quorate/core/model'
-import type { ExploredViolation } from '@quorate/core/model-checker'
+import type { ExploredViolation } from '@quorate/model-checker'
 import {
   optionsOfSubject,
   replayViolation,
-} from '@quorate/core/model-checker/counterexample/counterexample-replay'
-import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
-import { guessedParameters } from '@quorate/core/worlds/small-counts'
-import { withWorldDefaults } from '@quorate/core/worlds/world-parameters'
-import { stoppable } from '../process/watchdog/watchdog.ts'
+} from '@quorate/model-checker/counterexample/counterexample-replay'
+import { userSettingsOf } from '@quorate/model-checker/deep/trials'
+import type { Protocol } from '@quorate/protocol-api'
+import { guessedParameters } from '@quorate/protocol-api/worlds/small-counts'
+import { withWorldDefaults } from '@quorate/protocol-api/worlds/world-parameters'
+import { stoppable } from '@quorate/runner/process/watchdog/watchdog'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import type { CheckSubject } from './check-subject.ts'
 import type { RandomSearches } from './random-searches.ts'
 import type { FailedRun } from './simulations/simulation-batch.ts'

@@ -1,7 +1,8 @@
-import { defineProtocol, machine, natural, union } from '@quorate/core'
-import type { CheckWorld } from '@quorate/core/model-checker'
+import { machine, natural, union } from '@quorate/protocol-api'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { run } from '@quorate/simulator/run/run'
 import { describe, expect, test } from 'vitest'
-import { run } from '../run/run.ts'
 import { check } from './check.ts'
 
 /** Greets its peers whenever it starts, and counts their greetings until its timer fires. */

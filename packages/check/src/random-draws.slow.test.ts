@@ -1,7 +1,7 @@
-import { type CheckWorld, machine, natural, union } from '@quorate/core/model'
-import { defineProtocol } from '@quorate/core/user-protocols'
+import { type CheckWorld, machine, natural, union } from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { assertHeld } from 'quorate/assert-held'
 import { expect, test } from 'vitest'
-import { assertHeld } from '../assert-held.ts'
 import { check } from './check.ts'
 
 type Choice = (host: { random(): number }) => number

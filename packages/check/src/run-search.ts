@@ -1,9 +1,9 @@
-import { byteCount, formatInteger, formatNumber, wallTime } from '@quorate/core/experiments'
-import type { AnyNode } from '@quorate/core/model'
-import type { ExplorationResult, LivenessResult } from '@quorate/core/model-checker'
-import type { LivenessCheck } from '@quorate/core/model-checker/liveness/liveness'
-import type { SearchProgress } from '@quorate/core/model-checker/search/exploration'
-import type { Ended, Job } from '../job.ts'
+import type { ExplorationResult, LivenessResult } from '@quorate/model-checker'
+import type { LivenessCheck } from '@quorate/model-checker/liveness/liveness'
+import type { SearchProgress } from '@quorate/model-checker/search/exploration'
+import { byteCount, formatInteger, formatNumber, wallTime } from '@quorate/primitives/quantity'
+import type { AnyNode } from '@quorate/protocol-api'
+import type { Ended, Job } from '@quorate/runner/job'
 
 /** A search through the states of a world, in slices. */
 export interface Search {

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
-import { byteCount } from '@quorate/core/experiments'
-import { budgetSecondsOf } from '../input/time-budget.ts'
-import { UsageError } from '../usage-error.ts'
+import { byteCount } from '@quorate/primitives/quantity'
+import { budgetSecondsOf } from '@quorate/runner/input/time-budget'
+import { UsageError } from '@quorate/runner/usage-error'
 
 const searchNames = ['breadth-first', 'depth-first', 'bitstate', 'deep'] as const
 type SearchName = (typeof searchNames)[number]

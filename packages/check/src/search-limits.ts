@@ -1,4 +1,4 @@
-import type { Bounds, ExploreOptions } from '@quorate/core/model-checker'
+import type { Bounds, ExploreOptions } from '@quorate/model-checker'
 
 /** Bounds at which a search ends, even if there are more states. */
 export type SearchLimits = Pick<Bounds, 'depth' | 'states'>

@@ -1,17 +1,13 @@
 import { totalmem } from 'node:os'
-import type { AnyNode, Protocol, View } from '@quorate/core/model'
-import {
-  Exploration,
-  type ExplorationResult,
-  type LivenessResult,
-} from '@quorate/core/model-checker'
-import { DeepSearch, sampleSettings } from '@quorate/core/model-checker/deep/deep-search'
-import { GoalCheck } from '@quorate/core/model-checker/liveness/goal-check'
-import { LivenessCheck } from '@quorate/core/model-checker/liveness/liveness'
-import { bitstate } from '@quorate/core/model-checker/search/bitstate'
-import { DepthFirst } from '@quorate/core/model-checker/search/depth-first'
-import type { Ended, Job } from '../job.ts'
-import { withUsageErrors } from '../usage-error.ts'
+import { Exploration, type ExplorationResult, type LivenessResult } from '@quorate/model-checker'
+import { DeepSearch, sampleSettings } from '@quorate/model-checker/deep/deep-search'
+import { GoalCheck } from '@quorate/model-checker/liveness/goal-check'
+import { LivenessCheck } from '@quorate/model-checker/liveness/liveness'
+import { bitstate } from '@quorate/model-checker/search/bitstate'
+import { DepthFirst } from '@quorate/model-checker/search/depth-first'
+import type { AnyNode, Protocol, View } from '@quorate/protocol-api'
+import type { Ended, Job } from '@quorate/runner/job'
+import { withUsageErrors } from '@quorate/runner/usage-error'
 import type { CheckedWorld } from './check-subject.ts'
 import { exploreInThreads } from './depth-first-threads.ts'
 import { progressReporter, runLiveness, runSearch, type Search } from './run-search.ts'

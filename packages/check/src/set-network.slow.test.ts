@@ -1,5 +1,6 @@
-import { defineProtocol, machine, natural, union } from '@quorate/core'
-import type { CheckWorld } from '@quorate/core/model-checker'
+import { machine, natural, union } from '@quorate/protocol-api'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

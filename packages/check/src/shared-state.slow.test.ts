@@ -1,11 +1,11 @@
 import { runInNewContext } from 'node:vm'
-import type { Protocol } from '@quorate/core/model'
-import { catalogue } from '@quorate/core/protocols'
+import { folderWith } from '@quorate/platform/testing/folder-with'
+import type { Protocol } from '@quorate/protocol-api'
+import { catalogue } from '@quorate/protocols'
+import { refuseSharedState } from '@quorate/runner/user-files/shared-state'
+import { sweep } from '@quorate/simulator/sweep/sweep'
 import { expect, test } from 'vitest'
-import { check } from '../check/check.ts'
-import { sweep } from '../sweep/sweep.ts'
-import { folderWith } from '../testing/folder-with.ts'
-import { refuseSharedState } from './shared-state.ts'
+import { check } from './check.ts'
 
 const withMonitor = (methods: string) =>
   ({

@@ -1,15 +1,15 @@
-import { type Shrunk, shrink } from '@quorate/core/experiments'
 import {
   optionsOfSubject,
   replayViolation,
-} from '@quorate/core/model-checker/counterexample/counterexample-replay'
+} from '@quorate/model-checker/counterexample/counterexample-replay'
 import {
   SoldOutOffice,
   ticketOffice,
   ticketSessions,
-} from '@quorate/core/user-protocols/testing/ticket-office'
+} from '@quorate/protocols/user-protocols/testing/ticket-office'
+import { runJob } from '@quorate/runner/job'
+import { type Shrunk, shrink } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { runJob } from '../job.ts'
 import { prepareCheck } from './check.ts'
 import type { DeepSubject } from './check-subject.ts'
 import { shorterRun } from './shorter-run.ts'

@@ -1,17 +1,19 @@
 import {
   bool,
   bytes,
-  defineProtocol,
   durable,
   type Infer,
   machine,
   natural,
   nodeSet,
   option,
-  type ProtocolDeclaration,
   union,
-} from '@quorate/core'
-import { ticketOffice, ticketSessions } from '@quorate/core/user-protocols/testing/ticket-office'
+} from '@quorate/protocol-api'
+import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/user-protocols'
+import {
+  ticketOffice,
+  ticketSessions,
+} from '@quorate/protocols/user-protocols/testing/ticket-office'
 import { describe, expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -1,6 +1,6 @@
-import { variantNamed } from '@quorate/core/protocols'
-import { longUnless } from '@quorate/core/testing/long-tier'
-import { defineProtocol } from '@quorate/core/user-protocols'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { variantNamed } from '@quorate/protocols'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -1,6 +1,6 @@
 // For random declarations, every engine must try all of the declared system model, and nothing outside it.
 
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { allowedChannelFaults } from './testing/declared-model.ts'

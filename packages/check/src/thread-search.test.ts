@@ -1,4 +1,4 @@
-import { optionsOfSubject } from '@quorate/core/model-checker/counterexample/counterexample-replay'
+import { optionsOfSubject } from '@quorate/model-checker/counterexample/counterexample-replay'
 import { expect, test } from 'vitest'
 import { SharedWork } from './shared-work.ts'
 import { ThreadSearch } from './thread-search.ts'

@@ -1,8 +1,8 @@
-import type { AnyNode } from '@quorate/core/model'
-import type { ExploreOptions } from '@quorate/core/model-checker'
-import { FingerprintTable } from '@quorate/core/model-checker/fingerprints/fingerprint-table'
-import type { Tally } from '@quorate/core/model-checker/search/combined-result'
-import { DepthFirst } from '@quorate/core/model-checker/search/depth-first'
+import type { ExploreOptions } from '@quorate/model-checker'
+import { FingerprintTable } from '@quorate/model-checker/fingerprints/fingerprint-table'
+import type { Tally } from '@quorate/model-checker/search/combined-result'
+import { DepthFirst } from '@quorate/model-checker/search/depth-first'
+import type { AnyNode } from '@quorate/protocol-api'
 import { type InSlices, type SharedMemory, SharedWork } from './shared-work.ts'
 
 /**

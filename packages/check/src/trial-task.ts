@@ -1,9 +1,9 @@
-import type { AnyNode } from '@quorate/core/model'
-import { DeepSearch, type DeepSearchResult } from '@quorate/core/model-checker'
-import { optionsOfSubject } from '@quorate/core/model-checker/counterexample/counterexample-replay'
-import type { Trial } from '@quorate/core/model-checker/deep/trials'
-import { withUsageErrors } from '../usage-error.ts'
-import type { LinesNeverRun } from '../user-files/lines-never-run.ts'
+import { DeepSearch, type DeepSearchResult } from '@quorate/model-checker'
+import { optionsOfSubject } from '@quorate/model-checker/counterexample/counterexample-replay'
+import type { Trial } from '@quorate/model-checker/deep/trials'
+import type { AnyNode } from '@quorate/protocol-api'
+import { withUsageErrors } from '@quorate/runner/usage-error'
+import type { LinesNeverRun } from '@quorate/runner/user-files/lines-never-run'
 import {
   SimulationBatch,
   type SimulationResult,

@@ -1,7 +1,7 @@
-import { answerTasks } from '../process/thread-pool.ts'
-import { loadSameBuild } from '../program.ts'
-import { startCoverage, type TakeCoverage } from '../user-files/coverage.ts'
-import { loadedFiles } from '../user-files/user-protocol.ts'
+import { answerTasks } from '@quorate/runner/process/thread-pool'
+import { loadSameBuild } from '@quorate/runner/program'
+import { startCoverage, type TakeCoverage } from '@quorate/runner/user-files/coverage'
+import { loadedFiles } from '@quorate/runner/user-files/user-protocol'
 import { started, type Task, type TaskResult, warmUpFor } from './trial-task.ts'
 
 await loadSameBuild()

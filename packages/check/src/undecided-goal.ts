@@ -1,4 +1,4 @@
-import { goalsOf } from '@quorate/core/checkers/specification/goals'
+import { goalsOf } from '@quorate/properties/specification/goals'
 import type { CheckSubject } from './check-subject.ts'
 import type { DeepOutcome } from './random-searches.ts'
 import type { SearchedWorld } from './search-world.ts'

@@ -1,4 +1,7 @@
-import { type DeclaredFault, declaredFaultsOf } from '@quorate/core/system-model/declared-faults'
+import {
+  type DeclaredFault,
+  declaredFaultsOf,
+} from '@quorate/protocol-api/system-model/declared-faults'
 import type { CheckSubject } from './check-subject.ts'
 
 /** What one search, or one batch of simulations, was seen to do. */

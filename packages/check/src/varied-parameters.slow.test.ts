@@ -1,14 +1,7 @@
-import {
-  defineProtocol,
-  durable,
-  machine,
-  natural,
-  type ProtocolDeclaration,
-  type RequestId,
-  union,
-} from '@quorate/core'
+import { durable, machine, natural, type RequestId, union } from '@quorate/protocol-api'
+import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/user-protocols'
+import { assertHeld } from 'quorate/assert-held'
 import { expect, test } from 'vitest'
-import { assertHeld } from '../assert-held.ts'
 import { check } from './check.ts'
 import type { CheckOptions } from './check-options.ts'
 

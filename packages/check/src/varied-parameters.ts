@@ -1,5 +1,5 @@
-import type { CheckWorld, ParameterDeclaration } from '@quorate/core/model'
-import { userSettingsOf } from '@quorate/core/model-checker/deep/trials'
+import { userSettingsOf } from '@quorate/model-checker/deep/trials'
+import type { CheckWorld, ParameterDeclaration } from '@quorate/protocol-api'
 import type { CheckSubject } from './check-subject.ts'
 import { possibleGuesses } from './needed-guesses.ts'
 import type { DeepOutcome } from './random-searches.ts'

@@ -1,5 +1,6 @@
-import { bool, defineProtocol, machine, natural, union } from '@quorate/core'
-import type { CheckWorld, ParameterValues } from '@quorate/core/model'
+import type { CheckWorld, ParameterValues } from '@quorate/protocol-api'
+import { bool, machine, natural, union } from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
 import { expect, test } from 'vitest'
 import { check, prepareCheck } from './check.ts'
 

@@ -1,4 +1,12 @@
-import { pluralize } from '@quorate/core/experiments'
+import type {
+  ExplorationResult,
+  ExploredViolation,
+  ExploreOptions,
+  LivenessResult,
+  Step,
+} from '@quorate/model-checker'
+import type { Certainty } from '@quorate/model-checker/fingerprints/certainty'
+import { pluralize } from '@quorate/primitives/quantity'
 import {
   doubt,
   type Examined,
@@ -7,15 +15,7 @@ import {
   judge,
   type PropertyStatus,
   statusOf,
-} from '@quorate/core/model/verdict'
-import type {
-  ExplorationResult,
-  ExploredViolation,
-  ExploreOptions,
-  LivenessResult,
-  Step,
-} from '@quorate/core/model-checker'
-import type { Certainty } from '@quorate/core/model-checker/fingerprints/certainty'
+} from '@quorate/protocol-api/contract/verdict'
 import { canProve, certaintyText } from './certainty-text.ts'
 import type { CheckedWorld } from './check-subject.ts'
 import type { Searched } from './search-world.ts'

@@ -1,10 +1,10 @@
-import { maxCommandsPerKind } from '@quorate/core/checkers/specification/own-commands'
-import { type CheckWorld, type NodeId, type Protocol, parameterValues } from '@quorate/core/model'
-import { channelFaultsOf } from '@quorate/core/model/channels'
-import type { WorldCommand } from '@quorate/core/model/check-world'
-import { requestsOf } from '@quorate/core/model-checker/setup/world-requests'
-import { crashModelsOf, hasNodesThat } from '@quorate/core/system-model/node-faults'
-import { serversOf } from '@quorate/core/system-model/role-assignment'
+import { requestsOf } from '@quorate/model-checker/setup/world-requests'
+import { maxCommandsPerKind } from '@quorate/properties/specification/own-commands'
+import { type CheckWorld, type NodeId, type Protocol, parameterValues } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import type { WorldCommand } from '@quorate/protocol-api/contract/check-world'
+import { crashModelsOf, hasNodesThat } from '@quorate/protocol-api/system-model/node-faults'
+import { serversOf } from '@quorate/protocol-api/system-model/role-assignment'
 import type { Claim, ClaimConditions, ClaimedBounds, ClaimedRequest } from './claim.ts'
 
 /** The runs that a world contains, with every default spelled out. */

@@ -1,15 +1,16 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { randomFaultNames } from '@quorate/core/simulator/faults/fault-names'
-import { faultKinds } from '@quorate/core/user-systems/index'
-import { faults as clusterFaults } from '@quorate/engines/chaos/faults'
+import { faults as clusterFaults } from '@quorate/cluster/chaos/faults'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { randomFaultNames } from '@quorate/simulator/simulation/faults/fault-names'
+import { faultKinds } from '@quorate/system-tester'
 import { describe, expect, test } from 'vitest'
 import { engines } from './testing/bundled-engines.ts'
-import { quorateIn, temporaryFolder } from './testing/command.ts'
+import { quorateIn } from './testing/command.ts'
 
 const { run, sweep, test: testProgram } = engines
 
-const bin = join(import.meta.dirname, '../../engines/src/user-systems/testing/durable-ids/node.mjs')
+const bin = join(import.meta.dirname, '../../system-tester/src/job/testing/durable-ids/node.mjs')
 const ids = `test -w unique-ids --bin ${bin} --nodes 1 --for 4s --rate 5 --no-shrink`
 
 async function resultOf(line: string, folder = temporaryFolder()) {

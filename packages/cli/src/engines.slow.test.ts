@@ -1,12 +1,13 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { JobOptions } from '@quorate/engines'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import type { JobOptions } from 'quorate/engines'
 import { describe, expect, test } from 'vitest'
 import { engines } from './testing/bundled-engines.ts'
-import { bundled, quorate, temporaryFolder } from './testing/command.ts'
+import { bundled, quorate } from './testing/command.ts'
 
 const { assertHeld, check, compare, run, ScenarioError, sweep, test: testProgram } = engines
-const core: typeof import('@quorate/core') = await import(bundled('index.js').href)
+const core: typeof import('quorate') = await import(bundled('index.js').href)
 
 /** A result as JSON, without the fields that depend on the clock or on how it was asked for. */
 function comparable(json: string): unknown {

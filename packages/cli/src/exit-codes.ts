@@ -1,4 +1,4 @@
-import type { RunReport } from '@quorate/core/experiments'
+import type { RunReport } from '@quorate/simulator/experiments'
 
 /** The exit codes of the command. */
 export const exitCodes = {

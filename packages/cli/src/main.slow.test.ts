@@ -2,9 +2,10 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
 import { commands } from './commands.ts'
-import { launcher, quorate, temporaryFolder } from './testing/command.ts'
+import { launcher, quorate } from './testing/command.ts'
 
 describe('quorate', () => {
   test('without arguments lists the commands', async () => {

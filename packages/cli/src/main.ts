@@ -1,9 +1,9 @@
-import { plainReason } from '@quorate/core/base/error-text'
-import { setProtocolHint } from '@quorate/core/user-protocols/name-hint'
-import { withoutRedisPassword } from '@quorate/engines/input/redis-address'
-import { isCodeStopped } from '@quorate/engines/process/watchdog/code-stopped'
-import { oneLine } from '@quorate/engines/usage-error'
-import { version } from '@quorate/engines/version'
+import { plainReason } from '@quorate/primitives/error-text'
+import { setProtocolHint } from '@quorate/protocols/user-protocols/name-hint'
+import { withoutRedisPassword } from '@quorate/runner/input/redis-address'
+import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
+import { oneLine } from '@quorate/runner/usage-error'
+import { version } from '@quorate/runner/version'
 import { Command, CommanderError } from 'commander'
 import { addCommands, commands } from './commands.ts'
 import { exitCodes } from './exit-codes.ts'
@@ -103,7 +103,7 @@ async function runCommand(): Promise<void> {
 }
 
 async function startWatchdog(command: Command): Promise<void> {
-  const { watchProcess } = await import('@quorate/engines/process/watchdog/watchdog')
+  const { watchProcess } = await import('@quorate/runner/process/watchdog/watchdog')
   const { takeCallLimit } = await import('./process/call-limit-flag.ts')
   watchProcess(takeCallLimit(command), exitWith, isChildProcess ? parentFd : undefined)
 }
@@ -141,7 +141,7 @@ async function explain(error: unknown): Promise<number> {
   }
   if (error instanceof Error && userErrors.includes(error.name))
     return wrongUse(command ? withTypedFlag(error.message, command) : error.message)
-  const { protocolErrorText } = await import('@quorate/core/model')
+  const { protocolErrorText } = await import('@quorate/protocol-api')
   const inProtocol = protocolErrorText(error)
   if (inProtocol !== undefined) return wrongUse(inProtocol)
   const detail = error instanceof Error ? (error.stack ?? error.message) : String(error)

@@ -1,4 +1,4 @@
-import { type Html, html } from '../../core/src/diagram/html.ts'
+import { type Html, html } from '@quorate/reports/diagram/html'
 import type { Document } from './documents.ts'
 import type { Page } from './page-shell.ts'
 import { areaOf, pathOf, urlOf } from './paths.ts'

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Html } from '@quorate/reports/diagram/html'
 import type { Token } from 'markdown-it'
-import type { Html } from '../../core/src/diagram/html.ts'
 import { type BookTerms, readBookTerms } from './book-terms.ts'
 import { markdownRenderer } from './markdown-renderer.ts'
 import { areaOf, bookSource } from './paths.ts'

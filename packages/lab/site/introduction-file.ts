@@ -1,4 +1,4 @@
-import { html } from '../../core/src/diagram/html.ts'
+import { html } from '@quorate/reports/diagram/html'
 import { licenseNotice, logo, metadata, type Page } from './page-shell.ts'
 
 /** All that a page needs, as text. */

@@ -1,4 +1,4 @@
-import { html } from '../../core/src/diagram/html.ts'
+import { html } from '@quorate/reports/diagram/html'
 import type { Document } from './documents.ts'
 import type { Page } from './page-shell.ts'
 import { pathOf } from './paths.ts'

@@ -9,8 +9,7 @@ const call = /\bexcerpt\(\s*'([^']+)',\s*'(\w+)'(?:,\s*'([^']+)')?,?\s*\)/g
 
 /** Fills in the book's calls of `excerpt` from the protocols' sources. `root` is the repository. */
 export function sourceExcerpts(root: string): Plugin {
-  const read = (file: string) =>
-    readFileSync(join(root, 'packages/core/src/protocols', file), 'utf8')
+  const read = (file: string) => readFileSync(join(root, 'packages/protocols/src', file), 'utf8')
   return {
     name: 'source-excerpts',
     // The calls are matched as they are written, before TypeScript is compiled.

@@ -1,8 +1,8 @@
 import { posix } from 'node:path'
+import { html } from '@quorate/reports/diagram/html'
 import { slug } from 'github-slugger'
 import type MarkdownIt from 'markdown-it'
 import type { StateCore, Token } from 'markdown-it'
-import { html } from '../../core/src/diagram/html.ts'
 import { type BookTerms, isNameOf, type Term } from './book-terms.ts'
 import { pathOf, urlOf } from './paths.ts'
 

@@ -1,5 +1,5 @@
-import type { Micros } from '@quorate/core/model'
-import { parseDuration } from '@quorate/core/simulator'
+import type { Micros } from '@quorate/protocol-api'
+import { parseDuration } from '@quorate/protocol-api/text/units'
 import { localFileSetting, recordingSetting } from './served-files.ts'
 import { type SettingText, textOf } from './setting-texts.ts'
 

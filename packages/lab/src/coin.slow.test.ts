@@ -1,5 +1,5 @@
+import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
 import { describe, expect, test } from 'vitest'
-import { chromiumFound, unlessFound } from './testing/chromium.ts'
 import { labInBrowser } from './testing/lab-in-browser.ts'
 import type { Visitor } from './testing/visitor.ts'
 

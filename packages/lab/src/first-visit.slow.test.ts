@@ -1,6 +1,6 @@
+import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
 import { describe, expect, test } from 'vitest'
 import { hashHere } from './testing/addresses.ts'
-import { chromiumFound, unlessFound } from './testing/chromium.ts'
 import { labInBrowser, phone } from './testing/lab-in-browser.ts'
 import { Visitor } from './testing/visitor.ts'
 

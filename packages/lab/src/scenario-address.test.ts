@@ -1,4 +1,4 @@
-import { replayCommand, withDrawnSettings } from '@quorate/core/experiments'
+import { replayCommand, withDrawnSettings } from '@quorate/simulator/experiments'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { fragmentOf, type SettingText, scenarioOf, settingsOf } from './scenario-address.ts'

@@ -1,20 +1,20 @@
+import { didYouMean } from '@quorate/primitives/nearest-name'
 import {
-  type Scenario,
-  ScenarioError,
-  scenarioFrom,
-  withDrawnSettings,
-} from '@quorate/core/experiments'
-import { withEarlierDraws } from '@quorate/core/experiments/scenario/drawn-settings'
-import { within } from '@quorate/core/experiments/scenario/scenario'
-import { asEarlierRun } from '@quorate/core/experiments/scenario/upgrade-scenario'
-import {
-  didYouMean,
   fieldNamed,
   isRepeatable,
   nameOf,
   settingFields,
   settingFrom,
-} from '@quorate/core/settings'
+} from '@quorate/runner/settings'
+import {
+  type Scenario,
+  ScenarioError,
+  scenarioFrom,
+  withDrawnSettings,
+} from '@quorate/simulator/experiments'
+import { withEarlierDraws } from '@quorate/simulator/experiments/scenario/drawn-settings'
+import { within } from '@quorate/simulator/experiments/scenario/scenario'
+import { asEarlierRun } from '@quorate/simulator/experiments/scenario/upgrade-scenario'
 import { type SettingText, textOf } from './setting-texts.ts'
 
 export { fragmentOf, type SettingText, settingsOf } from './setting-texts.ts'

@@ -1,5 +1,5 @@
-import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
-import { statedScenario } from '@quorate/core/experiments/plan/derived-settings'
+import { planOf, type Scenario, withDrawnSettings } from '@quorate/simulator/experiments'
+import { statedScenario } from '@quorate/simulator/experiments/plan/derived-settings'
 import { expect, test } from 'vitest'
 import { fragmentOf, scenarioOf, settingsOf } from './scenario-address.ts'
 import { exactSettings, withStatedDraws } from './scenario-settings.ts'

@@ -1,5 +1,5 @@
-import type { Scenario } from '@quorate/core/experiments'
-import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/core/settings'
+import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/runner/settings'
+import type { Scenario } from '@quorate/simulator/experiments'
 import { fragmentOf, type SettingText, textOf, withSetting, withVersion } from './setting-texts.ts'
 
 /** The settings of a scenario that have a flag on the command line. */

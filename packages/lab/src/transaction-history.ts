@@ -1,4 +1,5 @@
-import { EventReader, HistoryError } from '@quorate/core/transactions'
+import { EventReader } from '@quorate/histories/isolation'
+import { HistoryError } from '@quorate/properties/history'
 
 /** The first events are enough to tell the kind of a history. */
 const maxExaminedLength = 1_000_000

@@ -1,12 +1,13 @@
-import type { Comparison, SweepReport } from '@quorate/core/experiments'
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import { firstViolation } from '@quorate/core/user-systems/index'
-import type { CheckReport } from './check/check-report.ts'
-import { withCodeOf } from './job-code.ts'
-import { explanationReport } from './output/explanation-report.ts'
-import type { RunResult } from './run/run.ts'
-import type { SweepResult } from './sweep/sweep.ts'
-import type { TestResult } from './user-systems/test-document.ts'
+import type { CheckReport } from '@quorate/check/check-report'
+import type { Comparison } from '@quorate/comparison/measurements/comparison'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import { explanationReport } from '@quorate/reports/output/explanation-report'
+import { withCodeOf } from '@quorate/runner/job-code'
+import type { RunResult } from '@quorate/simulator/run/run'
+import type { SweepResult } from '@quorate/simulator/sweep/sweep'
+import type { SweepReport } from '@quorate/simulator/sweep-rows'
+import { firstViolation } from '@quorate/system-tester'
+import type { TestResult } from '@quorate/system-tester/job/test-document'
 
 /** A longer list of failures is cut off. */
 const maxListed = 20

@@ -1,2 +1,2 @@
 /** What `import ... from 'quorate/causality'` gives in a checkout. */
-export * from '@quorate/core/causality'
+export * from '@quorate/simulator/causality'

@@ -3,10 +3,17 @@
  * @module quorate/checkers
  */
 
-export { type History, HistoryError, HistoryRecorder, type Operation } from './history.ts'
+export { type ModelledHistory, objectHistory } from '@quorate/histories/readers/modelled-history'
+export { type HistoryFormat, readHistory } from '@quorate/histories/readers/read-history'
+export { type RecordedHistory } from '@quorate/histories/readers/recorded-history'
+export {
+  type History,
+  HistoryError,
+  HistoryRecorder,
+  type Operation,
+} from '@quorate/properties/history'
 export {
   checkLinearizability,
-  type HistoryFormat,
   impossible,
   type KeyValueAction,
   type KeyValueOutcome,
@@ -15,16 +22,12 @@ export {
   type LinearizabilityVerdict,
   type ModelDefinition,
   ModelError,
-  type ModelledHistory,
-  objectHistory,
-  type RecordedHistory,
   type RegisterCommand,
   type RegisterResult,
-  readHistory,
   registerModel,
   type SequentialModel,
   type ShortestViolation,
   type Specification,
   sequentialModel,
   shortestViolation,
-} from './linearizability/index.ts'
+} from '@quorate/properties/linearizability'

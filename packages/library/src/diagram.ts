@@ -3,8 +3,8 @@
  * @module quorate/diagram
  */
 
-export { diagramOfCounterexample } from './counterexample-diagram.ts'
-export type { MessageDiagram } from './message-diagram.ts'
-export { diagramOfRun, type RunDiagramOptions } from './run-diagram.ts'
-export { type SvgDiagramOptions, svgDiagram } from './svg-diagram.ts'
-export { type TextDiagramOptions, textDiagram } from './text-diagram.ts'
+export { diagramOfCounterexample } from '@quorate/model-checker/diagram/counterexample-diagram'
+export type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
+export { type SvgDiagramOptions, svgDiagram } from '@quorate/reports/diagram/svg-diagram'
+export { type TextDiagramOptions, textDiagram } from '@quorate/reports/diagram/text-diagram'
+export { diagramOfRun, type RunDiagramOptions } from '@quorate/simulator/diagram/run-diagram'

@@ -4,29 +4,33 @@
  * @module quorate/engines
  */
 
-export { ScenarioError } from '@quorate/core/experiments'
-export type { Explanation } from '@quorate/core/explanation/explanation'
-export { assertHeld } from './assert-held.ts'
-export { check } from './check/check.ts'
-export type { CheckOptions } from './check/check-options.ts'
-export type { CheckReport } from './check/check-report.ts'
-export { compare } from './comparison/compare.ts'
-export type { ComparisonOptions } from './comparison/comparison-options.ts'
-export type { JobOptions } from './job.ts'
-export { type RunOptions, type RunResult, run } from './run/run.ts'
-export { type SweepOptions, type SweepResult, sweep } from './sweep/sweep.ts'
-export { UsageError } from './usage-error.ts'
-export { type IncentivesOptions, incentives } from './user-chains/incentives.ts'
-export type { IncentivesReport } from './user-chains/incentives-report.ts'
-export type { PaceReport } from './user-chains/pace-report.ts'
-export type { Chance, PaymentsReport, ReversalChances } from './user-chains/payments-report.ts'
-export type { ChainViolation } from './user-chains/violations.ts'
-export { test } from './user-systems/test.ts'
-export type { TestResult } from './user-systems/test-document.ts'
-export type { TestOptions } from './user-systems/test-options.ts'
+export { check } from '@quorate/check/check'
+export type { CheckOptions } from '@quorate/check/check-options'
+export type { CheckReport } from '@quorate/check/check-report'
+export { compare } from '@quorate/comparison/compare/compare'
+export type { ComparisonOptions } from '@quorate/comparison/compare/comparison-options'
+export { type IncentivesOptions, incentives } from '@quorate/incentives/job/incentives'
+export type { IncentivesReport } from '@quorate/incentives/job/incentives-report'
+export type { PaceReport } from '@quorate/incentives/job/pace-report'
+export type {
+  Chance,
+  PaymentsReport,
+  ReversalChances,
+} from '@quorate/incentives/job/payments-report'
+export type { ChainViolation } from '@quorate/incentives/job/violations'
+export type { Explanation } from '@quorate/reports/explanation/explanation'
+export type { JobOptions } from '@quorate/runner/job'
+export { UsageError } from '@quorate/runner/usage-error'
+export { ScenarioError } from '@quorate/simulator/experiments'
+export { type RunOptions, type RunResult, run } from '@quorate/simulator/run/run'
+export { type SweepOptions, type SweepResult, sweep } from '@quorate/simulator/sweep/sweep'
+export { test } from '@quorate/system-tester/job/test'
+export type { TestResult } from '@quorate/system-tester/job/test-document'
+export type { TestOptions } from '@quorate/system-tester/job/test-options'
 export type {
   UserWorkload,
   WorkloadOperation,
   WorkloadRequest,
   WorkloadViolation,
-} from './user-systems/user-workload.ts'
+} from '@quorate/system-tester/job/user-workload'
+export { assertHeld } from './assert-held.ts'

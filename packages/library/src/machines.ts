@@ -1,2 +1,2 @@
 /** What `import ... from 'quorate/machines'` gives in a checkout. */
-export * from '@quorate/core/machines'
+export * from '@quorate/state-machines'

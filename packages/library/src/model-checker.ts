@@ -1,2 +1,2 @@
 /** What `import ... from 'quorate/model-checker'` gives in a checkout. */
-export * from '@quorate/core/model-checker'
+export * from '@quorate/model-checker'

@@ -1,2 +1,2 @@
 /** What `import ... from 'quorate/protocols'` gives in a checkout. */
-export * from '@quorate/core/protocols'
+export * from '@quorate/protocols'

@@ -1,2 +1,2 @@
 /** What `import ... from 'quorate/transactions'` gives in a checkout. */
-export * from '@quorate/core/transactions'
+export * from '@quorate/histories/isolation'

@@ -3,7 +3,7 @@
  * @module quorate/model-checker
  */
 
-export type { CheckWorld } from '../model/check-world.ts'
+export type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
 export {
   type Counterexample,
   decodeCounterexample,

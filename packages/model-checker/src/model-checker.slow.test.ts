@@ -1,5 +1,5 @@
+import type { AnyNode } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { AnyNode } from '../model/index.ts'
 import { type ExploreOptions, explore } from './index.ts'
 import { GossipChain } from './testing/gossip-chain.ts'
 import { type NaiveOptions, naiveModelCheck } from './testing/naive-model-checker.ts'

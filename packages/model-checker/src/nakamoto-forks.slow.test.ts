@@ -1,8 +1,8 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import type { Invariant, NodeId } from '@quorate/protocol-api'
+import type { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
+import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.protocol'
 import { describe, expect, test } from 'vitest'
-import type { Invariant, NodeId } from '../model/index.ts'
-import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
-import type { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
-import { longUnless } from '../testing/long-tier.ts'
 import { type ExploreOptions, explore, replay } from './index.ts'
 import { naiveModelCheck } from './testing/naive-model-checker.ts'
 

@@ -1,5 +1,5 @@
+import type { AnyNode, Invariant, NodeId } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import type { AnyNode, Invariant, NodeId } from '../model/index.ts'
 import {
   checkLiveness,
   DeepSearch,

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
-import { addAll } from '@quorate/core/base/long-lists'
+import { addAll } from '@quorate/primitives/long-lists'
 
 // A port looks free until its node has started, and again while the node is stopped. To keep other processes, such as
 // parallel tests, from choosing it then, each process takes its ports from blocks that it has locked. The lock is a

@@ -1,5 +1,5 @@
 import { uptime } from 'node:os'
-import type { Micros } from '@quorate/core/model'
+import type { Micros } from '@quorate/protocol-api'
 
 /** The clocks of a machine, in milliseconds. */
 export interface MachineClocks {

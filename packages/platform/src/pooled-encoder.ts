@@ -1,4 +1,4 @@
-import { type Type, Writer } from '@quorate/core/model'
+import { type Type, Writer } from '@quorate/protocol-api'
 
 const poolBytes = 64 << 10
 

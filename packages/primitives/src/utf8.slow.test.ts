@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { withoutStackTraces } from '../testing/without-stack-traces.ts'
+import { withoutStackTraces } from './testing/without-stack-traces.ts'
 import { isUtf8, readUtf8, Utf8Error, utf8Length, writeUtf8 } from './utf8.ts'
 
 const encoder = new TextEncoder()

@@ -1,4 +1,4 @@
-import type { AnyNode, ExecutedBatches, Moment, NodeId } from '../model/index.ts'
+import type { AnyNode, ExecutedBatches, Moment, NodeId } from '@quorate/protocol-api'
 import { FirstSeen } from './first-seen.ts'
 import { StateMachineSafety } from './state-machine-safety.ts'
 

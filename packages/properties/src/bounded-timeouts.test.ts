@@ -1,5 +1,5 @@
+import type { AnyNode } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { AnyNode } from '../model/index.ts'
 import { BoundedTimeouts } from './bounded-timeouts.ts'
 
 /** Reports to a checker what node 0 waits for at the given times, in seconds. Its timeout is one second. */

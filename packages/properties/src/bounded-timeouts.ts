@@ -1,4 +1,4 @@
-import { secondsText } from '../base/quantity.ts'
+import { secondsText } from '@quorate/primitives/quantity'
 import {
   type AnyNode,
   type Checker,
@@ -8,7 +8,7 @@ import {
   microsPerMillisecond,
   type NodeId,
   type Violation,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 
 /**
  * A wait may take this many times the node's timeout, because clocks drift and a busy node handles timers

@@ -1,5 +1,5 @@
+import type { NodeId, Output } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { NodeId, Output } from '../model/index.ts'
 import { ChosenOnDisk } from './chosen-on-disk.ts'
 
 const moment = { event: 7, timeMicros: 0 }

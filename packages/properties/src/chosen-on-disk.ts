@@ -1,4 +1,11 @@
-import type { Checker, CheckerContext, Moment, NodeId, Output, Violation } from '../model/index.ts'
+import type {
+  Checker,
+  CheckerContext,
+  Moment,
+  NodeId,
+  Output,
+  Violation,
+} from '@quorate/protocol-api'
 import { Holders } from './holders.ts'
 
 /** An acceptor's accepted values: for slot `slot + i`, a value in ballot `ballots[i]`. */

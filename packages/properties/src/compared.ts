@@ -1,4 +1,4 @@
-import { type Examined, examined } from '../model/verdict.ts'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 
 /**
  * The evidence of a property that compares nodes: what only one of them has output was compared with nothing.

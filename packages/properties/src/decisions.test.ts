@@ -1,5 +1,5 @@
+import type { Checker } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import type { Checker } from '../model/index.ts'
 import { decisionChecker } from './specification/decision-monitors.ts'
 import { Unanimity } from './unanimity.ts'
 import { opaqueText } from './value-text.ts'

@@ -1,4 +1,4 @@
-import type { Violation } from '../model/index.ts'
+import type { Violation } from '@quorate/protocol-api'
 
 /**
  * A safety checker that detects a violation before it causes visible harm. It reports the violation only at

@@ -1,5 +1,5 @@
+import type { Output } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { Output } from '../model/index.ts'
 import { ExactlyOnce } from './exactly-once.ts'
 
 /** The node, index, client and sequence number of an entry that the state machine ran or skipped. */

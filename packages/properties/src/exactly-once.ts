@@ -1,5 +1,5 @@
-import type { Checker, Moment, NodeId, Output, Violation } from '../model/index.ts'
-import { type Examined, examined } from '../model/verdict.ts'
+import type { Checker, Moment, NodeId, Output, Violation } from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import { FirstSeen } from './first-seen.ts'
 
 /** The only column stored per request: the index at which it ran. */

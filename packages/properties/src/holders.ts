@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 
 /** Storage for forgotten entries is freed once there are this many. */
 const forgottenAtOnce = 4_096

@@ -1,4 +1,4 @@
-import type { AnyNode, Checker, Invariant, Moment, NodeId, Violation } from '../model/index.ts'
+import type { AnyNode, Checker, Invariant, Moment, NodeId, Violation } from '@quorate/protocol-api'
 
 const property = 'leader rotation'
 

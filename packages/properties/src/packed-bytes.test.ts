@@ -1,5 +1,5 @@
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
-import { Random } from '../base/random.ts'
 import { PackedBytes } from './packed-bytes.ts'
 
 test('byte strings of any length are recognized by their number', () => {

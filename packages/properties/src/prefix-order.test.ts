@@ -1,5 +1,5 @@
+import type { Output } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { Output } from '../model/index.ts'
 import { PrefixOrder } from './prefix-order.ts'
 
 const committed = (index: number): Output => ({

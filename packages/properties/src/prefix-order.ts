@@ -1,5 +1,5 @@
-import type { Checker, Moment, NodeId, Output, Violation } from '../model/index.ts'
-import { type Examined, examined } from '../model/verdict.ts'
+import type { Checker, Moment, NodeId, Output, Violation } from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 
 /**
  * Prefix order: every node commits its log in order and without gaps. Between restarts, the next index is the

@@ -1,5 +1,5 @@
+import type { AnyNode } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { AnyNode } from '../model/index.ts'
 import { ReplicasCatchUp } from './replicas-catch-up.ts'
 
 type State = AnyNode & { readonly executed: number; readonly parts: number | undefined }

@@ -1,4 +1,4 @@
-import { secondsText } from '../base/quantity.ts'
+import { secondsText } from '@quorate/primitives/quantity'
 import type {
   AnyNode,
   Checker,
@@ -7,7 +7,7 @@ import type {
   Moment,
   NodeId,
   Violation,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** Describes how a protocol's replicas catch up. */
 export interface CatchUp<N extends AnyNode> {

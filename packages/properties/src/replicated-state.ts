@@ -1,5 +1,5 @@
-import { type Session, Sessions } from '../machines/session.ts'
-import type { AnyNode, Invariant } from '../model/index.ts'
+import type { AnyNode, Invariant } from '@quorate/protocol-api'
+import { type Session, Sessions } from '@quorate/state-machines/session'
 
 /**
  * Nodes that have applied the same entries hold the same state, whether it came from the log or from a

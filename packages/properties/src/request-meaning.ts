@@ -1,5 +1,5 @@
-import { utf8Bytes } from '../base/utf8.ts'
-import type { Awaited, Protocol, Type } from '../model/index.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import type { Awaited, Protocol, Type } from '@quorate/protocol-api'
 
 /** What a command asks for. `other`: the checkers do not know. `included` and `final`: it submits a transaction. */
 export interface Meaning {

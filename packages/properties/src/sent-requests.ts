@@ -1,5 +1,5 @@
-import type { Checker, Moment, NodeId, Output, RequestId, Violation } from '../model/index.ts'
-import { type Examined, examined } from '../model/verdict.ts'
+import type { Checker, Moment, NodeId, Output, RequestId, Violation } from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 
 /** Validity of a log: a client sent each committed request. A changed command shows in the replies instead. */
 export class SentRequests implements Checker {

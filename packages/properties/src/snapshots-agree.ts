@@ -1,6 +1,6 @@
-import type { Checker, Moment, NodeId, Violation } from '../model/index.ts'
-import { mixBytes } from '../model/schema/hash.ts'
-import { type Examined, examined } from '../model/verdict.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
+import { mixBytes } from '@quorate/protocol-api/contract/schema/hash'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 
 /** A state that a node stores instead of the entries that led to it. */
 export interface Snapshot {

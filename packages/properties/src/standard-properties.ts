@@ -1,5 +1,5 @@
-import type { Protocol } from '../model/index.ts'
-import { hasBlockInterval } from '../system-model/block-interval.ts'
+import type { Protocol } from '@quorate/protocol-api'
+import { hasBlockInterval } from '@quorate/protocol-api/system-model/block-interval'
 
 type Declaration = Pick<Protocol, 'shape' | 'family' | 'requests' | 'model' | 'monitors' | 'goals'>
 

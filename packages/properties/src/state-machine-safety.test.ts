@@ -1,5 +1,5 @@
+import type { Output } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { Output } from '../model/index.ts'
 import { StateMachineSafety } from './state-machine-safety.ts'
 
 const committed = (index: number, term: number, ...command: number[]): Output => ({

@@ -1,5 +1,5 @@
-import type { Checker, Moment, NodeId, Output, RequestId, Violation } from '../model/index.ts'
-import type { Examined } from '../model/verdict.ts'
+import type { Checker, Moment, NodeId, Output, RequestId, Violation } from '@quorate/protocol-api'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
 import { compared } from './compared.ts'
 import { FirstSeen } from './first-seen.ts'
 import { PackedBytes } from './packed-bytes.ts'

@@ -1,5 +1,5 @@
+import type { AnyNode } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { AnyNode } from '../model/index.ts'
 import { TimelyElection } from './timely-election.ts'
 
 type Role = 'leads' | 'stands' | 'follows'

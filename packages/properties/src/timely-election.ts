@@ -1,4 +1,4 @@
-import { secondsText } from '../base/quantity.ts'
+import { secondsText } from '@quorate/primitives/quantity'
 import {
   type AnyNode,
   type Checker,
@@ -8,7 +8,7 @@ import {
   microsPerMillisecond,
   type NodeId,
   type Violation,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 
 /**
  * The number of maximum election timeouts that may pass without a candidate. One is the timeout itself, and

@@ -1,6 +1,6 @@
-import type { Checker, Moment, NodeId, Output, RequestId, Violation } from '../model/index.ts'
-import { equalBytes } from '../model/index.ts'
-import { type Examined, examined } from '../model/verdict.ts'
+import type { Checker, Moment, NodeId, Output, RequestId, Violation } from '@quorate/protocol-api'
+import { equalBytes } from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import { opaqueText } from './value-text.ts'
 
 interface RecordedValue {

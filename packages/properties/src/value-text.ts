@@ -1,7 +1,7 @@
-import { shortened } from '../base/shortened-text.ts'
-import { isUtf8, readUtf8 } from '../base/utf8.ts'
-import { decodeCommand } from '../machines/key-value-command.ts'
-import { fromHex, toHex } from '../model/index.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
+import { isUtf8, readUtf8 } from '@quorate/primitives/utf8'
+import { fromHex, toHex } from '@quorate/protocol-api'
+import { decodeCommand } from '@quorate/state-machines/key-value-command'
 import { commandText } from './operation-text.ts'
 
 /** Longer strings and hexadecimal numbers are truncated. */

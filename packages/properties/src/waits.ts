@@ -1,4 +1,4 @@
-import type { Micros, NodeId, RequestId } from '../model/index.ts'
+import type { Micros, NodeId, RequestId } from '@quorate/protocol-api'
 
 /** The latest request of a client that waits, so that the report of a stall can name it. */
 export interface LastRequest {

@@ -1,9 +1,9 @@
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import type { AnyNodeClass, DefinedProtocol, Mutant } from '@quorate/protocol-api'
+import { extendsClass } from '@quorate/protocol-api/contract/honest-classes'
 import { everyProtocol } from '#every-protocol'
-import { didYouMean } from '../base/nearest-name.ts'
-import { extendsClass } from '../model/honest-classes.ts'
-import type { AnyNodeClass, DefinedProtocol, Mutant } from '../model/index.ts'
-import { displayName } from '../names/display-name.ts'
-import { userProtocolNamed } from '../user-protocols/registry.ts'
+import { displayName } from './user-protocols/display-name.ts'
+import { userProtocolNamed } from './user-protocols/registry.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
 /** All built-in protocols. */

@@ -1,4 +1,4 @@
-import type { DefinedProtocol } from '../model/index.ts'
+import type { DefinedProtocol } from '@quorate/protocol-api'
 
 /**
  * `#every-protocol` under the `quorate-lab` condition (see package.json). The list starts empty and

@@ -1,4 +1,4 @@
-import type { DefinedProtocol } from '../model/index.ts'
+import type { DefinedProtocol } from '@quorate/protocol-api'
 import { benOr } from './ben-or/ben-or.protocol.ts'
 import { byzantineBenOr } from './ben-or/ben-or-byzantine.protocol.ts'
 import { byzantineGenerals } from './byzantine-generals/byzantine-generals.protocol.ts'

@@ -1,5 +1,5 @@
+import type { DefinedProtocol } from '@quorate/protocol-api'
 import { loaders } from '#every-protocol'
-import type { DefinedProtocol } from '../model/index.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
 /** The names of all protocols, in the order of the catalogue. */

@@ -1,6 +1,6 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { Experiment, planOf } from '../experiments/index.ts'
-import { longUnless } from '../testing/long-tier.ts'
 
 /** All nodes lose power after this many milliseconds, and again a little later. A disk write takes 5 ms. */
 function cutAfter(protocol: string, nodes: number, ms: number) {

@@ -1,5 +1,5 @@
+import { campaignScenario, Experiment, planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { campaignScenario, Experiment, planOf } from '../experiments/index.ts'
 import { catalogue } from './catalogue.ts'
 import { CaptionedRun } from './testing/captioned-run.ts'
 

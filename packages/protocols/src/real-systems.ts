@@ -1,4 +1,4 @@
-import type { DesignAxes } from '../model/index.ts'
+import type { DesignAxes } from '@quorate/protocol-api'
 
 /** A deployed system on the map of the field. */
 export interface RealSystem {

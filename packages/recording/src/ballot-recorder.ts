@@ -1,4 +1,4 @@
-import type { BallotSummary, Micros, NodeId } from '../model/index.ts'
+import type { BallotSummary, Micros, NodeId } from '@quorate/protocol-api'
 import type { BallotMoment, RecordedBallot } from './family-recording.ts'
 
 interface Ballot extends RecordedBallot {

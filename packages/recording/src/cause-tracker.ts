@@ -1,4 +1,4 @@
-import type { NodeId, NodeSummary } from '../model/index.ts'
+import type { NodeId, NodeSummary } from '@quorate/protocol-api'
 
 /** The votes that one node has collected, each with the event in which it arrived. */
 interface Agreed {

@@ -1,4 +1,3 @@
-import type { Plan } from '../experiments/index.ts'
 import type {
   AnyNode,
   BlockSummary,
@@ -6,8 +5,9 @@ import type {
   Micros,
   NodeId,
   Presentation,
-} from '../model/index.ts'
-import { rosenfeldProbability } from '../reproduction/nakamoto/double-spend-formulas.ts'
+} from '@quorate/protocol-api'
+import { rosenfeldProbability } from '@quorate/protocols/nakamoto/presentation/reversal-risk'
+import type { Plan } from '@quorate/simulator/experiments'
 import type { RecordedBlock, RecordedChain, RecordedTip, ReversalRisk } from './family-recording.ts'
 
 /** A window starts with this many blocks below the nodes' tips, or with more if the tips fork earlier. */

@@ -1,7 +1,7 @@
-import { outcomeText, type ResultType } from '../experiments/words/output-words.ts'
-import { storeResultWords } from '../experiments/words/run-words.ts'
-import type { Micros, NodeId, Reply, RequestId } from '../model/index.ts'
-import type { View } from '../model/schema/type.ts'
+import type { Micros, NodeId, Reply, RequestId } from '@quorate/protocol-api'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
+import { outcomeText, type ResultType } from '@quorate/reports/words/output-words'
+import { storeResultWords } from '@quorate/simulator/experiments/words/run-words'
 import { messageText } from './default-presentation.ts'
 import type { ClientMessage } from './field-recording.ts'
 

@@ -1,12 +1,12 @@
-import { expect, test } from 'vitest'
-import type { CheckWorld } from '../model/check-world.ts'
 import {
   type Counterexample,
   explore,
   replayCounterexample,
   worldOptions,
-} from '../model-checker/index.ts'
-import { catalogue } from '../protocols/index.ts'
+} from '@quorate/model-checker'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { catalogue } from '@quorate/protocols'
+import { expect, test } from 'vitest'
 import { recordCounterexample } from './counterexample-recording.ts'
 
 test.for(catalogue.filter(({ worlds }) => worlds?.length))(

@@ -1,23 +1,23 @@
-import { withCommandLists } from '../diagram/command-lists.ts'
-import { diagramOfCounterexample } from '../diagram/counterexample-diagram.ts'
-import type { MessageDiagram } from '../diagram/message-diagram.ts'
-import { messageWords } from '../diagram/value-words.ts'
-import { explainCounterexample } from '../explanation/explain-counterexample.ts'
+import { explainCounterexample } from '@quorate/check/explanation/explain-counterexample'
+import type { Counterexample, ReplayedStep } from '@quorate/model-checker'
+import type { CounterexampleReplay } from '@quorate/model-checker/counterexample/counterexample-replay'
+import { stepsWithLoop } from '@quorate/model-checker/counterexample/counterexample-replay'
+import { reachesDownNode } from '@quorate/model-checker/counterexample/replay'
+import { withCommandLists } from '@quorate/model-checker/diagram/command-lists'
+import { diagramOfCounterexample } from '@quorate/model-checker/diagram/counterexample-diagram'
+import type { EnvelopeView } from '@quorate/model-checker/world/step'
 import {
   type AnyNode,
   type Micros,
   microsPerSecond,
   type NodeId,
   type Presentation,
-} from '../model/index.ts'
-import type { NodeRoles } from '../model/roles.ts'
-import { beforeViolation } from '../model/verdict.ts'
-import type { CounterexampleReplay } from '../model-checker/counterexample/counterexample-replay.ts'
-import { stepsWithLoop } from '../model-checker/counterexample/counterexample-replay.ts'
-import { reachesDownNode } from '../model-checker/counterexample/replay.ts'
-import type { Counterexample, ReplayedStep } from '../model-checker/index.ts'
-import type { EnvelopeView } from '../model-checker/world/step.ts'
-import { rolesOfNodes } from '../system-model/role-assignment.ts'
+} from '@quorate/protocol-api'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
+import { beforeViolation } from '@quorate/protocol-api/contract/verdict'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
+import { messageWords } from '@quorate/reports/diagram/value-words'
 import { defaultPresentation, messageText } from './default-presentation.ts'
 import { FamilyRecorder } from './family-recorder.ts'
 import { FieldChanges } from './field-changes.ts'

@@ -1,6 +1,6 @@
-import { messageWords } from '../diagram/value-words.ts'
-import type { NodeSummary, Presentation, Protocol } from '../model/index.ts'
-import type { Type, View } from '../model/schema/type.ts'
+import type { NodeSummary, Presentation, Protocol } from '@quorate/protocol-api'
+import type { Type, View } from '@quorate/protocol-api/contract/schema/type'
+import { messageWords } from '@quorate/reports/diagram/value-words'
 import { nameInWords } from './name-in-words.ts'
 
 /** The presentation of a protocol that declares none: it shows each node's role, and each message in full. */

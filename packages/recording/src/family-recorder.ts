@@ -1,5 +1,11 @@
-import type { Plan } from '../experiments/index.ts'
-import type { AnyNode, Micros, NodeId, Presentation, RelayedOrderSummary } from '../model/index.ts'
+import type {
+  AnyNode,
+  Micros,
+  NodeId,
+  Presentation,
+  RelayedOrderSummary,
+} from '@quorate/protocol-api'
+import type { Plan } from '@quorate/simulator/experiments'
 import { BallotRecorder } from './ballot-recorder.ts'
 import { ChainRecorder, type Miners } from './chain-recorder.ts'
 import type { FamilyRecording, RecordedOrder, RecordedPicture } from './family-recording.ts'

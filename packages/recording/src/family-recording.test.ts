@@ -1,5 +1,5 @@
+import { planOf, type Scenario } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { planOf, type Scenario } from '../experiments/index.ts'
 import { Recorder } from './recorder.ts'
 import type { Recording } from './recording.ts'
 

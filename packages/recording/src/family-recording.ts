@@ -1,5 +1,5 @@
-import type { Micros, NodeId, PictureItems, PictureKind, VotesSummary } from '../model/index.ts'
-import type { BlockContents, ReversalSummary } from '../model/presentation.ts'
+import type { Micros, NodeId, PictureItems, PictureKind, VotesSummary } from '@quorate/protocol-api'
+import type { BlockContents, ReversalSummary } from '@quorate/protocol-api/contract/presentation'
 
 /** The data that only some families of protocols have. A part is undefined if the presentation does not declare it. */
 export interface FamilyRecording {

@@ -1,10 +1,10 @@
-import { faultEndWords } from '../experiments/words/run-words.ts'
-import type { Micros, NodeId } from '../model/index.ts'
-import type { FaultAction } from '../simulator/faults/fault.ts'
-import type { InjectedFault } from '../simulator/faults/fault-driver.ts'
-import { formatFault } from '../simulator/faults/fault-spec.ts'
-import { isMomentary, isNetworkFault } from '../simulator/faults/fault-table.ts'
-import { injectedFaultText, whyMissed } from '../simulator/faults/missed-fault.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import { faultEndWords } from '@quorate/simulator/experiments/words/run-words'
+import type { FaultAction } from '@quorate/simulator/simulation/faults/fault'
+import type { InjectedFault } from '@quorate/simulator/simulation/faults/fault-driver'
+import { formatFault } from '@quorate/simulator/simulation/faults/fault-spec'
+import { isMomentary, isNetworkFault } from '@quorate/simulator/simulation/faults/fault-table'
+import { injectedFaultText, whyMissed } from '@quorate/simulator/simulation/faults/missed-fault'
 import type { FaultInterval } from './recording.ts'
 
 type Open = { -readonly [K in keyof FaultInterval]: FaultInterval[K] } & {

@@ -1,5 +1,5 @@
-import type { FaultState, NodeId } from '../model/index.ts'
-import type { Simulator } from '../simulator/simulator.ts'
+import type { FaultState, NodeId } from '@quorate/protocol-api'
+import type { Simulator } from '@quorate/simulator/simulation/simulator'
 
 /**
  * The faults that are currently in effect in a simulation.

@@ -1,5 +1,5 @@
-import type { AnyNode, AnyNodeClass } from '../model/index.ts'
-import type { FieldObject, Type } from '../model/schema/type.ts'
+import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api'
+import type { FieldObject, Type } from '@quorate/protocol-api/contract/schema/type'
 import type { RecordedChange } from './recording.ts'
 import { nodeFieldText, shownSizeOf, sizeText } from './value-text.ts'
 

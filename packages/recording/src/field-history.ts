@@ -1,6 +1,6 @@
-import { valueWords } from '../diagram/value-words.ts'
-import { isSameView, viewChanges } from '../diagram/view-changes.ts'
-import type { View } from '../model/schema/type.ts'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
+import { valueWords } from '@quorate/reports/diagram/value-words'
+import { isSameView, viewChanges } from '@quorate/reports/diagram/view-changes'
 import type { RecordedField } from './field-recording.ts'
 import type { RecordedChange } from './recording.ts'
 

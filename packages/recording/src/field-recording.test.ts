@@ -1,13 +1,13 @@
-import { expect, test } from 'vitest'
-import { Experiment, planOf } from '../experiments/index.ts'
-import { bool, durable, machine, natural, type RequestId, union } from '../model/index.ts'
 import {
   type Counterexample,
   explore,
   replayCounterexample,
   worldOptions,
-} from '../model-checker/index.ts'
-import { defineProtocol } from '../user-protocols/index.ts'
+} from '@quorate/model-checker'
+import { bool, durable, machine, natural, type RequestId, union } from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
+import { expect, test } from 'vitest'
 import { recordCounterexample } from './counterexample-recording.ts'
 import type { RecordedField } from './field-recording.ts'
 import { MonitorFields } from './monitor-fields.ts'

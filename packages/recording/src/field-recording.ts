@@ -1,4 +1,4 @@
-import type { Micros, NodeId } from '../model/index.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 
 /**
  * What is recorded for a protocol without a presentation. Several steps can happen at one instant, so its lists refer

@@ -1,4 +1,4 @@
-import type { NodeSummary, Presentation } from '../model/index.ts'
+import type { NodeSummary, Presentation } from '@quorate/protocol-api'
 
 /** A viewer has this many default colours. Higher numbers are given only while these are all taken. */
 const defaultColours = 5

@@ -1,4 +1,4 @@
-import type { LogCell, LogSummary, Micros } from '../model/index.ts'
+import type { LogCell, LogSummary, Micros } from '@quorate/protocol-api'
 import type { RecordedLog } from './recording.ts'
 
 /** A window starts with at most this many entries from the end of the log. */

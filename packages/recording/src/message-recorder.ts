@@ -1,7 +1,13 @@
-import type { AnyNodeClass, MessageSummary, Micros, NodeId, Presentation } from '../model/index.ts'
-import type { SentMessage } from '../simulator/causes.ts'
-import type { InjectedFault } from '../simulator/faults/fault-driver.ts'
-import { formatMessageName } from '../simulator/in-flight/message-name.ts'
+import type {
+  AnyNodeClass,
+  MessageSummary,
+  Micros,
+  NodeId,
+  Presentation,
+} from '@quorate/protocol-api'
+import type { SentMessage } from '@quorate/simulator/simulation/causes'
+import type { InjectedFault } from '@quorate/simulator/simulation/faults/fault-driver'
+import { formatMessageName } from '@quorate/simulator/simulation/in-flight/message-name'
 import type { RecordedMessage } from './recording.ts'
 
 /** A message in flight. */

@@ -1,11 +1,11 @@
+import { stores } from '@quorate/protocols/testing/stores'
+import { svgDiagram } from '@quorate/reports/diagram/svg-diagram'
+import { textDiagram } from '@quorate/reports/diagram/text-diagram'
+import { diagramOfRun } from '@quorate/simulator/diagram/run-diagram'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
+import { currentNames, namesFrom } from '@quorate/simulator/experiments/trace-file/event-names'
 import { expect, test } from 'vitest'
-import { Experiment, planOf } from '../experiments/index.ts'
-import { currentNames, namesFrom } from '../experiments/trace-file/event-names.ts'
-import { Recorder } from '../recording/recorder.ts'
-import { stores } from '../testing/stores.ts'
-import { diagramOfRun } from './run-diagram.ts'
-import { svgDiagram } from './svg-diagram.ts'
-import { textDiagram } from './text-diagram.ts'
+import { Recorder } from './recorder.ts'
 
 const scenario = {
   protocol: stores.name,

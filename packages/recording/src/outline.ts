@@ -1,4 +1,4 @@
-import type { Micros, NodeId, Period } from '../model/index.ts'
+import type { Micros, NodeId, Period } from '@quorate/protocol-api'
 import type { FaultInterval, RecordedMark, Recording } from './recording.ts'
 
 /** An overview of a run: its leaders, faults and commits. It stays small however long the run is. */

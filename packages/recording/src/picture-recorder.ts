@@ -1,4 +1,4 @@
-import type { Micros } from '../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import type { PictureChange, PictureItem } from './family-recording.ts'
 
 /** Records how the items of one node's picture change. */

@@ -1,7 +1,7 @@
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
+import type { ChainRules } from '@quorate/user-chains/declaration'
+import { defineChain } from '@quorate/user-chains/define-chain'
 import { expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
-import type { ChainRules } from '../user-chains/declaration.ts'
-import { defineChain } from '../user-chains/define-chain.ts'
 import type { Recording } from './recording.ts'
 import { SeekableRecording } from './seekable-recording.ts'
 

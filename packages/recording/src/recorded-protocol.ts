@@ -1,8 +1,8 @@
-import { Random } from '../base/random.ts'
-import { chainStateOf } from '../model/chain-state.ts'
-import type { Protocol } from '../model/index.ts'
-import { ProtocolError } from '../model/protocol-error.ts'
-import { assignmentsOf, rolesOfNodes } from '../system-model/role-assignment.ts'
+import { Random } from '@quorate/primitives/random'
+import type { Protocol } from '@quorate/protocol-api'
+import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
+import { ProtocolError } from '@quorate/protocol-api/contract/protocol-error'
+import { assignmentsOf, rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import type { RecordedProtocol } from './recording.ts'
 
 /** @param bug the name of the planted bug that the nodes run, if any */

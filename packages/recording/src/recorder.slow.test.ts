@@ -1,5 +1,5 @@
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
 import { type RecordedMessage, Recorder, type Recording, SeekableRecording } from './index.ts'
 
 /** Two leaders, one majority: the leader of term 1 is cut off, and the others elect another. */

@@ -1,5 +1,3 @@
-import { Experiment, type Plan } from '../experiments/index.ts'
-import { statedScenario } from '../experiments/plan/derived-settings.ts'
 import type {
   Caption,
   FaultState,
@@ -8,12 +6,14 @@ import type {
   Output,
   Presentation,
   Reply,
-} from '../model/index.ts'
-import type { NodeRoles } from '../model/roles.ts'
-import { noEvent, type SentMessage } from '../simulator/causes.ts'
-import type { TraceEvent } from '../simulator/trace.ts'
-import { blockIntervalOf } from '../system-model/block-interval.ts'
-import { rolesOfNodes } from '../system-model/role-assignment.ts'
+} from '@quorate/protocol-api'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
+import { blockIntervalOf } from '@quorate/protocol-api/system-model/block-interval'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { Experiment, type Plan } from '@quorate/simulator/experiments'
+import { statedScenario } from '@quorate/simulator/experiments/plan/derived-settings'
+import { noEvent, type SentMessage } from '@quorate/simulator/simulation/causes'
+import type { TraceEvent } from '@quorate/simulator/simulation/trace'
 import { CauseTracker } from './cause-tracker.ts'
 import { defaultPresentation } from './default-presentation.ts'
 import { FamilyRecorder } from './family-recorder.ts'

@@ -1,6 +1,3 @@
-import type { Submission } from '../experiments/clients/submission.ts'
-import type { Scenario } from '../experiments/index.ts'
-import type { Explanation } from '../explanation/explanation.ts'
 import type {
   Caption,
   LogCell,
@@ -8,7 +5,10 @@ import type {
   Micros,
   NodeId,
   NodeSummary,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import type { Scenario } from '@quorate/simulator/experiments'
+import type { Submission } from '@quorate/simulator/experiments/clients/submission'
 import type { FamilyRecording } from './family-recording.ts'
 import type { FieldRecording } from './field-recording.ts'
 

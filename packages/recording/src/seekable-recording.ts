@@ -1,5 +1,5 @@
-import type { Plan } from '../experiments/index.ts'
-import type { Micros } from '../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
+import type { Plan } from '@quorate/simulator/experiments'
 import { FirstPass } from './first-pass.ts'
 import { defaultEventsInWindow, Recorder, type RecorderOptions } from './recorder.ts'
 import type { Recording } from './recording.ts'

@@ -1,7 +1,7 @@
-import { capitalize } from '../captions/caption-text.ts'
-import { type MessageDiagram, momentWords } from '../diagram/message-diagram.ts'
-import { diagramOfWatched } from '../diagram/run-diagram.ts'
-import type { WatchedRun } from '../diagram/watched-run.ts'
+import { capitalize } from '@quorate/protocol-api/text/caption-text'
+import { type MessageDiagram, momentWords } from '@quorate/reports/diagram/message-diagram'
+import { diagramOfWatched } from '@quorate/simulator/diagram/run-diagram'
+import type { WatchedRun } from '@quorate/simulator/diagram/watched-run'
 import type { RecordingStep } from './recording.ts'
 
 type StepWords = Pick<RecordingStep, 'title' | 'details'>

@@ -1,8 +1,8 @@
+import type { Presentation } from '@quorate/protocol-api'
+import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/user-protocols'
+import { FirstCome } from '@quorate/protocols/user-protocols/testing/first-come'
+import { planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { planOf } from '../experiments/index.ts'
-import type { Presentation } from '../model/index.ts'
-import { defineProtocol, type ProtocolDeclaration } from '../user-protocols/index.ts'
-import { FirstCome } from '../user-protocols/testing/first-come.ts'
 import { Recorder } from './recorder.ts'
 
 const declaration = {

@@ -1,5 +1,5 @@
+import { text } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import { text } from '../model/index.ts'
 import { nodeFieldText } from './value-text.ts'
 
 test.for([

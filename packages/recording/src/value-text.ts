@@ -1,9 +1,9 @@
-import { toHex } from '../base/hex.ts'
-import { isMap, isSet } from '../base/realms.ts'
-import { fitted } from '../base/shortened-text.ts'
-import { hexText } from '../checkers/value-text.ts'
-import { viewText } from '../experiments/words/view-words.ts'
-import type { Type } from '../model/schema/type.ts'
+import { toHex } from '@quorate/primitives/hex'
+import { isMap, isSet } from '@quorate/primitives/realms'
+import { fitted } from '@quorate/primitives/shortened-text'
+import { hexText } from '@quorate/properties/value-text'
+import type { Type } from '@quorate/protocol-api/contract/schema/type'
+import { viewText } from '@quorate/reports/words/view-words'
 
 /** A longer list is shown by its length alone. */
 const maxElements = 12

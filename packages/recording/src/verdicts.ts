@@ -1,8 +1,8 @@
-import type { Experiment } from '../experiments/index.ts'
-import { standardPropertiesIn } from '../experiments/verdict/properties.ts'
-import { outcomeOf } from '../experiments/verdict/verdict.ts'
-import { maxOf } from '../model/index.ts'
-import { beforeViolation } from '../model/verdict.ts'
+import { maxOf } from '@quorate/protocol-api'
+import { beforeViolation } from '@quorate/protocol-api/contract/verdict'
+import type { Experiment } from '@quorate/simulator/experiments'
+import { standardPropertiesIn } from '@quorate/simulator/experiments/verdict/properties'
+import { outcomeOf } from '@quorate/simulator/experiments/verdict/verdict'
 import type { RecordedVerdict } from './recording.ts'
 
 /** The verdicts while a run is in progress. Properties that are slow to check are checked only at the end. */

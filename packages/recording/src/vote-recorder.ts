@@ -1,4 +1,4 @@
-import type { Micros, VotesSummary } from '../model/index.ts'
+import type { Micros, VotesSummary } from '@quorate/protocol-api'
 import type { RecordedVotes } from './family-recording.ts'
 
 /** Records the votes that one node receives. Unchanged phases share one object, to save memory. */

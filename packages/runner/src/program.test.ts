@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { buildId, sourcesHash } from './program.ts'
-import { temporaryFolder } from './testing/temporary-folder.ts'
 import { version } from './version.ts'
 
 test('the build id consists of the version and a hash of the code', () => {

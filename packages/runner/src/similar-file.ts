@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import { didYouMean } from '@quorate/core/base/nearest-name'
+import { didYouMean } from '@quorate/primitives/nearest-name'
 
 /** Suggests the file that a misspelt path may mean, for the end of a message. */
 export function similarFile(path: string): string {

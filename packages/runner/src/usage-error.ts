@@ -1,4 +1,4 @@
-import { visibleText } from '@quorate/core/settings'
+import { visibleText } from '@quorate/primitives/visible-text'
 
 /**
  * Thrown for options or input that cannot be used. The command line prints the error's message as one line, and exits

@@ -1,4 +1,4 @@
-import { fitted } from '../base/shortened-text.ts'
+import { fitted } from '@quorate/primitives/shortened-text'
 import { decodeCommand } from './key-value-command.ts'
 
 /** The number of characters that fit in a cell of a log diagram. */

@@ -6,7 +6,7 @@ import {
   type SnapshotHead,
   type SnapshotStore,
   Writer,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 import { joinPieces } from './pieces.ts'
 import { Sessions } from './session.ts'
 

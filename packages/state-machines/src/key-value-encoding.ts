@@ -1,4 +1,4 @@
-import { isUtf8, readUtf8, Utf8Error, utf8Length, writeUtf8 } from '../base/utf8.ts'
+import { isUtf8, readUtf8, Utf8Error, utf8Length, writeUtf8 } from '@quorate/primitives/utf8'
 
 /**
  * The encoding of the key-value store's commands, results and snapshots.

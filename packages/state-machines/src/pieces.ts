@@ -1,5 +1,5 @@
-import { DecodeError } from '../model/schema/decode-error.ts'
-import { Reader } from '../model/schema/reader.ts'
+import { DecodeError } from '@quorate/protocol-api/contract/schema/decode-error'
+import { Reader } from '@quorate/protocol-api/contract/schema/reader'
 
 export function joinPieces(pieces: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0))

@@ -1,4 +1,4 @@
-import type { RequestId, StateMachine } from '../model/index.ts'
+import type { RequestId, StateMachine } from '@quorate/protocol-api'
 import { type Execution, recordRun, type runOnce, type Session } from './session.ts'
 
 /** `runOnce` without its check, for planted bugs: whatever is repeated runs again. */

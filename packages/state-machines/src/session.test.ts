@@ -1,6 +1,6 @@
+import type { RequestId, StateMachine } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { RequestId, StateMachine } from '../model/index.ts'
 import { runOnce, type Session, sequenceAfter } from './session.ts'
 
 /** A log in which clients write, and a Byzantine node proposes old requests again. */

@@ -6,7 +6,7 @@ import {
   type RequestId,
   type StateMachine,
   struct,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** A client session, which deduplicates retries (Ongaro 2014, §6.3). */
 export const Session = struct({

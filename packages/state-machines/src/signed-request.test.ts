@@ -1,8 +1,8 @@
+import { Random } from '@quorate/primitives/random'
+import { clientSigner, type NodeId, type Signature, signedRequest } from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../base/random.ts'
-import { clientSigner, type NodeId, type Signature, signedRequest } from '../model/index.ts'
-import { IdealSignatures } from '../simulator/signatures.ts'
 import { isSignedByClient, Request } from './signed-request.ts'
 
 const signatures = new IdealSignatures(new Random(1))

@@ -6,7 +6,7 @@ import {
   natural,
   shared,
   signedRequest,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** A request signed by its client, so that no node can forge one. */
 export const Request = shared('Request', {

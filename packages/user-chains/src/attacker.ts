@@ -1,4 +1,4 @@
-import { prototypeThatRefuses } from '../base/unknown-names.ts'
+import { prototypeThatRefuses } from '@quorate/primitives/unknown-names'
 import { type Block, type LinkedBlock, noBlocks } from './block.ts'
 import type { ChainView, MiningPolicy, MiningRace } from './declaration.ts'
 import { stampHonestly } from './own-block.ts'

@@ -1,5 +1,5 @@
-import { prototypeThatRefuses } from '../base/unknown-names.ts'
-import type { NodeId } from '../model/index.ts'
+import { prototypeThatRefuses } from '@quorate/primitives/unknown-names'
+import type { NodeId } from '@quorate/protocol-api'
 import { countOperations } from './budget.ts'
 
 /** A block, as the rules of a chain see it. Each block is one object, so `===` compares blocks. */

@@ -1,8 +1,8 @@
-import type { ParameterValues } from '../model/index.ts'
+import type { ParameterValues } from '@quorate/protocol-api'
 import {
   optimalSelfishMining,
   type SelfishMiningPolicy,
-} from '../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
+} from '@quorate/protocols/nakamoto/checks/attacks/selfish-mining-policy'
 import { completeBlock, Race } from './attacker.ts'
 import { chosenUncles } from './chosen-uncles.ts'
 import type { MiningPolicy, MiningRace } from './declaration.ts'

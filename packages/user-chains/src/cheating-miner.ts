@@ -1,5 +1,5 @@
-import { coalitionOf, list, type NodeId, text, withFields } from '../model/index.ts'
-import { ProtocolError } from '../model/protocol-error.ts'
+import { coalitionOf, list, type NodeId, text, withFields } from '@quorate/protocol-api'
+import { ProtocolError } from '@quorate/protocol-api/contract/protocol-error'
 import { completeBlock, PolicyError, Race, respond } from './attacker.ts'
 import type { ChainView, MiningPolicy } from './declaration.ts'
 import { type ChainMessage, idOf, type NodeBlock, SealedBlock, sealedOf } from './messages.ts'

@@ -1,5 +1,5 @@
-import { checkDeclared, type JsonShape } from '../base/json-shape.ts'
-import { checkValuesToTry } from '../model/parameters.ts'
+import { checkDeclared, type JsonShape } from '@quorate/primitives/json-shape'
+import { checkValuesToTry } from '@quorate/protocol-api/contract/parameters'
 import { type ChainDeclaration, protocolMembers } from './declaration.ts'
 import { checkStateRules } from './state/check-state-rules.ts'
 

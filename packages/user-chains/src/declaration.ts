@@ -1,4 +1,4 @@
-import type { ClientContext, NodeId, ParameterDeclarations, Protocol } from '../model/index.ts'
+import type { ClientContext, NodeId, ParameterDeclarations, Protocol } from '@quorate/protocol-api'
 import type { Block } from './block.ts'
 
 /** What every rule may read. `Name` stands for the names of the parameters that the chain declares. */

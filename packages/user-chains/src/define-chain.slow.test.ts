@@ -1,6 +1,6 @@
+import { toHex } from '@quorate/protocol-api'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
-import { toHex } from '../model/index.ts'
 import type { Block } from './block.ts'
 import type { ChainDeclaration } from './declaration.ts'
 import { defineChain } from './define-chain.ts'

@@ -1,4 +1,4 @@
-import { longestOutageSpacings } from '../checkers/chain/longest-outage.ts'
+import { longestOutageSpacings } from '@quorate/properties/chain/longest-outage'
 import {
   type AnyNodeClass,
   type Attack,
@@ -7,9 +7,12 @@ import {
   type ParameterDeclarations,
   type ParameterValues,
   parameterValues,
-} from '../model/index.ts'
-import { chainDeclaration, chainParameters } from '../protocols/chains/chain-node.ts'
-import { defineProtocol, type ProtocolDeclaration } from '../user-protocols/define-protocol.ts'
+} from '@quorate/protocol-api'
+import { chainDeclaration, chainParameters } from '@quorate/protocols/chains/chain-node'
+import {
+  defineProtocol,
+  type ProtocolDeclaration,
+} from '@quorate/protocols/user-protocols/define-protocol'
 import { LinkedBlock, noBlocks } from './block.ts'
 import { builtInPolicy, type PolicyChoices, policyParameters } from './built-in-policies.ts'
 import { cheatingMinerOf } from './cheating-miner.ts'

@@ -1,4 +1,4 @@
-import { sqrt } from '../base/exact-math.ts'
+import { sqrt } from '@quorate/primitives/exact-math'
 
 /** A measured number. */
 export interface Measured {

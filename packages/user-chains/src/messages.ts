@@ -1,4 +1,4 @@
-import { doubleSha256 } from '../base/sha256.ts'
+import { doubleSha256 } from '@quorate/primitives/sha256'
 import {
   bytes,
   encode,
@@ -12,8 +12,8 @@ import {
   text,
   toHex,
   union,
-} from '../model/index.ts'
-import { transactionMessage } from '../protocols/chains/chain-node.ts'
+} from '@quorate/protocol-api'
+import { transactionMessage } from '@quorate/protocols/chains/chain-node'
 import type { LinkedBlock } from './block.ts'
 
 const contentFields = {

@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { completeBlock } from './attacker.ts'
 import { LinkedBlock } from './block.ts'
 import { countOperations, operationsPerCall } from './budget.ts'

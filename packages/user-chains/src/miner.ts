@@ -1,5 +1,5 @@
-import { digestBytes } from '../base/sha256.ts'
-import { encodeCompact, workOf } from '../bitcoin-rules/difficulty.ts'
+import { encodeCompact, workOf } from '@quorate/bitcoin-rules/difficulty'
+import { digestBytes } from '@quorate/primitives/sha256'
 import {
   equalBytes,
   int,
@@ -8,7 +8,7 @@ import {
   option,
   struct,
   withFields,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 import type { ChainView } from './declaration.ts'
 import { Content, digestOf, idOfHeader, type NodeBlock, SealedBlock } from './messages.ts'
 import { stampHonestly } from './own-block.ts'

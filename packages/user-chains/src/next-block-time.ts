@@ -1,4 +1,4 @@
-import { sqrt } from '../base/exact-math.ts'
+import { sqrt } from '@quorate/primitives/exact-math'
 
 /** The error that one step of the integration may have, in expected blocks. */
 const tolerance = 0.002

@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { LinkedBlock } from './block.ts'
 import type { ChainView } from './declaration.ts'
 import { RuleError, type Rules } from './rules.ts'

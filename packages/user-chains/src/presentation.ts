@@ -1,4 +1,4 @@
-import { blockText as blockName } from '../checkers/chain/block-text.ts'
+import { blockText as blockName } from '@quorate/properties/chain/block-text'
 import type {
   BlockSummary,
   Caption,
@@ -6,7 +6,7 @@ import type {
   MessageSummary,
   NodeId,
   Presentation,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 import { reversalSummaryOf } from './double-spend/reversal-summary.ts'
 import { type ChainMessage, idOf, type NodeBlock } from './messages.ts'
 import { Miner } from './miner.ts'

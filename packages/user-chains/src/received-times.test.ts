@@ -1,5 +1,5 @@
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
 import type { Block } from './block.ts'
 import type { ChainRules, ChainView } from './declaration.ts'
 import { defineChain } from './define-chain.ts'

@@ -8,7 +8,7 @@ import {
   text,
   union,
   withFields,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 import { type Block, LinkedBlock } from './block.ts'
 import type { ChainDeclaration } from './declaration.ts'
 import {

@@ -1,5 +1,5 @@
-import { type Host, microsPerMillisecond, type NodeId } from '../model/index.ts'
-import type { ChainNode } from '../protocols/chains/chain-node.ts'
+import { type Host, microsPerMillisecond, type NodeId } from '@quorate/protocol-api'
+import type { ChainNode } from '@quorate/protocols/chains/chain-node'
 import { type ChainMessage, type NodeBlock, type SealedBlock, sealedOf } from './messages.ts'
 import type { Rules } from './rules.ts'
 

@@ -1,5 +1,5 @@
-import { prototypeThatRefuses } from '../base/unknown-names.ts'
-import type { NodeId } from '../model/index.ts'
+import { prototypeThatRefuses } from '@quorate/primitives/unknown-names'
+import type { NodeId } from '@quorate/protocol-api'
 import type { ChainContext, ChainView, DifficultyContext } from './declaration.ts'
 
 // The last argument of each rule. A rule that reads a member which it is not given would silently get undefined, and

@@ -7,15 +7,15 @@ import {
   type NodeId,
   type RequestId,
   text,
-} from '../model/index.ts'
-import { adopt, finalise, startChain } from '../protocols/chains/active-chain.ts'
-import { ChainCommand, chainParameters, chainState } from '../protocols/chains/chain-node.ts'
+} from '@quorate/protocol-api'
+import { adopt, finalise, startChain } from '@quorate/protocols/chains/active-chain'
+import { ChainCommand, chainParameters, chainState } from '@quorate/protocols/chains/chain-node'
 import {
   addToMempool,
   fitsInBlock,
   submit,
   transactionsToPropose,
-} from '../protocols/chains/mempool.ts'
+} from '@quorate/protocols/chains/mempool'
 import { LinkedBlock } from './block.ts'
 import type { ChainDeclaration, ChainView } from './declaration.ts'
 import {

@@ -1,4 +1,4 @@
-import { durable, int, microsPerMillisecond, toHex, withFields } from '../model/index.ts'
+import { durable, int, microsPerMillisecond, toHex, withFields } from '@quorate/protocol-api'
 import { type ChainRecord, digestOf, SealedBlock } from './messages.ts'
 import { type ChainTimer, RulesNode } from './rules-node.ts'
 

@@ -1,10 +1,14 @@
+import { Random } from '@quorate/primitives/random'
+import type { ParameterDeclaration, Protocol } from '@quorate/protocol-api'
+import {
+  guessedParameters,
+  guessedValues,
+  smallCounts,
+} from '@quorate/protocol-api/worlds/small-counts'
+import { drawValuesToTry } from '@quorate/protocol-api/worlds/values-to-try'
+import { catalogue, variantNamed } from '@quorate/protocols'
 import { expect, test } from 'vitest'
-import { Random } from '../base/random.ts'
-import type { ParameterDeclaration, Protocol } from '../model/index.ts'
-import { catalogue, variantNamed } from '../protocols/index.ts'
-import { defineChain } from '../user-chains/define-chain.ts'
-import { guessedParameters, guessedValues, smallCounts } from './small-counts.ts'
-import { drawValuesToTry } from './values-to-try.ts'
+import { defineChain } from './define-chain.ts'
 
 const count = { what: '', unit: 'items', initial: 100, minimum: 1, maximum: 1_000 }
 

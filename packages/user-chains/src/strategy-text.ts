@@ -1,4 +1,4 @@
-import { percentText, pluralize } from '../base/quantity.ts'
+import { percentText, pluralize } from '@quorate/primitives/quantity'
 import { policyParameters } from './built-in-policies.ts'
 import { uncleChoices } from './chosen-uncles.ts'
 import { patternDigits, timestampLies } from './false-timestamps.ts'

@@ -1,4 +1,4 @@
-import { parameterValues } from '../model/index.ts'
+import { parameterValues } from '@quorate/protocol-api'
 import { builtInPolicy, type PolicyChoices, policyParameters } from './built-in-policies.ts'
 import type { ChainDeclaration, MiningPolicy } from './declaration.ts'
 import type { Rules } from './rules.ts'

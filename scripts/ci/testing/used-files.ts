@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { posix, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseSync } from 'rolldown/utils'
-import { memoized } from '../../../packages/core/src/testing/memoized.ts'
+import { memoized } from '../../../packages/primitives/src/testing/memoized.ts'
 
 /** One export of a file. The name `*` means the whole file. */
 interface Use {

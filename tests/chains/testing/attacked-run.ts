@@ -1,4 +1,4 @@
-import { Experiment, planOf, type Scenario } from '@quorate/core/experiments'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { defineChain, type MiningPolicy } from 'quorate'
 import type { LoadedSubject } from './subject.ts'
 

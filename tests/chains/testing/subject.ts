@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { planOf } from '@quorate/core/experiments'
-import { loadProtocols } from '@quorate/engines/user-files/user-protocol'
+import { loadProtocols } from '@quorate/runner/user-files/user-protocol'
+import { planOf } from '@quorate/simulator/experiments'
 import type { ChainContext, ChainDeclaration } from 'quorate'
 import { type IncentivesReport, incentives } from 'quorate/engines'
 

@@ -1,4 +1,4 @@
-import { DefiniteFailure } from '@quorate/core/system'
+import { DefiniteFailure } from 'quorate/system'
 import { log, reached } from './facts.ts'
 import { awaitHealth } from './health.ts'
 import { type Hosts, retry } from './hosts.ts'

@@ -1,7 +1,7 @@
 // Three real replicas under faults, while an operator upgrades, restores and misconfigures them.
 // One more host has the clients and the operator, so it needs several requests at a time: see `searchFlags`.
 import { randomInt } from 'node:crypto'
-import { DefiniteFailure, defineSystem } from '@quorate/core/system'
+import { DefiniteFailure, defineSystem } from 'quorate/system'
 import { Agent } from './agent.ts'
 import { serve } from './calls.ts'
 import type { Deployment } from './deployment.ts'

@@ -1,4 +1,4 @@
-import type { Random } from '@quorate/core/base/random'
+import type { Random } from '@quorate/primitives/random'
 import { allHosts } from './hosts.ts'
 import type { Action } from './operator.ts'
 import { restoreWays } from './restores.ts'

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Random } from '@quorate/core'
+import { Random } from 'quorate'
 import { Accident } from './accidents/accident.ts'
 import { emptyMembers } from './accidents/empty-members.ts'
 import { startOldCopy } from './accidents/old-copy.ts'

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Random } from '@quorate/core'
+import type { Random } from 'quorate'
 import { type Deployment, type Member, oldFlagsOf, Violation } from './deployment.ts'
 import {
   canChangeMembers,

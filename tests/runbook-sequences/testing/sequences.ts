@@ -1,4 +1,4 @@
-import { Random } from '@quorate/core'
+import { Random } from 'quorate'
 import { fixedAccidents } from './accidents/fixed-accidents.ts'
 import { randomAccident } from './accidents/random-accident.ts'
 import {

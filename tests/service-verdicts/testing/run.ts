@@ -1,12 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect } from 'vitest'
-import {
-  launcher,
-  type Result,
-  start,
-  temporaryFolder,
-} from '../../../packages/cli/src/testing/command.ts'
+import { launcher, type Result, start } from '../../../packages/cli/src/testing/command.ts'
+import { temporaryFolder } from '../../../packages/platform/src/testing/temporary-folder.ts'
 
 export const lacksRedis = spawnSync('redis-server', ['--version']).status !== 0
 

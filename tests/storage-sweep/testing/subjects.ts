@@ -9,12 +9,12 @@ import {
 import { parseNodeOptions } from '@quorate/cluster/config/node-options'
 import { ClusterNode } from '@quorate/cluster/node/cluster-node'
 import { writeBackupFile } from '@quorate/cluster/recovery/backup-files'
-import type { Protocol } from '@quorate/core/model'
-import { protocolNamed } from '@quorate/core/protocols'
-import { Job } from '@quorate/engines/job'
-import { writeNewCluster } from '@quorate/engines/service/new-cluster'
-import { readRestoreSource } from '@quorate/engines/service/restore-source'
-import { backupOfStopped, readSurvivor } from '@quorate/engines/service/stopped-nodes'
+import { writeNewCluster } from '@quorate/cluster/service/new-cluster'
+import { readRestoreSource } from '@quorate/cluster/service/restore-source'
+import { backupOfStopped, readSurvivor } from '@quorate/cluster/service/stopped-nodes'
+import type { Protocol } from '@quorate/protocol-api'
+import { Job } from '@quorate/runner/job'
+import { protocolNamed } from 'quorate/protocols'
 
 /** Where a member runs. */
 interface MemberOptions {

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { CheckOptions } from '@quorate/engines'
+import type { CheckOptions } from 'quorate/engines'
 import { expect } from 'vitest'
 import { engines } from '../../../packages/cli/src/testing/bundled-engines.ts'
 

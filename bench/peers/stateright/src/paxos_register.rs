@@ -1,4 +1,4 @@
-//! The server of `packages/core/src/model-checker/models/paxos-register.ts`, as a Stateright actor.
+//! The server of `packages/model-checker/src/models/paxos-register.ts`, as a Stateright actor.
 //! Its state is a few fixed arrays, so that copying and hashing it cost Stateright little.
 
 use stateright::actor::register::RegisterMsg;

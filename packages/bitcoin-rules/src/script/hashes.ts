@@ -1,5 +1,5 @@
 /** The hash functions that Script needs besides SHA-256: HASH160, tagged hashes, RIPEMD-160 and SHA-1. */
-import { sha256 } from '../../base/sha256.ts'
+import { sha256 } from '@quorate/primitives/sha256'
 import { joined } from './serialization.ts'
 
 /** HASH160: the RIPEMD-160 of the SHA-256, 20 bytes. */

@@ -1,4 +1,4 @@
-import { equalBytes } from '../../model/schema/index.ts'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
 import type { Execution, Operations } from './execution.ts'
 import { type Instruction, instructionAt } from './instructions.ts'
 import { isDisabled, op } from './opcodes.ts'

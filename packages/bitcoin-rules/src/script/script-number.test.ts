@@ -1,6 +1,6 @@
+import { fromHex, toHex } from '@quorate/primitives/hex'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { fromHex, toHex } from '../../base/hex.ts'
 import { decodeNumber, encodeNumber, isTrue } from './script-number.ts'
 
 describe('Script numbers', () => {

@@ -1,5 +1,5 @@
+import { fromHex } from '@quorate/primitives/hex'
 import { expect, test } from 'vitest'
-import { fromHex } from '../../base/hex.ts'
 import { isPayToScriptHash, isUnspendable, witnessProgramOf } from './script-pubkey.ts'
 
 test('a script that begins with OP_RETURN or is too long is unspendable', () => {

@@ -1,4 +1,4 @@
-import { equalBytes } from '../../model/schema/index.ts'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
 import { op } from './opcodes.ts'
 import { pushOf } from './pushes.ts'
 import { joined } from './serialization.ts'

@@ -1,5 +1,5 @@
 /** Signature hashes (sighashes), the digests that signatures sign: legacy, segwit v0 (BIP143) and taproot (BIP341). */
-import { digestBytes, doubleSha256, sha256 } from '../../base/sha256.ts'
+import { digestBytes, doubleSha256, sha256 } from '@quorate/primitives/sha256'
 import { encodeTransaction } from '../transaction.ts'
 import type {
   TransactionFields,

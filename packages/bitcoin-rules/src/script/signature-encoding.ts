@@ -1,4 +1,4 @@
-import { fromHex } from '../../base/hex.ts'
+import { fromHex } from '@quorate/primitives/hex'
 import { fail } from './script-errors.ts'
 import type { ScriptFlags } from './script-flags.ts'
 import { hashType } from './sighash.ts'

@@ -1,6 +1,6 @@
+import { fromHex } from '@quorate/primitives/hex'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { fromHex } from '../../base/hex.ts'
 import { input } from '../testing/sample-blocks.ts'
 import { Transaction } from '../transaction.ts'
 import { mempoolScriptFlags } from './script-flags.ts'

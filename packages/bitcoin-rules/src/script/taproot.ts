@@ -1,4 +1,4 @@
-import { digestBytes } from '../../base/sha256.ts'
+import { digestBytes } from '@quorate/primitives/sha256'
 import { countedSize, countSize } from '../wire-writer.ts'
 import { Execution, ScriptStack, type SpendingInput } from './execution.ts'
 import { taggedHash } from './hashes.ts'

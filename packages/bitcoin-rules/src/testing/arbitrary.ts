@@ -1,5 +1,5 @@
+import { toHex } from '@quorate/primitives/hex'
 import fc from 'fast-check'
-import { toHex } from '../../base/hex.ts'
 import type { Identifier } from '../identifier.ts'
 import type { TransactionFields } from '../transaction-fields.ts'
 

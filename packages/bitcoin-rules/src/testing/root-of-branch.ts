@@ -1,4 +1,4 @@
-import { digestBytes, doubleSha256 } from '../../base/sha256.ts'
+import { digestBytes, doubleSha256 } from '@quorate/primitives/sha256'
 import { hashOf, type Identifier, identifierAt } from '../identifier.ts'
 
 /** The root that a leaf at `index` with this branch leads to. */

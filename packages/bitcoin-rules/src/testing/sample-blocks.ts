@@ -1,5 +1,5 @@
-import { sha256 } from '../../base/sha256.ts'
-import { equalBytes } from '../../model/schema/index.ts'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
+import { sha256 } from '@quorate/primitives/sha256'
 import { Block } from '../block.ts'
 import type { ChainParameters } from '../chain-parameters.ts'
 import { meetsTarget } from '../difficulty.ts'

@@ -1,4 +1,4 @@
-import { toHex } from '@quorate/core/model'
+import { toHex } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { PrivateKeyError } from '../keys/private-key.ts'

@@ -1,5 +1,5 @@
-import { op, payToPublicKey, pushOf } from '@quorate/core/bitcoin-rules/script'
-import { fromHex } from '@quorate/core/model'
+import { op, payToPublicKey, pushOf } from '@quorate/bitcoin-rules/script'
+import { fromHex } from '@quorate/protocol-api'
 import { scriptOfAddress } from '../keys/address.ts'
 import { inScriptHash, inWitnessScriptHash, outputScript } from '../keys/output-scripts.ts'
 import { withChecksum } from './checksum.ts'

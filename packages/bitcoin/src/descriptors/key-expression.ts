@@ -1,5 +1,5 @@
 import { secp256k1 } from '@noble/curves/secp256k1.js'
-import { fromHex, toHex } from '@quorate/core/model'
+import { fromHex, toHex } from '@quorate/protocol-api'
 import type { HDKey } from '@scure/bip32'
 import {
   type ChildKey,

@@ -1,5 +1,5 @@
-import { op } from '@quorate/core/bitcoin-rules/script'
-import { fromHex, toHex } from '@quorate/core/model'
+import { op } from '@quorate/bitcoin-rules/script'
+import { fromHex, toHex } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { keyPairOf } from '../keys/private-key.ts'

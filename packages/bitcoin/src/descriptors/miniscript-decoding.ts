@@ -1,7 +1,7 @@
 /** Recovers a miniscript from its script, which is all that a PSBT carries. The library cannot do this. */
 
-import { decodeNumber, hash160, instructionsOf, op } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+import { decodeNumber, hash160, instructionsOf, op } from '@quorate/bitcoin-rules/script'
+import { toHex } from '@quorate/protocol-api'
 
 /** An opcode, or the data of a push. */
 type Token = number | Uint8Array

@@ -1,8 +1,8 @@
 /** Miniscript (BIP379) within `wsh()` and `tr()`. A library checks, compiles and satisfies it. */
 
 import { analyzeMiniscript, compileMiniscript, satisfier } from '@bitcoinerlab/miniscript'
-import { hash160, op, pushOf } from '@quorate/core/bitcoin-rules/script'
-import { equalBytes, fromHex, toHex } from '@quorate/core/model'
+import { hash160, op, pushOf } from '@quorate/bitcoin-rules/script'
+import { equalBytes, fromHex, toHex } from '@quorate/protocol-api'
 import { xOnly } from '../keys/output-scripts.ts'
 import type { HashFunction, ScriptPath, Secrets, Solution } from '../keys/spending-conditions.ts'
 import {

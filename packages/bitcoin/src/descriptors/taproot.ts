@@ -5,7 +5,7 @@ import {
   hashOfLeaf,
   payToWitnessProgram,
   tapscriptLeaf,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules/script'
 import { taprootKey, xOnly } from '../keys/output-scripts.ts'
 import type { ScriptPath } from '../keys/spending-conditions.ts'
 import type { Descriptor } from './described-script.ts'

@@ -1,7 +1,7 @@
 /** Bitcoin's `addr` message: a list of times, services, IPv6 addresses and ports. */
 
 import { isIPv4 } from 'node:net'
-import { WireReader } from '@quorate/core/bitcoin-rules'
+import { WireReader } from '@quorate/bitcoin-rules'
 import type { Frame } from '../p2p/frames.ts'
 import { serviceBits } from '../p2p/local-peer.ts'
 import { readList } from '../p2p/wire-message.ts'

@@ -1,4 +1,4 @@
-import { encodeTransaction, Transaction } from '@quorate/core/bitcoin-rules'
+import { encodeTransaction, Transaction } from '@quorate/bitcoin-rules'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { addressOf } from '../keys/address.ts'
 import { outputScript } from '../keys/output-scripts.ts'

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { rootOfBranch } from '@quorate/core/bitcoin-rules/testing/root-of-branch'
+import { rootOfBranch } from '@quorate/bitcoin-rules/testing/root-of-branch'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { scriptOfAddress } from '../keys/address.ts'
 import { scriptHashOf } from '../node/script-hash.ts'

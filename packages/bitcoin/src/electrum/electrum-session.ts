@@ -1,5 +1,5 @@
-import { encodeHeader } from '@quorate/core/bitcoin-rules'
-import { toHex } from '@quorate/core/model'
+import { encodeHeader } from '@quorate/bitcoin-rules'
+import { toHex } from '@quorate/protocol-api'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { RpcError } from '../rpc-error.ts'
 import type { ScriptIndex } from './script-index.ts'

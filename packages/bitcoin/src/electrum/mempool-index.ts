@@ -1,5 +1,5 @@
-import type { Identifier } from '@quorate/core/bitcoin-rules'
-import type { MempoolEntry } from '@quorate/core/protocols/nakamoto'
+import type { Identifier } from '@quorate/bitcoin-rules'
+import type { MempoolEntry } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import type { Identifier, Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
+import type { Identifier, Outpoint, Transaction } from '@quorate/bitcoin-rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { MempoolIndex } from './mempool-index.ts'

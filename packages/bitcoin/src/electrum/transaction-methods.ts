@@ -3,8 +3,8 @@ import {
   encodeTransaction,
   type Identifier,
   merkleBranch,
-} from '@quorate/core/bitcoin-rules'
-import { toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { toHex } from '@quorate/protocol-api'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { virtualSize } from '../policy/fees.ts'
 import { Amount } from '../rpc/amount.ts'

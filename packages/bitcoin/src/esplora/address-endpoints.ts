@@ -1,4 +1,4 @@
-import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
+import type { Transaction, TransactionOutput } from '@quorate/bitcoin-rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { sumOf } from '../policy/fees.ts'

@@ -1,4 +1,4 @@
-import type { Identifier } from '@quorate/core/bitcoin-rules'
+import type { Identifier } from '@quorate/bitcoin-rules'
 import type { MempoolIndex } from '../electrum/mempool-index.ts'
 import { HttpError } from '../http/http-server.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'

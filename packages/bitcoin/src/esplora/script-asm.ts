@@ -1,5 +1,5 @@
-import { instructionsOf, op } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+import { instructionsOf, op } from '@quorate/bitcoin-rules/script'
+import { toHex } from '@quorate/protocol-api'
 
 const otherNames: { readonly [name: string]: string } = {
   0: '0',

@@ -5,8 +5,8 @@ import {
   type Outpoint,
   outpointOf,
   type Transaction,
-} from '@quorate/core/bitcoin-rules'
-import { toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { toHex } from '@quorate/protocol-api'
 import type { ConfirmedTransaction } from '../node/history.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { encodeProof } from '../rpc/merkle-proof.ts'

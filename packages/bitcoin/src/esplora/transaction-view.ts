@@ -7,9 +7,9 @@ import {
   type TransactionOutput,
   transactionSize,
   transactionWeight,
-} from '@quorate/core/bitcoin-rules'
-import { instructionsOf, op } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { instructionsOf, op } from '@quorate/bitcoin-rules/script'
+import { toHex } from '@quorate/protocol-api'
 import { addressOf } from '../keys/address.ts'
 import { type ScriptKind, scriptKind } from '../keys/script-kind.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'

@@ -1,5 +1,5 @@
-import { tokenInQuery, withToken } from '@quorate/cluster/runtime/page-token'
-import { capitalize } from '@quorate/core/captions/caption-text'
+import { tokenInQuery, withToken } from '@quorate/platform/page-token'
+import { capitalize } from '@quorate/protocol-api/text/caption-text'
 import { NotReversible } from '../control-errors.ts'
 import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'

@@ -1,5 +1,5 @@
-import type { TransactionOutput } from '@quorate/core/bitcoin-rules'
-import { type Html, html } from '@quorate/core/diagram/html'
+import type { TransactionOutput } from '@quorate/bitcoin-rules'
+import { type Html, html } from '@quorate/reports/diagram/html'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'

@@ -1,5 +1,5 @@
-import { formatInteger } from '@quorate/core/base/quantity'
-import { type Content, type Html, html } from '@quorate/core/diagram/html'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { type Content, type Html, html } from '@quorate/reports/diagram/html'
 import { defaultHashesPerSecond, maxHashesPerSecond } from '../network/hash-rate.ts'
 import type { NetworkStatus, TakeBackStatus } from '../network/network-status.ts'
 import { controlButton } from './network-parts.ts'

@@ -1,5 +1,5 @@
-import { html } from '@quorate/core/diagram/html'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
+import { html } from '@quorate/reports/diagram/html'
 import { type BlockState, blockStateOf, blockTree } from './block-tree.ts'
 import type { ChainView } from './chain-view.ts'
 import type { Page } from './page.ts'

@@ -1,5 +1,5 @@
-import { type Html, html } from '@quorate/core/diagram/html'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
+import { type Html, html } from '@quorate/reports/diagram/html'
 import { type Branch, branchesOf, statusOf } from '../node/branches.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { ChainView } from './chain-view.ts'

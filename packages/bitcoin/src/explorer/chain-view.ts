@@ -1,5 +1,5 @@
-import type { Content } from '@quorate/core/diagram/html'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
+import type { Content } from '@quorate/reports/diagram/html'
 import type { RegtestNode } from '../node/regtest-node.ts'
 
 /** A node, and what the shared pages show differently on regtest and on a private network. */

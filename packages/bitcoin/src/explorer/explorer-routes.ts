@@ -1,5 +1,5 @@
-import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
-import { html } from '@quorate/core/diagram/html'
+import { satoshisPerCoin } from '@quorate/bitcoin-rules'
+import { html } from '@quorate/reports/diagram/html'
 import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'
 import { doubleSpend, payerOf } from '../incidents/double-spend.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'

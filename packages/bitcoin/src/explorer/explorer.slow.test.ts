@@ -1,6 +1,6 @@
+import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
 import type { Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
-import { chromiumFound, unlessFound } from '../../../lab/src/testing/chromium.ts'
 import { coin, eventually, someone, start } from '../testing/started.ts'
 import { expectAccessible, suiteBrowser } from './testing/browser.ts'
 

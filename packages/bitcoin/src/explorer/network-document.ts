@@ -1,5 +1,5 @@
-import { formatInteger } from '@quorate/core/base/quantity'
-import { type Content, html } from '@quorate/core/diagram/html'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { type Content, html } from '@quorate/reports/diagram/html'
 import { isUndoneLocally, type NetworkStatus, type Payment } from '../network/network-status.ts'
 import {
   coins,

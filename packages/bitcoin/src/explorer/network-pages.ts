@@ -1,6 +1,6 @@
 /** What a private network adds to the explorer's pages of a transaction and of an address. */
-import type { Transaction } from '@quorate/core/bitcoin-rules'
-import { html } from '@quorate/core/diagram/html'
+import type { Transaction } from '@quorate/bitcoin-rules'
+import { html } from '@quorate/reports/diagram/html'
 import { addressOf } from '../keys/address.ts'
 import type { Payment } from '../network/network-status.ts'
 import { scriptHashOf } from '../node/script-hash.ts'

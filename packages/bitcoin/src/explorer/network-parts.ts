@@ -1,6 +1,6 @@
-import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
-import { capitalize } from '@quorate/core/captions/caption-text'
-import { type Content, type Html, html } from '@quorate/core/diagram/html'
+import { satoshisPerCoin } from '@quorate/bitcoin-rules'
+import { capitalize } from '@quorate/protocol-api/text/caption-text'
+import { type Content, type Html, html } from '@quorate/reports/diagram/html'
 import { formatCoins } from '../network/coin-amount.ts'
 import type { NetworkControls } from '../network/network-controls.ts'
 import {

@@ -1,7 +1,7 @@
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import type { Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
-import { chromiumFound, unlessFound } from '../../../lab/src/testing/chromium.ts'
 import { NetworkClient } from '../network/network-client.ts'
 import type { NetworkNode } from '../network-node.ts'
 import {

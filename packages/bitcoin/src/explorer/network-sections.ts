@@ -1,5 +1,5 @@
-import { durationText, formatInteger } from '@quorate/core/base/quantity'
-import { type Html, html } from '@quorate/core/diagram/html'
+import { durationText, formatInteger } from '@quorate/primitives/quantity'
+import { type Html, html } from '@quorate/reports/diagram/html'
 import type { NetworkStatus, Party } from '../network/network-status.ts'
 import { nameLabel, partyLink } from './network-parts.ts'
 import type { NetworkView } from './network-view.ts'

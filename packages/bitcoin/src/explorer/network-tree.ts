@@ -1,5 +1,5 @@
-import { type Html, html } from '@quorate/core/diagram/html'
-import { forkPoint } from '@quorate/core/protocols/nakamoto'
+import { forkPoint } from '@quorate/protocols/nakamoto'
+import { type Html, html } from '@quorate/reports/diagram/html'
 import type { Payment } from '../network/network-status.ts'
 import { type Branch, branchesOf } from '../node/branches.ts'
 import { blockTree } from './block-tree.ts'

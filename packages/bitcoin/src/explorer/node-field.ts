@@ -1,4 +1,4 @@
-import { type Html, html } from '@quorate/core/diagram/html'
+import { type Html, html } from '@quorate/reports/diagram/html'
 import { HttpError } from '../http/http-server.ts'
 import type { NetworkStatus } from '../network/network-status.ts'
 

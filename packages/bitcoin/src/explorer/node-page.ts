@@ -1,5 +1,5 @@
-import { formatInteger } from '@quorate/core/base/quantity'
-import { html } from '@quorate/core/diagram/html'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { html } from '@quorate/reports/diagram/html'
 import { attackControls, raceState } from './attack-sections.ts'
 import { coins } from './network-parts.ts'
 import { minerList, networkDetails, peerList } from './network-sections.ts'

@@ -1,4 +1,4 @@
-import { type Content, type Html, html } from '@quorate/core/diagram/html'
+import { type Content, type Html, html } from '@quorate/reports/diagram/html'
 
 /** The content of one explorer page. */
 export interface Page {

@@ -1,6 +1,6 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { type Html, html } from '@quorate/core/diagram/html'
-import { rosenfeldProbability } from '@quorate/core/protocols/nakamoto'
+import { percentText } from '@quorate/primitives/quantity'
+import { rosenfeldProbability } from '@quorate/protocols/nakamoto'
+import { type Html, html } from '@quorate/reports/diagram/html'
 
 /** The reader's assumptions about an attacker, and the depth that the reader waits for. */
 export interface RiskSettings {

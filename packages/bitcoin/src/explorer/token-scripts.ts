@@ -1,4 +1,4 @@
-import { keepToken } from '@quorate/cluster/runtime/browser-token'
+import { keepToken } from '@quorate/platform/browser-token'
 
 const browserToken = `(${String(keepToken)})(window, 'quorate-node-token')`
 

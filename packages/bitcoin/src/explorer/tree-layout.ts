@@ -1,4 +1,4 @@
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { Branch } from '../node/branches.ts'
 
 export const maxSteps = 10

@@ -1,5 +1,5 @@
+import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
 import { describe, expect, test } from 'vitest'
-import { chromiumFound, unlessFound } from '../../../lab/src/testing/chromium.ts'
 import { NetworkClient } from '../network/network-client.ts'
 import { isUndoneLocally } from '../network/network-status.ts'
 import {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { type Content, type Html, html } from '@quorate/core/diagram/html'
+import { type Content, type Html, html } from '@quorate/reports/diagram/html'
 import { isUndoneLocally, type NetworkStatus, type Payment } from '../network/network-status.ts'
 import {
   coins,

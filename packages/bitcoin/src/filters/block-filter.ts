@@ -7,10 +7,10 @@ import {
   identifierAt,
   nullIdentifier,
   type SipKey,
-} from '@quorate/core/bitcoin-rules'
-import { op } from '@quorate/core/bitcoin-rules/script'
-import { doubleSha256, toHex } from '@quorate/core/model'
-import { type BlockEntry, effectsOf } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/bitcoin-rules'
+import { op } from '@quorate/bitcoin-rules/script'
+import { doubleSha256, toHex } from '@quorate/protocol-api'
+import { type BlockEntry, effectsOf } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { encodeSet, matchesAny } from './golomb-coded-set.ts'
 

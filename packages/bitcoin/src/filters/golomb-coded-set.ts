@@ -4,7 +4,7 @@
  * of 1/M.
  */
 
-import { type SipKey, sipHash24, WireReader } from '@quorate/core/bitcoin-rules'
+import { type SipKey, sipHash24, WireReader } from '@quorate/bitcoin-rules'
 import { countBytes } from '../wire-bytes.ts'
 
 /** The number of bits in a remainder. */

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
-import { fromHex, toHex } from '@quorate/core/model'
+import { encodeTransaction, type Transaction } from '@quorate/bitcoin-rules'
+import { fromHex, toHex } from '@quorate/protocol-api'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { encodeBlock, encodeHeader, encodeTransaction, hashOf } from '@quorate/core/bitcoin-rules'
+import { encodeBlock, encodeHeader, encodeTransaction, hashOf } from '@quorate/bitcoin-rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { Amount } from '../rpc/amount.ts'
 import { headerView } from '../rpc/block-view.ts'

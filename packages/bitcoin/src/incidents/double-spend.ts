@@ -1,4 +1,4 @@
-import { Transaction, type TransactionOutput } from '@quorate/core/bitcoin-rules'
+import { Transaction, type TransactionOutput } from '@quorate/bitcoin-rules'
 import { NotReversible } from '../control-errors.ts'
 import { emptySatisfaction } from '../keys/spending-conditions.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'

@@ -2,7 +2,7 @@ import {
   payToPublicKeyHash,
   payToScriptHash,
   payToWitnessProgram,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules/script'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { AddressError, addressOf, scriptOfAddress } from './address.ts'

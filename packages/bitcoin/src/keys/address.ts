@@ -5,7 +5,7 @@ import {
   payToWitnessProgram,
   publicKeyHashOf,
   witnessProgramOf,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules/script'
 import { type Bech32Decoded, bech32, bech32m } from '@scure/base'
 import { decodeBase58Check, encodeBase58Check } from './base58.ts'
 import { mainnetPrefixes, prefixes, type TestNetwork, witnessPrefixes } from './test-network.ts'

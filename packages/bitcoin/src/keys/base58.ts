@@ -1,4 +1,4 @@
-import { sha256 } from '@quorate/core/model'
+import { sha256 } from '@quorate/protocol-api'
 import { createBase58check } from '@scure/base'
 
 const base58Check = createBase58check(sha256)

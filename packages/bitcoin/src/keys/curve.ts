@@ -1,5 +1,5 @@
 import { schnorr, secp256k1 } from '@noble/curves/secp256k1.js'
-import type { SignatureCurve } from '@quorate/core/bitcoin-rules/script'
+import type { SignatureCurve } from '@quorate/bitcoin-rules/script'
 
 const { Point } = secp256k1
 

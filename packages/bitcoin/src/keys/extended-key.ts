@@ -1,7 +1,7 @@
 /** BIP32 extended keys, with the version bytes of the test networks (`tprv` and `tpub`). */
 import { createHmac } from 'node:crypto'
 import { secp256k1 } from '@noble/curves/secp256k1.js'
-import { hash160 } from '@quorate/core/bitcoin-rules/script'
+import { hash160 } from '@quorate/bitcoin-rules/script'
 import { HARDENED_OFFSET, HDKey } from '@scure/bip32'
 import { decodeBase58Check } from './base58.ts'
 import { multiplyBase } from './curve.ts'

@@ -6,7 +6,7 @@ import {
   payToWitnessProgram,
   type TweakedKey,
   taprootTweak,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules/script'
 import { curve } from './curve.ts'
 
 /** The kinds of addresses of a key, by Bitcoin Core's names. */

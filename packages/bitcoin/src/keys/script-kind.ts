@@ -5,7 +5,7 @@ import {
   isPushOnly,
   op,
   witnessProgramOf,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules/script'
 
 /** The form of a scriptPubKey, by Bitcoin Core's names. */
 export type ScriptKind =

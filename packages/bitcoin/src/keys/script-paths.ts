@@ -1,8 +1,8 @@
 /** Spends a coin by a script that its descriptor explains: P2WSH miniscript, or a leaf of a taproot tree. */
 
-import { finalSequence, type Transaction, type TransactionInput } from '@quorate/core/bitcoin-rules'
-import { pushOf } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+import { finalSequence, type Transaction, type TransactionInput } from '@quorate/bitcoin-rules'
+import { pushOf } from '@quorate/bitcoin-rules/script'
+import { toHex } from '@quorate/protocol-api'
 import type {
   Satisfaction,
   ScriptPath,

@@ -1,7 +1,7 @@
 /** Messages signed with the key of a P2PKH address (BIP137). */
 
 import { secp256k1 } from '@noble/curves/secp256k1.js'
-import { doubleSha256 } from '@quorate/core/model'
+import { doubleSha256 } from '@quorate/protocol-api'
 import { countedBytes } from '../wire-bytes.ts'
 import type { KeyPair } from './private-key.ts'
 

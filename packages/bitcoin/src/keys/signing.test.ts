@@ -3,8 +3,8 @@ import {
   encodeTransaction,
   Transaction,
   type TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
-import { mempoolScriptFlags, scriptVerifier } from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules'
+import { mempoolScriptFlags, scriptVerifier } from '@quorate/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import { curve } from './curve.ts'
 import { addressTypes, outputScript } from './output-scripts.ts'

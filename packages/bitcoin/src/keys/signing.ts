@@ -1,9 +1,5 @@
 import { schnorr, secp256k1 } from '@noble/curves/secp256k1.js'
-import {
-  Transaction,
-  type TransactionInput,
-  type TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
+import { Transaction, type TransactionInput, type TransactionOutput } from '@quorate/bitcoin-rules'
 import {
   hashOfLeaf,
   hashType,
@@ -12,8 +8,8 @@ import {
   taprootSighash,
   taprootTweak,
   witnessSighash,
-} from '@quorate/core/bitcoin-rules/script'
-import { equalBytes, toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules/script'
+import { equalBytes, toHex } from '@quorate/protocol-api'
 import { taprootKey, xOnly } from './output-scripts.ts'
 import { satisfactionByScript } from './script-paths.ts'
 import type { ScriptPath } from './spending-conditions.ts'

@@ -1,6 +1,6 @@
-import type { TransactionInput } from '@quorate/core/bitcoin-rules'
-import { instructionsOf, payToPublicKeyHash, pushOf } from '@quorate/core/bitcoin-rules/script'
-import { equalBytes, toHex } from '@quorate/core/model'
+import type { TransactionInput } from '@quorate/bitcoin-rules'
+import { instructionsOf, payToPublicKeyHash, pushOf } from '@quorate/bitcoin-rules/script'
+import { equalBytes, toHex } from '@quorate/protocol-api'
 import { inScriptHash, inWitnessScriptHash, outputScript } from './output-scripts.ts'
 import { multisigOf, scriptKind } from './script-kind.ts'
 

@@ -1,5 +1,5 @@
-import { isMature, type Outpoint, type Transaction } from '@quorate/core/bitcoin-rules'
-import { equalBytes } from '@quorate/core/model'
+import { isMature, type Outpoint, type Transaction } from '@quorate/bitcoin-rules'
+import { equalBytes } from '@quorate/protocol-api'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { sumOf } from '../policy/fees.ts'

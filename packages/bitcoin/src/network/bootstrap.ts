@@ -1,6 +1,6 @@
+import { Block, decodeHeader, encodeHeader, fast, targetText } from '@quorate/bitcoin-rules'
 import { Miner } from '@quorate/cluster/mining/miner'
-import { Block, decodeHeader, encodeHeader, fast, targetText } from '@quorate/core/bitcoin-rules'
-import { fromHex } from '@quorate/core/model'
+import { fromHex } from '@quorate/protocol-api'
 import { systemSeconds } from '../node/node-clock.ts'
 import { defaultSpacingSeconds, draftGenesis } from './genesis.ts'
 import { defaultHashesPerSecond } from './hash-rate.ts'

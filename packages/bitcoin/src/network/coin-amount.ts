@@ -1,4 +1,4 @@
-import { maxMoney, satoshisPerCoin } from '@quorate/core/bitcoin-rules'
+import { maxMoney, satoshisPerCoin } from '@quorate/bitcoin-rules'
 
 const decimals = 8
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { connect } from 'node:net'
-import { type Block, fast } from '@quorate/core/bitcoin-rules'
+import { type Block, fast } from '@quorate/bitcoin-rules'
 import { identity } from '../identity.ts'
 import { NodeClock } from '../node/node-clock.ts'
 import { PeerActivity } from '../p2p/peer-activity.ts'

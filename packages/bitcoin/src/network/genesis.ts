@@ -9,9 +9,9 @@ import {
   fast,
   type HeaderFields,
   meetsTarget,
-} from '@quorate/core/bitcoin-rules'
-import { genesisBlock } from '@quorate/core/bitcoin-rules/chain-parameters'
-import { equalBytes } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { genesisBlock } from '@quorate/bitcoin-rules/chain-parameters'
+import { equalBytes } from '@quorate/protocol-api'
 
 export const defaultSpacingSeconds = fast.targetSpacingSeconds
 /** Bitcoin's own. The first blocks then take a minute or two to mine, even unthrottled. */

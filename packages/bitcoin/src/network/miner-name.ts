@@ -1,6 +1,6 @@
 /** A miner's name is a label in its coinbases. Anybody can choose any name, so no money is ever sent to one. */
 
-import { pushOf, pushOfHeight, Transaction } from '@quorate/core/bitcoin-rules'
+import { pushOf, pushOfHeight, Transaction } from '@quorate/bitcoin-rules'
 
 const maxNameBytes = 32
 /** These could move a terminal's cursor, or reverse the text that follows the name. */

@@ -1,5 +1,5 @@
-import { decodeTransaction, encodeTransaction } from '@quorate/core/bitcoin-rules'
-import { fromHex, toHex } from '@quorate/core/model'
+import { decodeTransaction, encodeTransaction } from '@quorate/bitcoin-rules'
+import { fromHex, toHex } from '@quorate/protocol-api'
 import type { Participant } from './participant.ts'
 
 /** What `NetworkClient` can ask of a node. Arguments and results are JSON. */

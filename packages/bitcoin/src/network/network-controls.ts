@@ -1,4 +1,4 @@
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { DismissedAlerts } from './dismissed-alerts.ts'
 import type { Balance, NetworkStatus, Party, Payment } from './network-status.ts'

@@ -4,22 +4,22 @@ import {
   decodeHeader,
   type RuleViolation,
   type Transaction,
-} from '@quorate/core/bitcoin-rules'
-import type { NodeId } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import type { NodeId } from '@quorate/protocol-api'
 import {
   type BlockEntry,
   type BlockOrder,
   bestOf,
   type NakamotoMessage,
   type Presync,
-} from '@quorate/core/protocols/nakamoto'
+} from '@quorate/protocols/nakamoto'
 import {
   type AcceptedHeaders,
   evictHeaders,
   keepBranches,
   maxHeaders,
-} from '@quorate/core/protocols/nakamoto/synchronisation'
-import { provesMisbehaviour } from '@quorate/core/protocols/nakamoto/transaction-relay'
+} from '@quorate/protocols/nakamoto/synchronisation'
+import { provesMisbehaviour } from '@quorate/protocols/nakamoto/transaction-relay'
 import type { MachineHost } from '../node/machine-host.ts'
 import { inArena, RegtestMachine } from '../node/regtest-machine.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'

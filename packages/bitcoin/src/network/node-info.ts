@@ -11,8 +11,8 @@ import {
   hashOf,
   type Identifier,
   WireReader,
-} from '@quorate/core/bitcoin-rules'
-import { DecodeError } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { DecodeError } from '@quorate/protocol-api'
 import type { Frame } from '../p2p/frames.ts'
 import { countedBytes, int32Bytes, int64Bytes } from '../wire-bytes.ts'
 import { decodeName } from './miner-name.ts'

@@ -1,7 +1,7 @@
 /** Warnings for a node's owner about clocks, slow blocks, missing peers and attacks. */
 
-import { durationText, formatInteger, pluralize } from '@quorate/core/base/quantity'
-import { fast } from '@quorate/core/bitcoin-rules'
+import { fast } from '@quorate/bitcoin-rules'
+import { durationText, formatInteger, pluralize } from '@quorate/primitives/quantity'
 import { canonicalHost, scopeOf } from '../discovery/address-scope.ts'
 import type { Notice, Pace, PeerStatus } from './network-status.ts'
 

@@ -1,5 +1,5 @@
-import { BlockHeader, fast } from '@quorate/core/bitcoin-rules'
-import { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import { BlockHeader, fast } from '@quorate/bitcoin-rules'
+import { BlockEntry } from '@quorate/protocols/nakamoto'
 import { expect, test } from 'vitest'
 import { SeededRandom } from '../node/seeded-random.ts'
 import { paceOf } from './pace.ts'

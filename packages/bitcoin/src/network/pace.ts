@@ -1,5 +1,5 @@
-import { type ChainParameters, workOf } from '@quorate/core/bitcoin-rules'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import { type ChainParameters, workOf } from '@quorate/bitcoin-rules'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { Pace } from './network-status.ts'
 
 const maxRecentBlocks = 24

@@ -5,8 +5,8 @@ import {
   encodeHeader,
   fast,
   maxMoney,
-} from '@quorate/core/bitcoin-rules'
-import { DecodeError, toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { DecodeError, toHex } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
 import { decodeAddresses, encodeAddresses } from '../discovery/address-message.ts'
 import { findNonce } from '../node/regtest-machine.ts'

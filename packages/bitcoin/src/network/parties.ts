@@ -1,5 +1,5 @@
-import { toHex } from '@quorate/core/model'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import { toHex } from '@quorate/protocol-api'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'

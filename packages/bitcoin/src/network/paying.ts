@@ -3,8 +3,8 @@
  * the node accepts it. The node need not be the payer's, and never sees the payer's private key.
  */
 
-import { maxMoney, type Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
-import { toHex } from '@quorate/core/model'
+import { maxMoney, type Outpoint, Transaction } from '@quorate/bitcoin-rules'
+import { toHex } from '@quorate/protocol-api'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'
 import { outputScript } from '../keys/output-scripts.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'

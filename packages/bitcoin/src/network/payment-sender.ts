@@ -1,4 +1,4 @@
-import type { Transaction } from '@quorate/core/bitcoin-rules'
+import type { Transaction } from '@quorate/bitcoin-rules'
 import { WriteRefused } from '../log-writer.ts'
 import { PaymentRefused } from './network-errors.ts'
 import { canAccept } from './paying.ts'

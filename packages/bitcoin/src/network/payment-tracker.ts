@@ -1,11 +1,6 @@
-import type {
-  Identifier,
-  Outpoint,
-  Transaction,
-  TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
-import { equalBytes } from '@quorate/core/model'
-import type { BlockEntry, MempoolRejection } from '@quorate/core/protocols/nakamoto'
+import type { Identifier, Outpoint, Transaction, TransactionOutput } from '@quorate/bitcoin-rules'
+import { equalBytes } from '@quorate/protocol-api'
+import type { BlockEntry, MempoolRejection } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf } from '../policy/fees.ts'
 import type { Wallet } from '../wallet/wallet.ts'

@@ -1,6 +1,6 @@
 import { addressText } from '@quorate/cluster/network/address'
-import { DecodeError } from '@quorate/core/model'
-import { hasMoreWork } from '@quorate/core/protocols/nakamoto/presync'
+import { DecodeError } from '@quorate/protocol-api'
+import { hasMoreWork } from '@quorate/protocols/nakamoto/presync'
 import {
   decodeAddresses,
   encodeAddresses,

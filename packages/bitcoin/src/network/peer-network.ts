@@ -1,6 +1,6 @@
 import { addressText } from '@quorate/cluster/network/address'
-import { equalBytes } from '@quorate/core/model'
-import { forkPoint } from '@quorate/core/protocols/nakamoto'
+import { equalBytes } from '@quorate/protocol-api'
+import { forkPoint } from '@quorate/protocols/nakamoto'
 import { maxAddressesPerMessage } from '../discovery/address-message.ts'
 import { type Endpoint, isOnLocalNetwork, mayLearn, scopeOf } from '../discovery/address-scope.ts'
 import type { KnownPeers } from '../discovery/known-peers.ts'

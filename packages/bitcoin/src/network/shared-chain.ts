@@ -1,5 +1,5 @@
-import { equalBytes } from '@quorate/core/model'
-import { type BlockEntry, forkPoint } from '@quorate/core/protocols/nakamoto'
+import { equalBytes } from '@quorate/protocol-api'
+import { type BlockEntry, forkPoint } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { Transaction } from '@quorate/core/bitcoin-rules'
+import { Transaction } from '@quorate/bitcoin-rules'
 import { emptySatisfaction } from '../keys/spending-conditions.ts'
 import { sumOf } from '../policy/fees.ts'
 import type { Wallet } from '../wallet/wallet.ts'

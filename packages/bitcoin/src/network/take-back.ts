@@ -1,5 +1,5 @@
-import type { Transaction } from '@quorate/core/bitcoin-rules'
-import type { BlockEntry, BlockOrder } from '@quorate/core/protocols/nakamoto'
+import type { Transaction } from '@quorate/bitcoin-rules'
+import type { BlockEntry, BlockOrder } from '@quorate/protocols/nakamoto'
 import { NotReversible } from '../control-errors.ts'
 import { branchesOf, statusOf } from '../node/branches.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'

@@ -1,5 +1,5 @@
-import type { Identifier, Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
-import { forkPoint } from '@quorate/core/protocols/nakamoto'
+import type { Identifier, Outpoint, Transaction } from '@quorate/bitcoin-rules'
+import { forkPoint } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import type { Payment } from './network-status.ts'

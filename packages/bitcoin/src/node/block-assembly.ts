@@ -1,4 +1,4 @@
-import { maxBlockWeight } from '@quorate/core/bitcoin-rules'
+import { maxBlockWeight } from '@quorate/bitcoin-rules'
 import { feeFor } from '../policy/fees.ts'
 import type { Entry, Mempool } from '../policy/mempool.ts'
 import { parentsFirst } from '../policy/mempool-graph.ts'

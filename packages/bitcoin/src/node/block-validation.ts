@@ -10,13 +10,8 @@ import {
   type RuleViolation,
   Transaction,
   violation,
-} from '@quorate/core/bitcoin-rules'
-import {
-  acceptBlock,
-  BlockEntry,
-  checkCoins,
-  type Nakamoto,
-} from '@quorate/core/protocols/nakamoto'
+} from '@quorate/bitcoin-rules'
+import { acceptBlock, BlockEntry, checkCoins, type Nakamoto } from '@quorate/protocols/nakamoto'
 
 /** @returns the header's entry, or the violated rule */
 export function submitHeader(node: Nakamoto, header: BlockHeader): BlockEntry | RuleViolation {

@@ -1,4 +1,4 @@
-import { type BlockEntry, forkPoint } from '@quorate/core/protocols/nakamoto'
+import { type BlockEntry, forkPoint } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from './regtest-node.ts'
 
 /** By the names of `getchaintips`. */

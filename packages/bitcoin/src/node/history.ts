@@ -1,5 +1,5 @@
-import type { Block, Coin, Identifier, Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { Block, Coin, Identifier, Outpoint, Transaction } from '@quorate/bitcoin-rules'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import { scriptHashOf } from './script-hash.ts'
 
 /** A transaction in the active chain, and its position. */

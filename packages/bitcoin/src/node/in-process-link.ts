@@ -1,4 +1,4 @@
-import type { NakamotoMessage } from '@quorate/core/protocols/nakamoto'
+import type { NakamotoMessage } from '@quorate/protocols/nakamoto'
 import type { ConnectedPeer, RegtestNode } from './regtest-node.ts'
 
 /**

@@ -2,15 +2,23 @@
  * Runs the host conformance suite against `MachineHost`. It hosts a single node with id 0, so the test
  * joins several hosts, and supplies what lies outside the class: node ids, the network and the log.
  */
+
+import type {
+  AnyNode,
+  AnyNodeClass,
+  Micros,
+  NodeId,
+  Outcome,
+  RequestId,
+} from '@quorate/protocol-api'
 import {
   type HostConfig,
   type HostListener,
   type HostUnderTest,
   hostConformance,
   type SystemUnderTest,
-} from '@quorate/core/conformance/testing'
-import type { AnyNode, AnyNodeClass, Micros, NodeId, Outcome, RequestId } from '@quorate/core/model'
-import type { NakamotoMessage, NakamotoRecord } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/protocols/conformance/testing'
+import type { NakamotoMessage, NakamotoRecord } from '@quorate/protocols/nakamoto'
 import { afterEach, beforeEach, describe, it, vi } from 'vitest'
 import { defaultPolicy } from '../policy/mempool-policy.ts'
 import { MachineHost } from './machine-host.ts'

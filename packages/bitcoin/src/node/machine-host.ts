@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
-import type { ChainParameters, Transaction } from '@quorate/core/bitcoin-rules'
-import { meetsTarget } from '@quorate/core/bitcoin-rules'
+import type { ChainParameters, Transaction } from '@quorate/bitcoin-rules'
+import { meetsTarget } from '@quorate/bitcoin-rules'
 import type {
   Digest,
   Host,
@@ -12,8 +12,8 @@ import type {
   RequestId,
   Signature,
   StateMachine,
-} from '@quorate/core/model'
-import type { NakamotoMessage, NakamotoRecord } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/protocol-api'
+import type { NakamotoMessage, NakamotoRecord } from '@quorate/protocols/nakamoto'
 import type { MempoolPolicy } from '../policy/mempool-policy.ts'
 import type { NodeClock } from './node-clock.ts'
 import type { SeededRandom } from './seeded-random.ts'

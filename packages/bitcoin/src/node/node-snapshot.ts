@@ -1,4 +1,4 @@
-import type { FieldObject } from '@quorate/core/model'
+import type { FieldObject } from '@quorate/protocol-api'
 import type { MempoolSnapshot } from '../policy/mempool.ts'
 import { RegtestMachine } from './regtest-machine.ts'
 import type { Sighting } from './sightings.ts'

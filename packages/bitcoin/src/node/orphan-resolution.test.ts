@@ -1,4 +1,4 @@
-import type { Transaction } from '@quorate/core/bitcoin-rules'
+import type { Transaction } from '@quorate/bitcoin-rules'
 import { expect, test } from 'vitest'
 import { padding, spend, startSpendable } from '../testing/spendable-node.ts'
 import type { ConnectedPeer, RegtestNode } from './regtest-node.ts'

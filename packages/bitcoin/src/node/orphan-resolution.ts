@@ -1,8 +1,8 @@
 /** What the node does with a peer's transaction that arrives before its parent, or needs its child. */
 
-import type { Transaction } from '@quorate/core/bitcoin-rules'
-import type { NodeId } from '@quorate/core/model'
-import { type Nakamoto, offer } from '@quorate/core/protocols/nakamoto'
+import type { Transaction } from '@quorate/bitcoin-rules'
+import type { NodeId } from '@quorate/protocol-api'
+import { type Nakamoto, offer } from '@quorate/protocols/nakamoto'
 import type { Mempool } from '../policy/mempool.ts'
 import type { Orphanage } from '../policy/orphanage.ts'
 import { acceptPackage } from '../policy/package-acceptance.ts'

@@ -13,9 +13,9 @@ import {
   regtest,
   type Transaction,
   withoutHashing,
-} from '@quorate/core/bitcoin-rules'
-import { scriptVerifier } from '@quorate/core/bitcoin-rules/script'
-import type { NodeId } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { scriptVerifier } from '@quorate/bitcoin-rules/script'
+import type { NodeId } from '@quorate/protocol-api'
 import {
   type BlockEntry,
   type BlockOrder,
@@ -25,7 +25,7 @@ import {
   type NakamotoMessage,
   offer,
   transactionsBetween,
-} from '@quorate/core/protocols/nakamoto'
+} from '@quorate/protocols/nakamoto'
 import { curve } from '../keys/curve.ts'
 import { acceptTransaction } from '../policy/acceptance.ts'
 import { removeConfirmed, restoreDisconnected } from '../policy/chain-update.ts'

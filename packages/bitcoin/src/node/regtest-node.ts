@@ -8,8 +8,8 @@ import type {
   RuleViolation,
   Transaction,
   TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
-import { type NodeId, type Output, parameterValues } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { type NodeId, type Output, parameterValues } from '@quorate/protocol-api'
 import {
   type BlockEntry,
   type BlockOrder,
@@ -19,7 +19,7 @@ import {
   nakamotoParameters,
   prefer,
   spendable,
-} from '@quorate/core/protocols/nakamoto'
+} from '@quorate/protocols/nakamoto'
 import { mempoolFull } from '../policy/acceptance.ts'
 import { type MempoolPolicy, policyWith } from '../policy/mempool-policy.ts'
 import type { PackageResult } from '../policy/package-acceptance.ts'

@@ -3,7 +3,7 @@
  * activation, at height 432 at the earliest, and reject witnesses until then.
  */
 
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 
 const periodBlocks = 144
 const activationThreshold = 108

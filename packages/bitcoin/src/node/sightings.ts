@@ -1,4 +1,4 @@
-import { type Identifier, type Transaction, transactionSize } from '@quorate/core/bitcoin-rules'
+import { type Identifier, type Transaction, transactionSize } from '@quorate/bitcoin-rules'
 
 /** When a transaction was first seen outside of the active chain. */
 export interface Sighting {

@@ -1,4 +1,4 @@
-import type { Identifier } from '@quorate/core/bitcoin-rules'
+import type { Identifier } from '@quorate/bitcoin-rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { parentsFirst } from '../policy/mempool-graph.ts'
 import { blockInventory } from './chain-server.ts'

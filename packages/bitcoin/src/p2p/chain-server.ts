@@ -1,5 +1,5 @@
-import { Block, type Identifier, Transaction } from '@quorate/core/bitcoin-rules'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import { Block, type Identifier, Transaction } from '@quorate/bitcoin-rules'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { isSegwitActive } from '../node/segwit-activation.ts'
 import {

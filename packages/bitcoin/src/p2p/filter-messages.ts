@@ -1,7 +1,7 @@
 /** BIP 157: the P2P messages with which light clients fetch block filters, and the answers to them. */
 
-import { hashOf, type Identifier, type WireReader } from '@quorate/core/bitcoin-rules'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import { hashOf, type Identifier, type WireReader } from '@quorate/bitcoin-rules'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import { basicFilterType, filterOf, hasFilter, previousHeaderOf } from '../filters/block-filter.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { countedBytes, listBytes } from '../wire-bytes.ts'

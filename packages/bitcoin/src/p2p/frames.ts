@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
-import { type ChainParameters, regtest } from '@quorate/core/bitcoin-rules'
-import { DecodeError } from '@quorate/core/model'
+import { type ChainParameters, regtest } from '@quorate/bitcoin-rules'
+import { DecodeError } from '@quorate/protocol-api'
 
 /** One P2P message, not yet decoded. */
 export interface Frame {

@@ -1,6 +1,6 @@
 import { connect } from 'node:net'
-import { Block, nullIdentifier } from '@quorate/core/bitcoin-rules'
-import { DecodeError } from '@quorate/core/model'
+import { Block, nullIdentifier } from '@quorate/bitcoin-rules'
+import { DecodeError } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { RegtestNode } from '../node/regtest-node.ts'

@@ -1,4 +1,4 @@
-import type { Identifier, Transaction } from '@quorate/core/bitcoin-rules'
+import type { Identifier, Transaction } from '@quorate/bitcoin-rules'
 import type { Mempool } from '../policy/mempool.ts'
 import { type Item, itemType, maxItems } from './wire-message.ts'
 

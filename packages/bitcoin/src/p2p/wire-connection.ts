@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { DecodeError } from '@quorate/core/model'
+import { DecodeError } from '@quorate/protocol-api'
 import { encodeFrame, type Frame, FrameReader, type Framing } from './frames.ts'
 import type { PeerActivity } from './peer-activity.ts'
 import {

@@ -13,8 +13,8 @@ import {
   maxLocator,
   type Transaction,
   WireReader,
-} from '@quorate/core/bitcoin-rules'
-import { DecodeError } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { DecodeError } from '@quorate/protocol-api'
 import { identity } from '../identity.ts'
 import { countedBytes, int32Bytes, int64Bytes, listBytes } from '../wire-bytes.ts'
 import { type FilterRequest, type FilterResponse, readFilterRequest } from './filter-messages.ts'

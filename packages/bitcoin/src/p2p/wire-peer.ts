@@ -6,10 +6,10 @@ import {
   nullIdentifier,
   regtest,
   type Transaction,
-} from '@quorate/core/bitcoin-rules'
-import type { NodeId } from '@quorate/core/model'
-import { bestOf, forkPoint, type NakamotoMessage } from '@quorate/core/protocols/nakamoto'
-import { locatorFor } from '@quorate/core/protocols/nakamoto/synchronisation'
+} from '@quorate/bitcoin-rules'
+import type { NodeId } from '@quorate/protocol-api'
+import { bestOf, forkPoint, type NakamotoMessage } from '@quorate/protocols/nakamoto'
+import { locatorFor } from '@quorate/protocols/nakamoto/synchronisation'
 import type { ConnectedPeer, RegtestNode } from '../node/regtest-node.ts'
 import { Announcer } from './announcer.ts'
 import { ChainServer } from './chain-server.ts'

@@ -1,5 +1,5 @@
-import type { Transaction } from '@quorate/core/bitcoin-rules'
-import { op } from '@quorate/core/bitcoin-rules/script'
+import type { Transaction } from '@quorate/bitcoin-rules'
+import { op } from '@quorate/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { anyone, padding, spend, startSpendable } from '../testing/spendable-node.ts'

@@ -1,7 +1,7 @@
 /** Mempool acceptance of a single transaction. */
 
-import type { Transaction } from '@quorate/core/bitcoin-rules'
-import { mempoolScriptFlags } from '@quorate/core/bitcoin-rules/script'
+import type { Transaction } from '@quorate/bitcoin-rules'
+import { mempoolScriptFlags } from '@quorate/bitcoin-rules/script'
 import { type AcceptanceRules, type Candidate, candidateOf } from './candidate.ts'
 import { checkDustIsSpent } from './ephemeral-dust.ts'
 import type { Entry, Mempool } from './mempool.ts'

@@ -10,9 +10,9 @@ import {
   strippedSize,
   type Transaction,
   violation,
-} from '@quorate/core/bitcoin-rules'
-import { mempoolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
-import { ledgerContext } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/bitcoin-rules'
+import { mempoolScriptFlags, signatureCostOf } from '@quorate/bitcoin-rules/script'
+import { ledgerContext } from '@quorate/protocols/nakamoto'
 import { checkChainLimits } from './chain-limits.ts'
 import { checkDustHasNoFee } from './ephemeral-dust.ts'
 import { feeFor, sumOf } from './fees.ts'

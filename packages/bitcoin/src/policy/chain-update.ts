@@ -1,6 +1,6 @@
 /** Updates the mempool for a new tip. */
 
-import type { Transaction } from '@quorate/core/bitcoin-rules'
+import type { Transaction } from '@quorate/bitcoin-rules'
 import { admit, singleRules, testTransaction } from './acceptance.ts'
 import { type AcceptanceRules, checkForNextBlock } from './candidate.ts'
 import type { Mempool } from './mempool.ts'

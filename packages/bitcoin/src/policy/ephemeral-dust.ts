@@ -4,7 +4,7 @@
  * and its child must spend the dust.
  */
 
-import { type Outpoint, outpointOf, type Transaction } from '@quorate/core/bitcoin-rules'
+import { type Outpoint, outpointOf, type Transaction } from '@quorate/bitcoin-rules'
 import { isDustAt } from './fees.ts'
 import type { Entry, Mempool } from './mempool.ts'
 import type { MempoolPolicy } from './mempool-policy.ts'

@@ -2,8 +2,8 @@ import {
   type TransactionFields,
   type TransactionOutput,
   transactionWeight,
-} from '@quorate/core/bitcoin-rules'
-import { isUnspendable, witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules'
+import { isUnspendable, witnessProgramOf } from '@quorate/bitcoin-rules/script'
 
 /** The size of a single-signature input, without and with a witness. */
 const spendingBytes = 148

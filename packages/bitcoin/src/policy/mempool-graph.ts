@@ -1,7 +1,7 @@
 /** Ancestors and descendants in the mempool. */
 
-import type { Identifier, Outpoint } from '@quorate/core/bitcoin-rules'
-import type { MempoolEntry } from '@quorate/core/protocols/nakamoto'
+import type { Identifier, Outpoint } from '@quorate/bitcoin-rules'
+import type { MempoolEntry } from '@quorate/protocols/nakamoto'
 
 interface Pool<Entry> {
   readonly pool: ReadonlyMap<Identifier, Entry>

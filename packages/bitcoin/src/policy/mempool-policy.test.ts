@@ -1,8 +1,4 @@
-import {
-  Transaction,
-  type TransactionInput,
-  type TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
+import { Transaction, type TransactionInput, type TransactionOutput } from '@quorate/bitcoin-rules'
 import {
   hash160,
   op,
@@ -10,7 +6,7 @@ import {
   payToScriptHash,
   payToWitnessProgram,
   pushOf,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import { isDustAt } from './fees.ts'
 import { defaultPolicy } from './mempool-policy.ts'

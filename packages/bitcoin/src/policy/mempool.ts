@@ -4,8 +4,8 @@ import {
   type Outpoint,
   type Transaction,
   transactionSize,
-} from '@quorate/core/bitcoin-rules'
-import type { MempoolEntry, Nakamoto } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/bitcoin-rules'
+import type { MempoolEntry, Nakamoto } from '@quorate/protocols/nakamoto'
 import type { FeeAndSize } from './fees.ts'
 import { ancestorsOf, descendantsOf } from './mempool-graph.ts'
 import type { MempoolPolicy } from './mempool-policy.ts'

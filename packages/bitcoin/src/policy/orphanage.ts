@@ -1,5 +1,5 @@
-import { type Identifier, type Transaction, transactionWeight } from '@quorate/core/bitcoin-rules'
-import type { NodeId } from '@quorate/core/model'
+import { type Identifier, type Transaction, transactionWeight } from '@quorate/bitcoin-rules'
+import type { NodeId } from '@quorate/protocol-api'
 import { maxStandardWeight } from './standard-transaction.ts'
 
 /** Each peer has limits of its own, so that it cannot push out the orphans of others. */

@@ -1,6 +1,6 @@
 /** Mempool acceptance of packages, in which a child can pay for its parents. */
 
-import type { Transaction } from '@quorate/core/bitcoin-rules'
+import type { Transaction } from '@quorate/bitcoin-rules'
 import { WriteRefused } from '../log-writer.ts'
 import { admit, checkScripts, mempoolFull, singleRules, testTransaction } from './acceptance.ts'
 import { type AcceptanceRules, type Candidate, candidateOf } from './candidate.ts'

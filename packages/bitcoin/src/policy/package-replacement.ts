@@ -1,6 +1,6 @@
 /** Package RBF: a parent and its child may replace transactions that have at most one relative each. */
 
-import { hashOf } from '@quorate/core/bitcoin-rules'
+import { hashOf } from '@quorate/bitcoin-rules'
 import type { Candidate } from './candidate.ts'
 import { compareFeeRates, type FeeAndSize } from './fees.ts'
 import type { Entry, Mempool } from './mempool.ts'

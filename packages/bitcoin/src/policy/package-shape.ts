@@ -1,6 +1,6 @@
 /** The rules for packages that depend on neither the chain nor the mempool. */
 
-import { type Transaction, transactionWeight } from '@quorate/core/bitcoin-rules'
+import { type Transaction, transactionWeight } from '@quorate/bitcoin-rules'
 import { type Rejection, rejection } from './rejection.ts'
 
 export const maxPackageCount = 25

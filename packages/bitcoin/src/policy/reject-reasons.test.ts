@@ -1,9 +1,5 @@
-import {
-  Transaction,
-  type TransactionInput,
-  type TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
-import { op } from '@quorate/core/bitcoin-rules/script'
+import { Transaction, type TransactionInput, type TransactionOutput } from '@quorate/bitcoin-rules'
+import { op } from '@quorate/bitcoin-rules/script'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { outputScript } from '../keys/output-scripts.ts'
 import { keyPairOf } from '../keys/private-key.ts'

@@ -1,5 +1,5 @@
-import type { Transaction } from '@quorate/core/bitcoin-rules'
-import type { MempoolRejection } from '@quorate/core/protocols/nakamoto'
+import type { Transaction } from '@quorate/bitcoin-rules'
+import type { MempoolRejection } from '@quorate/protocols/nakamoto'
 
 /** A mempool rejection, with what Bitcoin Core says after the reject reason. */
 export type Rejection = MempoolRejection & {

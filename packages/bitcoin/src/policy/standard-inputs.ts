@@ -1,4 +1,4 @@
-import type { Transaction, TransactionInput, TransactionOutput } from '@quorate/core/bitcoin-rules'
+import type { Transaction, TransactionInput, TransactionOutput } from '@quorate/bitcoin-rules'
 import {
   countSignatureOperations,
   isAnchor,
@@ -6,7 +6,7 @@ import {
   redeemScriptOf,
   tapscriptLeaf,
   witnessProgramOf,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules/script'
 import { scriptKind } from '../keys/script-kind.ts'
 import { type Rejection, rejection } from './rejection.ts'
 

@@ -1,5 +1,5 @@
-import { type Transaction, transactionWeight } from '@quorate/core/bitcoin-rules'
-import { isPushOnly } from '@quorate/core/bitcoin-rules/script'
+import { type Transaction, transactionWeight } from '@quorate/bitcoin-rules'
+import { isPushOnly } from '@quorate/bitcoin-rules/script'
 import { multisigOf, scriptKind } from '../keys/script-kind.ts'
 import { isDustAt } from './fees.ts'
 import type { MempoolPolicy } from './mempool-policy.ts'

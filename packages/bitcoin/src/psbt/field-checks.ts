@@ -1,8 +1,8 @@
 /** Checks the keys and values of a PSBT's known fields, with the messages of Bitcoin Core. */
 
 import { secp256k1 } from '@noble/curves/secp256k1.js'
-import { decodeTransaction, WireReader } from '@quorate/core/bitcoin-rules'
-import { DecodeError, fromHex } from '@quorate/core/model'
+import { decodeTransaction, WireReader } from '@quorate/bitcoin-rules'
+import { DecodeError, fromHex } from '@quorate/protocol-api'
 import {
   decodeOrigin,
   decodeOutput,

@@ -1,7 +1,7 @@
 /** The fields of a PSBT (BIP174, BIP371, BIP373): their types, and the formats of their values. */
 
-import { type TransactionOutput, WireReader } from '@quorate/core/bitcoin-rules'
-import { DecodeError } from '@quorate/core/model'
+import { type TransactionOutput, WireReader } from '@quorate/bitcoin-rules'
+import { DecodeError } from '@quorate/protocol-api'
 
 /** A PSBT map, by hex-encoded key. A key is a type, followed for some types by a public key. */
 export type Fields = Map<string, Uint8Array>

@@ -1,5 +1,5 @@
-import { Transaction } from '@quorate/core/bitcoin-rules'
-import { DecodeError, fromHex } from '@quorate/core/model'
+import { Transaction } from '@quorate/bitcoin-rules'
+import { DecodeError, fromHex } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { psbtView } from '../rpc/psbt-view.ts'

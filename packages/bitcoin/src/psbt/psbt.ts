@@ -5,8 +5,8 @@ import {
   type Transaction,
   type TransactionInput,
   WireReader,
-} from '@quorate/core/bitcoin-rules'
-import { DecodeError, fromHex, toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { DecodeError, fromHex, toHex } from '@quorate/protocol-api'
 import { hasSatisfaction } from '../keys/spending-conditions.ts'
 import { countedBytes } from '../wire-bytes.ts'
 import { checkFields, globalChecks, inputChecks, outputChecks } from './field-checks.ts'

@@ -7,9 +7,9 @@ import {
   outpointOf,
   Transaction,
   type TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
-import { hashType, witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
-import { fromHex, toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { hashType, witnessProgramOf } from '@quorate/bitcoin-rules/script'
+import { fromHex, toHex } from '@quorate/protocol-api'
 import type { DescribedScript } from '../descriptors/described-script.ts'
 import { scriptKind } from '../keys/script-kind.ts'
 import { satisfactionByScript } from '../keys/script-paths.ts'

@@ -1,7 +1,7 @@
 /** The fields of a PSBT for taproot trees (BIP371) and miniscript. */
 
-import { hashOfLeaf, tapscriptLeaf } from '@quorate/core/bitcoin-rules/script'
-import { equalBytes, fromHex, toHex } from '@quorate/core/model'
+import { hashOfLeaf, tapscriptLeaf } from '@quorate/bitcoin-rules/script'
+import { equalBytes, fromHex, toHex } from '@quorate/protocol-api'
 import type { DescribedScript } from '../descriptors/described-script.ts'
 import type { DerivedKey } from '../descriptors/key-expression.ts'
 import { scriptPathOf } from '../descriptors/miniscript.ts'

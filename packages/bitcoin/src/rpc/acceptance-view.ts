@@ -1,6 +1,6 @@
 /** The results of `testmempoolaccept` and `submitpackage`. */
 
-import type { Transaction } from '@quorate/core/bitcoin-rules'
+import type { Transaction } from '@quorate/bitcoin-rules'
 import { feeFor, feeRateOf } from '../policy/fees.ts'
 import type { Mempool } from '../policy/mempool.ts'
 import type { Accepted, PackageResult, TransactionResult } from '../policy/package-acceptance.ts'

@@ -1,4 +1,4 @@
-import { maxMoney } from '@quorate/core/bitcoin-rules'
+import { maxMoney } from '@quorate/bitcoin-rules'
 import { RpcError } from '../rpc-error.ts'
 
 const decimals = 8

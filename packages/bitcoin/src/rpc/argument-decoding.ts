@@ -11,9 +11,9 @@ import {
   outpointOf,
   type Transaction,
   WireReader,
-} from '@quorate/core/bitcoin-rules'
-import { DecodeError, fromHex } from '@quorate/core/model'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/bitcoin-rules'
+import { DecodeError, fromHex } from '@quorate/protocol-api'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'
 import { hasValidOps } from '../keys/script-kind.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'

@@ -1,5 +1,5 @@
-import { type Block, decodeCompact } from '@quorate/core/bitcoin-rules'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import { type Block, decodeCompact } from '@quorate/bitcoin-rules'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 
 /** A header as `getblockheader` shows it. */

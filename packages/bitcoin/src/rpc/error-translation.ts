@@ -1,4 +1,4 @@
-import { DecodeError } from '@quorate/core/model'
+import { DecodeError } from '@quorate/protocol-api'
 import { DescriptorError } from '../descriptors/key-expression.ts'
 import { AddressError } from '../keys/address.ts'
 import { PrivateKeyError } from '../keys/private-key.ts'

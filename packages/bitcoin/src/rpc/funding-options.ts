@@ -1,7 +1,7 @@
 /** The options of the methods that fund a transaction. */
 
-import { maxBlockWeight, type Outpoint, type Transaction } from '@quorate/core/bitcoin-rules'
-import { equalBytes } from '@quorate/core/model'
+import { maxBlockWeight, type Outpoint, type Transaction } from '@quorate/bitcoin-rules'
+import { equalBytes } from '@quorate/protocol-api'
 import { descriptorsOf, scriptsOf } from '../descriptors/descriptor.ts'
 import { inScriptHash, inWitnessScriptHash } from '../keys/output-scripts.ts'
 import type { SigningData } from '../keys/spending-conditions.ts'

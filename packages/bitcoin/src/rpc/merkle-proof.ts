@@ -14,8 +14,8 @@ import {
   type Identifier,
   merkleRoot,
   WireReader,
-} from '@quorate/core/bitcoin-rules'
-import { DecodeError } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { DecodeError } from '@quorate/protocol-api'
 import { bitBytes, countedBytes, int32Bytes, listBytes } from '../wire-bytes.ts'
 
 export interface MerkleProof {

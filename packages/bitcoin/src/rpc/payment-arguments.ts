@@ -5,9 +5,9 @@ import {
   Transaction,
   type TransactionInput,
   type TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
-import { hashType, op, pushOf } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { hashType, op, pushOf } from '@quorate/bitcoin-rules/script'
+import { toHex } from '@quorate/protocol-api'
 import { addressOf } from '../keys/address.ts'
 import { type AddressType, addressTypes } from '../keys/output-scripts.ts'
 import { RpcError } from '../rpc-error.ts'

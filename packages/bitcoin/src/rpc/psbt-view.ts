@@ -1,5 +1,5 @@
-import { decodeTransaction } from '@quorate/core/bitcoin-rules'
-import { fromHex, toHex } from '@quorate/core/model'
+import { decodeTransaction } from '@quorate/bitcoin-rules'
+import { fromHex, toHex } from '@quorate/protocol-api'
 import { encodeBase58Check } from '../keys/base58.ts'
 import { pathText } from '../keys/extended-key.ts'
 import { scriptKind } from '../keys/script-kind.ts'

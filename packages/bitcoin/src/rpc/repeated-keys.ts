@@ -1,4 +1,4 @@
-import { repeatedKey } from '@quorate/core/checkers/linearizability'
+import { repeatedKey } from '@quorate/primitives/repeated-key'
 import { RpcError } from '../rpc-error.ts'
 
 /** The names of arguments and options are all shorter. */

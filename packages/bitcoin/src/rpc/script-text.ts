@@ -1,5 +1,5 @@
-import { decodeNumber, instructionsOf, op } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+import { decodeNumber, instructionsOf, op } from '@quorate/bitcoin-rules/script'
+import { toHex } from '@quorate/protocol-api'
 
 /** Data of up to this many bytes is shown as a number. */
 const numberBytes = 4

@@ -1,6 +1,6 @@
 import { secp256k1 } from '@noble/curves/secp256k1.js'
-import { op, witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
-import { fromHex, toHex } from '@quorate/core/model'
+import { op, witnessProgramOf } from '@quorate/bitcoin-rules/script'
+import { fromHex, toHex } from '@quorate/protocol-api'
 import { withChecksum } from '../descriptors/checksum.ts'
 import { addressOf } from '../keys/address.ts'
 import { scriptKind } from '../keys/script-kind.ts'

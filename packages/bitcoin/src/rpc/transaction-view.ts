@@ -5,8 +5,8 @@ import {
   type TransactionInput,
   transactionSize,
   transactionWeight,
-} from '@quorate/core/bitcoin-rules'
-import { toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { toHex } from '@quorate/protocol-api'
 import { sumOf, virtualSize } from '../policy/fees.ts'
 import { Amount } from './amount.ts'
 import { scriptText } from './script-text.ts'

@@ -1,9 +1,9 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
 import { WriteAheadLog } from '@quorate/cluster/storage/write-ahead-log'
-import { decode, encode, type LogPosition } from '@quorate/core/model'
-import { NakamotoRecord } from '@quorate/core/protocols/nakamoto'
+import { renameWithRetrySync } from '@quorate/platform/rename'
+import { decode, encode, type LogPosition } from '@quorate/protocol-api'
+import { NakamotoRecord } from '@quorate/protocols/nakamoto'
 import type { RecordLog } from '../node/machine-host.ts'
 
 export interface ChainLogOptions {

@@ -1,4 +1,4 @@
-import type { NakamotoRecord } from '@quorate/core/protocols/nakamoto'
+import type { NakamotoRecord } from '@quorate/protocols/nakamoto'
 import { StorageFailure } from '../log-writer.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { ChainLog } from './chain-log.ts'

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
-import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
 import { syncDirectoryNow } from '@quorate/cluster/storage/directory-sync'
+import { writeAndRename } from '@quorate/platform/write-and-rename'
 
 /**
  * Replaces a file atomically and durably.

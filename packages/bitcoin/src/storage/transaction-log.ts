@@ -1,5 +1,5 @@
-import { decodeTransaction, encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
-import { fromHex, toHex } from '@quorate/core/model'
+import { decodeTransaction, encodeTransaction, type Transaction } from '@quorate/bitcoin-rules'
+import { fromHex, toHex } from '@quorate/protocol-api'
 import { readJsonLines } from '../json-lines.ts'
 import type { LogWriter } from '../log-writer.ts'
 import type { NodeEvent, RegtestNode } from '../node/regtest-node.ts'

@@ -1,4 +1,4 @@
-import { Block, decodeHeader, encodeHeader } from '@quorate/core/bitcoin-rules'
+import { Block, decodeHeader, encodeHeader } from '@quorate/bitcoin-rules'
 import { defaultSpacingSeconds, draftGenesis } from '../network/genesis.ts'
 import type { ChainNode } from '../network/network-machine.ts'
 import { createStoredNode, openStoredNode } from '../network/stored-node.ts'

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
-import { Transaction, type TransactionOutput } from '@quorate/core/bitcoin-rules'
-import { op, payToWitnessProgram } from '@quorate/core/bitcoin-rules/script'
+import { Transaction, type TransactionOutput } from '@quorate/bitcoin-rules'
+import { op, payToWitnessProgram } from '@quorate/bitcoin-rules/script'
 import { onTestFinished } from 'vitest'
 import { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf } from '../policy/fees.ts'

@@ -1,14 +1,15 @@
-import { nullIdentifier, nullIndex, Transaction } from '@quorate/core/bitcoin-rules'
+import { nullIdentifier, nullIndex, Transaction } from '@quorate/bitcoin-rules'
 import {
   hashOfLeaf,
   type ScriptFlag,
   scriptVerifier,
   type TweakedKey,
   taprootTweak,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules/script'
+import { ifPresent } from '@quorate/primitives/testing/outside-data'
 import { describe, expect, test } from 'vitest'
 import { curve } from '../keys/curve.ts'
-import { cases, ifPresent } from './testing/reference-vectors.ts'
+import { cases } from './testing/reference-vectors.ts'
 import { scriptOf } from './testing/script-text.ts'
 
 const verify = scriptVerifier(curve)

@@ -1,4 +1,4 @@
-import { decodeTransaction } from '@quorate/core/bitcoin-rules'
+import { decodeTransaction } from '@quorate/bitcoin-rules'
 import {
   hashOfBranch,
   hashOfLeaf,
@@ -6,11 +6,12 @@ import {
   SharedHashes,
   taprootSighash,
   taprootTweak,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules/script'
+import { ifPresent } from '@quorate/primitives/testing/outside-data'
 import { describe, expect, test } from 'vitest'
 import { curve } from '../keys/curve.ts'
 import { taprootPrivateKey } from '../keys/signing.ts'
-import { cases, ifPresent, numbered, vectors } from './testing/reference-vectors.ts'
+import { cases, numbered, vectors } from './testing/reference-vectors.ts'
 
 const bytes = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'))
 const hex = (from: Uint8Array | undefined) => from && Buffer.from(from).toString('hex')

@@ -3,15 +3,12 @@ import {
   decodeTransaction,
   type Transaction,
   type TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
-import {
-  mempoolScriptFlags,
-  type ScriptFlag,
-  scriptVerifier,
-} from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules'
+import { mempoolScriptFlags, type ScriptFlag, scriptVerifier } from '@quorate/bitcoin-rules/script'
+import { ifPresent } from '@quorate/primitives/testing/outside-data'
 import { describe, expect, test } from 'vitest'
 import { curve } from '../keys/curve.ts'
-import { cases, ifPresent, numbered } from './testing/reference-vectors.ts'
+import { cases, numbered } from './testing/reference-vectors.ts'
 import { scriptOf } from './testing/script-text.ts'
 
 /** Each transaction is verified under many flag sets, which check the same signatures repeatedly. */

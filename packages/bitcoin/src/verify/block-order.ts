@@ -1,4 +1,4 @@
-import type { Identifier } from '@quorate/core/bitcoin-rules'
+import type { Identifier } from '@quorate/bitcoin-rules'
 import type { StoredBlock } from './stored-blocks.ts'
 
 export interface OrderedBlocks {

@@ -11,13 +11,13 @@ import {
   medianTimePast,
   type RuleViolation,
   totalSupply,
-} from '@quorate/core/bitcoin-rules'
+} from '@quorate/bitcoin-rules'
 import {
   blockScriptFlags,
   type ScriptFlags,
   type VerifyScripts,
-} from '@quorate/core/bitcoin-rules/script'
-import { DecodeError } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules/script'
+import { DecodeError } from '@quorate/protocol-api'
 import type { BrokenRule } from './chain-report.ts'
 import { ScriptCheck } from './script-check.ts'
 

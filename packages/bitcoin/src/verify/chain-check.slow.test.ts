@@ -1,12 +1,12 @@
-import { chains, encodeBlock, headerBytes, testnet3 } from '@quorate/core/bitcoin-rules'
+import { chains, encodeBlock, headerBytes, testnet3 } from '@quorate/bitcoin-rules'
 import {
   firstBlocks,
-  ifPresent,
   ifUnpacked,
   realBlock,
   realHeaders,
-} from '@quorate/core/bitcoin-rules/testing/reference-data'
-import { toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules/testing/reference-data'
+import { ifPresent } from '@quorate/primitives/testing/outside-data'
+import { toHex } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { verifyScripts } from '../scripts.ts'

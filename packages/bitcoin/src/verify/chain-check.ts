@@ -3,8 +3,8 @@ import {
   HeaderChainCheck,
   headerBytes,
   headerOffset,
-} from '@quorate/core/bitcoin-rules'
-import type { VerifyScripts } from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules'
+import type { VerifyScripts } from '@quorate/bitcoin-rules/script'
 import { inOrderOfChain } from './block-order.ts'
 import { BodyCheck, brokenEncoding, brokenRule } from './body-check.ts'
 import type { ChainData } from './chain-data.ts'

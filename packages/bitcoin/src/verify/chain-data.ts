@@ -1,5 +1,5 @@
-import { decodeBlock, decodeHeader, headerBytes } from '@quorate/core/bitcoin-rules'
-import { DecodeError } from '@quorate/core/model'
+import { decodeBlock, decodeHeader, headerBytes } from '@quorate/bitcoin-rules'
+import { DecodeError } from '@quorate/protocol-api'
 import { type BrokenFrame, framedBlocks, type StoredBlock, storedBlock } from './stored-blocks.ts'
 
 /** The input to verify: concatenated 80-byte headers, or blocks. */

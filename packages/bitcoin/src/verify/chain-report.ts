@@ -1,4 +1,4 @@
-import type { ChainParameters, Identifier } from '@quorate/core/bitcoin-rules'
+import type { ChainParameters, Identifier } from '@quorate/bitcoin-rules'
 
 /** The result of verifying a chain. */
 export interface ChainReport {

@@ -8,7 +8,7 @@ import {
   headerBytes,
   LinkedHistory,
   mainnet,
-} from '@quorate/core/bitcoin-rules'
+} from '@quorate/bitcoin-rules'
 import type { ChainData } from './chain-data.ts'
 import { coinbaseHeightOf } from './coinbase-height.ts'
 

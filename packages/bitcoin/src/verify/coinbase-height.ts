@@ -1,5 +1,5 @@
-import { decodeBlock, pushOfHeight } from '@quorate/core/bitcoin-rules'
-import { DecodeError, equalBytes } from '@quorate/core/model'
+import { decodeBlock, pushOfHeight } from '@quorate/bitcoin-rules'
+import { DecodeError, equalBytes } from '@quorate/protocol-api'
 
 const opcode1 = 0x51
 /** Enough for 160 years of blocks. Early blocks push their difficulty here, which takes four bytes. */

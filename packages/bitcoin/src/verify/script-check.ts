@@ -5,8 +5,8 @@ import {
   outpointOf,
   type RuleViolation,
   type TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
-import type { ScriptFlags, VerifyScripts } from '@quorate/core/bitcoin-rules/script'
+} from '@quorate/bitcoin-rules'
+import type { ScriptFlags, VerifyScripts } from '@quorate/bitcoin-rules/script'
 
 /** Runs the scripts, and so checks the signatures, of each transaction whose spent outputs are all in the file. */
 export class ScriptCheck {

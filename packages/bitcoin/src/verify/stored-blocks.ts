@@ -1,4 +1,4 @@
-import { type BlockHeader, chains, decodeHeader, headerBytes } from '@quorate/core/bitcoin-rules'
+import { type BlockHeader, chains, decodeHeader, headerBytes } from '@quorate/bitcoin-rules'
 
 /** A block of a file: its bytes, not yet decoded, and its header. */
 export interface StoredBlock {

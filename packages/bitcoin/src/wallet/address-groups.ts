@@ -1,4 +1,4 @@
-import type { TransactionOutput } from '@quorate/core/bitcoin-rules'
+import type { TransactionOutput } from '@quorate/bitcoin-rules'
 import { addressOf } from '../keys/address.ts'
 import type { Wallet } from './wallet.ts'
 

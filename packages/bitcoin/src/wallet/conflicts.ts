@@ -1,6 +1,6 @@
 /** The state of a transaction that is neither in the chain nor in the mempool. It depends on its ancestors' state. */
 
-import type { Transaction } from '@quorate/core/bitcoin-rules'
+import type { Transaction } from '@quorate/bitcoin-rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { WalletNotes } from './wallet-notes.ts'
 

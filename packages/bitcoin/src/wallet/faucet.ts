@@ -1,4 +1,4 @@
-import { subsidyAt, type TransactionOutput } from '@quorate/core/bitcoin-rules'
+import { subsidyAt, type TransactionOutput } from '@quorate/bitcoin-rules'
 import { FaucetDry } from '../control-errors.ts'
 import { sumOf } from '../policy/fees.ts'
 import { ancestorsOf } from '../policy/mempool-graph.ts'

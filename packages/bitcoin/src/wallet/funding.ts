@@ -1,4 +1,4 @@
-import type { Outpoint } from '@quorate/core/bitcoin-rules'
+import type { Outpoint } from '@quorate/bitcoin-rules'
 import {
   finalSequence,
   outpointOf,
@@ -6,7 +6,7 @@ import {
   type TransactionInput,
   type TransactionOutput,
   transactionWeight,
-} from '@quorate/core/bitcoin-rules'
+} from '@quorate/bitcoin-rules'
 import type { AddressType } from '../keys/output-scripts.ts'
 import { maxSatisfactionByScript } from '../keys/script-paths.ts'
 import {

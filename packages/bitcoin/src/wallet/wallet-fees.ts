@@ -1,7 +1,7 @@
 /** The fee rates that wallets pay, in satoshis per 1,000 virtual bytes, and what unconfirmed inputs cost. */
 
-import type { TransactionInput } from '@quorate/core/bitcoin-rules'
-import { outpointOf } from '@quorate/core/bitcoin-rules'
+import type { TransactionInput } from '@quorate/bitcoin-rules'
+import { outpointOf } from '@quorate/bitcoin-rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { compareFeeRates, feeFor } from '../policy/fees.ts'
 import type { Entry, Mempool } from '../policy/mempool.ts'

@@ -1,4 +1,4 @@
-import { toHex } from '@quorate/core/model'
+import { toHex } from '@quorate/protocol-api'
 import type { HDKey } from '@scure/bip32'
 import type { DescribedScript, Descriptor } from '../descriptors/described-script.ts'
 import { descriptorOf, type IndexRange, isRanged, scriptsOf } from '../descriptors/descriptor.ts'

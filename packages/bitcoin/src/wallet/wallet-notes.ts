@@ -1,4 +1,4 @@
-import type { Outpoint } from '@quorate/core/bitcoin-rules'
+import type { Outpoint } from '@quorate/bitcoin-rules'
 
 /** What a wallet knows about a transaction besides its bytes, by the names of `gettransaction`. */
 export interface TransactionNotes {

@@ -1,4 +1,4 @@
-import { isMature, type Outpoint, type Transaction } from '@quorate/core/bitcoin-rules'
+import { isMature, type Outpoint, type Transaction } from '@quorate/bitcoin-rules'
 import { signed } from '../keys/signing.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { DecodeError } from '@quorate/core/model'
+import { DecodeError } from '@quorate/protocol-api'
 import {
   encodeCommand,
   encodeGreeting,

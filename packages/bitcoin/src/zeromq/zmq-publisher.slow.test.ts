@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { DecodeError } from '@quorate/core/model'
+import { DecodeError } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { runPythonClient, withoutPythonClients } from '../testing/python-client.ts'

@@ -4,8 +4,8 @@ import {
   encodeTransaction,
   type Identifier,
   type Transaction,
-} from '@quorate/core/bitcoin-rules'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/bitcoin-rules'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { NodeEvent, RegtestNode } from '../node/regtest-node.ts'
 import type { MempoolChange } from '../policy/mempool.ts'
 import { int32Bytes } from '../wire-bytes.ts'

@@ -1,6 +1,6 @@
 /** ZeroMQ's wire protocol, ZMTP 3.1 with the NULL mechanism: https://rfc.zeromq.org/spec/37/ */
 
-import { DecodeError } from '@quorate/core/model'
+import { DecodeError } from '@quorate/protocol-api'
 
 const greetingBytes = 64
 const flag = { more: 1, long: 2, command: 4 } as const

@@ -1,15 +1,15 @@
-import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
 import {
   decodeCounterexample,
   type ExploredViolation,
   encodeCounterexample,
   replayCounterexample,
-} from '@quorate/core/model-checker'
-import { count, text } from '@quorate/core/sweep/row-shape'
-import { faultWords } from '@quorate/core/system-model/declared-faults'
-import { UsageError } from '../../usage-error.ts'
-import { linesNeverRunShape } from '../../user-files/lines-never-run.ts'
-import { version } from '../../version.ts'
+} from '@quorate/model-checker'
+import { checkShape, type JsonShape } from '@quorate/primitives/json-shape'
+import { faultWords } from '@quorate/protocol-api/system-model/declared-faults'
+import { UsageError } from '@quorate/runner/usage-error'
+import { linesNeverRunShape } from '@quorate/runner/user-files/lines-never-run'
+import { version } from '@quorate/runner/version'
+import { count, text } from '@quorate/simulator/sweep-rows/row-shape'
 import type { TrialResult, TrialTask } from '../trial-task.ts'
 
 type Fields = { readonly [name: string]: JsonShape }

@@ -1,7 +1,7 @@
-import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
-import { protocolErrorText } from '@quorate/core/model'
-import { count, text } from '@quorate/core/sweep/row-shape'
-import { isCodeStopped } from '../../process/watchdog/code-stopped.ts'
+import { checkShape, type JsonShape } from '@quorate/primitives/json-shape'
+import { protocolErrorText } from '@quorate/protocol-api'
+import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
+import { count, text } from '@quorate/simulator/sweep-rows/row-shape'
 import type { TrialResult, TrialTask } from '../trial-task.ts'
 
 /** A trial, as it waits in Redis. */

@@ -1,21 +1,22 @@
-import { toHex } from '../base/hex.ts'
-import type { Operation } from '../checkers/history.ts'
-import { sequentialModel } from '../checkers/linearizability/sequential-model.ts'
-import { meaningOf } from '../checkers/request-meaning.ts'
-import { compiledModelOf } from '../checkers/specification/command-model.ts'
-import { plainValueWords } from '../checkers/specification/request-text.ts'
-import { hexText } from '../checkers/value-text.ts'
-import type { CheckWorld, Protocol, RequestId } from '../model/index.ts'
-import { DecodeError, decode, equalBytes } from '../model/schema/index.ts'
-import type { ObservedStep } from '../model-checker/counterexample/observed-steps.ts'
-import { requestsOf } from '../model-checker/setup/world-requests.ts'
-import { Commands } from '../model-checker/world/command-list.ts'
-import { sameRequest } from '../model-checker/world/linearizability.ts'
+import type { ObservedStep } from '@quorate/model-checker/counterexample/observed-steps'
+import { requestsOf } from '@quorate/model-checker/setup/world-requests'
+import { Commands } from '@quorate/model-checker/world/command-list'
+import { sameRequest } from '@quorate/model-checker/world/linearizability'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
+import { toHex } from '@quorate/primitives/hex'
+import type { Operation } from '@quorate/properties/history'
+import { sequentialModel } from '@quorate/properties/linearizability/sequential-model'
+import { meaningOf } from '@quorate/properties/request-meaning'
+import { compiledModelOf } from '@quorate/properties/specification/command-model'
+import { plainValueWords } from '@quorate/properties/specification/request-text'
+import { hexText } from '@quorate/properties/value-text'
+import type { CheckWorld, Protocol, RequestId } from '@quorate/protocol-api'
+import { DecodeError, decode } from '@quorate/protocol-api/contract/schema'
 import {
   linearizabilityEvidence,
   type OperationEvidence,
   type WordedOperation,
-} from './explained-operations.ts'
+} from '@quorate/reports/explanation/explained-operations'
 
 type Steps = readonly Pick<ObservedStep, 'invoked' | 'replies'>[]
 

@@ -1,8 +1,8 @@
-import { encode, machine, natural, type RequestId, union } from '@quorate/core/model'
-import { defineProtocol } from '@quorate/core/user-protocols'
+import { encode, machine, natural, type RequestId, union } from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { run } from '@quorate/simulator/run/run'
 import { describe, expect, test } from 'vitest'
-import { check } from '../check/check.ts'
-import { run } from '../run/run.ts'
+import { check } from '../check.ts'
 
 type Command = { readonly kind: 'open' | 'deposit' | 'balance' }
 

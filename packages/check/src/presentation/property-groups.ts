@@ -1,6 +1,11 @@
-import { pluralize } from '@quorate/core/experiments'
-import type { Protocol } from '@quorate/core/model'
-import { type SummaryGroup, type SummaryItem, shortItems, shortText } from '../../output/summary.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import type { Protocol } from '@quorate/protocol-api'
+import {
+  type SummaryGroup,
+  type SummaryItem,
+  shortItems,
+  shortText,
+} from '@quorate/reports/output/summary'
 import { canProve } from '../certainty-text.ts'
 import type { CheckReport } from '../check-report.ts'
 import type { CheckSubject } from '../check-subject.ts'

@@ -1,5 +1,5 @@
-import { isPlainObject } from '@quorate/core/base/realms'
-import { factsOfFunction } from '../../user-files/syntax/cached-facts.ts'
+import { isPlainObject } from '@quorate/primitives/realms'
+import { factsOfFunction } from '@quorate/runner/user-files/syntax/cached-facts'
 
 /** The fields that a monitor or a goal has read from events, by their paths, such as `output.value.term`. */
 export class FieldReads {

@@ -3,13 +3,13 @@
  * that work, so a remark never changes the verdict.
  */
 
-import { listText } from '@quorate/core/captions/caption-text'
-import { goalsOf } from '@quorate/core/checkers/specification/goals'
-import type { Protocol, Type } from '@quorate/core/model'
-import { compiledCode } from '../../user-files/job-files.ts'
-import { type LinesNeverRun, linesNeverRunText } from '../../user-files/lines-never-run.ts'
-import { specificationFunctionsOf } from '../../user-files/specification-functions.ts'
-import { factsOf, factsOfFunction } from '../../user-files/syntax/cached-facts.ts'
+import { goalsOf } from '@quorate/properties/specification/goals'
+import type { Protocol, Type } from '@quorate/protocol-api'
+import { listText } from '@quorate/protocol-api/text/caption-text'
+import { compiledCode } from '@quorate/runner/user-files/job-files'
+import { type LinesNeverRun, linesNeverRunText } from '@quorate/runner/user-files/lines-never-run'
+import { specificationFunctionsOf } from '@quorate/runner/user-files/specification-functions'
+import { factsOf, factsOfFunction } from '@quorate/runner/user-files/syntax/cached-facts'
 import type { PropertyBehaviour } from './specification-probe.ts'
 
 /** A sign that a property of the user's own specification is mistaken, so that it holds for the wrong reason. */

@@ -1,7 +1,7 @@
-import type { Random } from '@quorate/core/base/random'
-import type { Micros, NodeId } from '@quorate/core/model'
-import type { SentMessage } from '@quorate/core/simulator/causes'
-import { formatDuration } from '@quorate/core/simulator/faults/units'
+import type { Random } from '@quorate/primitives/random'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import { formatDuration } from '@quorate/protocol-api/text/units'
+import type { SentMessage } from '@quorate/simulator/simulation/causes'
 
 /**
  * Which of a crashed node's messages in flight are lost. With `all but one link`, a single node knows what the crashed

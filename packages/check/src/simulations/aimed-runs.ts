@@ -1,19 +1,22 @@
-import { addAll } from '@quorate/core/base/long-lists'
-import { Random } from '@quorate/core/base/random'
-import { goalsOf } from '@quorate/core/checkers/specification/goals'
-import { hasOnlyOwnCommands } from '@quorate/core/checkers/specification/own-commands'
-import { planOf, type Scenario, ScenarioError } from '@quorate/core/experiments'
-import { faultsEndOf } from '@quorate/core/experiments/plan/derived-settings'
-import { driftFaults } from '@quorate/core/experiments/scenario/extreme-settings'
-import type { Micros, NodeId, Protocol } from '@quorate/core/model'
-import { channelFaultsOf } from '@quorate/core/model/channels'
-import { variantNamed } from '@quorate/core/protocols'
-import type { SentMessage } from '@quorate/core/simulator/causes'
-import { formatDuration } from '@quorate/core/simulator/faults/units'
-import { drawExtremeDrifts, extremeClockErrors } from '@quorate/core/system-model/clock-errors'
-import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
-import { hasDelayBound } from '@quorate/core/system-model/delay-bound'
-import { crashModelsOf, mustOutlast } from '@quorate/core/system-model/node-faults'
+import { addAll } from '@quorate/primitives/long-lists'
+import { Random } from '@quorate/primitives/random'
+import { goalsOf } from '@quorate/properties/specification/goals'
+import { hasOnlyOwnCommands } from '@quorate/properties/specification/own-commands'
+import type { Micros, NodeId, Protocol } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import {
+  drawExtremeDrifts,
+  extremeClockErrors,
+} from '@quorate/protocol-api/system-model/clock-errors'
+import { ClusterSizes } from '@quorate/protocol-api/system-model/cluster-sizes'
+import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
+import { crashModelsOf, mustOutlast } from '@quorate/protocol-api/system-model/node-faults'
+import { formatDuration } from '@quorate/protocol-api/text/units'
+import { variantNamed } from '@quorate/protocols'
+import { planOf, type Scenario, ScenarioError } from '@quorate/simulator/experiments'
+import { faultsEndOf } from '@quorate/simulator/experiments/plan/derived-settings'
+import { driftFaults } from '@quorate/simulator/experiments/scenario/extreme-settings'
+import type { SentMessage } from '@quorate/simulator/simulation/causes'
 import {
   type AimedCrash,
   crashAfter,

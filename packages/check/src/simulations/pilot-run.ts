@@ -1,6 +1,6 @@
-import { Experiment, planOf, type Scenario } from '@quorate/core/experiments'
-import type { Micros } from '@quorate/core/model'
-import type { SentMessage } from '@quorate/core/simulator/causes'
+import type { Micros } from '@quorate/protocol-api'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
+import type { SentMessage } from '@quorate/simulator/simulation/causes'
 
 /** The beginning of a run, which shows where a fault would hit messages. A fault does not change what comes before it. */
 export interface PilotRun {

@@ -1,13 +1,13 @@
-import { faultyAfterCrash, goalsOf } from '@quorate/core/checkers/specification/goals'
-import { Experiment, type Plan, planOf } from '@quorate/core/experiments'
-import { hasLostWithSender } from '@quorate/core/experiments/verdict/lost-with-sender'
-import type { NodeId, Type } from '@quorate/core/model'
-import { isBuiltIn } from '@quorate/core/model/built-in-parts'
+import { faultyAfterCrash, goalsOf } from '@quorate/properties/specification/goals'
+import type { NodeId, Type } from '@quorate/protocol-api'
+import { isBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
 import {
   assumptionBrokenBy,
   crashModelsOf,
   tolerates,
-} from '@quorate/core/system-model/node-faults'
+} from '@quorate/protocol-api/system-model/node-faults'
+import { Experiment, type Plan, planOf } from '@quorate/simulator/experiments'
+import { hasLostWithSender } from '@quorate/simulator/experiments/verdict/lost-with-sender'
 
 /** Enough to see whether a cluster gets going. */
 const controlEvents = 20_000

@@ -1,5 +1,5 @@
-import type { ScenarioError } from '@quorate/core/experiments'
-import { InconsistentParameters } from '@quorate/core/experiments/scenario/scenario'
+import type { ScenarioError } from '@quorate/simulator/experiments'
+import { InconsistentParameters } from '@quorate/simulator/experiments/scenario/scenario'
 
 /** The runs that could not start, for example because a parameter was out of range on their network. */
 export interface RefusedRuns {

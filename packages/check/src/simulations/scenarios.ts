@@ -1,24 +1,24 @@
-import { Random } from '@quorate/core/base/random'
-import { goalsOf } from '@quorate/core/checkers/specification/goals'
+import { Random } from '@quorate/primitives/random'
+import { goalsOf } from '@quorate/properties/specification/goals'
 import {
   declaresCommands,
   hasOnlyOwnCommands,
   hasOwnCommands,
-} from '@quorate/core/checkers/specification/own-commands'
-import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
-import { planOf, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
-import type { Protocol } from '@quorate/core/model'
-import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
-import { channelFaultsOf } from '@quorate/core/model/channels'
-import { checkedName } from '@quorate/core/model/checked-name'
-import { variantNamed } from '@quorate/core/protocols'
-import { formatDuration } from '@quorate/core/simulator/faults/units'
-import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
-import { ClusterSizes } from '@quorate/core/system-model/cluster-sizes'
-import { hasDelayBound } from '@quorate/core/system-model/delay-bound'
-import { crashModelsOf, toleratedAmong } from '@quorate/core/system-model/node-faults'
-import { smallCounts } from '@quorate/core/worlds/small-counts'
-import { drawValuesToTry } from '@quorate/core/worlds/values-to-try'
+} from '@quorate/properties/specification/own-commands'
+import { standardPropertiesOf } from '@quorate/properties/standard-properties'
+import type { Protocol } from '@quorate/protocol-api'
+import { extendsBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { checkedName } from '@quorate/protocol-api/contract/checked-name'
+import { blockIntervalOf } from '@quorate/protocol-api/system-model/block-interval'
+import { ClusterSizes } from '@quorate/protocol-api/system-model/cluster-sizes'
+import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
+import { crashModelsOf, toleratedAmong } from '@quorate/protocol-api/system-model/node-faults'
+import { formatDuration } from '@quorate/protocol-api/text/units'
+import { smallCounts } from '@quorate/protocol-api/worlds/small-counts'
+import { drawValuesToTry } from '@quorate/protocol-api/worlds/values-to-try'
+import { variantNamed } from '@quorate/protocols'
+import { planOf, type Scenario, withDrawnSettings } from '@quorate/simulator/experiments'
 
 /** What all simulations of a check have in common. */
 export interface SimulationSubject {

@@ -1,4 +1,4 @@
-import { Experiment, planOf, type Scenario } from '@quorate/core/experiments'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { SeenFaults } from './seen-faults.ts'
 

@@ -1,7 +1,7 @@
-import type { Experiment } from '@quorate/core/experiments'
-import { hasLostWithSender } from '@quorate/core/experiments/verdict/lost-with-sender'
-import { type DeclaredFault, faultWords } from '@quorate/core/system-model/declared-faults'
-import { hasDelayBound } from '@quorate/core/system-model/delay-bound'
+import { type DeclaredFault, faultWords } from '@quorate/protocol-api/system-model/declared-faults'
+import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
+import type { Experiment } from '@quorate/simulator/experiments'
+import { hasLostWithSender } from '@quorate/simulator/experiments/verdict/lost-with-sender'
 
 /** The kinds of fault that runs were seen to make. A fault that was only scheduled, or hit nothing, does not count. */
 export class SeenFaults {

@@ -1,5 +1,5 @@
-import { bytes, type Infer, machine, option, type RequestId, union } from '@quorate/core/model'
-import { defineProtocol, type ProtocolDeclaration } from '@quorate/core/user-protocols'
+import { bytes, type Infer, machine, option, type RequestId, union } from '@quorate/protocol-api'
+import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/user-protocols'
 import { expect, test } from 'vitest'
 import { SimulationBatch } from './simulation-batch.ts'
 

@@ -1,3 +1,9 @@
+import type { Evidence } from '@quorate/protocol-api'
+import { compareExamined, type Examined } from '@quorate/protocol-api/contract/verdict'
+import type { DeclaredFault } from '@quorate/protocol-api/system-model/declared-faults'
+import type { NeededNodes } from '@quorate/protocol-api/system-model/needed-nodes'
+import { formatDuration } from '@quorate/protocol-api/text/units'
+import { guessedParameters } from '@quorate/protocol-api/worlds/small-counts'
 import {
   Experiment,
   type Plan,
@@ -6,23 +12,17 @@ import {
   type RunReport,
   type Scenario,
   ScenarioError,
-} from '@quorate/core/experiments'
-import { faultsEndOf, progressBoundOf } from '@quorate/core/experiments/plan/derived-settings'
-import { explicitScenario } from '@quorate/core/experiments/shrinking/explicit-scenario'
-import { mainViolation } from '@quorate/core/experiments/verdict/verdict'
-import type { Evidence } from '@quorate/core/model'
-import { compareExamined, type Examined } from '@quorate/core/model/verdict'
-import { formatDuration } from '@quorate/core/simulator/faults/units'
-import type { BacklogSummary } from '@quorate/core/simulator/network/backlog'
-import { delayPatternOf } from '@quorate/core/simulator/network/synchrony'
+} from '@quorate/simulator/experiments'
+import { faultsEndOf, progressBoundOf } from '@quorate/simulator/experiments/plan/derived-settings'
+import { explicitScenario } from '@quorate/simulator/experiments/shrinking/explicit-scenario'
+import { mainViolation } from '@quorate/simulator/experiments/verdict/verdict'
+import type { BacklogSummary } from '@quorate/simulator/simulation/network/backlog'
+import { delayPatternOf } from '@quorate/simulator/simulation/network/synchrony'
 import {
   type DrawnOutcome,
   DrawnTransactions,
-} from '@quorate/core/simulator/workload/drawn-transactions'
-import { atLeast } from '@quorate/core/sweep/rates'
-import type { DeclaredFault } from '@quorate/core/system-model/declared-faults'
-import type { NeededNodes } from '@quorate/core/system-model/needed-nodes'
-import { guessedParameters } from '@quorate/core/worlds/small-counts'
+} from '@quorate/simulator/simulation/workload/drawn-transactions'
+import { atLeast } from '@quorate/simulator/sweep-rows/rates'
 import { type PropertyBehaviour, SpecificationProbe } from '../remarks/specification-probe.ts'
 import { AimedRuns } from './aimed-runs.ts'
 import { PromisedProgress } from './promised-progress.ts'

@@ -1,21 +1,21 @@
+import { formatInteger } from '@quorate/primitives/quantity'
+import type { Protocol } from '@quorate/protocol-api'
+import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
+import { checkedName } from '@quorate/protocol-api/contract/checked-name'
+import { minimalSets } from '@quorate/protocol-api/system-model/needed-nodes'
+import type { Job } from '@quorate/runner/job'
 import {
-  formatInteger,
   replayCommand,
   type Scenario,
   type ShrinkOptions,
   type Shrunk,
-} from '@quorate/core/experiments'
-import type { Protocol } from '@quorate/core/model'
-import { chainStateOf } from '@quorate/core/model/chain-state'
-import { checkedName } from '@quorate/core/model/checked-name'
-import { stormDescription } from '@quorate/core/simulator/network/backlog'
+} from '@quorate/simulator/experiments'
+import { shrinkToEnd } from '@quorate/simulator/run/shrink-to-end'
+import { stormDescription } from '@quorate/simulator/simulation/network/backlog'
 import {
   DrawnTransactions,
   type DrawnTransactionsReport,
-} from '@quorate/core/simulator/workload/drawn-transactions'
-import { minimalSets } from '@quorate/core/system-model/needed-nodes'
-import type { Job } from '../../job.ts'
-import { shrinkToEnd } from '../../run/shrink-to-end.ts'
+} from '@quorate/simulator/simulation/workload/drawn-transactions'
 import type { ShorterRun } from '../shorter-run.ts'
 import type { CheckedProperty } from '../world-report.ts'
 import { addRefusals, type RefusedRuns } from './refused-runs.ts'

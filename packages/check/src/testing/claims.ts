@@ -1,7 +1,7 @@
 // Properties of a quiet probe that only one kind of fault makes false. An engine must refute a claim if the declaration
 // allows that fault, and must not refute it otherwise.
-import type { LivenessGoal, NodeId } from '@quorate/core/model'
-import type { Monitor, MonitorEvent, Observer } from '@quorate/core/model/specification'
+import type { LivenessGoal, NodeId } from '@quorate/protocol-api'
+import type { Monitor, MonitorEvent, Observer } from '@quorate/protocol-api/contract/specification'
 import {
   allowedChannelFaults,
   type CrashKinds,

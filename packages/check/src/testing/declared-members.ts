@@ -1,4 +1,4 @@
-import type { ProtocolDeclaration } from '@quorate/core'
+import type { ProtocolDeclaration } from 'quorate'
 import { limitFor } from './declared-model.ts'
 import type { Declaration, DeclaredRole } from './random-declaration.ts'
 

@@ -1,6 +1,6 @@
 // What a declaration means, written from the manual. It must not import the code from which the engines derive their
 // runs, or a mistake in that code would go unnoticed.
-import type { ChannelFaults, Protocol } from '@quorate/core/model'
+import type { ChannelFaults, Protocol } from '@quorate/protocol-api'
 import type { Declaration, DeclaredRole, FaultLimit } from './random-declaration.ts'
 
 /** The nodes of one role, in a run of a given size. A protocol without roles has a single group. */

@@ -1,11 +1,11 @@
-import type { NodeId, Protocol } from '@quorate/core/model'
+import { trialsOf } from '@quorate/model-checker/deep/trials'
+import type { NodeId, Protocol } from '@quorate/protocol-api'
 import {
   type Counterexample,
   explore,
   replayCounterexample,
   type Step,
-} from '@quorate/core/model-checker'
-import { trialsOf } from '@quorate/core/model-checker/deep/trials'
+} from 'quorate/model-checker'
 import { check, prepareCheck } from '../check.ts'
 import type { CheckReport } from '../check-report.ts'
 import { searchOf, type TrialTask } from '../trial-task.ts'

@@ -1,6 +1,12 @@
-import { Experiment, planOf, type Scenario, ScenarioError, shrink } from '@quorate/core/experiments'
-import type { NodeId, Protocol } from '@quorate/core/model'
-import type { Trace, TraceEvent } from '@quorate/core/simulator/trace'
+import type { NodeId, Protocol } from '@quorate/protocol-api'
+import {
+  Experiment,
+  planOf,
+  type Scenario,
+  ScenarioError,
+  shrink,
+} from '@quorate/simulator/experiments'
+import type { Trace, TraceEvent } from '@quorate/simulator/simulation/trace'
 import { check } from '../check.ts'
 import { AimedRuns } from '../simulations/aimed-runs.ts'
 import { drawScenario } from '../simulations/scenarios.ts'

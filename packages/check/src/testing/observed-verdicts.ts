@@ -1,5 +1,5 @@
 // Each function gives an engine the claims of a declaration, and returns the verdicts that the engine got wrong.
-import type { Protocol } from '@quorate/core/model'
+import type { Protocol } from '@quorate/protocol-api'
 import { check } from '../check.ts'
 import { SimulationBatch } from '../simulations/simulation-batch.ts'
 import { type Claim, delivery, falseClaims, propertiesOf, trueClaims } from './claims.ts'

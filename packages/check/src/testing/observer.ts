@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { Monitor, MonitorEvent } from '@quorate/core/model/specification'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Monitor, MonitorEvent } from '@quorate/protocol-api/contract/specification'
 import {
   allowedChannelFaults,
   allowedClockErrors,

@@ -7,7 +7,7 @@ import {
   natural,
   type RequestId,
   union,
-} from '@quorate/core'
+} from 'quorate'
 
 const Message = union({ ping: { sequence: natural, isFirst: bool } })
 const Record = union({ sent: { sequence: natural } })

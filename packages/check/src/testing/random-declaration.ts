@@ -1,4 +1,4 @@
-import type { ChannelFaults, Channels, Protocol } from '@quorate/core/model'
+import type { ChannelFaults, Channels, Protocol } from '@quorate/protocol-api'
 import fc from 'fast-check'
 
 /** The value of `maxFaulty`: a number, or the largest minority of the nodes. */

@@ -1,5 +1,5 @@
 // A fault that a report treats as tried must be one that the observer saw.
-import { type DeclaredFault, faultWords } from '@quorate/core/system-model/declared-faults'
+import { type DeclaredFault, faultWords } from '@quorate/protocol-api/system-model/declared-faults'
 import type { CheckReport } from '../check-report.ts'
 import {
   allowedChannelFaults,

@@ -1,5 +1,5 @@
-import { shellWord } from '@quorate/core/experiments/scenario/flag-words'
-import { defaultFolder } from '@quorate/engines/service/cluster-folder'
+import { defaultFolder } from '@quorate/cluster/service/cluster-folder'
+import { shellWord } from '@quorate/simulator/experiments/scenario/flag-words'
 import { withNpx } from '../output/with-npx.ts'
 
 /** A command for the network in this folder, as the user can type it. */

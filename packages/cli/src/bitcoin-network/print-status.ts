@@ -1,6 +1,6 @@
 import { NetworkClient } from '@quorate/bitcoin/network/network-client'
 import { pageUrlOf } from '@quorate/bitcoin/network/token-file'
-import { compareChains } from '@quorate/engines/service/compare-chains'
+import { compareChains } from '@quorate/cluster/service/compare-chains'
 import type { LocalNetwork } from '../bitcoin/local-network.ts'
 import { type ConnectionFlags, print } from '../service/connection.ts'
 import { withNetworkErrors } from './chosen-network.ts'

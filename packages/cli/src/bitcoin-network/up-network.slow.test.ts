@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs'
-import { writeClusterSettings } from '@quorate/engines/service/cluster-folder'
+import { writeClusterSettings } from '@quorate/cluster/service/cluster-folder'
 import { expect, onTestFinished, test } from 'vitest'
 import { hasOwner } from '../service/local-cluster.ts'
 import { firstOfFreePorts } from '../testing/consecutive-ports.ts'

@@ -1,7 +1,7 @@
 import { writeSide } from '@quorate/bitcoin/network/partition-side'
-import { siblingModule } from '@quorate/cluster/runtime/sibling-module'
 import { NodeProcesses } from '@quorate/cluster/supervisor/node-processes'
-import { sleepUnlessAborted } from '@quorate/engines/process/sleep'
+import { siblingModule } from '@quorate/platform/sibling-module'
+import { sleepUnlessAborted } from '@quorate/runner/process/sleep'
 import type { Command } from 'commander'
 import {
   type InitialNodes,

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readNodeSettings } from '@quorate/bitcoin/network/node-settings'
-import { settingsFileName } from '@quorate/engines/service/cluster-folder'
-import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
+import { settingsFileName } from '@quorate/cluster/service/cluster-folder'
+import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import { initialNames, readInitialNodes } from './initial-nodes-file.ts'
 
 /** A node whose directory, and so whose key, is on this machine. */

@@ -1,5 +1,5 @@
-import { wholeNumberIn } from '@quorate/core/settings'
-import { UsageError } from '@quorate/engines/usage-error'
+import { wholeNumberIn } from '@quorate/runner/settings'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /** Parses a non-negative integer flag. The parser in `run-flags.ts` would load the whole simulator. */
 export function numberFlag(flag: string, max: number): (text: string) => number {

@@ -7,15 +7,11 @@ import {
   mainnet,
   regtest,
   Transaction,
-} from '@quorate/core/bitcoin-rules'
-import {
-  blockOf,
-  coinbaseAt,
-  input,
-  mined,
-} from '@quorate/core/bitcoin-rules/testing/sample-blocks'
+} from '@quorate/bitcoin-rules'
+import { blockOf, coinbaseAt, input, mined } from '@quorate/bitcoin-rules/testing/sample-blocks'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateJson } from '../testing/command.ts'
 
 function file(content: string | Uint8Array, name = 'chain'): string {
   const path = join(temporaryFolder(), name)

@@ -1,5 +1,5 @@
-import { durationText, formatInteger, pluralize } from '@quorate/core/base/quantity'
-import type { ChainChaosReport } from '@quorate/engines/chaos/chain-report'
+import type { ChainChaosReport } from '@quorate/cluster/chaos/chain-report'
+import { durationText, formatInteger, pluralize } from '@quorate/primitives/quantity'
 import { countsText, type Row, reportText } from './report-text.ts'
 
 export function chainChaosText(report: ChainChaosReport, columns: number): string {

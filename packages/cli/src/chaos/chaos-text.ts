@@ -1,5 +1,5 @@
-import type { ChaosReport } from '@quorate/engines/chaos/chaos-report'
-import type { HistoryReport } from '@quorate/engines/linearizable/history-report'
+import type { ChaosReport } from '@quorate/cluster/chaos/chaos-report'
+import type { HistoryReport } from '@quorate/histories/linearizable/history-report'
 import { linearizableText } from '../linearizable/linearizable-text.ts'
 import { countsText, type Row, reportText } from './report-text.ts'
 

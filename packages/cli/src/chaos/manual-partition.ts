@@ -1,9 +1,9 @@
-import { shellWord } from '@quorate/core/experiments'
 import {
   clientPorts,
   defaultFolder,
   existingClusterSettings,
-} from '@quorate/engines/service/cluster-folder'
+} from '@quorate/cluster/service/cluster-folder'
+import { shellWord } from '@quorate/simulator/experiments'
 import { findNetwork } from '../bitcoin/local-network.ts'
 import { withNpx } from '../output/with-npx.ts'
 import { print } from '../service/connection.ts'

@@ -1,8 +1,8 @@
-import { formatInteger } from '@quorate/core/experiments'
-import type { ChaosReport } from '@quorate/engines/chaos/chaos-report'
-import type { RequestCounts } from '@quorate/engines/chaos/workload'
-import { labelled } from '@quorate/engines/output/text-layout'
-import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
+import type { ChaosReport } from '@quorate/cluster/chaos/chaos-report'
+import type { RequestCounts } from '@quorate/cluster/chaos/workload'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { labelled } from '@quorate/reports/output/text-layout'
+import { styledAs, verdictWords } from '@quorate/reports/output/verdict-style'
 
 type Report = Pick<ChaosReport, 'protocol' | 'nodes' | 'seed' | 'verdict' | 'properties' | 'faults'>
 

@@ -1,5 +1,5 @@
-import { checkOptions } from '@quorate/engines/check/check-options'
-import { onOrOff, text, wholeNumber } from '@quorate/engines/input/option-types'
+import { checkOptions } from '@quorate/check/check-options'
+import { onOrOff, text, wholeNumber } from '@quorate/runner/input/option-types'
 import type { GivenOptions } from '../input/table-flags.ts'
 import { openFlag } from '../lab/found.ts'
 import { engineFlags } from '../sweep/engine-flags.ts'

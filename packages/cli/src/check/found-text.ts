@@ -1,9 +1,10 @@
-import { formatInteger, pluralize, sizeText } from '@quorate/core/experiments'
-import type { CheckWorld } from '@quorate/core/model-checker'
-import { violatingSearches } from '@quorate/engines/check/check-counterexample'
-import type { CheckReport } from '@quorate/engines/check/check-report'
-import type { CheckSubject } from '@quorate/engines/check/check-subject'
-import { worldText } from '@quorate/engines/check/world-text'
+import { violatingSearches } from '@quorate/check/check-counterexample'
+import type { CheckReport } from '@quorate/check/check-report'
+import type { CheckSubject } from '@quorate/check/check-subject'
+import { worldText } from '@quorate/check/world-text'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { sizeText } from '@quorate/simulator/experiments'
 
 /** One sentence that says which search found a violation, and with what settings. */
 export function foundText(report: CheckReport, subject: CheckSubject): string {

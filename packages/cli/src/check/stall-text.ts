@@ -1,10 +1,10 @@
 import { styleText } from 'node:util'
-import { standardPropertiesOf } from '@quorate/core/checkers/standard-properties'
-import { shellWord } from '@quorate/core/experiments'
-import type { Protocol } from '@quorate/core/model'
-import type { CheckReport } from '@quorate/engines/check/check-report'
-import type { CheckSubject } from '@quorate/engines/check/check-subject'
-import { labelled, labelledCommand } from '@quorate/engines/output/text-layout'
+import type { CheckReport } from '@quorate/check/check-report'
+import type { CheckSubject } from '@quorate/check/check-subject'
+import { standardPropertiesOf } from '@quorate/properties/standard-properties'
+import type { Protocol } from '@quorate/protocol-api'
+import { labelled, labelledCommand } from '@quorate/reports/output/text-layout'
+import { shellWord } from '@quorate/simulator/experiments'
 
 /**
  * How to go on after a violation of liveness. The check stops there, and so hides any bug in safety.

@@ -1,8 +1,8 @@
-import type { CheckWorld } from '@quorate/core/model-checker'
-import { checkOptions } from '@quorate/engines/check/check-options'
-import { dataIn } from '@quorate/engines/input/data-text'
-import { text as anyText, repeatedText, wholeNumber } from '@quorate/engines/input/option-types'
-import { UsageError } from '@quorate/engines/usage-error'
+import { checkOptions } from '@quorate/check/check-options'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { dataIn } from '@quorate/runner/input/data-text'
+import { text as anyText, repeatedText, wholeNumber } from '@quorate/runner/input/option-types'
+import { UsageError } from '@quorate/runner/usage-error'
 import { type GivenOptions, givenFlagNames } from '../input/table-flags.ts'
 
 type WorldCommand = NonNullable<CheckWorld['commands']>[number]

@@ -4,8 +4,9 @@ import { join } from 'node:path'
 import { http, post } from '@quorate/cluster/etcd/testing/http-client'
 import { startService } from '@quorate/cluster/etcd/testing/service-cluster'
 import { readBackupHeader } from '@quorate/cluster/storage/backup-file'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorate, temporaryFolder } from '../testing/command.ts'
+import { quorate } from '../testing/command.ts'
 
 /** Ignores the warnings on stderr. */
 const jsonOf = async (...words: string[]) => JSON.parse((await quorate(...words, '--json')).stdout)

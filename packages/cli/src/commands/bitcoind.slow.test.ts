@@ -1,9 +1,10 @@
 import { createHmac } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePort } from '@quorate/engines/testing/redis-server'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { freePort } from '@quorate/runner/testing/redis-server'
 import { expect, onTestFinished, test } from 'vitest'
-import { quorate, start, temporaryFolder } from '../testing/command.ts'
+import { quorate, start } from '../testing/command.ts'
 import { refusal } from '../testing/short-run.ts'
 
 async function dataDirectory(...lines: string[]) {

@@ -1,7 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateJson } from '../testing/command.ts'
 
 test('one CA signs for the given hosts, and existing files are never overwritten', async () => {
   const folder = temporaryFolder()

@@ -1,4 +1,4 @@
-import { faultKinds } from '@quorate/engines/chaos/faults'
+import { faultKinds } from '@quorate/cluster/chaos/faults'
 import { expect, test } from 'vitest'
 import { chaos } from './testing/chaos-tests.ts'
 

@@ -1,8 +1,9 @@
 import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
-import { prose, quorateIn, temporaryFolder } from '../testing/command.ts'
+import { prose, quorateIn } from '../testing/command.ts'
 
 const chains = join(import.meta.dirname, '../../../../bench/bugs/chains')
 

@@ -1,15 +1,9 @@
 import { once } from 'node:events'
 import { readdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
-import {
-  prose,
-  quorate,
-  quorateIn,
-  quorateJson,
-  start,
-  temporaryFolder,
-} from '../testing/command.ts'
+import { prose, quorate, quorateIn, quorateJson, start } from '../testing/command.ts'
 
 describe('quorate check', () => {
   test('explores the worlds of a protocol, and reports their sizes', async () => {

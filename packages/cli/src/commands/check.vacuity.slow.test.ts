@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn } from '../testing/command.ts'
 
 /**
  * A node decides its client's value once `answers` others have answered it. It counts timeouts

@@ -2,8 +2,9 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { launcher, quorate, quorateIn, quorateJson, temporaryFolder } from '../testing/command.ts'
+import { launcher, quorate, quorateIn, quorateJson } from '../testing/command.ts'
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url))
 const small = ['--nodes', '4', '--network', 'lan', '--clients', '4,16']

@@ -1,15 +1,16 @@
-import { type Comparison, defaultComparison } from '@quorate/core/experiments'
-import { compareAll, prepareComparison } from '@quorate/engines/comparison/compare'
-import { comparisonCsv } from '@quorate/engines/comparison/comparison-csv'
-import { comparisonPage } from '@quorate/engines/comparison/comparison-page'
-import { comparisonOptions } from '@quorate/engines/comparison/comparison-table'
+import { compareAll, prepareComparison } from '@quorate/comparison/compare/compare'
+import { comparisonCsv } from '@quorate/comparison/compare/comparison-csv'
+import { comparisonPage } from '@quorate/comparison/compare/comparison-page'
+import { comparisonOptions } from '@quorate/comparison/compare/comparison-table'
 import {
   roundTripWarnings,
   systemDefaultsSentences,
-} from '@quorate/engines/comparison/system-sentences'
-import { OutputFile } from '@quorate/engines/output/output-file'
-import { columnsOf } from '@quorate/engines/output/text-layout'
-import { loadedFiles } from '@quorate/engines/user-files/user-protocol'
+} from '@quorate/comparison/compare/system-sentences'
+import { type Comparison } from '@quorate/comparison/measurements/comparison'
+import { defaultComparison } from '@quorate/comparison/measurements/comparison-settings'
+import { OutputFile } from '@quorate/reports/output/output-file'
+import { columnsOf } from '@quorate/reports/output/text-layout'
+import { loadedFiles } from '@quorate/runner/user-files/user-protocol'
 import type { Command } from 'commander'
 import {
   type CompareFlags,

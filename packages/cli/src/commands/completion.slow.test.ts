@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
-import { quorate, temporaryFolder } from '../testing/command.ts'
+import { quorate } from '../testing/command.ts'
 
 async function scriptOf(shell: string): Promise<string> {
   const { exitCode, stdout, stderr } = await quorate('completion', shell)

@@ -1,4 +1,4 @@
-import { defaultFolder, existingClusterSettings } from '@quorate/engines/service/cluster-folder'
+import { defaultFolder, existingClusterSettings } from '@quorate/cluster/service/cluster-folder'
 import type { Command } from 'commander'
 import { findNetwork } from '../bitcoin/local-network.ts'
 import { downNetwork } from '../bitcoin-network/down-network.ts'

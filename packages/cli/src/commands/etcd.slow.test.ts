@@ -11,8 +11,9 @@ import {
 import { get } from 'node:https'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn } from '../testing/command.ts'
 import { EtcdMembers, lacksEtcdctl, type Name, untilReady } from '../testing/etcd-members.ts'
 
 const eventually = { timeout: 60_000, interval: 100 }

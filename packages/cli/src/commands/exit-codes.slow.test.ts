@@ -3,9 +3,10 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
-import { launcher, quorate, start, temporaryFolder } from '../testing/command.ts'
+import { launcher, quorate, start } from '../testing/command.ts'
 
 const staleRead = [
   { process: 0, type: 'invoke', f: 'write', value: 1 },

@@ -1,5 +1,5 @@
-import { FlpDemonstration, flpSettings } from '@quorate/core/flp'
-import { UsageError } from '@quorate/engines/usage-error'
+import { UsageError } from '@quorate/runner/usage-error'
+import { FlpDemonstration, flpSettings } from '@quorate/teaching/flp'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { flpText } from '../flp/flp-text.ts'

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { incentives } from '@quorate/engines'
+import { incentives } from 'quorate/engines'
 import { expect, test } from 'vitest'
 
 const example = (name: string) =>

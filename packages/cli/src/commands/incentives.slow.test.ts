@@ -1,9 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
-import type { IncentivesReport } from '@quorate/engines'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import type { IncentivesReport } from 'quorate/engines'
 import { describe, expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn } from '../testing/command.ts'
 
 const examples = join(import.meta.dirname, '../../../../examples/chains')
 const example = (name: string) => join(examples, `${name}.ts`)

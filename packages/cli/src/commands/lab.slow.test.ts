@@ -5,21 +5,15 @@ import { request } from 'node:http'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { appFolder } from '@quorate/lab'
+import { chromiumFound, launchChromium, unlessFound } from '@quorate/platform/testing/chromium'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { chromiumFound, launchChromium, unlessFound } from '../../../lab/src/testing/chromium.ts'
 import { appFiles } from '../lab/app-files.ts'
 import {
   interruptedOnceListening,
   interruptedWhilePrinting,
 } from '../process/testing/early-interruptions.ts'
-import {
-  bundled,
-  launcher,
-  quorate,
-  quorateIn,
-  start,
-  temporaryFolder,
-} from '../testing/command.ts'
+import { bundled, launcher, quorate, quorateIn, start } from '../testing/command.ts'
 
 const example = new URL('first-come.ts', import.meta.url)
 

@@ -3,18 +3,12 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { gzipSync } from 'node:zlib'
-import { etcdLogs } from '@quorate/core/testing/etcd-logs'
-import { longUnless } from '@quorate/core/testing/long-tier'
-import { ifPresent } from '@quorate/core/testing/outside-data'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { etcdLogs } from '@quorate/primitives/testing/etcd-logs'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { ifPresent } from '@quorate/primitives/testing/outside-data'
 import { describe, expect, test } from 'vitest'
-import {
-  quorate,
-  quorateJson,
-  type Result,
-  type Running,
-  start,
-  temporaryFolder,
-} from '../testing/command.ts'
+import { quorate, quorateJson, type Result, type Running, start } from '../testing/command.ts'
 
 const log = (...events: string[]) =>
   events.map((event) => `INFO  jepsen.util - ${event.replaceAll(' ', '\t')}\n`).join('')

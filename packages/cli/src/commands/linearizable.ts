@@ -1,26 +1,23 @@
-import { HistoryError, type HistoryFormat } from '@quorate/core/checkers'
-import { type Datum, historyFormats, oneDatum } from '@quorate/core/checkers/linearizability'
-import { shellWord } from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
-import {
-  numberOf,
-  secondsAsTime,
-  timeMicros,
-  timeWithin,
-} from '@quorate/engines/input/time-options'
-import { type CheckOptions, checkHistoryFile } from '@quorate/engines/linearizable/check-history'
-import { existingModel } from '@quorate/engines/linearizable/custom-model'
-import type { HistoryReport } from '@quorate/engines/linearizable/history-report'
+import { type CheckOptions, checkHistoryFile } from '@quorate/histories/linearizable/check-history'
+import { existingModel } from '@quorate/histories/linearizable/custom-model'
+import type { HistoryReport } from '@quorate/histories/linearizable/history-report'
 import {
   jsonOf,
   linearizableDocument,
   linearizableDocuments,
-} from '@quorate/engines/linearizable/linearizable-document'
-import { linearizablePage } from '@quorate/engines/linearizable/linearizable-page'
-import { OutputFile } from '@quorate/engines/output/output-file'
-import { columnsOf } from '@quorate/engines/output/text-layout'
-import { oneLine, UsageError } from '@quorate/engines/usage-error'
+} from '@quorate/histories/linearizable/linearizable-document'
+import { linearizablePage } from '@quorate/histories/linearizable/linearizable-page'
+import { type Datum } from '@quorate/histories/readers/datum'
+import { oneDatum } from '@quorate/histories/readers/edn-reader'
+import { historyFormats } from '@quorate/histories/readers/read-history'
+import { maxOf } from '@quorate/protocol-api'
+import { OutputFile } from '@quorate/reports/output/output-file'
+import { columnsOf } from '@quorate/reports/output/text-layout'
+import { numberOf, secondsAsTime, timeMicros, timeWithin } from '@quorate/runner/input/time-options'
+import { oneLine, UsageError } from '@quorate/runner/usage-error'
+import { shellWord } from '@quorate/simulator/experiments'
 import type { Command } from 'commander'
+import { HistoryError, type HistoryFormat } from 'quorate/checkers'
 import { exitCodes } from '../exit-codes.ts'
 import { addFlags, givenOptions } from '../input/table-flags.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'

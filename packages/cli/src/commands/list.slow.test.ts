@@ -1,5 +1,5 @@
-import { planOf } from '@quorate/core/experiments'
-import { catalogue } from '@quorate/core/protocols'
+import { catalogue } from '@quorate/protocols'
+import { planOf } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
 import { quorate, quorateJson } from '../testing/command.ts'
 

@@ -1,13 +1,10 @@
 import { styleText } from 'node:util'
-import { formatInteger, replayCommand, shellWord, triggersOf } from '@quorate/core/experiments'
-import { type DefinedProtocol, type DesignAxes, designAxes, maxOf } from '@quorate/core/model'
-import { channelFaultsOf } from '@quorate/core/model/channels'
-import { catalogue, protocolNamed as knownProtocol } from '@quorate/core/protocols'
-import { unknownProtocol } from '@quorate/core/protocols/variant-name'
-import { plainName } from '@quorate/core/settings'
-import { scenarioVersion } from '@quorate/core/settings/settings'
-import { faultKinds, networkProfiles } from '@quorate/core/simulator'
-import { synchronyText } from '@quorate/engines/output/synchrony-text'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { type DefinedProtocol, type DesignAxes, designAxes, maxOf } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { catalogue, protocolNamed as knownProtocol } from '@quorate/protocols'
+import { unknownProtocol } from '@quorate/protocols/variant-name'
+import { synchronyText } from '@quorate/reports/output/synchrony-text'
 import {
   columnsOf,
   labelled,
@@ -15,8 +12,12 @@ import {
   noBreakSpace,
   proseColumnsOf,
   wrapped,
-} from '@quorate/engines/output/text-layout'
-import { UsageError } from '@quorate/engines/usage-error'
+} from '@quorate/reports/output/text-layout'
+import { plainName } from '@quorate/runner/settings'
+import { scenarioVersion } from '@quorate/runner/settings/settings'
+import { UsageError } from '@quorate/runner/usage-error'
+import { replayCommand, shellWord, triggersOf } from '@quorate/simulator/experiments'
+import { faultKinds, networkProfiles } from '@quorate/simulator/simulation'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { boundText, overviewText } from '../output/protocol-overview.ts'

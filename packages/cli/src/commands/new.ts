@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { didYouMean } from '@quorate/core/base/nearest-name'
-import { UsageError } from '@quorate/engines/usage-error'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import { UsageError } from '@quorate/runner/usage-error'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type ExerciseName, exerciseNames, writeExercise } from '../exercises/write-exercise.ts'
 import { exitCodes } from '../exit-codes.ts'

@@ -4,12 +4,13 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { post } from '@quorate/cluster/etcd/testing/http-client'
 import { type Address, parseAddress } from '@quorate/cluster/network/address'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
 import { LocalNodes } from '@quorate/cluster/testing/local-nodes'
 import { until } from '@quorate/cluster/testing/raw-peer'
+import { freePorts } from '@quorate/platform/free-ports'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { ensurePeerCertificates } from '../service/peer-certificates.ts'
-import { quorate, temporaryFolder } from '../testing/command.ts'
+import { quorate } from '../testing/command.ts'
 
 async function prepare() {
   const nodes = await LocalNodes.prepare()

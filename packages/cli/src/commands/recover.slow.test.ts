@@ -2,16 +2,10 @@
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, Supervisor } from '@quorate/cluster'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { freePorts } from '@quorate/platform/free-ports'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import {
-  bundled,
-  quorate,
-  quorateJson,
-  type Running,
-  start,
-  temporaryFolder,
-} from '../testing/command.ts'
+import { bundled, quorate, quorateJson, type Running, start } from '../testing/command.ts'
 
 /** Three addresses with a data directory each, for `quorate node`. */
 async function machines(protocol: string, nodes: number) {

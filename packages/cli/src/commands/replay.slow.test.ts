@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import {
   decodeTraceFile,
   Experiment,
@@ -9,10 +10,10 @@ import {
   type RecordedRun,
   type RunReport,
   type Scenario,
-} from '@quorate/core/experiments'
-import type { TraceEvent } from '@quorate/core/simulator'
+} from '@quorate/simulator/experiments'
+import type { TraceEvent } from '@quorate/simulator/simulation'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateJson } from '../testing/command.ts'
 
 const scenario: Scenario = {
   protocol: 'raft',

@@ -1,20 +1,20 @@
-import { decodeText } from '@quorate/cluster/runtime/decode-text'
-import { causalOrderOf } from '@quorate/core/causality'
+import { looksLikeCounterexample } from '@quorate/model-checker/counterexample/counterexample'
+import { decodeText } from '@quorate/platform/decode-text'
+import { pluralize } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { columnsOf } from '@quorate/reports/output/text-layout'
+import { unreadableFile } from '@quorate/runner/input/text-file'
+import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { causalOrderOf } from '@quorate/simulator/causality'
 import {
-  pluralize,
   type RecordedRun,
   readTraceFile,
   shellWord,
   type TraceSource,
-} from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
-import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexample/counterexample'
-import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
-import { unreadableFile } from '@quorate/engines/input/text-file'
-import { columnsOf } from '@quorate/engines/output/text-layout'
-import { explainUnshrunk } from '@quorate/engines/run/explained-run'
-import { toVerdict } from '@quorate/engines/run/run-to-end'
-import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
+} from '@quorate/simulator/experiments'
+import { explainUnshrunk } from '@quorate/simulator/run/explained-run'
+import { toVerdict } from '@quorate/simulator/run/run-to-end'
 import type { Command } from 'commander'
 import { showCounterexample } from '../counterexample/replay-counterexample.ts'
 import {

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateJson } from '../testing/command.ts'
 
 test('quorate reproduce compares published and measured figures, and writes a page with plots', async () => {
   const file = join(temporaryFolder(), 'reproduction.html')

@@ -1,11 +1,11 @@
+import { describeImport, importWarnings } from '@quorate/cluster/etcd-snapshot/import-report'
 import type { RevisionBump } from '@quorate/cluster/recovery/new-revision'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { revisionOfSnapshot } from '@quorate/core/machines/etcd/snapshot'
-import { describeImport, importWarnings } from '@quorate/engines/etcd-snapshot/import-report'
-import { defaultFolder } from '@quorate/engines/service/cluster-folder'
-import { checkNodeId, writeNewCluster } from '@quorate/engines/service/new-cluster'
-import { readRestoreSource } from '@quorate/engines/service/restore-source'
-import { UsageError } from '@quorate/engines/usage-error'
+import { defaultFolder } from '@quorate/cluster/service/cluster-folder'
+import { checkNodeId, writeNewCluster } from '@quorate/cluster/service/new-cluster'
+import { readRestoreSource } from '@quorate/cluster/service/restore-source'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { UsageError } from '@quorate/runner/usage-error'
+import { revisionOfSnapshot } from '@quorate/state-machines/etcd/snapshot'
 import type { Command } from 'commander'
 import {
   addEtcdRestoreFlags,

@@ -1,8 +1,9 @@
 import { once } from 'node:events'
 import { readdirSync, readFileSync, symlinkSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateJson, start, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateJson, start } from '../testing/command.ts'
 import { refusal, short } from '../testing/short-run.ts'
 
 describe('a usage error prints one line, and nothing on stdout', () => {

@@ -1,7 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn } from '../testing/command.ts'
 
 const table =
   '| from | to | rtt |\n|-|-|-|\n| Oslo | <b>Lima | 20 |\n| Oslo | Pune | 30 |\n| <b>Lima | Pune | 40 |\n'

@@ -1,9 +1,15 @@
 import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { campaignScenario, hunt, type RunReport, type Scenario } from '@quorate/core/experiments'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import {
+  campaignScenario,
+  hunt,
+  type RunReport,
+  type Scenario,
+} from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { launcher, quorate, quorateJson, start, temporaryFolder } from '../testing/command.ts'
+import { launcher, quorate, quorateJson, start } from '../testing/command.ts'
 import { refusal, short } from '../testing/short-run.ts'
 
 function written(name: string, content: string): string {

@@ -1,5 +1,6 @@
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from '../testing/command.ts'
+import { quorateIn } from '../testing/command.ts'
 
 /** What a passing command prints, after checking that it fits on one screen. */
 async function screenOf(command: string): Promise<string> {

@@ -1,11 +1,16 @@
-import { type Experiment, planOf, type Scenario, traceFilePieces } from '@quorate/core/experiments'
-import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
-import { OutputFile } from '@quorate/engines/output/output-file'
-import { summaryText } from '@quorate/engines/output/summary-text'
-import { labelled } from '@quorate/engines/output/text-layout'
-import { type RunResult, runPlan } from '@quorate/engines/run/run'
-import { scenarioBytes } from '@quorate/engines/run/scenario-file'
-import { UsageError } from '@quorate/engines/usage-error'
+import { OutputFile } from '@quorate/reports/output/output-file'
+import { summaryText } from '@quorate/reports/output/summary-text'
+import { labelled } from '@quorate/reports/output/text-layout'
+import { UsageError } from '@quorate/runner/usage-error'
+import {
+  type Experiment,
+  planOf,
+  type Scenario,
+  traceFilePieces,
+} from '@quorate/simulator/experiments'
+import { type RunResult, runPlan } from '@quorate/simulator/run/run'
+import { scenarioBytes } from '@quorate/simulator/run/scenario-file'
+import { randomFaultsOf } from '@quorate/simulator/simulation/faults/fault-names'
 import type { Command } from 'commander'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
 import { layOutHelp } from '../input/help-layout.ts'

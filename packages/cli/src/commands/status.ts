@@ -1,5 +1,5 @@
 import { type Client, type EndpointStatus, RefusedError } from '@quorate/cluster'
-import { inColumns } from '@quorate/engines/output/text-layout'
+import { inColumns } from '@quorate/reports/output/text-layout'
 import type { Command } from 'commander'
 import { networkOf } from '../bitcoin-network/chosen-network.ts'
 import { type ClusterStatus, chainStatus } from '../service/chain-status.ts'

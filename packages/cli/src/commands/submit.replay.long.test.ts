@@ -3,14 +3,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type StateReading, TransactionRefusedError } from '@quorate/cluster'
-import { type Protocol, Random } from '@quorate/core/model'
-import type { TextWithNonce } from '@quorate/core/model/transaction-nonce'
-import { scaled } from '@quorate/core/testing/scaled'
-import { defineChain } from '@quorate/core/user-chains/define-chain'
-import type { SealedBlock } from '@quorate/core/user-chains/messages'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { type Protocol, Random } from '@quorate/protocol-api'
+import type { TextWithNonce } from '@quorate/protocol-api/contract/transaction-nonce'
+import { defineChain } from '@quorate/user-chains/define-chain'
+import type { SealedBlock } from '@quorate/user-chains/messages'
 import { expect, test } from 'vitest'
 import { ChainProcesses } from '../testing/chain-processes.ts'
-import { temporaryFolder } from '../testing/command.ts'
 
 const rounds = 2
 const accounts = ['ann', 'bob', 'eve', 'miner0', 'miner1', '__proto__']

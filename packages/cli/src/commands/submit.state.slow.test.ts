@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@quorate/cluster'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { freePorts } from '@quorate/platform/free-ports'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, onTestFinished, test } from 'vitest'
-import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, start } from '../testing/command.ts'
 import { firstOfFreePorts } from '../testing/consecutive-ports.ts'
 
 const eventually = { timeout: 120_000, interval: 50 }

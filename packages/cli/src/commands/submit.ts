@@ -3,11 +3,11 @@ import {
   type TransactionReceipt,
   TransactionRefusedError,
 } from '@quorate/cluster'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import type { Awaited } from '@quorate/core/model'
-import { minNonce } from '@quorate/core/model/transaction-nonce'
-import { wholeNumberIn } from '@quorate/core/settings'
-import { oneLine, UsageError, withUsageErrors } from '@quorate/engines/usage-error'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import type { Awaited } from '@quorate/protocol-api'
+import { minNonce } from '@quorate/protocol-api/contract/transaction-nonce'
+import { wholeNumberIn } from '@quorate/runner/settings'
+import { oneLine, UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import { type Command, Option } from 'commander'
 import { networkOf, withNetworkErrors } from '../bitcoin-network/chosen-network.ts'
 import type { PaymentReceipt } from '../bitcoin-network/submit-payment.ts'

@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
-import { quorate, type Result, type Running, start, temporaryFolder } from '../testing/command.ts'
+import { quorate, type Result, type Running, start } from '../testing/command.ts'
 
 /** Each thread loads and optimises the code again, which is most of the cost of a small sweep. */
 const sweep = ['sweep', '--threads', '1']

@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
-import { quorateIn, start, temporaryFolder, withoutProgress } from '../testing/command.ts'
+import { quorateIn, start, withoutProgress } from '../testing/command.ts'
 
 /** A node that answers `init` and `topology`, and runs `handler` for every other message. */
 function nodeWith(handler: string): string {

@@ -1,8 +1,8 @@
-import { shellWord } from '@quorate/core/experiments'
-import { type RunListeners, recordingOfTest } from '@quorate/core/user-systems/index'
-import { UsageError } from '@quorate/engines/usage-error'
-import { planCommand, testProgram } from '@quorate/engines/user-systems/test'
-import { testJson } from '@quorate/engines/user-systems/test-document'
+import { UsageError } from '@quorate/runner/usage-error'
+import { shellWord } from '@quorate/simulator/experiments'
+import { type RunListeners, recordingOfTest } from '@quorate/system-tester'
+import { planCommand, testProgram } from '@quorate/system-tester/job/test'
+import { testJson } from '@quorate/system-tester/job/test-document'
 import {
   isSearch,
   optionsReplacedByPlan,
@@ -10,7 +10,7 @@ import {
   type TestOptions,
   testOptions,
   withDefaults,
-} from '@quorate/engines/user-systems/test-options'
+} from '@quorate/system-tester/job/test-options'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { layOutHelp } from '../input/help-layout.ts'

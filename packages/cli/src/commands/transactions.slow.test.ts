@@ -1,8 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorate, quorateJson, start, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateJson, start } from '../testing/command.ts'
 
 const jsonLines = (...events: [process: number, type: string, ...value: unknown[]][]) =>
   events.map(([process, type, ...value]) => JSON.stringify({ process, type, value })).join('\n')

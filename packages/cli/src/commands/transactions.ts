@@ -1,20 +1,20 @@
-import { didYouMean } from '@quorate/core/base/nearest-name'
-import { decidedModels } from '@quorate/core/checkers/transactions/isolation-levels'
-import { maxOf } from '@quorate/core/model'
-import { findingOf, judge } from '@quorate/core/model/verdict'
 import {
   consistencyModelOf,
   type EventFormat,
   type TransactionModel,
   type TransactionReport,
   transactionModels,
-} from '@quorate/core/transactions'
-import { OutputFile } from '@quorate/engines/output/output-file'
-import { columnsOf } from '@quorate/engines/output/text-layout'
-import { checkTransactionsFile, type FileOptions } from '@quorate/engines/transactions/check-file'
-import { readTransactionOrder } from '@quorate/engines/transactions/transaction-order-file'
-import { transactionsPage } from '@quorate/engines/transactions/transactions-page'
-import { oneLine, UsageError } from '@quorate/engines/usage-error'
+} from '@quorate/histories/isolation'
+import { decidedModels } from '@quorate/histories/isolation/isolation-levels'
+import { checkTransactionsFile, type FileOptions } from '@quorate/histories/transactions/check-file'
+import { readTransactionOrder } from '@quorate/histories/transactions/transaction-order-file'
+import { transactionsPage } from '@quorate/histories/transactions/transactions-page'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import { maxOf } from '@quorate/protocol-api'
+import { findingOf, judge } from '@quorate/protocol-api/contract/verdict'
+import { OutputFile } from '@quorate/reports/output/output-file'
+import { columnsOf } from '@quorate/reports/output/text-layout'
+import { oneLine, UsageError } from '@quorate/runner/usage-error'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { withProgress } from '../process/terminal-job.ts'

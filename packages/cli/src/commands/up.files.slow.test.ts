@@ -7,10 +7,11 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { freePorts } from '@quorate/platform/free-ports'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, onTestFinished, test } from 'vitest'
-import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, start } from '../testing/command.ts'
 import { firstOfFreePorts } from '../testing/consecutive-ports.ts'
 
 const root = join(import.meta.dirname, '../../../..')

@@ -1,10 +1,11 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
-import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
+import { readClusterSettings } from '@quorate/cluster/service/cluster-folder'
+import { freePorts } from '@quorate/platform/free-ports'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, onTestFinished, test } from 'vitest'
 import { interruptedWhileNodeStarts } from '../process/testing/early-interruptions.ts'
-import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, start } from '../testing/command.ts'
 
 test.each([
   ['up paxos --detach', 'keeps no log'],

@@ -2,13 +2,8 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { resolve } from 'node:path'
 import { Supervisor } from '@quorate/cluster'
+import type { ProxiedLinks } from '@quorate/cluster/chaos/proxied-links'
 import type { NodeOptions } from '@quorate/cluster/config/node-options'
-import { hasRestoreMarker } from '@quorate/cluster/storage/restore-marker'
-import { shellWord } from '@quorate/core/experiments'
-import { chainStateOf } from '@quorate/core/model/chain-state'
-import { nodeName } from '@quorate/core/model/roles'
-import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
-import type { ProxiedLinks } from '@quorate/engines/chaos/proxied-links'
 import {
   type ClusterSettings,
   defaultFolder,
@@ -16,11 +11,16 @@ import {
   highestPort,
   readClusterSettings,
   writeClusterSettings,
-} from '@quorate/engines/service/cluster-folder'
-import type { ClusterProtocol } from '@quorate/engines/service/cluster-protocol'
-import { openFolder } from '@quorate/engines/service/empty-folder'
-import { nodeProgramOptions } from '@quorate/engines/service/node-program'
-import { UsageError } from '@quorate/engines/usage-error'
+} from '@quorate/cluster/service/cluster-folder'
+import type { ClusterProtocol } from '@quorate/cluster/service/cluster-protocol'
+import { openFolder } from '@quorate/cluster/service/empty-folder'
+import { nodeProgramOptions } from '@quorate/cluster/service/node-program'
+import { hasRestoreMarker } from '@quorate/cluster/storage/restore-marker'
+import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
+import { nodeName } from '@quorate/protocol-api/contract/roles'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { UsageError } from '@quorate/runner/usage-error'
+import { shellWord } from '@quorate/simulator/experiments'
 import type { Command } from 'commander'
 import { findNetwork } from '../bitcoin/local-network.ts'
 import { exitCodes } from '../exit-codes.ts'

@@ -2,24 +2,18 @@ import { execFile } from 'node:child_process'
 import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { keyPrefix, queuesKey } from '@quorate/engines/queue/queue-keys'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { keyPrefix, queuesKey } from '@quorate/runner/queue/queue-keys'
 import {
   freePort,
   RedisServer,
   redisFound,
   unlessRedis,
-} from '@quorate/engines/testing/redis-server'
+} from '@quorate/runner/testing/redis-server'
 import { Redis } from 'ioredis'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { interruptedWhilePrinting } from '../process/testing/early-interruptions.ts'
-import {
-  launcher,
-  quorate,
-  quorateIn,
-  type Running,
-  start,
-  temporaryFolder,
-} from '../testing/command.ts'
+import { launcher, quorate, quorateIn, type Running, start } from '../testing/command.ts'
 
 const brief = ['--for', '5s', '--clients', '2', '--think-time', '50ms']
 const swept = ['sweep', 'raft', ...brief, '--vary', 'nodes=3,5', '--runs', '60', '--json']

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { currentBuild } from '@quorate/engines/program'
-import { UsageError } from '@quorate/engines/usage-error'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { currentBuild } from '@quorate/runner/program'
+import { UsageError } from '@quorate/runner/usage-error'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
@@ -64,7 +64,7 @@ async function serve({ redis, threads = availableParallelism(), sweep }: WorkerF
   if (sweep !== undefined && !/^[0-9a-f]{1,16}$/.test(sweep))
     throw new UsageError(`--sweep is '${sweep}': it must be the hash that the sweep prints`)
   // Imported only here, since it takes long to load.
-  const { QueueConsumer } = await import('@quorate/engines/worker/queue-consumer')
+  const { QueueConsumer } = await import('../worker/queue-consumer.ts')
   const build = currentBuild()
   const server = await QueueConsumer.connected(redis, build, threads, printNotice, sweep)
   const work = sweep === undefined ? 'any sweep or check' : `sweep ${sweep}`

@@ -1,13 +1,18 @@
 import { dirname } from 'node:path'
-import { type Scenario, scenarioFrom, scenarioSchema, shellWord } from '@quorate/core/experiments'
-import { checkNodeCount } from '@quorate/core/experiments/plan/plan-network'
-import { checkData } from '@quorate/core/experiments/scenario/scenario'
-import { comparisonOnlyShapes, splitComparisonOnly } from '@quorate/core/settings/comparison-only'
-import type { ComparisonOptions } from '@quorate/engines/comparison/comparison-options'
-import { comparisonOptions, optionsInScenario } from '@quorate/engines/comparison/comparison-table'
-import { flagWords } from '@quorate/engines/input/option-table'
-import { readDataFile, settingsIn, withNetworkFile } from '@quorate/engines/run/scenario-file'
-import { UsageError } from '@quorate/engines/usage-error'
+import type { ComparisonOptions } from '@quorate/comparison/compare/comparison-options'
+import { comparisonOptions, optionsInScenario } from '@quorate/comparison/compare/comparison-table'
+import { flagWords } from '@quorate/runner/input/option-table'
+import { comparisonOnlyShapes, splitComparisonOnly } from '@quorate/runner/settings/comparison-only'
+import { UsageError } from '@quorate/runner/usage-error'
+import {
+  type Scenario,
+  scenarioFrom,
+  scenarioSchema,
+  shellWord,
+} from '@quorate/simulator/experiments'
+import { checkNodeCount } from '@quorate/simulator/experiments/plan/plan-network'
+import { checkData } from '@quorate/simulator/experiments/scenario/scenario'
+import { readDataFile, settingsIn, withNetworkFile } from '@quorate/simulator/run/scenario-file'
 import type { GivenOptions } from '../input/table-flags.ts'
 import { printNotice } from '../process/terminal-job.ts'
 import { isName } from '../run/run-flags.ts'

@@ -1,22 +1,28 @@
 import { styleText } from 'node:util'
-import { durationText, percentText } from '@quorate/core/base/quantity'
-import { byteCount, type Comparison, pluralize, wallTime } from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
-import { visibleText } from '@quorate/core/settings'
-import { assumptionRows, throughputRows } from '@quorate/engines/comparison/assumption-rows'
+import { assumptionRows, throughputRows } from '@quorate/comparison/compare/assumption-rows'
 import {
   comparisonRows,
   loadRows,
   mainRows,
   type RowGroup,
-} from '@quorate/engines/comparison/comparison-rows'
-import { conclusions, leftOutSentences } from '@quorate/engines/comparison/conclusions'
-import { nodesText, placedNodesOf } from '@quorate/engines/comparison/placed-nodes'
-import { placementAdvice } from '@quorate/engines/comparison/placement-advice'
-import { isAboutPlacement, regionWarnings } from '@quorate/engines/comparison/region-sentences'
-import { systemDefaultsSentences } from '@quorate/engines/comparison/system-sentences'
-import { labelled, wrapped } from '@quorate/engines/output/text-layout'
-import { styledAs } from '@quorate/engines/output/verdict-style'
+} from '@quorate/comparison/compare/comparison-rows'
+import { conclusions, leftOutSentences } from '@quorate/comparison/compare/conclusions'
+import { nodesText, placedNodesOf } from '@quorate/comparison/compare/placed-nodes'
+import { placementAdvice } from '@quorate/comparison/compare/placement-advice'
+import { isAboutPlacement, regionWarnings } from '@quorate/comparison/compare/region-sentences'
+import { systemDefaultsSentences } from '@quorate/comparison/compare/system-sentences'
+import { type Comparison } from '@quorate/comparison/measurements/comparison'
+import {
+  byteCount,
+  durationText,
+  percentText,
+  pluralize,
+  wallTime,
+} from '@quorate/primitives/quantity'
+import { visibleText } from '@quorate/primitives/visible-text'
+import { maxOf } from '@quorate/protocol-api'
+import { labelled, wrapped } from '@quorate/reports/output/text-layout'
+import { styledAs } from '@quorate/reports/output/verdict-style'
 import { placementParagraphs } from './placement-text.ts'
 
 const minNameWidth = 14

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { protocolNamed } from '@quorate/core/protocols'
+import { protocolNamed } from '@quorate/protocols'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { quorate, quorateJson, type Result, start } from '../testing/command.ts'
 

@@ -1,8 +1,9 @@
-import { durationText } from '@quorate/core/base/quantity'
-import { listText } from '@quorate/core/captions/caption-text'
-import type { Compared, Comparison } from '@quorate/core/experiments'
-import { protocolNamed } from '@quorate/core/protocols'
-import { perSecondText } from '@quorate/engines/comparison/comparison-rows'
+import { perSecondText } from '@quorate/comparison/compare/comparison-rows'
+import type { Compared } from '@quorate/comparison/measurements/compared'
+import type { Comparison } from '@quorate/comparison/measurements/comparison'
+import { durationText } from '@quorate/primitives/quantity'
+import { listText } from '@quorate/protocol-api/text/caption-text'
+import { protocolNamed } from '@quorate/protocols'
 import { isOpen } from './overview-table.ts'
 
 /** What a protocol that is open to anyone gains over the others, and what that costs. Only runs that held count. */

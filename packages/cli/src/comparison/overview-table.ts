@@ -1,5 +1,3 @@
-import { durationText, percentText } from '@quorate/core/base/quantity'
-import { type Compared, type Comparison, formatInteger } from '@quorate/core/experiments'
 import {
   afterIdleText,
   continuingSideText,
@@ -7,7 +5,10 @@ import {
   idleRows,
   perSecondText,
   sideSizes,
-} from '@quorate/engines/comparison/comparison-rows'
+} from '@quorate/comparison/compare/comparison-rows'
+import { type Compared } from '@quorate/comparison/measurements/compared'
+import { type Comparison } from '@quorate/comparison/measurements/comparison'
+import { durationText, formatInteger, percentText } from '@quorate/primitives/quantity'
 
 /** A cell that may need a footnote. */
 type Cell = string | { readonly text: string; readonly note: string }

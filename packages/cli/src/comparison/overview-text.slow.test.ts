@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from 'node:util'
-import { columnOf, comparisonOf } from '@quorate/core/comparison/comparison'
-import { type Compared, defaultComparison } from '@quorate/core/experiments'
-import { conclusions } from '@quorate/engines/comparison/conclusions'
+import { conclusions } from '@quorate/comparison/compare/conclusions'
+import { type Compared } from '@quorate/comparison/measurements/compared'
+import { columnOf, comparisonOf } from '@quorate/comparison/measurements/comparison'
+import { defaultComparison } from '@quorate/comparison/measurements/comparison-settings'
 import { beforeAll, expect, test } from 'vitest'
 import { overviewText } from './overview-text.ts'
 

@@ -1,22 +1,23 @@
 import { styleText } from 'node:util'
-import { columnWidths } from '@quorate/core/base/column-widths'
-import type { Compared, Comparison } from '@quorate/core/experiments'
-import { doubtsOf } from '@quorate/engines/comparison/conclusions'
+import { doubtsOf } from '@quorate/comparison/compare/conclusions'
 import {
   lossLegend,
   lossTable,
   runnerUpLegend,
   runnerUpTable,
   type Table,
-} from '@quorate/engines/comparison/loss-rows'
+} from '@quorate/comparison/compare/loss-rows'
 import {
   latencySentences,
   leaderSentence,
   placementHeadline,
   searchSentence,
   survivalSentence,
-} from '@quorate/engines/comparison/region-sentences'
-import { wrapped } from '@quorate/engines/output/text-layout'
+} from '@quorate/comparison/compare/region-sentences'
+import type { Compared } from '@quorate/comparison/measurements/compared'
+import type { Comparison } from '@quorate/comparison/measurements/comparison'
+import { columnWidths } from '@quorate/primitives/column-widths'
+import { wrapped } from '@quorate/reports/output/text-layout'
 
 /**
  * The paragraphs about where the first protocol's nodes are, and what each loss costs.

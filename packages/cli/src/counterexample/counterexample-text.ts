@@ -1,7 +1,7 @@
-import { type MessageDiagram, textDiagram } from '@quorate/core/diagram'
-import type { Counterexample } from '@quorate/core/model-checker'
-import { columnsOfFiles } from '@quorate/engines/output/explanation-report'
-import { columnsOf } from '@quorate/engines/output/text-layout'
+import type { Counterexample } from '@quorate/model-checker'
+import { columnsOfFiles } from '@quorate/reports/output/explanation-report'
+import { columnsOf } from '@quorate/reports/output/text-layout'
+import { type MessageDiagram, textDiagram } from 'quorate/diagram'
 
 /** With its heading, the report of an exercise then has about 80 lines, which a reader can still take in. */
 const maxLines = 70

@@ -1,10 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { hunt, type RunReport } from '@quorate/core/experiments'
-import { encodeCounterexample, explore, worldOptions } from '@quorate/core/model-checker'
-import { variantNamed } from '@quorate/core/protocols'
+import { encodeCounterexample, explore, worldOptions } from '@quorate/model-checker'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { variantNamed } from '@quorate/protocols'
+import { hunt, type RunReport } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateJson } from '../testing/command.ts'
 
 const name = 'raft+two-votes-in-a-term'
 const { protocol, node } = variantNamed(name)

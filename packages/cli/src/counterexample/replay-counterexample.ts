@@ -1,19 +1,17 @@
-import { diagramOfCounterexample, type MessageDiagram } from '@quorate/core/diagram'
-import { pluralize, shellWord } from '@quorate/core/experiments'
-import { explainCounterexample } from '@quorate/core/explanation/explain-counterexample'
+import { explainCounterexample } from '@quorate/check/explanation/explain-counterexample'
 import {
   type Counterexample,
   decodeCounterexample,
   replayCounterexample,
-} from '@quorate/core/model-checker'
-import type { CounterexampleReplay } from '@quorate/core/model-checker/counterexample/counterexample-replay'
-import {
-  describeReplayedStep,
-  ImpossibleStep,
-} from '@quorate/core/model-checker/counterexample/replay'
-import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
-import { writeDiagram } from '@quorate/engines/pictures/diagram-files'
-import { UsageError, withUsageErrors } from '@quorate/engines/usage-error'
+} from '@quorate/model-checker'
+import type { CounterexampleReplay } from '@quorate/model-checker/counterexample/counterexample-replay'
+import { describeReplayedStep, ImpossibleStep } from '@quorate/model-checker/counterexample/replay'
+import { pluralize } from '@quorate/primitives/quantity'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { writeDiagram } from '@quorate/reports/pages/diagram-files'
+import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { shellWord } from '@quorate/simulator/experiments'
+import { diagramOfCounterexample, type MessageDiagram } from 'quorate/diagram'
 import { exitCodes } from '../exit-codes.ts'
 import { explanationText } from '../run/explanation-text.ts'
 import { loadNamedProtocols } from '../user-files/named-protocols.ts'

@@ -1,10 +1,10 @@
-import { pluralize } from '@quorate/core/experiments'
-import type { AnyNode, NodeId } from '@quorate/core/model'
-import { type NodeRoles, nodeName } from '@quorate/core/model/roles'
-import type { Counterexample } from '@quorate/core/model-checker'
-import type { CounterexampleReplay } from '@quorate/core/model-checker/counterexample/counterexample-replay'
-import { describeReplayedStep } from '@quorate/core/model-checker/counterexample/replay'
-import { columnsOf, wrapped } from '@quorate/engines/output/text-layout'
+import type { Counterexample } from '@quorate/model-checker'
+import type { CounterexampleReplay } from '@quorate/model-checker/counterexample/counterexample-replay'
+import { describeReplayedStep } from '@quorate/model-checker/counterexample/replay'
+import { pluralize } from '@quorate/primitives/quantity'
+import type { AnyNode, NodeId } from '@quorate/protocol-api'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import { columnsOf, wrapped } from '@quorate/reports/output/text-layout'
 import { type NodeMoment, nodeLines } from '../run/moment.ts'
 
 /**

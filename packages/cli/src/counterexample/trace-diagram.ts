@@ -1,18 +1,18 @@
-import type { MessageDiagram } from '@quorate/core/diagram'
-import { brokenIn, diagramOfWatched, eventsToDraw } from '@quorate/core/diagram/run-diagram'
-import { type ShownEvents, selectRange } from '@quorate/core/diagram/shown-events'
-import { WatchedRun } from '@quorate/core/diagram/watched-run'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { type DiagramFlags, writeDiagram } from '@quorate/reports/pages/diagram-files'
+import { UsageError } from '@quorate/runner/usage-error'
+import { brokenIn, diagramOfWatched, eventsToDraw } from '@quorate/simulator/diagram/run-diagram'
+import { type ShownEvents, selectRange } from '@quorate/simulator/diagram/shown-events'
+import { WatchedRun } from '@quorate/simulator/diagram/watched-run'
 import {
   type Experiment,
-  formatInteger,
   planOf,
   type RecordedRun,
   type RunReport,
-} from '@quorate/core/experiments'
-import { type DiagramFlags, writeDiagram } from '@quorate/engines/pictures/diagram-files'
-import { explainUnshrunk } from '@quorate/engines/run/explained-run'
-import { runToEnd, toVerdict } from '@quorate/engines/run/run-to-end'
-import { UsageError } from '@quorate/engines/usage-error'
+} from '@quorate/simulator/experiments'
+import { explainUnshrunk } from '@quorate/simulator/run/explained-run'
+import { runToEnd, toVerdict } from '@quorate/simulator/run/run-to-end'
+import type { MessageDiagram } from 'quorate/diagram'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { compared, partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'

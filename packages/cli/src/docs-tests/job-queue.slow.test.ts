@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import type { ReplicaStatus } from '@quorate/cluster'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { freePorts } from '@quorate/platform/free-ports'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, onTestFinished, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 import { installBundle } from '../testing/install-bundle.ts'
 
 const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url))

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { type ConnectOptions, createReplica, Supervisor } from '@quorate/cluster'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { freePorts } from '@quorate/platform/free-ports'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, onTestFinished, test } from 'vitest'
-import { quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorateJson } from '../testing/command.ts'
 
 const timeoutMs = 90_000
 

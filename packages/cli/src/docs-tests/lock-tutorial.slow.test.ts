@@ -1,8 +1,9 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { redisFound, unlessRedis } from '@quorate/engines/testing/redis-server'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
 import { expect, test } from 'vitest'
-import { quorateIn, shrinkToEnd, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, shrinkToEnd } from '../testing/command.ts'
 import { blocksOf, textOf } from '../testing/page-shell.ts'
 
 const root = join(import.meta.dirname, '../../../..')

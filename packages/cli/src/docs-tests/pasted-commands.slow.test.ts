@@ -1,8 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { text } from 'node:stream/consumers'
-import { shellWord } from '@quorate/core/experiments'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { shellWord } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 import { allPages, shellBlocksOf, unrunCommandsOf } from '../testing/page-shell.ts'
 
 const shells = { bash: ['--norc', '--noprofile', '-i'], zsh: ['-f', '-i'] }

@@ -1,5 +1,5 @@
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 import { brokenCommands } from './testing/page-commands.ts'
 import { expectedOf } from './testing/printed-command-exceptions.ts'
 import { printedCommands } from './testing/printed-commands.ts'

@@ -5,9 +5,10 @@ import {
   parsedValue,
   printedOperations,
   type WordModel,
-} from '@quorate/engines/output/testing/printed-evidence'
+} from '@quorate/check/explanation/testing/printed-evidence'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorateIn, shrinkToEnd, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, shrinkToEnd } from '../testing/command.ts'
 import { blocksOf, textOf } from '../testing/page-shell.ts'
 
 const page = textOf('docs/test/node-server.md')

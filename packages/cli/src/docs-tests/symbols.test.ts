@@ -1,5 +1,5 @@
-import { symbolTexts } from '@quorate/core/diagram/symbol-key'
-import { asciiGlyphs, boxGlyphs } from '@quorate/core/diagram/text-glyphs'
+import { symbolTexts } from '@quorate/reports/diagram/symbol-key'
+import { asciiGlyphs, boxGlyphs } from '@quorate/reports/diagram/text-glyphs'
 import { expect, test } from 'vitest'
 import { textOf } from '../testing/page-shell.ts'
 

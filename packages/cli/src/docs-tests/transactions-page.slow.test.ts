@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import type { TransactionReport } from '@quorate/core/transactions'
+import type { TransactionReport } from '@quorate/histories/isolation'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { quorateIn } from '../testing/command.ts'
 import { installBundle } from '../testing/install-bundle.ts'

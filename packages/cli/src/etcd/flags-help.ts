@@ -1,4 +1,4 @@
-import { wrapped } from '@quorate/engines/output/text-layout'
+import { wrapped } from '@quorate/reports/output/text-layout'
 import { etcdFlags, retiredFlag, type Support } from './flag-table.ts'
 
 const width = 80

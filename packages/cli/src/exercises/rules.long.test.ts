@@ -1,4 +1,4 @@
-import { loadExercise } from '@quorate/engines/exercises/exercise'
+import { loadExercise } from '@quorate/teaching/exercises/exercise'
 import { describe, expect, test } from 'vitest'
 import { firstFailure } from './testing/first-failure.ts'
 import { paxosMistakes } from './testing/paxos-mistakes.ts'

@@ -1,6 +1,10 @@
 import { styleText } from 'node:util'
-import { shortened } from '@quorate/core/base/shortened-text'
-import { formatInteger, formatNumber, pluralize, wallTime } from '@quorate/core/experiments'
+import { describeStep, type Step } from '@quorate/model-checker'
+import { formatInteger, formatNumber, pluralize, wallTime } from '@quorate/primitives/quantity'
+import { shortened } from '@quorate/primitives/shortened-text'
+import { addAll, maxOf } from '@quorate/protocol-api'
+import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/reports/output/text-layout'
+import { styledAs, verdictWords } from '@quorate/reports/output/verdict-style'
 import type {
   CoinReport,
   FlpReport,
@@ -8,11 +12,7 @@ import type {
   ScheduleReport,
   StageReport,
   StepsToDecide,
-} from '@quorate/core/flp'
-import { addAll, maxOf } from '@quorate/core/model'
-import { describeStep, type Step } from '@quorate/core/model-checker'
-import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
-import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
+} from '@quorate/teaching/flp'
 
 const labelWidth = 15
 /** How many stages are shown at the beginning, and how many at the end. */

@@ -1,4 +1,4 @@
-import { addAll } from '@quorate/core/model'
+import { addAll } from '@quorate/protocol-api'
 import {
   flagName,
   flagWords,
@@ -6,8 +6,8 @@ import {
   type OptionTable,
   type ValueOf,
   withoutAliases,
-} from '@quorate/engines/input/option-table'
-import { withUsageErrors } from '@quorate/engines/usage-error'
+} from '@quorate/runner/input/option-table'
+import { withUsageErrors } from '@quorate/runner/usage-error'
 import { type Command, Option } from 'commander'
 import { AliasOption } from './alias-option.ts'
 

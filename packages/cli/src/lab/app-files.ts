@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { maxOf } from '@quorate/core/model'
-import { UsageError } from '@quorate/engines/usage-error'
-import { isCheckout } from '@quorate/engines/user-files/library-name'
 import { appFolder } from '@quorate/lab'
+import { maxOf } from '@quorate/protocol-api'
+import { UsageError } from '@quorate/runner/usage-error'
+import { isCheckout } from '@quorate/runner/user-files/library-name'
 
 /** The site's static files, keyed by path: `index.html`. In a checkout, they are rebuilt if they are out of date. */
 export function appFiles(): Map<string, Uint8Array> {
@@ -49,7 +49,7 @@ function sourceTimes(root: string): number[] {
   const folders = [
     'packages/lab',
     'packages/core/src',
-    'packages/core/data',
+    'packages/simulator/data',
     'docs',
     'examples/chains',
     ...ofApi,

@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { UsageError } from '@quorate/engines/usage-error'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { UsageError } from '@quorate/runner/usage-error'
 import { describe, expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 import { exportSite } from './export-site.ts'
 
 const siteOf = (texts: Record<string, string>) =>

@@ -8,10 +8,10 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
-import { plainReason } from '@quorate/core/base/error-text'
-import { openFolder } from '@quorate/engines/service/empty-folder'
-import { UsageError } from '@quorate/engines/usage-error'
+import { openFolder } from '@quorate/cluster/service/empty-folder'
+import { renameWithRetrySync } from '@quorate/platform/rename'
+import { plainReason } from '@quorate/primitives/error-text'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /** Lists the files of an export, one per line, so that the next export knows which it may replace. */
 const listName = '.quorate-export'

@@ -1,10 +1,10 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { extname } from 'node:path'
-import { hasToken, tokenChallenge, tokenInQuery } from '@quorate/cluster/runtime/page-token'
-import { isSameSecret } from '@quorate/cluster/runtime/same-secret'
-import { UsageError } from '@quorate/engines/usage-error'
 import { isUserPath, splitTokenPrefix } from '@quorate/lab'
+import { hasToken, tokenChallenge, tokenInQuery } from '@quorate/platform/page-token'
+import { isSameSecret } from '@quorate/platform/same-secret'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /**
  * The user's files, keyed by path: `opened/run.trace`. A function is called for each request, so its content can

@@ -3,8 +3,8 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { writeSecretFile } from '@quorate/cluster/runtime/secret-file'
-import { html } from '@quorate/core/diagram/html'
+import { writeSecretFile } from '@quorate/platform/secret-file'
+import { html } from '@quorate/reports/diagram/html'
 
 /**
  * Opens a URL in the user's browser, if possible. The caller prints the URL too, so a failure is not reported.

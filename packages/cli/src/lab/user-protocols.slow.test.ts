@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadErrorPath } from '@quorate/lab'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 import type { ServedFiles } from './lab-server.ts'
 import { serveUserProtocol } from './user-protocols.ts'
 

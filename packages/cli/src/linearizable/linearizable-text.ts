@@ -1,7 +1,4 @@
 import { styleText } from 'node:util'
-import { secondsText } from '@quorate/core/base/quantity'
-import { partName } from '@quorate/core/checkers/history-text'
-import { pluralize } from '@quorate/core/experiments'
 import {
   doubtsOf,
   type HistoryReport,
@@ -9,16 +6,18 @@ import {
   recordedOf,
   type Verdict,
   whyUnplaced,
-} from '@quorate/engines/linearizable/history-report'
+} from '@quorate/histories/linearizable/history-report'
 import {
   certaintyText,
   contentText,
   shortReason,
   verdictNames,
-} from '@quorate/engines/linearizable/report-wording'
-import { labelled } from '@quorate/engines/output/text-layout'
-import { styledAs } from '@quorate/engines/output/verdict-style'
-import { oneLine } from '@quorate/engines/usage-error'
+} from '@quorate/histories/linearizable/report-wording'
+import { partName } from '@quorate/histories/readers/history-text'
+import { pluralize, secondsText } from '@quorate/primitives/quantity'
+import { labelled } from '@quorate/reports/output/text-layout'
+import { styledAs } from '@quorate/reports/output/verdict-style'
+import { oneLine } from '@quorate/runner/usage-error'
 
 const labelWidth = 19
 

@@ -1,5 +1,5 @@
-import { formatInteger, timeSpan } from '@quorate/core/experiments'
-import type { LatencyRange } from '@quorate/core/simulator'
+import { formatInteger, timeSpan } from '@quorate/primitives/quantity'
+import type { LatencyRange } from '@quorate/simulator/simulation'
 
 const barWidth = 32
 /** This many empty ranges in a row, or more, are drawn as one mark. */

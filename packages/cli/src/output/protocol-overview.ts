@@ -1,9 +1,9 @@
 import { styleText } from 'node:util'
-import { columnWidths } from '@quorate/core/base/column-widths'
-import type { DefinedProtocol } from '@quorate/core/model'
-import { catalogue } from '@quorate/core/protocols'
-import { networkProfiles } from '@quorate/core/simulator'
-import { labelled, wrapped } from '@quorate/engines/output/text-layout'
+import { columnWidths } from '@quorate/primitives/column-widths'
+import type { DefinedProtocol } from '@quorate/protocol-api'
+import { catalogue } from '@quorate/protocols'
+import { labelled, wrapped } from '@quorate/reports/output/text-layout'
+import { networkProfiles } from '@quorate/simulator/simulation'
 
 /** The order is that in which a newcomer needs the families. */
 const families: { readonly [family in DefinedProtocol['family']]: string } = {

@@ -1,10 +1,9 @@
-import { timeSpan } from '@quorate/core/base/quantity'
-import { listText } from '@quorate/core/captions/caption-text'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import type { Protocol, Role } from '@quorate/core/model'
-import { channelFaultsOf } from '@quorate/core/model/channels'
-import { maxFaultyOf } from '@quorate/core/system-model/node-faults'
-import { assignmentsOf, countsOf } from '@quorate/core/system-model/role-assignment'
+import { formatInteger, pluralize, timeSpan } from '@quorate/primitives/quantity'
+import type { Protocol, Role } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { maxFaultyOf } from '@quorate/protocol-api/system-model/node-faults'
+import { assignmentsOf, countsOf } from '@quorate/protocol-api/system-model/role-assignment'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 
 type Row = readonly [label: string, text: string]
 

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorate, start, temporaryFolder } from '../testing/command.ts'
+import { quorate, start } from '../testing/command.ts'
 
 const attack = '\x1b[31mred\x1b]0;title\x07\x9b2J\u202e'
 

@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { visibleLines } from '@quorate/core/settings'
+import { visibleLines } from '@quorate/primitives/visible-text'
 
 /**
  * The control sequences that the command itself writes: for its progress line and, if wanted, for

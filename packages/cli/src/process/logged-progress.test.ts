@@ -1,4 +1,4 @@
-import { Job } from '@quorate/engines/job'
+import { Job } from '@quorate/runner/job'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { withLoggedProgress } from './logged-progress.ts'
 

@@ -3,8 +3,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import type { Profiler } from 'node:inspector'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
-import { bundled, start, temporaryFolder } from '../testing/command.ts'
+import { bundled, start } from '../testing/command.ts'
 
 const app = "export const sign = (n) => { if (n < 0) { return 'negative' } return 'positive' }"
 

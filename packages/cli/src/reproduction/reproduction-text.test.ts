@@ -1,5 +1,5 @@
-import type { Reproduction, Row } from '@quorate/core/experiments'
-import { figure, tally } from '@quorate/engines/reproduction/reproduced'
+import type { Reproduction, Row } from '@quorate/comparison/published-results/reproduction'
+import { figure, tally } from '@quorate/comparison/reproduce/reproduced'
 import { expect, test } from 'vitest'
 import { reproductionText, summary } from './reproduction-text.ts'
 

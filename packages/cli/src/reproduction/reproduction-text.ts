@@ -1,14 +1,15 @@
 import { styleText } from 'node:util'
-import { columnWidths } from '@quorate/core/base/column-widths'
-import { formatInteger, type Row, wallTime } from '@quorate/core/experiments'
-import { labelled, wrapped } from '@quorate/engines/output/text-layout'
-import { shortNumber } from '@quorate/engines/pictures/number-text'
+import { type Row } from '@quorate/comparison/published-results/reproduction'
 import {
   figure,
   isCompared,
   type Reproduced,
   tally,
-} from '@quorate/engines/reproduction/reproduced'
+} from '@quorate/comparison/reproduce/reproduced'
+import { columnWidths } from '@quorate/primitives/column-widths'
+import { formatInteger, wallTime } from '@quorate/primitives/quantity'
+import { labelled, wrapped } from '@quorate/reports/output/text-layout'
+import { shortNumber } from '@quorate/reports/pages/number-text'
 
 /** All results, theirs beside ours, for a person to read. */
 export function reproductionText(

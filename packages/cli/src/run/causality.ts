@@ -1,9 +1,9 @@
-import { percentText } from '@quorate/core/base/quantity'
-import type { CausalOrder, EventOrder, PairCount } from '@quorate/core/causality'
-import type { SentMessage } from '@quorate/core/causality/causal-order'
-import { type Experiment, formatInteger, type Plan, pluralize } from '@quorate/core/experiments'
-import { addAll } from '@quorate/core/model'
-import type { TraceEvent } from '@quorate/core/simulator'
+import { formatInteger, percentText, pluralize } from '@quorate/primitives/quantity'
+import { addAll } from '@quorate/protocol-api'
+import type { CausalOrder, EventOrder, PairCount } from '@quorate/simulator/causality'
+import type { SentMessage } from '@quorate/simulator/causality/causal-order'
+import { type Experiment, type Plan } from '@quorate/simulator/experiments'
+import type { TraceEvent } from '@quorate/simulator/simulation'
 import { eventLines, eventNamesOfPlan, eventText } from './event-text.ts'
 
 /**

@@ -1,6 +1,7 @@
-import type { Sweep } from '@quorate/core/experiments'
-import { fieldName, type Scenario, SweepPlan, valueText } from '@quorate/core/experiments'
-import { columnsOf, labelled } from '@quorate/engines/output/text-layout'
+import { columnsOf, labelled } from '@quorate/reports/output/text-layout'
+import { type Scenario } from '@quorate/simulator/experiments'
+import type { Sweep } from '@quorate/simulator/sweep-rows'
+import { fieldName, SweepPlan, valueText } from '@quorate/simulator/sweep-rows'
 
 /** The width of the labels of a run's figures, which stand above this line. */
 const labelWidth = 15

@@ -1,13 +1,13 @@
-import { secondsText } from '@quorate/core/base/quantity'
+import { secondsText } from '@quorate/primitives/quantity'
+import { nodeName } from '@quorate/protocol-api/contract/roles'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import {
   type EventNames,
   eventNamesOf,
   type Plan,
   type RecordedRun,
-} from '@quorate/core/experiments'
-import { nodeName } from '@quorate/core/model/roles'
-import type { TraceEvent } from '@quorate/core/simulator'
-import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
+} from '@quorate/simulator/experiments'
+import type { TraceEvent } from '@quorate/simulator/simulation'
 import { readerCaughtUp } from '../output/standard-streams.ts'
 
 const textPerWriting = 1 << 16

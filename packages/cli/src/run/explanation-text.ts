@@ -1,7 +1,7 @@
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import type { Verdict } from '@quorate/core/model/verdict'
-import { explanationReport } from '@quorate/engines/output/explanation-report'
-import { columnsOf } from '@quorate/engines/output/text-layout'
+import type { Verdict } from '@quorate/protocol-api/contract/verdict'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import { explanationReport } from '@quorate/reports/output/explanation-report'
+import { columnsOf } from '@quorate/reports/output/text-layout'
 import { withNpx } from '../output/with-npx.ts'
 
 /** The explanation of a violation, with which its report begins. */

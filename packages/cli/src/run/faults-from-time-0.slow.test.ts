@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { run } from '@quorate/engines'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { run } from 'quorate/engines'
 import { expect, test } from 'vitest'
 import { reportOf } from '../../../lab/src/worker/whole-run.ts'
-import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateJson } from '../testing/command.ts'
 import { libraryCall } from './library-call.ts'
 
 function fileOf(scenario: object): string {

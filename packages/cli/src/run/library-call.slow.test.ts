@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runInNewContext } from 'node:vm'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { engines } from '../testing/bundled-engines.ts'
-import { quorate, temporaryFolder } from '../testing/command.ts'
+import { quorate } from '../testing/command.ts'
 
 const { check, run, sweep } = engines
 const failing = ['paxos+ballots-shared', '--chaos']

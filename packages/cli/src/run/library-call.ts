@@ -1,7 +1,7 @@
-import type { Scenario } from '@quorate/core/experiments'
-import { withCurrentNames } from '@quorate/core/experiments/scenario/current-names'
-import { sourceOf } from '@quorate/core/experiments/scenario/network-source'
-import { visibleText } from '@quorate/core/settings'
+import { visibleText } from '@quorate/primitives/visible-text'
+import type { Scenario } from '@quorate/simulator/experiments'
+import { withCurrentNames } from '@quorate/simulator/experiments/scenario/current-names'
+import { sourceOf } from '@quorate/simulator/experiments/scenario/network-source'
 
 /**
  * The call of the library's `run` that repeats a run.

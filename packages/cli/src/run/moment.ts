@@ -1,9 +1,9 @@
-import type { Experiment } from '@quorate/core/experiments'
-import { formatInteger } from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
-import { type NodeRoles, nodeName } from '@quorate/core/model/roles'
-import { faultStateOf } from '@quorate/core/recording'
-import { wrapped } from '@quorate/engines/output/text-layout'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import { faultStateOf } from '@quorate/recording'
+import { wrapped } from '@quorate/reports/output/text-layout'
+import type { Experiment } from '@quorate/simulator/experiments'
 
 /** Every node at one moment of a run, as data: what `quorate replay --to --json` prints. */
 export interface MomentDocument {

@@ -1,6 +1,6 @@
-import type { Plan } from '@quorate/core/experiments'
-import type { Summary } from '@quorate/engines/output/summary'
-import { noBreakSpace } from '@quorate/engines/output/text-layout'
+import type { Summary } from '@quorate/reports/output/summary'
+import { noBreakSpace } from '@quorate/reports/output/text-layout'
+import type { Plan } from '@quorate/simulator/experiments'
 
 /**
  * The row that says what none of these runs has tried, with the flag that tries it. Empty if there is nothing to say.

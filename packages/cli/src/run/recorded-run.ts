@@ -1,13 +1,13 @@
+import type { Ended } from '@quorate/runner/job'
 import {
   Experiment,
   type ExperimentOptions,
   type Plan,
   planOf,
   type RecordedRun,
-} from '@quorate/core/experiments'
-import type { TraceEvent } from '@quorate/core/simulator'
-import type { Ended } from '@quorate/engines/job'
-import { runToEnd } from '@quorate/engines/run/run-to-end'
+} from '@quorate/simulator/experiments'
+import { runToEnd } from '@quorate/simulator/run/run-to-end'
+import type { TraceEvent } from '@quorate/simulator/simulation'
 import { exitCodes } from '../exit-codes.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { eventNamesOfPlan, eventText } from './event-text.ts'

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { planOf, replayCommand, type Scenario } from '@quorate/core/experiments'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { planOf, replayCommand, type Scenario } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 import { rerunCommand } from './rerun-command.ts'
 import { givenScenario, type RunFlags } from './run-flags.ts'
 

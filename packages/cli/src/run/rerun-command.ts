@@ -1,6 +1,6 @@
-import { replayCommand, type Scenario, shellWord } from '@quorate/core/experiments'
-import { visibleText } from '@quorate/core/settings'
-import { canBeReadAgain } from '@quorate/engines/input/text-file'
+import { visibleText } from '@quorate/primitives/visible-text'
+import { canBeReadAgain } from '@quorate/runner/input/text-file'
+import { replayCommand, type Scenario, shellWord } from '@quorate/simulator/experiments'
 import { givenWords, isInline, isName, type RunFlags } from './run-flags.ts'
 
 /**

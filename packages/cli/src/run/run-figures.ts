@@ -1,10 +1,16 @@
-import { percentText, secondsText } from '@quorate/core/base/quantity'
-import type { ChainReport, Experiment, RunReport } from '@quorate/core/experiments'
-import { formatInteger, formatNumber, pluralize, timeSpan } from '@quorate/core/experiments'
-import { faultCounts } from '@quorate/core/simulator/faults/fault-counts'
-import { defaultDelayBound } from '@quorate/core/simulator/network/synchrony'
-import { difficultyRangeText } from '@quorate/core/user-chains/pace/pace-text'
-import { entriesText } from '@quorate/core/user-chains/state/state-words'
+import {
+  formatInteger,
+  formatNumber,
+  percentText,
+  pluralize,
+  secondsText,
+  timeSpan,
+} from '@quorate/primitives/quantity'
+import type { ChainReport, Experiment, RunReport } from '@quorate/simulator/experiments'
+import { faultCounts } from '@quorate/simulator/simulation/faults/fault-counts'
+import { defaultDelayBound } from '@quorate/simulator/simulation/network/synchrony'
+import { difficultyRangeText } from '@quorate/user-chains/pace/pace-text'
+import { entriesText } from '@quorate/user-chains/state/state-words'
 
 /** A figure of a run in words. An empty label continues the figure before it. */
 export type Figure = readonly [label: string, text: string]

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
-import { planOf, replayCommand, type Scenario, ScenarioError } from '@quorate/core/experiments'
-import { catalogue } from '@quorate/core/protocols'
+import { catalogue } from '@quorate/protocols'
+import { planOf, replayCommand, type Scenario, ScenarioError } from '@quorate/simulator/experiments'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { scenarioBy } from '../testing/scenario-by.ts'

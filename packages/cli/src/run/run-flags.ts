@@ -1,10 +1,5 @@
 import { existsSync, statSync } from 'node:fs'
-import {
-  type Scenario,
-  scenarioFrom,
-  shellWord,
-  withDrawnSettings,
-} from '@quorate/core/experiments'
+import { timeMicros } from '@quorate/runner/input/time-options'
 import {
   isRepeatable,
   nameOf,
@@ -14,19 +9,24 @@ import {
   settingFrom,
   settings,
   wholeNumberIn,
-} from '@quorate/core/settings'
-import { scenarioVersion } from '@quorate/core/settings/settings'
-import { allFaults } from '@quorate/core/simulator/faults/fault-names'
-import { timeMicros } from '@quorate/engines/input/time-options'
+} from '@quorate/runner/settings'
+import { scenarioVersion } from '@quorate/runner/settings/settings'
+import { withUsageErrors } from '@quorate/runner/usage-error'
+import { fileHint } from '@quorate/runner/user-files/file-hint'
+import {
+  type Scenario,
+  scenarioFrom,
+  shellWord,
+  withDrawnSettings,
+} from '@quorate/simulator/experiments'
 import {
   looksLikeFile,
   networkNamed,
   readScenarioFile,
   scenarioIn,
-} from '@quorate/engines/run/scenario-file'
-import { checkNotSystemName } from '@quorate/engines/run/system-names'
-import { withUsageErrors } from '@quorate/engines/usage-error'
-import { fileHint } from '@quorate/engines/user-files/file-hint'
+} from '@quorate/simulator/run/scenario-file'
+import { checkNotSystemName } from '@quorate/simulator/run/system-names'
+import { allFaults } from '@quorate/simulator/simulation/faults/fault-names'
 import type { Command } from 'commander'
 import { printNotice } from '../process/terminal-job.ts'
 import { loadNamedProtocols } from '../user-files/named-protocols.ts'

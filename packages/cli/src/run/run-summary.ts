@@ -1,16 +1,15 @@
-import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
+import { formatNumber, pluralize } from '@quorate/primitives/quantity'
+import { unexercisedText } from '@quorate/properties/specification/declared-checks'
+import { examined, statusOf } from '@quorate/protocol-api/contract/verdict'
+import { type SummaryItem, type SummaryOf, shortList } from '@quorate/reports/output/summary'
+import { cutAtWord } from '@quorate/reports/output/text-layout'
 import {
   type Experiment,
-  formatNumber,
   type PropertyReport,
-  pluralize,
   type RunReport,
-} from '@quorate/core/experiments'
-import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
-import { examined, statusOf } from '@quorate/core/model/verdict'
-import { type SummaryItem, type SummaryOf, shortList } from '@quorate/engines/output/summary'
-import { cutAtWord } from '@quorate/engines/output/text-layout'
-import { transactionNotes } from '@quorate/engines/output/transaction-notes'
+} from '@quorate/simulator/experiments'
+import { outcomeOf } from '@quorate/simulator/experiments/verdict/verdict'
+import { transactionNotes } from '@quorate/simulator/run/transaction-notes'
 import { notTriedRows } from './not-tried.ts'
 import {
   answerOf,

@@ -1,13 +1,18 @@
 import { styleText } from 'node:util'
-import { blockText } from '@quorate/core/checkers/chain/block-text'
-import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
-import type { ChainReport, Experiment, PropertyReport, RunReport } from '@quorate/core/experiments'
-import { byteCount, formatInteger, formatNumber, wallTime } from '@quorate/core/experiments'
-import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
-import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
-import { transactionNotes } from '@quorate/engines/output/transaction-notes'
-import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
-import { placementText } from '@quorate/engines/run/placement-text'
+import { byteCount, formatInteger, formatNumber, wallTime } from '@quorate/primitives/quantity'
+import { blockText } from '@quorate/properties/chain/block-text'
+import { unexercisedText } from '@quorate/properties/specification/declared-checks'
+import { columnsOf, labelled, labelledCommand, wrapped } from '@quorate/reports/output/text-layout'
+import { styledAs, verdictWords } from '@quorate/reports/output/verdict-style'
+import type {
+  ChainReport,
+  Experiment,
+  PropertyReport,
+  RunReport,
+} from '@quorate/simulator/experiments'
+import { outcomeOf } from '@quorate/simulator/experiments/verdict/verdict'
+import { placementText } from '@quorate/simulator/run/placement-text'
+import { transactionNotes } from '@quorate/simulator/run/transaction-notes'
 import { histogramLines } from '../output/histogram.ts'
 import { withNpx } from '../output/with-npx.ts'
 import {

@@ -1,8 +1,8 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { readNetworkFile, readScenarioFile } from '@quorate/engines/run/scenario-file'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { readNetworkFile, readScenarioFile } from '@quorate/simulator/run/scenario-file'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 
 const text = 'title: Zürich fällt aus\nprotocol: raft\nnodes: 3\nfaults:\n  - crash:leader@5s+3s\n'
 const scenario = {

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { replayCommand, type Scenario, withDrawnSettings } from '@quorate/core/experiments'
-import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/core/settings'
-import { ticketOffice } from '@quorate/core/user-protocols/testing/ticket-office'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { ticketOffice } from '@quorate/protocols/user-protocols/testing/ticket-office'
+import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/runner/settings'
+import { replayCommand, type Scenario, withDrawnSettings } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
 import {
   fragmentOf,
@@ -11,7 +12,6 @@ import {
   scenarioOf as scenarioAt,
   settingsOf,
 } from '../../../lab/src/scenario-address.ts'
-import { temporaryFolder } from '../testing/command.ts'
 import { scenarioBy } from '../testing/scenario-by.ts'
 
 /** A value of every setting, with the protocol that it needs. */

@@ -1,5 +1,6 @@
-import { formatInteger, replayCommand, type Shrunk, sizeText } from '@quorate/core/experiments'
-import { columnsOf, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { columnsOf, labelled, labelledCommand } from '@quorate/reports/output/text-layout'
+import { replayCommand, type Shrunk, sizeText } from '@quorate/simulator/experiments'
 import { withNpx } from '../output/with-npx.ts'
 
 const labelWidth = 15

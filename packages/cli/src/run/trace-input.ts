@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
-import type { TraceSource } from '@quorate/core/experiments'
+import type { TraceSource } from '@quorate/simulator/experiments'
 
 /** The number of bytes read at a time, since events are mostly requested in sequence. */
 const windowBytes = 1 << 20

@@ -1,4 +1,4 @@
-import { type Alarm, alarmTypes } from '@quorate/core/machines/etcd/alarms'
+import { type Alarm, alarmTypes } from '@quorate/state-machines/etcd/alarms'
 
 /** A new cluster keeps the alarms of its data, and then refuses writes. */
 export function alarmWarnings(alarms: readonly Alarm[]): string[] {

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { parseTlsFlags } from '@quorate/cluster/config/tls-flags'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 import { certificateFiles } from './certificate-files.ts'
 import { developmentCertificates } from './certificates.ts'
 

@@ -1,7 +1,6 @@
 import type { NodeOptions } from '@quorate/cluster/config/node-options'
-import { timeSpan } from '@quorate/core/base/quantity'
-import { formatInteger } from '@quorate/core/experiments'
-import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
+import { formatInteger, timeSpan } from '@quorate/primitives/quantity'
+import { blockIntervalOf } from '@quorate/protocol-api/system-model/block-interval'
 
 /** A user would take a chain with a longer interval for a stalled one. */
 const longIntervalMicros = 60_000_000

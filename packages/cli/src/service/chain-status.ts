@@ -1,6 +1,6 @@
 import type { Client, EndpointStatus } from '@quorate/cluster'
-import { formatInteger, pluralize } from '@quorate/core/base/quantity'
-import { type ChainComparison, compareChains } from '@quorate/engines/service/compare-chains'
+import { type ChainComparison, compareChains } from '@quorate/cluster/service/compare-chains'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
 import { stateComparison, stateLines } from './state-status.ts'
 import { statusTable } from './status-table.ts'
 

@@ -1,17 +1,17 @@
 import { existsSync } from 'node:fs'
 import { type NodeOptions, parseNodeOptions } from '@quorate/cluster/config/node-options'
-import type { Protocol } from '@quorate/core/model'
-import { catalogue } from '@quorate/core/protocols'
 import {
   type ClusterSettings,
   existingClusterSettings,
   readClusterSettings,
-} from '@quorate/engines/service/cluster-folder'
+} from '@quorate/cluster/service/cluster-folder'
 import {
   type ClusterProtocol,
   loadClusterProtocol,
-} from '@quorate/engines/service/cluster-protocol'
-import { UsageError } from '@quorate/engines/usage-error'
+} from '@quorate/cluster/service/cluster-protocol'
+import type { Protocol } from '@quorate/protocol-api'
+import { catalogue } from '@quorate/protocols'
+import { UsageError } from '@quorate/runner/usage-error'
 import { refuseNetworkFolder } from '../bitcoin/local-network.ts'
 import { printNotice } from '../process/terminal-job.ts'
 import { integerFlag } from '../run/run-flags.ts'
@@ -148,7 +148,7 @@ export function parameterFlags(
  */
 export async function checkNeeds(loaded: ClusterProtocol, options: NodeOptions): Promise<void> {
   if (isBuiltInLog(loaded)) return
-  const { unmetAssumptions, unmetNeed } = await import('@quorate/engines/service/unmet-needs')
+  const { unmetAssumptions, unmetNeed } = await import('@quorate/cluster/service/unmet-needs')
   const need = unmetNeed(loaded.protocol, options.addresses.length, options.parameters)
   if (need) throw new UsageError(`${loaded.protocol.name} cannot run as processes: it ${need}`)
   if (loaded.file === undefined) return

@@ -7,10 +7,6 @@ import {
   UnknownOutcomeError,
 } from '@quorate/cluster'
 import { readPasswordFile } from '@quorate/cluster/config/password-file'
-import { hasClientKey } from '@quorate/cluster/wire/client-keys'
-import { firstLine } from '@quorate/core/base/error-text'
-import { protocolNamed } from '@quorate/core/protocols'
-import { readText } from '@quorate/engines/input/text-file'
 import {
   type ClusterSettings,
   clientPorts,
@@ -18,8 +14,12 @@ import {
   defaultPort,
   existingClusterSettings,
   readClusterSettings,
-} from '@quorate/engines/service/cluster-folder'
-import { oneLine, UsageError } from '@quorate/engines/usage-error'
+} from '@quorate/cluster/service/cluster-folder'
+import { hasClientKey } from '@quorate/cluster/wire/client-keys'
+import { firstLine } from '@quorate/primitives/error-text'
+import { protocolNamed } from '@quorate/protocols'
+import { readText } from '@quorate/runner/input/text-file'
+import { oneLine, UsageError } from '@quorate/runner/usage-error'
 import { type Command, Option } from 'commander'
 import { refuseNetworkFolder } from '../bitcoin/local-network.ts'
 import { exitCodes } from '../exit-codes.ts'

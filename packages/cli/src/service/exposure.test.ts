@@ -1,9 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseNodeOptions } from '@quorate/cluster/config/node-options'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
-import { quorate, temporaryFolder } from '../testing/command.ts'
+import { quorate } from '../testing/command.ts'
 import { certificateFiles } from './certificate-files.ts'
 import { checkListenSecurity } from './exposure.ts'
 

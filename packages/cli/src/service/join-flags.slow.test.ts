@@ -1,7 +1,8 @@
 import { cpSync, existsSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, onTestFinished, test } from 'vitest'
-import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, start } from '../testing/command.ts'
 import { firstOfFreePorts } from '../testing/consecutive-ports.ts'
 
 const eventually = { timeout: 60_000, interval: 200 }

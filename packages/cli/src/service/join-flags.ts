@@ -7,10 +7,10 @@ import type { NodeOptions } from '@quorate/cluster/config/node-options'
 import { foundClusterOfOne } from '@quorate/cluster/members/bootstrap'
 import { addressText } from '@quorate/cluster/network/address'
 import { holdsNodeData } from '@quorate/cluster/node/max-sessions-file'
+import { readClusterSettings } from '@quorate/cluster/service/cluster-folder'
 import { readableHead } from '@quorate/cluster/storage/log-head'
-import type { NodeId } from '@quorate/core/model'
-import { readClusterSettings } from '@quorate/engines/service/cluster-folder'
-import { UsageError } from '@quorate/engines/usage-error'
+import type { NodeId } from '@quorate/protocol-api'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /**
  * Prepares the folder's nodes for `--join`.

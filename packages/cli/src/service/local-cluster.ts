@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { NodeStartError } from '@quorate/cluster'
 import { DirectoryInUseError, DirectoryLock } from '@quorate/cluster/storage/directory-lock'
 import type { NodeProcesses } from '@quorate/cluster/supervisor/node-processes'
-import { plainReason } from '@quorate/core/base/error-text'
-import type { NodeId } from '@quorate/core/model'
-import { readText } from '@quorate/engines/input/text-file'
-import { sleepUnlessAborted } from '@quorate/engines/process/sleep'
-import { UsageError } from '@quorate/engines/usage-error'
+import { plainReason } from '@quorate/primitives/error-text'
+import type { NodeId } from '@quorate/protocol-api'
+import { readText } from '@quorate/runner/input/text-file'
+import { sleepUnlessAborted } from '@quorate/runner/process/sleep'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /** Long enough to see that the others serve without the node. */
 export const restartSeconds = 10

@@ -1,5 +1,5 @@
-import { shellWord } from '@quorate/core/experiments'
-import type { NewCluster } from '@quorate/engines/service/new-cluster'
+import type { NewCluster } from '@quorate/cluster/service/new-cluster'
+import { shellWord } from '@quorate/simulator/experiments'
 import { withNpx } from '../output/with-npx.ts'
 
 /** What to do after a restore or a recovery, as lines of text. */

@@ -4,11 +4,11 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
-import { plainReason } from '@quorate/core/base/error-text'
-import type { NodeId } from '@quorate/core/model'
-import { ProxiedLinks } from '@quorate/engines/chaos/proxied-links'
-import { UsageError } from '@quorate/engines/usage-error'
+import { ProxiedLinks } from '@quorate/cluster/chaos/proxied-links'
+import { writeAndRename } from '@quorate/platform/write-and-rename'
+import { plainReason } from '@quorate/primitives/error-text'
+import type { NodeId } from '@quorate/protocol-api'
+import { UsageError } from '@quorate/runner/usage-error'
 import { hasOwner } from './local-cluster.ts'
 
 /** The groups of nodes that can reach each other. A network without a partition has no sides. */

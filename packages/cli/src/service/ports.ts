@@ -1,6 +1,6 @@
-import { freePorts, isFreePort } from '@quorate/cluster/runtime/free-ports'
-import { type ClusterSettings, clientPorts } from '@quorate/engines/service/cluster-folder'
-import { UsageError } from '@quorate/engines/usage-error'
+import { type ClusterSettings, clientPorts } from '@quorate/cluster/service/cluster-folder'
+import { freePorts, isFreePort } from '@quorate/platform/free-ports'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /** @throws UsageError if a port would serve both clients and peers */
 export function refuseOverlappingPorts({

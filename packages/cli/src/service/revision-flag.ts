@@ -5,9 +5,9 @@ import {
   type RevisionBump,
   revisionAgeMs,
 } from '@quorate/cluster/recovery/new-revision'
-import { formatInteger } from '@quorate/core/experiments'
-import type { NewCluster } from '@quorate/engines/service/new-cluster'
-import { UsageError } from '@quorate/engines/usage-error'
+import type { NewCluster } from '@quorate/cluster/service/new-cluster'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { UsageError } from '@quorate/runner/usage-error'
 import { integerFlag } from '../run/run-flags.ts'
 
 type Target = Pick<NewCluster, 'id' | 'nodes' | 'bumpRevision' | 'etcd'>

@@ -1,12 +1,12 @@
 import type { Client } from '@quorate/cluster'
 import type { NodeStatus } from '@quorate/cluster/client/endpoint'
-import { formatInteger } from '@quorate/core/base/quantity'
 import {
   causeOfDifferentStates,
   compareStates,
   type StateComparison,
-} from '@quorate/engines/service/compare-states'
-import { oneLine } from '@quorate/engines/usage-error'
+} from '@quorate/cluster/service/compare-states'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { oneLine } from '@quorate/runner/usage-error'
 
 type Chain = NonNullable<NodeStatus['chain']> & { readonly endpoint: string }
 

@@ -1,5 +1,5 @@
 import type { EndpointStatus } from '@quorate/cluster'
-import { inColumns } from '@quorate/engines/output/text-layout'
+import { inColumns } from '@quorate/reports/output/text-layout'
 
 /** The table of `quorate status`. If the protocol declares roles with counts, a last column names each node. */
 export function statusTable(

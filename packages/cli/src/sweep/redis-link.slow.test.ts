@@ -1,15 +1,16 @@
 import { execFileSync } from 'node:child_process'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { RedisLink } from '@quorate/engines/queue/redis-link'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { RedisLink } from '@quorate/runner/queue/redis-link'
 import {
   freePort,
   RedisServer,
   redisFound,
   unlessRedis,
-} from '@quorate/engines/testing/redis-server'
+} from '@quorate/runner/testing/redis-server'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { start, temporaryFolder } from '../testing/command.ts'
+import { start } from '../testing/command.ts'
 
 const linkTo = (address: string) => RedisLink.to(address, () => {})
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { SweepPlan } from '@quorate/core/experiments'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { SweepPlan } from '@quorate/simulator/sweep-rows'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/command.ts'
 import { type SweepFlags, sweepOf } from './sweep-flags.ts'
 
 test("varied values are parsed by the setting's type: numbers, booleans, lists, strings", async () => {

@@ -1,26 +1,23 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
+import { formatInteger, percentText, pluralize } from '@quorate/primitives/quantity'
+import { unexercisedText } from '@quorate/properties/specification/declared-checks'
+import type { ParameterDeclaration } from '@quorate/protocol-api'
+import { maxOf } from '@quorate/protocol-api'
+import { extendsBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import { examined, statusOf } from '@quorate/protocol-api/contract/verdict'
+import { type Summary, type SummaryItem, shortList } from '@quorate/reports/output/summary'
+import { fitsWhole, maxSummaryLines, summaryText } from '@quorate/reports/output/summary-text'
+import { cutAtWord } from '@quorate/reports/output/text-layout'
+import { shortNumber } from '@quorate/reports/pages/number-text'
+import { linesNeverRunText } from '@quorate/runner/user-files/lines-never-run'
+import { type Plan, planOf } from '@quorate/simulator/experiments'
+import { allColumns, rateSentences } from '@quorate/simulator/sweep/sweep-columns'
 import {
-  formatInteger,
   type MeasureName,
-  type Plan,
   type PointReport,
-  planOf,
-  pluralize,
   SweepPlan,
   type SweepReport,
   seedsText,
-} from '@quorate/core/experiments'
-import type { ParameterDeclaration } from '@quorate/core/model'
-import { maxOf } from '@quorate/core/model'
-import { extendsBuiltIn } from '@quorate/core/model/built-in-parts'
-import { examined, statusOf } from '@quorate/core/model/verdict'
-import { type Summary, type SummaryItem, shortList } from '@quorate/engines/output/summary'
-import { fitsWhole, maxSummaryLines, summaryText } from '@quorate/engines/output/summary-text'
-import { cutAtWord } from '@quorate/engines/output/text-layout'
-import { shortNumber } from '@quorate/engines/pictures/number-text'
-import { allColumns, rateSentences } from '@quorate/engines/sweep/sweep-columns'
-import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
+} from '@quorate/simulator/sweep-rows'
 import { notTriedRows } from '../run/not-tried.ts'
 
 /** A sweep that held, on one screen. It has a row for as many points as fit. */

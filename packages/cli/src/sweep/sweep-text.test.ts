@@ -1,6 +1,6 @@
-import { SweepPlan, sweepReport, sweepRun } from '@quorate/core/experiments'
-import { rowFrom } from '@quorate/core/sweep/run-row'
-import { sweepPage } from '@quorate/engines/sweep/sweep-page'
+import { sweepPage } from '@quorate/simulator/sweep/sweep-page'
+import { SweepPlan, sweepReport, sweepRun } from '@quorate/simulator/sweep-rows'
+import { rowFrom } from '@quorate/simulator/sweep-rows/run-row'
 import { expect, test } from 'vitest'
 import { sweepText } from './sweep-text.ts'
 

@@ -1,20 +1,12 @@
 import { styleText } from 'node:util'
-import { unexercisedText } from '@quorate/core/checkers/specification/declared-checks'
-import {
-  type CrashedRun,
-  type FailureReport,
-  formatInteger,
-  type PointReport,
-  pluralize,
-  SweepPlan,
-  type SweepReport,
-  seedsText,
-  sizeText,
-} from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
-import { labelled, labelledCommand, wrapped } from '@quorate/engines/output/text-layout'
-import { styledAs, verdictWords } from '@quorate/engines/output/verdict-style'
-import type { SweepResult } from '@quorate/engines/sweep/sweep'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { unexercisedText } from '@quorate/properties/specification/declared-checks'
+import { maxOf } from '@quorate/protocol-api'
+import { labelled, labelledCommand, wrapped } from '@quorate/reports/output/text-layout'
+import { styledAs, verdictWords } from '@quorate/reports/output/verdict-style'
+import { linesNeverRunText } from '@quorate/runner/user-files/lines-never-run'
+import { sizeText } from '@quorate/simulator/experiments'
+import type { SweepResult } from '@quorate/simulator/sweep/sweep'
 import {
   columnsOfSweep,
   coverageTitle,
@@ -26,10 +18,17 @@ import {
   missedRateTitle,
   rateSentences,
   shareText,
-} from '@quorate/engines/sweep/sweep-columns'
-import { placementRows } from '@quorate/engines/sweep/sweep-placements'
-import { outOfMemory } from '@quorate/engines/sweep/task'
-import { linesNeverRunText } from '@quorate/engines/user-files/lines-never-run'
+} from '@quorate/simulator/sweep/sweep-columns'
+import { placementRows } from '@quorate/simulator/sweep/sweep-placements'
+import { outOfMemory } from '@quorate/simulator/sweep/task'
+import {
+  type CrashedRun,
+  type FailureReport,
+  type PointReport,
+  SweepPlan,
+  type SweepReport,
+  seedsText,
+} from '@quorate/simulator/sweep-rows'
 import { withNpx } from '../output/with-npx.ts'
 import { drawnRanges } from '../run/drawn-text.ts'
 import { explanationText } from '../run/explanation-text.ts'

@@ -1,4 +1,4 @@
 import { bundled } from './command.ts'
 
 /** `quorate/engines` as installed. Its threads start in a quarter of the time that those of the sources take. */
-export const engines: typeof import('@quorate/engines') = await import(bundled('engines.js').href)
+export const engines: typeof import('quorate/engines') = await import(bundled('engines.js').href)

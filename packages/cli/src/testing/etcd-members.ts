@@ -1,8 +1,9 @@
 import { execFile, spawnSync } from 'node:child_process'
 import { promisify } from 'node:util'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { freePorts } from '@quorate/platform/free-ports'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { onTestFinished } from 'vitest'
-import { type Running, start, temporaryFolder } from './command.ts'
+import { type Running, start } from './command.ts'
 import { etcdctlSubstitute } from './etcdctl-substitute.ts'
 
 export const lacksEtcdctl = spawnSync('etcdctl', ['version']).error !== undefined

@@ -1,10 +1,11 @@
 /** One small end-to-end test of each job in the README. The tests of the pages run its commands as they are printed. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/cluster/runtime/free-ports'
+import { freePorts } from '@quorate/platform/free-ports'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, type TestOptions, test } from 'vitest'
 import { breakPace } from './broken-pace.ts'
-import { type quorateIn, type Result, temporaryFolder } from './command.ts'
+import { type quorateIn, type Result } from './command.ts'
 import { firstOfFreePorts } from './consecutive-ports.ts'
 
 /** Runs the command in a folder, from the bundle or from the sources. */

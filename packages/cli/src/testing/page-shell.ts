@@ -1,7 +1,8 @@
 import { execFile, execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
-import { launcher, temporaryFolder } from './command.ts'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { launcher } from './command.ts'
 import { firstOfFreePorts } from './consecutive-ports.ts'
 
 const root = new URL('../../../../', import.meta.url)

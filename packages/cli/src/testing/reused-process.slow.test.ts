@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorateIn, temporaryFolder } from './command.ts'
+import { quorateIn } from './command.ts'
 
 test.for(['run ./file.mjs', 'test -w ./file.mjs --bin file.mjs'])(
   'a file that fails to load in "%s" leaves nothing behind for the next command',

@@ -1,4 +1,4 @@
-import type { Scenario } from '@quorate/core/experiments'
+import type { Scenario } from '@quorate/simulator/experiments'
 import { Command } from 'commander'
 import { addScenarioFlags, drawnAround, givenScenario, type RunFlags } from '../run/run-flags.ts'
 

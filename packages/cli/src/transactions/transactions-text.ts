@@ -1,5 +1,4 @@
 import { styleText } from 'node:util'
-import { maxOf } from '@quorate/core/model'
 import {
   type Anomaly,
   type AnomalyExample,
@@ -7,9 +6,7 @@ import {
   isolationLevels,
   type TransactionReport,
   type TransactionVerdict,
-} from '@quorate/core/transactions'
-import { labelled } from '@quorate/engines/output/text-layout'
-import { styledAs } from '@quorate/engines/output/verdict-style'
+} from '@quorate/histories/isolation'
 import {
   contentText,
   forbiddenFirst,
@@ -19,9 +16,12 @@ import {
   omittedText,
   originOf,
   verdictText,
-} from '@quorate/engines/transactions/report-wording'
-import { shownOperations } from '@quorate/engines/transactions/shown-operations'
-import { oneLine } from '@quorate/engines/usage-error'
+} from '@quorate/histories/transactions/report-wording'
+import { shownOperations } from '@quorate/histories/transactions/shown-operations'
+import { maxOf } from '@quorate/protocol-api'
+import { labelled } from '@quorate/reports/output/text-layout'
+import { styledAs } from '@quorate/reports/output/verdict-style'
+import { oneLine } from '@quorate/runner/usage-error'
 
 const labelWidth = 16
 const maxOperationCharacters = 120

@@ -1,9 +1,7 @@
 import { styleText } from 'node:util'
-import { percentText, secondsText } from '@quorate/core/base/quantity'
-import { metrics } from '@quorate/core/user-chains/incentives/revenue'
-import { inColumns, labelled } from '@quorate/engines/output/text-layout'
-import { type Finding, findingsOf, harmlessText } from '@quorate/engines/user-chains/findings'
-import type { IncentivesReport } from '@quorate/engines/user-chains/incentives-report'
+import { metrics } from '@quorate/incentives/attacks/revenue'
+import { type Finding, findingsOf, harmlessText } from '@quorate/incentives/job/findings'
+import type { IncentivesReport } from '@quorate/incentives/job/incentives-report'
 import {
   curveCaption,
   curveRows,
@@ -12,14 +10,16 @@ import {
   metricNames,
   thresholdText,
   upperBound,
-} from '@quorate/engines/user-chains/incentives-wording'
-import { paceRows } from '@quorate/engines/user-chains/pace-report'
+} from '@quorate/incentives/job/incentives-wording'
+import { paceRows } from '@quorate/incentives/job/pace-report'
 import {
   type PaymentsReport,
   paymentsCaption,
   paymentsRows,
   paymentsTable,
-} from '@quorate/engines/user-chains/payments-report'
+} from '@quorate/incentives/job/payments-report'
+import { percentText, secondsText } from '@quorate/primitives/quantity'
+import { inColumns, labelled } from '@quorate/reports/output/text-layout'
 import { commandLine } from './incentives-summary.ts'
 
 const labelWidth = 24

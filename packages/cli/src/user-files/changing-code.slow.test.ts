@@ -3,11 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
-import { longUnless } from '@quorate/core/testing/long-tier'
-import { type Files, folderWith } from '@quorate/engines/testing/folder-with'
-import { freePort } from '@quorate/engines/testing/redis-server'
+import { type Files, folderWith } from '@quorate/platform/testing/folder-with'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { freePort } from '@quorate/runner/testing/redis-server'
 import { expect, test } from 'vitest'
-import { launcher, quorateIn, temporaryFolder } from '../testing/command.ts'
+import { launcher, quorateIn } from '../testing/command.ts'
 
 const bundled = (name: string) => new URL(`${name}.js`, pathToFileURL(launcher)).href
 const make = `

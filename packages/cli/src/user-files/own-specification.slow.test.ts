@@ -1,5 +1,5 @@
-import type { CheckWorld, Protocol } from '@quorate/core'
-import { check, run } from '@quorate/engines'
+import type { CheckWorld, Protocol } from 'quorate'
+import { check, run } from 'quorate/engines'
 import { describe, expect, test } from 'vitest'
 import {
   type CounterBug,

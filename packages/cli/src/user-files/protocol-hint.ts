@@ -1,6 +1,6 @@
-import { nearestName } from '@quorate/core/base/nearest-name'
-import { partsOf } from '@quorate/core/protocols/variant-name'
-import { fileHint } from '@quorate/engines/user-files/file-hint'
+import { nearestName } from '@quorate/primitives/nearest-name'
+import { partsOf } from '@quorate/protocols/variant-name'
+import { fileHint } from '@quorate/runner/user-files/file-hint'
 import { exampleNames } from './example-names.ts'
 
 /** The built-in protocols of the real chains that have an example too. */

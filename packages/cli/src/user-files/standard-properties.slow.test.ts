@@ -1,10 +1,7 @@
-import type { CheckWorld, Protocol } from '@quorate/core'
-import {
-  standardProperties,
-  standardPropertiesOf,
-} from '@quorate/core/checkers/standard-properties'
-import type { Scenario } from '@quorate/core/experiments'
-import { check, run } from '@quorate/engines'
+import { standardProperties, standardPropertiesOf } from '@quorate/properties/standard-properties'
+import type { Scenario } from '@quorate/simulator/experiments'
+import type { CheckWorld, Protocol } from 'quorate'
+import { check, run } from 'quorate/engines'
 import { describe, expect, test } from 'vitest'
 import { smallProtocol } from './testing/small-protocols.ts'
 

@@ -1,7 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateIn, quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateIn, quorateJson } from '../testing/command.ts'
 
 const page = readFileSync(
   new URL('../../../../docs/design/first-protocol.md', import.meta.url),

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorateJson } from '../testing/command.ts'
 import {
   examples,
   expectToFind,

@@ -3,9 +3,10 @@
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { redisFound, unlessRedis } from '@quorate/engines/testing/redis-server'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
 import { expect, test } from 'vitest'
-import { quorateOfClone, temporaryFolder } from '../testing/command.ts'
+import { quorateOfClone } from '../testing/command.ts'
 
 const listen = `process.getBuiltinModule('node:net').createServer((socket) => socket.end('pong')).listen(port)`
 const program = `const port = Number(process.env.PORT)\n${listen}`

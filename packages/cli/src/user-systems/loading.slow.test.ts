@@ -2,10 +2,11 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
-import type { Files } from '@quorate/engines/testing/folder-with'
+import type { Files } from '@quorate/platform/testing/folder-with'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
-import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, start } from '../testing/command.ts'
 import {
   oneRun,
   serve,

@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { commandFor } from '@quorate/engines/user-systems/virtual/testing/scripted-node'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { commandFor } from '@quorate/system-tester/adapters/testing/scripted-node'
 import { expect, onTestFinished, test } from 'vitest'
-import { start, temporaryFolder } from '../testing/command.ts'
+import { start } from '../testing/command.ts'
 
 /** Each node writes its real process id to a file, and then spins, so that it cannot notice anything. */
 const spinners = {

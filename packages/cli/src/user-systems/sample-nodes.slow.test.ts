@@ -2,10 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { build } from 'rolldown'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { quorateJson, temporaryFolder } from '../testing/command.ts'
+import { quorateJson } from '../testing/command.ts'
 import { installBundle } from '../testing/install-bundle.ts'
 
 /** Each workload must pass a correct node, and catch the bugs that are planted in it. */
@@ -121,10 +122,7 @@ async function outcomeOf(bin: string, flags: string) {
 
 describe.each(samples)('$workload', ({ workload, flags, bugs }) => {
   const source = fileURLToPath(
-    new URL(
-      `../../../engines/src/user-systems/testing/sample-nodes/${workload}.ts`,
-      import.meta.url,
-    ),
+    new URL(`../../../system-tester/src/job/testing/sample-nodes/${workload}.ts`, import.meta.url),
   )
   let bin = ''
 

@@ -1,11 +1,12 @@
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, onTestFinished, test } from 'vitest'
-import { quorateIn, start, temporaryFolder } from '../testing/command.ts'
+import { quorateIn, start } from '../testing/command.ts'
 
 const root = join(import.meta.dirname, '../../../..')
-const durableIds = join(root, 'packages/engines/src/user-systems/testing/durable-ids/node.mjs')
+const durableIds = join(root, 'packages/system-tester/src/job/testing/durable-ids/node.mjs')
 const small = ['--node-count', '1', '--time-limit', '4', '--rate', '5', '--budget', '1h']
 const search = ['test', '-w', 'unique-ids', '--bin', durableIds, ...small]
 

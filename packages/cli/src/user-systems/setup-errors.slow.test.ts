@@ -3,8 +3,8 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
-import { folderWith } from '@quorate/engines/testing/folder-with'
+import { folderWith } from '@quorate/platform/testing/folder-with'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { quorateIn } from '../testing/command.ts'
 import {

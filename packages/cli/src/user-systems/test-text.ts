@@ -1,14 +1,12 @@
 import { join } from 'node:path'
-import { pluralize } from '@quorate/core/experiments'
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import { type CheckedRun, firstViolation } from '@quorate/core/user-systems/index'
-import { HostNames } from '@quorate/core/user-systems/results/host-names'
-import { logExcerpt } from '@quorate/core/user-systems/results/log-excerpt'
-import { detailsText } from '@quorate/engines/output/details'
-import { fullSummaryText, summaryText } from '@quorate/engines/output/summary-text'
-import { columnsOf, labelled, labelledCommand } from '@quorate/engines/output/text-layout'
-import { exitRows } from '@quorate/engines/user-systems/exit-tally'
-import { testDetails } from '@quorate/engines/user-systems/test-details'
+import { pluralize } from '@quorate/primitives/quantity'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import { detailsText } from '@quorate/reports/output/details'
+import { fullSummaryText, summaryText } from '@quorate/reports/output/summary-text'
+import { columnsOf, labelled, labelledCommand } from '@quorate/reports/output/text-layout'
+import { type CheckedRun, firstViolation } from '@quorate/system-tester'
+import { exitRows } from '@quorate/system-tester/job/exit-tally'
+import { testDetails } from '@quorate/system-tester/job/test-details'
 import {
   exitsOf,
   type Finding,
@@ -18,8 +16,10 @@ import {
   sizeText,
   subjectText,
   warnings,
-} from '@quorate/engines/user-systems/test-finding'
-import { testSummary } from '@quorate/engines/user-systems/test-summary'
+} from '@quorate/system-tester/job/test-finding'
+import { testSummary } from '@quorate/system-tester/job/test-summary'
+import { HostNames } from '@quorate/system-tester/results/host-names'
+import { logExcerpt } from '@quorate/system-tester/results/log-excerpt'
 import { withNpx } from '../output/with-npx.ts'
 import { explanationText } from '../run/explanation-text.ts'
 

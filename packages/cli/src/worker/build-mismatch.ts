@@ -1,5 +1,5 @@
-import { type Build, quorateIdOf } from '../program.ts'
-import { protocolFlags } from '../queue/worker-flags.ts'
+import { type Build, quorateIdOf } from '@quorate/runner/program'
+import { protocolFlags } from '@quorate/runner/queue/worker-flags'
 
 /**
  * Says why a worker cannot serve a sweep or a check, and what to do. The text follows the name of that sweep

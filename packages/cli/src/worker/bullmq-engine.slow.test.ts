@@ -3,17 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import {
-  type Scenario,
-  type Sweep,
-  SweepPlan,
-  type SweepReport,
-  sweepRun,
-} from '@quorate/core/experiments'
-import { type Job, Queue, UnrecoverableError, Worker } from 'bullmq'
-import { Redis } from 'ioredis'
-import { afterAll, beforeAll, describe, test } from 'vitest'
-import { Job as SweepJob } from '../../job.ts'
+import { Job as SweepJob } from '@quorate/runner/job'
 import {
   collectorKey,
   keyPrefix,
@@ -21,17 +11,22 @@ import {
   queueIdOf,
   queueName,
   queuesKey,
-} from '../../queue/queue-keys.ts'
-import { redisCluster } from '../../testing/redis-cluster.ts'
-import { RedisServer, redisFound, unlessRedis } from '../../testing/redis-server.ts'
-import { QueueConsumer } from '../../worker/queue-consumer.ts'
-import type { Engine } from '../engine.ts'
-import { ResultsFile } from '../results-file.ts'
-import { runSweep } from '../run-sweep.ts'
-import { SweepResults } from '../sweep-results.ts'
-import { ThreadsEngine } from '../threads-engine.ts'
-import { BullmqEngine } from './bullmq-engine.ts'
-import { batchFrom, jobName, tasksOf } from './sweep-queue.ts'
+} from '@quorate/runner/queue/queue-keys'
+import { redisCluster } from '@quorate/runner/testing/redis-cluster'
+import { RedisServer, redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
+import { type Scenario } from '@quorate/simulator/experiments'
+import { BullmqEngine } from '@quorate/simulator/sweep/bullmq/bullmq-engine'
+import { batchFrom, jobName, tasksOf } from '@quorate/simulator/sweep/bullmq/sweep-queue'
+import type { Engine } from '@quorate/simulator/sweep/engine'
+import { ResultsFile } from '@quorate/simulator/sweep/results-file'
+import { runSweep } from '@quorate/simulator/sweep/run-sweep'
+import { SweepResults } from '@quorate/simulator/sweep/sweep-results'
+import { ThreadsEngine } from '@quorate/simulator/sweep/threads-engine'
+import { type Sweep, SweepPlan, type SweepReport, sweepRun } from '@quorate/simulator/sweep-rows'
+import { type Job, Queue, UnrecoverableError, Worker } from 'bullmq'
+import { Redis } from 'ioredis'
+import { afterAll, beforeAll, describe, test } from 'vitest'
+import { QueueConsumer } from './queue-consumer.ts'
 
 const build = { id: '1.0.0', files: [] }
 let server: RedisServer

@@ -1,12 +1,12 @@
-import { sweepRun } from '@quorate/core/experiments'
+import type { Build } from '@quorate/runner/program'
+import { bullmqOptions, queueIdOf, queueName } from '@quorate/runner/queue/queue-keys'
+import { listQueue } from '@quorate/runner/queue/queue-list'
+import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
+import { batchOf, jobName } from '@quorate/simulator/sweep/bullmq/sweep-queue'
+import { sweepRun } from '@quorate/simulator/sweep-rows'
 import { type Job, Queue, Worker } from 'bullmq'
 import { describe, test } from 'vitest'
-import type { Build } from '../../program.ts'
-import { bullmqOptions, queueIdOf, queueName } from '../../queue/queue-keys.ts'
-import { listQueue } from '../../queue/queue-list.ts'
-import { redisFound, unlessRedis } from '../../testing/redis-server.ts'
-import { SweepOverRedis } from '../testing/sweep-over-redis.ts'
-import { batchOf, jobName } from './sweep-queue.ts'
+import { SweepOverRedis } from './testing/sweep-over-redis.ts'
 
 const { build } = SweepOverRedis
 const oldBuild: Build = { id: '1.0.0+old', files: [] }

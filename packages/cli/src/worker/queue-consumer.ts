@@ -1,14 +1,13 @@
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Job, WaitingError, Worker } from 'bullmq'
-import { performTrialJob } from '../check/bullmq/trial-job.ts'
-import { trialThreads } from '../check/trial-runners.ts'
-import type { TrialResult, TrialTask } from '../check/trial-task.ts'
-import { deferred } from '../process/deferred.ts'
-import { ThreadsStopped } from '../process/thread-pool.ts'
-import { type Build, loadSameBuild } from '../program.ts'
-import { isClaimed } from '../queue/queue-claim.ts'
+import { performTrialJob } from '@quorate/check/bullmq/trial-job'
+import { trialThreads } from '@quorate/check/trial-runners'
+import type { TrialResult, TrialTask } from '@quorate/check/trial-task'
+import { deferred } from '@quorate/runner/process/deferred'
+import { ThreadsStopped } from '@quorate/runner/process/thread-pool'
+import { type Build, loadSameBuild } from '@quorate/runner/program'
+import { isClaimed } from '@quorate/runner/queue/queue-claim'
 import {
   bullmqOptions,
   type JobResult,
@@ -17,15 +16,16 @@ import {
   type QueueId,
   queueName,
   queuesKey,
-} from '../queue/queue-keys.ts'
-import { deleteIfAbandoned, type ListedQueue, listedQueues } from '../queue/queue-list.ts'
-import { isAccessDenied, isOfFailover, isReply, reasonOf } from '../queue/redis-errors.ts'
-import { type Connection, RedisLink } from '../queue/redis-link.ts'
-import { serverTimeMs } from '../queue/server-time.ts'
-import { reportToCollector } from '../queue/worker-reports.ts'
-import { tasksIn } from '../sweep/bullmq/sweep-job.ts'
-import { RunThreads } from '../sweep/run-threads.ts'
-import { UsageError } from '../usage-error.ts'
+} from '@quorate/runner/queue/queue-keys'
+import { deleteIfAbandoned, type ListedQueue, listedQueues } from '@quorate/runner/queue/queue-list'
+import { isAccessDenied, isOfFailover, isReply, reasonOf } from '@quorate/runner/queue/redis-errors'
+import { type Connection, RedisLink } from '@quorate/runner/queue/redis-link'
+import { serverTimeMs } from '@quorate/runner/queue/server-time'
+import { reportToCollector } from '@quorate/runner/queue/worker-reports'
+import { UsageError } from '@quorate/runner/usage-error'
+import { tasksIn } from '@quorate/simulator/sweep/bullmq/sweep-job'
+import { RunThreads } from '@quorate/simulator/sweep/run-threads'
+import { type Job, WaitingError, Worker } from 'bullmq'
 import { buildMismatch } from './build-mismatch.ts'
 
 const pollMs = 500

@@ -1,6 +1,6 @@
+import { freePort, redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
 import { describe, expect, test } from 'vitest'
-import { freePort, redisFound, unlessRedis } from '../../testing/redis-server.ts'
-import { SweepOverRedis } from '../testing/sweep-over-redis.ts'
+import { SweepOverRedis } from './testing/sweep-over-redis.ts'
 
 /** Lets commands and workers log in as a user with these ACL rules. */
 async function restrict(redis: SweepOverRedis, ...rules: string[]): Promise<void> {

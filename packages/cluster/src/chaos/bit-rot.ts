@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Random } from '@quorate/core/model'
+import type { Random } from '@quorate/protocol-api'
 
 /** A file with a flipped bit. */
 interface RottenFile {

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type ClientHttp2Session, connect } from 'node:http2'
-import type { Client } from '@quorate/cluster'
-import { putRequest } from '@quorate/core/machines/etcd'
+import { putRequest } from '@quorate/state-machines/etcd'
+import type { Client } from '../index.ts'
 import type { ChaosCluster } from './chaos-cluster.ts'
 import { outcomeOf } from './workload.ts'
 

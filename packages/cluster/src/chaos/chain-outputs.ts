@@ -1,12 +1,12 @@
 import { closeSync, openSync, readFileSync } from 'node:fs'
-import { type FinalityReversal, OutputSummary } from '@quorate/cluster/host/output-summary'
 import {
   Chains,
   FinalisedBlocksAgree,
   HeadExtendsFinalised,
-} from '@quorate/core/checkers/chain/finalised-blocks'
-import type { ChainOutput } from '@quorate/core/checkers/chain/reported-chain'
-import type { NodeId } from '@quorate/core/model'
+} from '@quorate/properties/chain/finalised-blocks'
+import type { ChainOutput } from '@quorate/properties/chain/reported-chain'
+import type { NodeId } from '@quorate/protocol-api'
+import { type FinalityReversal, OutputSummary } from '../host/output-summary.ts'
 
 /** A line of a node's file of outputs. */
 export type OutputLine = ChainOutput | { readonly kind: 'started' }

@@ -1,5 +1,5 @@
-import { durationText } from '@quorate/core/base/quantity'
-import { examined } from '@quorate/core/model/verdict'
+import { durationText } from '@quorate/primitives/quantity'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { maxOutageMs, whyFinalityMayFail } from './chain-model.ts'
 import type { ChainChaosOptions, ChainChaosResult } from './chain-run.ts'
 import { type Property, propertyVerdicts } from './property-verdicts.ts'

@@ -1,16 +1,16 @@
-import { NodeStartError } from '@quorate/cluster'
-import { durationText, formatInteger } from '@quorate/core/base/quantity'
+import { durationText, formatInteger } from '@quorate/primitives/quantity'
 import {
   type Checker,
   microsPerMillisecond,
   microsPerSecond,
   type ParameterValues,
   Random,
-} from '@quorate/core/model'
-import { chainStateOf } from '@quorate/core/model/chain-state'
-import type { Examined } from '@quorate/core/model/verdict'
-import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
-import { sleepUnlessAborted } from '../process/sleep.ts'
+} from '@quorate/protocol-api'
+import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
+import { blockIntervalOf } from '@quorate/protocol-api/system-model/block-interval'
+import { sleepUnlessAborted } from '@quorate/runner/process/sleep'
+import { NodeStartError } from '../index.ts'
 import { maxOutageMs, whyFinalityMayFail } from './chain-model.ts'
 import { ChainOutputs, type NodeReversal } from './chain-outputs.ts'
 import { ChainWorkload } from './chain-workload.ts'

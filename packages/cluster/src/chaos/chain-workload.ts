@@ -1,8 +1,8 @@
-import { BadRequestError, type Client, type TransactionReceipt } from '@quorate/cluster'
-import type { ClientContext, NodeId, Protocol, Random } from '@quorate/core/model'
-import { chainStateOf } from '@quorate/core/model/chain-state'
-import { longestWaitOf } from '@quorate/core/user-protocols/chain-assumptions'
-import { sleepUnlessAborted } from '../process/sleep.ts'
+import type { ClientContext, NodeId, Protocol, Random } from '@quorate/protocol-api'
+import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
+import { longestWaitOf } from '@quorate/protocols/user-protocols/chain-assumptions'
+import { sleepUnlessAborted } from '@quorate/runner/process/sleep'
+import { BadRequestError, type Client, type TransactionReceipt } from '../index.ts'
 import { outcomeOf, type RequestCounts } from './workload.ts'
 
 interface ClientSettings {

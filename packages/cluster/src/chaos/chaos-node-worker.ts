@@ -2,8 +2,8 @@
 // through standard input.
 import { appendFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { runNode } from '@quorate/cluster/run-node'
-import { isChainOutput } from '@quorate/core/checkers/chain/reported-chain'
+import { isChainOutput } from '@quorate/properties/chain/reported-chain'
+import { runNode } from '../node/run-node.ts'
 import { loadReferenced } from '../service/cluster-protocol.ts'
 import type { WorkerSettings } from '../service/node-program.ts'
 import type { OutputLine } from './chain-outputs.ts'

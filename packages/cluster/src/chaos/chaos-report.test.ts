@@ -1,6 +1,6 @@
-import { examined } from '@quorate/core/model/verdict'
+import type { HistoryReport } from '@quorate/histories/linearizable/history-report'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { expect, test } from 'vitest'
-import type { HistoryReport } from '../linearizable/history-report.ts'
 import { chaosReport } from './chaos-report.ts'
 
 function reportOf(acknowledged: string[]) {

@@ -1,7 +1,7 @@
-import { formatInteger } from '@quorate/core/experiments'
-import { examined } from '@quorate/core/model/verdict'
-import type { HistoryReport } from '../linearizable/history-report.ts'
-import { linearizableDocument } from '../linearizable/linearizable-document.ts'
+import type { HistoryReport } from '@quorate/histories/linearizable/history-report'
+import { linearizableDocument } from '@quorate/histories/linearizable/linearizable-document'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import type { ChaosOptions, ChaosResult } from './chaos-run.ts'
 import { type Property, propertyVerdicts } from './property-verdicts.ts'
 

@@ -1,8 +1,8 @@
 // Members that lose their disks, and that a service manager restarts with their old flags.
 import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { NodeStartError } from '@quorate/cluster'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
+import { NodeStartError } from '../index.ts'
 import type { ChaosCluster } from './chaos-cluster.ts'
 import { exitKindIn } from './exit-kind.ts'
 import type { Round } from './round.ts'

@@ -1,5 +1,5 @@
-import type { ChangedStateError } from '@quorate/cluster/host/replay-check'
-import type { NotAMemberError } from '@quorate/cluster/members/member-identity'
+import type { ChangedStateError } from '../host/replay-check.ts'
+import type { NotAMemberError } from '../members/member-identity.ts'
 
 type KnownError = Partial<Pick<NotAMemberError | ChangedStateError, 'kind'>>
 

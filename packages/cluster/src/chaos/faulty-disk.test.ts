@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../testing/temporary-folder.ts'
 import { FaultyDisk } from './faulty-disk.ts'
 
 test('a write reaches its file on sync, fails on a full disk, and is partial when torn', async () => {

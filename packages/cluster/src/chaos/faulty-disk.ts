@@ -1,5 +1,5 @@
 import type { FileHandle } from 'node:fs/promises'
-import { Disk, DiskFile } from '@quorate/cluster/storage/disk'
+import { Disk, DiskFile } from '../storage/disk.ts'
 
 /**
  * Real files behind a write cache that dies with the process. The kernel keeps what a killed process wrote

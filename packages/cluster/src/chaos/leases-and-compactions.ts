@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Random } from '@quorate/core/model'
+import type { Random } from '@quorate/protocol-api'
 
 const timeoutMs = 1_000
 const maxThinkMs = 200

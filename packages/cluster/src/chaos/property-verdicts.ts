@@ -1,4 +1,9 @@
-import { type Examined, type Finding, judge, statusOf } from '@quorate/core/model/verdict'
+import {
+  type Examined,
+  type Finding,
+  judge,
+  statusOf,
+} from '@quorate/protocol-api/contract/verdict'
 
 /** What a run found out about one property. */
 export interface Property extends Finding {

@@ -1,4 +1,4 @@
-import type { NodeId, Random } from '@quorate/core/model'
+import type { NodeId, Random } from '@quorate/protocol-api'
 import type { Bursts } from './bursts.ts'
 import type { ChaosCluster } from './chaos-cluster.ts'
 

@@ -1,12 +1,12 @@
-import type { Client } from '@quorate/cluster'
-import type { BlockState } from '@quorate/cluster/wire/chain-status'
-import { formatInteger } from '@quorate/core/base/quantity'
-import type { NodeId } from '@quorate/core/model'
+import { formatInteger } from '@quorate/primitives/quantity'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Client } from '../index.ts'
 import {
   causeOfDifferentStates,
   compareStates,
   type NodeStates,
 } from '../service/compare-states.ts'
+import type { BlockState } from '../wire/chain-status.ts'
 
 /** Compares the states of a chain's nodes with each other, and with what they were before the last fault. */
 export class StateComparisons {

@@ -1,5 +1,5 @@
-import type { Supervisor } from '@quorate/cluster'
-import { comparisonMessages } from '@quorate/cluster/etcd/comparison/store-comparison'
+import { comparisonMessages } from '../etcd/comparison/store-comparison.ts'
+import type { Supervisor } from '../index.ts'
 
 /** What the nodes found when they compared their stores. */
 export interface StoreComparisons {

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Client, RefusedError, UnknownOutcomeError } from '@quorate/cluster'
-import type { Random } from '@quorate/core/model'
+import type { Random } from '@quorate/protocol-api'
+import { type Client, RefusedError, UnknownOutcomeError } from '../index.ts'
 
 /** The outcomes of the requests of a group of clients. */
 export interface RequestCounts {

@@ -1,8 +1,8 @@
 import { once } from 'node:events'
+import { freePorts } from '@quorate/platform/free-ports'
 import { describe, expect, test } from 'vitest'
 import { post } from '../etcd/testing/http-client.ts'
 import { startService } from '../etcd/testing/service-cluster.ts'
-import { freePorts } from '../runtime/free-ports.ts'
 import { clientOf, pollOptions, startRelay, take } from '../testing/library-clients.ts'
 import { startSingleNode } from '../testing/single-node.ts'
 import {

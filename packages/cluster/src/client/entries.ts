@@ -1,4 +1,4 @@
-import { type KeyValue, prefixEnd } from '@quorate/core/machines/etcd'
+import { type KeyValue, prefixEnd } from '@quorate/state-machines/etcd'
 import { BadRequestError } from './client-errors.ts'
 import { escapedKey, unescapedKey } from './key-text.ts'
 

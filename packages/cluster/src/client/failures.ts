@@ -1,5 +1,5 @@
-import { fitted } from '@quorate/core/base/shortened-text'
-import { refusals } from '@quorate/core/machines/etcd'
+import { fitted } from '@quorate/primitives/shortened-text'
+import { refusals } from '@quorate/state-machines/etcd'
 import { hasKind, withoutEtcdPrefix } from '../wire/call-error-kind.ts'
 import { CallError, codes, failures, maxMessageBytes } from '../wire/method.ts'
 import type { Call } from './channel.ts'

@@ -10,7 +10,7 @@ import {
   rangeResponse,
   transaction,
   transactionResponse,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import { methods } from '../wire/etcd-api.ts'
 import type { Channel } from './channel.ts'
 import {

@@ -4,7 +4,7 @@ import {
   leaseGrantResponse,
   leaseRevokeRequest,
   refusals,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import { leaseKeepAliveRequest, leaseKeepAliveResponse, methods } from '../wire/etcd-api.ts'
 import type { Channel } from './channel.ts'
 import { idText, wholeNumber } from './entries.ts'

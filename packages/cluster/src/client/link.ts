@@ -1,6 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net'
 import { type ConnectionOptions, connect as connectSecurely, type TLSSocket } from 'node:tls'
-import { decode } from '@quorate/core/model'
+import { decode } from '@quorate/protocol-api'
 import { connectionOptions } from '../network/address.ts'
 import { FrameDecoder } from '../network/frame-decoder.ts'
 import { FrameBatch } from '../wire/frame-batch.ts'

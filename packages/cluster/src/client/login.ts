@@ -1,4 +1,4 @@
-import { refusals } from '@quorate/core/machines/etcd'
+import { refusals } from '@quorate/state-machines/etcd'
 import { authenticateRequest, authenticateResponse, methods } from '../wire/etcd-api.ts'
 import { type CallError, codes } from '../wire/method.ts'
 import type { Link } from './link.ts'

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { refusals } from '@quorate/core/machines/etcd'
-import type { RequestId } from '@quorate/core/model'
+import type { RequestId } from '@quorate/protocol-api'
+import { refusals } from '@quorate/state-machines/etcd'
 import { methods } from '../wire/etcd-api.ts'
 import { CallError, codes } from '../wire/method.ts'
 import type { Call, Channel } from './channel.ts'

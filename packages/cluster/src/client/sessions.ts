@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto'
-import type { RequestId } from '@quorate/core/model'
+import type { RequestId } from '@quorate/protocol-api'
 import { BadRequestError } from './client-errors.ts'
 
 /**

@@ -5,7 +5,7 @@ import {
   type Operation,
   /** An atomic if-then-else: `do` runs if all conditions in `when` hold, and `otherwise` runs if not. */
   type Transaction as TransactionRequest,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import { BadRequestError } from './client-errors.ts'
 import { type Entry, parseId, stored, storedKey, type Value, wholeNumber } from './entries.ts'
 

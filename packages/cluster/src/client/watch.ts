@@ -1,5 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventTypes, type KeyValue, rangeRequest, rangeResponse } from '@quorate/core/machines/etcd'
+import {
+  eventTypes,
+  type KeyValue,
+  rangeRequest,
+  rangeResponse,
+} from '@quorate/state-machines/etcd'
 import { hasKind } from '../wire/call-error-kind.ts'
 import {
   methods,

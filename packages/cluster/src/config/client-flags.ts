@@ -1,5 +1,5 @@
-import { keptRevisions } from '@quorate/core/machines/etcd'
-import { protocolNamed } from '@quorate/core/protocols'
+import { protocolNamed } from '@quorate/protocols'
+import { keptRevisions } from '@quorate/state-machines/etcd'
 import { type GivenFlags, NodeOptionsError, optionalNumber, parseNatural } from './flag-values.ts'
 import { readPasswordFile } from './password-file.ts'
 

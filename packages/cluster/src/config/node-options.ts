@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import type { NodeId } from '@quorate/core'
+import type { NodeId } from '@quorate/protocol-api'
 import {
   type Micros,
   type Output,
@@ -7,10 +7,10 @@ import {
   type Protocol,
   parameterValues,
   type StateMachine,
-} from '@quorate/core/model'
-import { catalogue, protocolNamed } from '@quorate/core/protocols'
-import { unknownProtocol } from '@quorate/core/protocols/variant-name'
-import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
+} from '@quorate/protocol-api'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { catalogue, protocolNamed } from '@quorate/protocols'
+import { unknownProtocol } from '@quorate/protocols/variant-name'
 import type { Address, Listener } from '../network/address.ts'
 import { addressText, isWildcard, parseAddress } from '../network/address.ts'
 import type { NodeTls } from '../network/tls.ts'

@@ -1,8 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
+import { decodeText, EncodingError } from '@quorate/platform/decode-text'
 import { PlaintextFallback } from '../network/plaintext-fallback.ts'
 import type { NodeTls } from '../network/tls.ts'
-import { decodeText, EncodingError } from '../runtime/decode-text.ts'
 import { type GivenFlags, NodeOptionsError, required } from './flag-values.ts'
 
 export const tlsFlags = {

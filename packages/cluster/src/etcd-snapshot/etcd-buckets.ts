@@ -11,7 +11,7 @@ import {
   permission,
   root,
   text,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import { type BoltFile, CorruptFileError } from './bolt-file.ts'
 
 // The records in etcd's buckets, which are the same in etcd 3.4, 3.5 and 3.6.

@@ -1,6 +1,6 @@
-import { defaultQuotaBytes } from '@quorate/cluster/server/client-services'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { keptRevisions } from '@quorate/core/machines/etcd'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { keptRevisions } from '@quorate/state-machines/etcd'
+import { defaultQuotaBytes } from '../server/client-services.ts'
 import type { EtcdImport, ImportSummary } from './import-snapshot.ts'
 
 /** Says what was imported, and what was not. */

@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto'
-import { defaultQuotaBytes } from '@quorate/cluster/server/client-services'
-import { BackupFormatError } from '@quorate/cluster/storage/backup-file'
 import {
   EtcdStore,
   type KeyValue,
   keptRevisions,
   keyValue,
   rangeRequest,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { defaultQuotaBytes } from '../server/client-services.ts'
+import { BackupFormatError } from '../storage/backup-file.ts'
 import { leaseRecord } from './etcd-buckets.ts'
 import { importWarnings } from './import-report.ts'
 import { importEtcdSnapshot } from './import-snapshot.ts'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import { BackupFormatError } from '@quorate/cluster/storage/backup-file'
-import { importedSnapshot, ProtobufError, Refusal } from '@quorate/core/machines/etcd'
+import { importedSnapshot, ProtobufError, Refusal } from '@quorate/state-machines/etcd'
+import { BackupFormatError } from '../storage/backup-file.ts'
 import { BoltFile, CorruptFileError, type FileBytes } from './bolt-file.ts'
 import { readStore } from './etcd-buckets.ts'
 

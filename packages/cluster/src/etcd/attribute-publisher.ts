@@ -4,7 +4,7 @@ import {
   encodeCall,
   type MemberAttributes,
   memberAttributes,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import type { Membership } from '../members/membership.ts'
 import { CallError } from '../wire/method.ts'
 import type { Proposer } from './proposer.ts'

@@ -1,7 +1,7 @@
-import { calls, EtcdStore } from '@quorate/core/machines/etcd'
-import { Accounts } from '@quorate/core/machines/etcd/accounts'
-import { decodeCall } from '@quorate/core/machines/etcd/calls'
-import { DecodeError, type StoredLog } from '@quorate/core/model'
+import { DecodeError, type StoredLog } from '@quorate/protocol-api'
+import { calls, EtcdStore } from '@quorate/state-machines/etcd'
+import { Accounts } from '@quorate/state-machines/etcd/accounts'
+import { decodeCall } from '@quorate/state-machines/etcd/calls'
 import type { BackendOptions } from './backend.ts'
 
 /** An entry of the log that turns authentication on or off. */

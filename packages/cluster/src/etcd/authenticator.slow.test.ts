@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtcdStore } from '@quorate/core/machines/etcd'
+import { EtcdStore } from '@quorate/state-machines/etcd'
 import { expect, onTestFinished, test } from 'vitest'
 import { connect } from '../client/connect.ts'
 import { parseClientFlags } from '../config/client-flags.ts'

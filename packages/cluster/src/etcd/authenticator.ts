@@ -6,7 +6,7 @@ import {
   calls,
   type EtcdStore,
   refusal,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import { type PeerSecurity, unprotectedPeersProblem } from '../config/unprotected-peers.ts'
 import { CallError, type Caller } from '../wire/method.ts'
 import { AuthenticationState } from './authentication-state.ts'

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { NodeStatus, Protocol } from '@quorate/protocol-api'
 import {
   type Answer,
   alarmTypes,
@@ -8,8 +9,7 @@ import {
   encodeCall,
   keptAside,
   type ResponseHeader,
-} from '@quorate/core/machines/etcd'
-import type { NodeStatus, Protocol } from '@quorate/core/model'
+} from '@quorate/state-machines/etcd'
 import type { ClientLimits } from '../config/client-flags.ts'
 import { headerOnly } from '../wire/etcd-api.ts'
 import { failures } from '../wire/method.ts'

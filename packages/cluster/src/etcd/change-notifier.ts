@@ -1,4 +1,4 @@
-import { type EtcdStore, type KeyRange, overlap } from '@quorate/core/machines/etcd'
+import { type EtcdStore, type KeyRange, overlap } from '@quorate/state-machines/etcd'
 
 interface Listener {
   readonly range: KeyRange

@@ -1,5 +1,5 @@
+import { freePorts } from '@quorate/platform/free-ports'
 import { expect, test } from 'vitest'
-import { freePorts } from '../runtime/free-ports.ts'
 import { etcdctl, lacksEtcdctl, testEtcd3, testEtcdctl } from './testing/client-tests.ts'
 import { eventually } from './testing/eventually.ts'
 import { protocols, startService } from './testing/service-cluster.ts'

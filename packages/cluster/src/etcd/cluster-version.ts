@@ -1,4 +1,4 @@
-import { calls, clusterVersionRequest, latestClusterVersion } from '@quorate/core/machines/etcd'
+import { calls, clusterVersionRequest, latestClusterVersion } from '@quorate/state-machines/etcd'
 import type { Backend } from './backend.ts'
 
 /**

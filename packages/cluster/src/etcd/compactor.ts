@@ -1,4 +1,4 @@
-import { calls, compactionRequest } from '@quorate/core/machines/etcd'
+import { calls, compactionRequest } from '@quorate/state-machines/etcd'
 import type { Retention } from '../config/client-flags.ts'
 import type { Backend } from './backend.ts'
 

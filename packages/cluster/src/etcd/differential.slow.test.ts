@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { scaled } from '@quorate/core/testing/scaled'
+import { scaled } from '@quorate/primitives/testing/scaled'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { gatewayRoutes } from '../server/http/gateway-routes.ts'
 import { fromJson, toJson } from '../server/http/json-mapping.ts'

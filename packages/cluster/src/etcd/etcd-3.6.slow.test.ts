@@ -1,4 +1,4 @@
-import { putRequest, rangeRequest, rangeResponse } from '@quorate/core/machines/etcd'
+import { putRequest, rangeRequest, rangeResponse } from '@quorate/state-machines/etcd'
 import { expect, onTestFinished, test } from 'vitest'
 import { connect } from '../client/connect.ts'
 import {

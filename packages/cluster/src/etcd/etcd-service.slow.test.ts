@@ -1,4 +1,4 @@
-import { bytesOf, EtcdStore } from '@quorate/core/machines/etcd'
+import { bytesOf, EtcdStore } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { readBackup } from '../storage/backup-file.ts'
 import { snapshotResponse } from '../wire/etcd-api.ts'

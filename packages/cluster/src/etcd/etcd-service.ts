@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { alarmNames, type EtcdStore } from '@quorate/core/machines/etcd'
+import { alarmNames, type EtcdStore } from '@quorate/state-machines/etcd'
 import type { Retention } from '../config/client-flags.ts'
 import { empty, headerOnly, methods, watchRequest, watchResponse } from '../wire/etcd-api.ts'
 import { CallError, failures, type Methods } from '../wire/method.ts'

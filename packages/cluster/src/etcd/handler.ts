@@ -1,4 +1,4 @@
-import type { Message } from '@quorate/core/machines/etcd'
+import type { Message } from '@quorate/state-machines/etcd'
 import type { Caller, MessageStream, Signature } from '../wire/method.ts'
 
 /** An admitted, authenticated call. */

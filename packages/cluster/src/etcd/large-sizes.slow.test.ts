@@ -5,7 +5,7 @@ import {
   putRequest,
   rangeRequest,
   rangeResponse,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { connect } from '../client/connect.ts'
 import { parseClientFlags } from '../config/client-flags.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import type { ProcessHost } from '../host/process-host.ts'
 import { type CallError, failures } from '../wire/method.ts'
 

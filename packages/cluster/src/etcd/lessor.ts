@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { calls, LeaseClock, leaseCheckpoint, leaseExpiry } from '@quorate/core/machines/etcd'
+import { calls, LeaseClock, leaseCheckpoint, leaseExpiry } from '@quorate/state-machines/etcd'
 import { leaseKeepAliveRequest, leaseKeepAliveResponse } from '../wire/etcd-api.ts'
 import type { Backend } from './backend.ts'
 

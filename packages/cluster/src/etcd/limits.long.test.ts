@@ -1,4 +1,4 @@
-import { putRequest, rangeRequest } from '@quorate/core/machines/etcd'
+import { putRequest, rangeRequest } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { startCluster } from '../testing/start-cluster.ts'
 import { eventually } from './testing/eventually.ts'

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { putRequest, rangeRequest } from '@quorate/core/machines/etcd'
-import { scaled } from '@quorate/core/testing/scaled'
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { putRequest, rangeRequest } from '@quorate/state-machines/etcd'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { fromJson } from '../server/http/json-mapping.ts'

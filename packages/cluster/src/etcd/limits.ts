@@ -1,4 +1,4 @@
-import { bulkDeletionCost, type CostLimits } from '@quorate/core/machines/etcd'
+import { bulkDeletionCost, type CostLimits } from '@quorate/state-machines/etcd'
 import { type ClientLimits, defaultClientLimits as defaults } from '../config/client-flags.ts'
 
 /** The limits of one node, with the defaults filled in. */

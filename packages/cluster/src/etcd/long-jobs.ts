@@ -1,5 +1,5 @@
-import type { Encoded } from '@quorate/core/machines/etcd'
-import { freeBuffer } from '../runtime/free-buffer.ts'
+import { freeBuffer } from '@quorate/platform/free-buffer'
+import type { Encoded } from '@quorate/state-machines/etcd'
 import { type Caller, type Connection, failures } from '../wire/method.ts'
 import { type FairScheduler, maxUnreadBytes } from './fair-scheduler.ts'
 

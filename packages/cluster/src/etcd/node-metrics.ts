@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { Raft } from '@quorate/core/protocols/raft/raft'
+import { Raft } from '@quorate/protocols/raft/raft'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
 import type { PeerTraffic } from '../network/outgoing-link.ts'

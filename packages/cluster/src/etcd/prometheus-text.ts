@@ -1,4 +1,4 @@
-import type { Histogram } from '../runtime/histogram.ts'
+import type { Histogram } from '@quorate/platform/histogram'
 
 /**
  * One metric in the Prometheus text format.

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { calls, encodeCall, putRequest } from '@quorate/core/machines/etcd'
+import { calls, encodeCall, putRequest } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { protocols, startService } from './testing/service-cluster.ts'
 

@@ -1,13 +1,4 @@
-import {
-  type Answer,
-  calls,
-  decodeAnswer,
-  encodeAnswer,
-  encodeCall,
-  keptAside,
-  Refusal,
-  rangeRequest,
-} from '@quorate/core/machines/etcd'
+import { PooledEncoder } from '@quorate/platform/pooled-encoder'
 import {
   bytes,
   decode,
@@ -19,8 +10,18 @@ import {
   struct,
   text,
   union,
-} from '@quorate/core/model'
-import { sessionExpired } from '@quorate/core/model/output'
+} from '@quorate/protocol-api'
+import { sessionExpired } from '@quorate/protocol-api/contract/output'
+import {
+  type Answer,
+  calls,
+  decodeAnswer,
+  encodeAnswer,
+  encodeCall,
+  keptAside,
+  Refusal,
+  rangeRequest,
+} from '@quorate/state-machines/etcd'
 import { InFlightLimit } from '../client/in-flight-limit.ts'
 import {
   isFirstRequest,
@@ -31,7 +32,6 @@ import {
 } from '../client/sessions.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
-import { PooledEncoder } from '../runtime/pooled-encoder.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
 import { corruptFailure, type StoreGuard } from './comparison/store-guard.ts'
 import { type Attempt, LeaderRequests, requestTimeoutMs } from './leader-requests.ts'

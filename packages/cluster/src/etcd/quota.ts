@@ -9,7 +9,7 @@ import {
   encodeCall,
   refusal,
   refusals,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import type { Proposer } from './proposer.ts'
 
 export interface QuotaOptions {

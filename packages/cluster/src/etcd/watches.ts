@@ -7,7 +7,7 @@ import {
   rangeOf,
   refusals,
   type WatchCursor,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import {
   type WatchCreateRequest,
   type WatchResponse,

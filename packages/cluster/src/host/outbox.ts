@@ -1,4 +1,4 @@
-import type { LogPosition, NodeId, Outcome, RequestId } from '@quorate/core/model'
+import type { LogPosition, NodeId, Outcome, RequestId } from '@quorate/protocol-api'
 
 /** An outgoing message to a peer, a reply to a client, or something else that must wait for the disk. */
 export type OutboxItem =

@@ -1,4 +1,4 @@
-import type { Output } from '@quorate/core/model'
+import type { Output } from '@quorate/protocol-api'
 
 /** A block on a node's chain. */
 export interface BlockAtHeight {

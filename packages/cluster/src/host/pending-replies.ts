@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto'
-import { mixNumber, type Outcome, type RequestId } from '@quorate/core/model'
+import { mixNumber, type Outcome, type RequestId } from '@quorate/protocol-api'
 
 type Answer = (outcome: Outcome) => void
 

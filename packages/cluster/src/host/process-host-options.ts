@@ -5,7 +5,7 @@ import type {
   ParameterValues,
   Protocol,
   StateMachine,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
 import type { NodeKeys } from '../network/node-keys.ts'
 import type { Disk } from '../storage/disk.ts'
 import type { FileOwner } from '../storage/file-label.ts'

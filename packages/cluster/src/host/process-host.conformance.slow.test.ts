@@ -1,4 +1,4 @@
-import { hostConformance } from '@quorate/core/conformance/testing'
+import { hostConformance } from '@quorate/protocols/conformance/testing'
 import { describe, it } from 'vitest'
 import { clusterUnderTest } from '../testing/cluster-under-test.ts'
 

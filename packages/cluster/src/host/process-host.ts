@@ -1,5 +1,9 @@
 import { hash } from 'node:crypto'
-import { meetsTarget } from '@quorate/core/bitcoin-rules/difficulty'
+import { meetsTarget } from '@quorate/bitcoin-rules/difficulty'
+import type { Histogram } from '@quorate/platform/histogram'
+import { monotonicMicros } from '@quorate/platform/monotonic-clock'
+import { PooledEncoder } from '@quorate/platform/pooled-encoder'
+import { secureRandom } from '@quorate/platform/secure-random'
 import {
   type AnyNode,
   type Digest,
@@ -18,15 +22,11 @@ import {
   type SnapshotStore,
   type StateMachine,
   type Type,
-} from '@quorate/core/model'
-import { nodeName } from '@quorate/core/model/roles'
-import { rolesOfNodes } from '@quorate/core/system-model/role-assignment'
+} from '@quorate/protocol-api'
+import { nodeName } from '@quorate/protocol-api/contract/roles'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import { ProofOfWork } from '../mining/proof-of-work.ts'
 import type { NodeKeys } from '../network/node-keys.ts'
-import type { Histogram } from '../runtime/histogram.ts'
-import { monotonicMicros } from '../runtime/monotonic-clock.ts'
-import { PooledEncoder } from '../runtime/pooled-encoder.ts'
-import { secureRandom } from '../runtime/secure-random.ts'
 import { Disk } from '../storage/disk.ts'
 import type { FileOwner } from '../storage/file-label.ts'
 import { FinalStateFile } from '../storage/final-state-file.ts'

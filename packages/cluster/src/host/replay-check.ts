@@ -1,4 +1,4 @@
-import type { AnyNode } from '@quorate/core/model'
+import type { AnyNode } from '@quorate/protocol-api'
 import type { FinalState } from '../storage/final-state-file.ts'
 import type { OutputSummary } from './output-summary.ts'
 

@@ -1,4 +1,4 @@
-import type { AnyNode, Protocol } from '@quorate/core/model'
+import type { AnyNode, Protocol } from '@quorate/protocol-api'
 import type { BlockAtHeight } from './output-summary.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { monotonicMicros } from '@quorate/platform/monotonic-clock'
 import { expect, onTestFinished, test } from 'vitest'
-import { monotonicMicros } from '../runtime/monotonic-clock.ts'
 import { Timers } from './timers.ts'
 
 function startTimers() {

@@ -1,5 +1,5 @@
-import { type Micros, microsPerMillisecond } from '@quorate/core/model'
-import { monotonicMicros } from '../runtime/monotonic-clock.ts'
+import { monotonicMicros } from '@quorate/platform/monotonic-clock'
+import { type Micros, microsPerMillisecond } from '@quorate/protocol-api'
 
 interface Armed {
   /** When to fire. It may have changed since the wake-up was set. */

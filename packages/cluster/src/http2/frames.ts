@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { flags, frameTypes } from '@quorate/core/base/http2/frame-types'
+import { flags, frameTypes } from '@quorate/primitives/http2/frame-types'
 
 // The frames of HTTP/2 (RFC 9113, sections 4, 6 and 7).
 

@@ -1,5 +1,5 @@
-import { HeaderDecoder, HpackError } from '@quorate/core/base/http2/header-decoder'
-import type { HeaderField } from '@quorate/core/base/http2/hpack-tables'
+import { HeaderDecoder, HpackError } from '@quorate/primitives/http2/header-decoder'
+import type { HeaderField } from '@quorate/primitives/http2/hpack-tables'
 import type { Fields } from './exchange.ts'
 import { ConnectionError } from './frames.ts'
 

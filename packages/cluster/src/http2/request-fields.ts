@@ -1,4 +1,4 @@
-import type { HeaderField } from '@quorate/core/base/http2/hpack-tables'
+import type { HeaderField } from '@quorate/primitives/http2/hpack-tables'
 import type { Fields } from './exchange.ts'
 
 const forbiddenInValues = /[\0\r\n]/

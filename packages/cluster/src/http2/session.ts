@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { flags, frameTypes } from '@quorate/core/base/http2/frame-types'
+import { flags, frameTypes } from '@quorate/primitives/http2/frame-types'
 import { type AcceptExchange, type Http2Session, maxStreams } from './exchange.ts'
 import {
   ConnectionError,

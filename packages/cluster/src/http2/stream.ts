@@ -1,4 +1,4 @@
-import { flags, frameTypes } from '@quorate/core/base/http2/frame-types'
+import { flags, frameTypes } from '@quorate/primitives/http2/frame-types'
 import type { Exchange, ExchangeListener, Fields } from './exchange.ts'
 import { type FrameOutput, firstWindowBytes, maxPayloadBytes } from './frames.ts'
 import { encodeFields } from './hpack.ts'

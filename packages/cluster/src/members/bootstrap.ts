@@ -1,11 +1,11 @@
+import type { NodeId } from '@quorate/protocol-api'
 import {
   type InitialCluster,
   isEvicted,
   type MemberIdentity,
   type MemberTable,
   withDirectory,
-} from '@quorate/core/members/member-identity'
-import type { NodeId } from '@quorate/core/model'
+} from '@quorate/protocols/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
 import { Disk } from '../storage/disk.ts'

@@ -1,4 +1,4 @@
-import { EtcdStore } from '@quorate/core/machines/etcd'
+import { EtcdStore } from '@quorate/state-machines/etcd'
 import type { ProcessHost } from '../host/process-host.ts'
 
 /** Whether the node may have a client's data: in its store, or in entries that it has not applied yet. */

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs'
-import { DecodeError, encode } from '@quorate/core/model'
+import { DecodeError, encode } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { PeerAuthorizer } from '../network/handshake.ts'

@@ -1,22 +1,22 @@
 import { hash, randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { FirstElection } from '@quorate/core/members/first-election'
+import { decode, encode, type NodeId, nodeId, oneOf, union } from '@quorate/protocol-api'
+import { FirstElection } from '@quorate/protocols/members/first-election'
 import {
   type Eviction,
   KnownMembers,
   type KnownMembersEvents,
   type PeerStanding,
-} from '@quorate/core/members/known-members'
-import type { LogComparison } from '@quorate/core/members/log-comparison'
+} from '@quorate/protocols/members/known-members'
+import type { LogComparison } from '@quorate/protocols/members/log-comparison'
 import {
   directoryIdOf,
   InitialCluster,
   type MemberEntry,
   MemberIdentity,
   MemberTable,
-} from '@quorate/core/members/member-identity'
-import { decode, encode, type NodeId, nodeId, oneOf, union } from '@quorate/core/model'
-import { Raft } from '@quorate/core/protocols/raft/raft'
+} from '@quorate/protocols/members/member-identity'
+import { Raft } from '@quorate/protocols/raft/raft'
 import { clientTlsOf, type NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { addressText, urlOf } from '../network/address.ts'

@@ -1,9 +1,9 @@
 // A service manager restarts members that have lost their directories, with their old flags.
 import { cpSync, existsSync, rmSync } from 'node:fs'
-import { EtcdStore } from '@quorate/core/machines/etcd'
-import type { Protocol } from '@quorate/core/model'
-import { protocolNamed } from '@quorate/core/protocols'
-import type { Raft } from '@quorate/core/protocols/raft/raft'
+import type { Protocol } from '@quorate/protocol-api'
+import { protocolNamed } from '@quorate/protocols'
+import type { Raft } from '@quorate/protocols/raft/raft'
+import { EtcdStore } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
 import { type SeedOptions, seedDataDirectory } from '../node/seed-directory.ts'

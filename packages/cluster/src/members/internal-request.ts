@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto'
-import type { Outcome } from '@quorate/core/model'
+import type { Outcome } from '@quorate/protocol-api'
 import type { ProcessHost } from '../host/process-host.ts'
 
 /** Proposes a command on behalf of the node itself. Resolves to undefined if there is no reply in time. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { MemberIdentity } from '@quorate/core/members/member-identity'
-import { decode, encode } from '@quorate/core/model'
+import { decode, encode } from '@quorate/protocol-api'
+import { MemberIdentity } from '@quorate/protocols/members/member-identity'
 import type { JoinOptions, NodeOptions } from '../config/node-options.ts'
 import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { Address } from '../network/address.ts'

@@ -3,7 +3,7 @@
 
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { directoryIdOf, type MemberIdentity } from '@quorate/core/members/member-identity'
+import { directoryIdOf, type MemberIdentity } from '@quorate/protocols/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import { writeFileAtomically } from '../storage/atomic-file.ts'
 import { Disk } from '../storage/disk.ts'

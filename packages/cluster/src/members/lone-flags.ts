@@ -1,7 +1,7 @@
 // A node whose flags name only itself founds a cluster whenever its directory is empty. So no cluster of several may
 // have such a member. `quorate etcd` is exempt, because kubeadm grows a cluster in that way.
 
-import type { MemberIdentity } from '@quorate/core/members/member-identity'
+import type { MemberIdentity } from '@quorate/protocols/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import { NotAMemberError } from './member-identity.ts'
 import { activeEntries, type Change } from './member-table.ts'

@@ -1,9 +1,9 @@
 // A member is started from an old copy of its directory, such as a disk image.
 import { cpSync, existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { LogComparison } from '@quorate/core/members/log-comparison'
-import type { MemberIdentity } from '@quorate/core/members/member-identity'
-import type { Raft } from '@quorate/core/protocols/raft/raft'
+import { LogComparison } from '@quorate/protocols/members/log-comparison'
+import type { MemberIdentity } from '@quorate/protocols/members/member-identity'
+import type { Raft } from '@quorate/protocols/raft/raft'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
 import { type Address, parseAddress } from '../network/address.ts'

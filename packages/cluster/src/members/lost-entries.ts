@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Sessions } from '@quorate/core/machines/session'
+import { DecodeError, decode, encode, type NodeId } from '@quorate/protocol-api'
 import {
   type LogComparison,
   type LogComparisonParts,
   LogSummary,
   SummaryRequest,
-} from '@quorate/core/members/log-comparison'
-import { MultiPaxosLogComparison } from '@quorate/core/members/multi-paxos-log-comparison'
-import { RaftLogComparison } from '@quorate/core/members/raft-log-comparison'
-import { DecodeError, decode, encode, type NodeId } from '@quorate/core/model'
-import { MultiPaxos } from '@quorate/core/protocols/multi-paxos/multi-paxos'
-import { Raft } from '@quorate/core/protocols/raft/raft'
+} from '@quorate/protocols/members/log-comparison'
+import { MultiPaxosLogComparison } from '@quorate/protocols/members/multi-paxos-log-comparison'
+import { RaftLogComparison } from '@quorate/protocols/members/raft-log-comparison'
+import { MultiPaxos } from '@quorate/protocols/multi-paxos/multi-paxos'
+import { Raft } from '@quorate/protocols/raft/raft'
+import { Sessions } from '@quorate/state-machines/session'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { PeerCallError, type PeerCalls } from '../network/peer-calls.ts'

@@ -1,8 +1,12 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { directoryIdOf, MemberIdentity, withDirectory } from '@quorate/core/members/member-identity'
-import { decode, encode } from '@quorate/core/model'
+import { decode, encode } from '@quorate/protocol-api'
+import {
+  directoryIdOf,
+  MemberIdentity,
+  withDirectory,
+} from '@quorate/protocols/members/member-identity'
 import { writeFileAtomicallyNow } from '../storage/atomic-file.ts'
 import { readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
 import { type FileOwner, fromOtherDirectory } from '../storage/file-label.ts'

@@ -2,12 +2,12 @@
 // address in the member table is looked for at the other addresses that this node knows. That needs no quorum, so all
 // members can move at once.
 
+import { DecodeError, decode, type NodeId } from '@quorate/protocol-api'
 import {
   directoryIdOf,
   type MemberEntry,
   MemberIdentity,
-} from '@quorate/core/members/member-identity'
-import { DecodeError, decode, type NodeId } from '@quorate/core/model'
+} from '@quorate/protocols/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText, parseAddress } from '../network/address.ts'
 import type { Transport } from '../network/transport.ts'

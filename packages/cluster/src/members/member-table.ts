@@ -1,9 +1,9 @@
+import { type Infer, type NodeId, nodeId, oneOf, option, text, union } from '@quorate/protocol-api'
 import type {
   MemberEntry,
   MemberIdentity,
   MemberTable,
-} from '@quorate/core/members/member-identity'
-import { type Infer, type NodeId, nodeId, oneOf, option, text, union } from '@quorate/core/model'
+} from '@quorate/protocols/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, parseAddress } from '../network/address.ts'
 import { MembershipError } from './membership.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { PeerRefusal, type RefusalKind } from '../network/peer-refusal.ts'
 
 /** One member of a cluster. */

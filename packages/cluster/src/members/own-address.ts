@@ -2,9 +2,9 @@
 // another address, the node has either moved, or runs on a copy of the member's directory.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { MemberIdentity } from '@quorate/core/members/member-identity'
-import { RedialBackoff } from '@quorate/core/members/redial-backoff'
-import { DecodeError, decode, encode, type NodeId, text } from '@quorate/core/model'
+import { DecodeError, decode, encode, type NodeId, text } from '@quorate/protocol-api'
+import type { MemberIdentity } from '@quorate/protocols/members/member-identity'
+import { RedialBackoff } from '@quorate/protocols/members/redial-backoff'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
 import { PeerCallError } from '../network/peer-calls.ts'

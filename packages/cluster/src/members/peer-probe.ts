@@ -1,5 +1,5 @@
-import { MemberIdentity } from '@quorate/core/members/member-identity'
-import { DecodeError, decode } from '@quorate/core/model'
+import { DecodeError, decode } from '@quorate/protocol-api'
+import { MemberIdentity } from '@quorate/protocols/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { Address } from '../network/address.ts'
 import { handshakeTimeoutMs, helloOf, probeTimeoutMs } from '../network/handshake.ts'

@@ -1,9 +1,9 @@
 // A member is started from an old copy of its directory, and a peer has met a later run of that member.
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtcdStore } from '@quorate/core/machines/etcd'
-import type { Protocol } from '@quorate/core/model'
-import { protocolNamed } from '@quorate/core/protocols'
+import type { Protocol } from '@quorate/protocol-api'
+import { protocolNamed } from '@quorate/protocols'
+import { EtcdStore } from '@quorate/state-machines/etcd'
 import { describe, expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
 import { seedDataDirectory } from '../node/seed-directory.ts'

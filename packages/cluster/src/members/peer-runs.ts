@@ -1,6 +1,6 @@
-import type { MemberIdentity } from '@quorate/core/members/member-identity'
-import type { StartState } from '@quorate/core/members/unanimous-start'
-import { bool, type Infer, list, type NodeId, struct } from '@quorate/core/model'
+import { bool, type Infer, list, type NodeId, struct } from '@quorate/protocol-api'
+import type { MemberIdentity } from '@quorate/protocols/members/member-identity'
+import type { StartState } from '@quorate/protocols/members/unanimous-start'
 import { lacksRun, lastRunOf, Run, RunHistory, withAccepted } from './run-history.ts'
 import type { Runs } from './runs-file.ts'
 

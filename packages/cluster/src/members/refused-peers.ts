@@ -1,9 +1,9 @@
+import type { NodeId } from '@quorate/protocol-api'
 import {
   directoryIdOf,
   InitialCluster,
   type MemberIdentity,
-} from '@quorate/core/members/member-identity'
-import type { NodeId } from '@quorate/core/model'
+} from '@quorate/protocols/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { hasClientData } from './client-data.ts'

@@ -3,7 +3,7 @@
 // count as soon as it starts.
 
 import { randomInt } from 'node:crypto'
-import { type Infer, list, natural, struct } from '@quorate/core/model'
+import { type Infer, list, natural, struct } from '@quorate/protocol-api'
 
 export const RunHistory = struct({
   /** Random. A directory that has lost its history begins another one, which cannot be compared with the first. */

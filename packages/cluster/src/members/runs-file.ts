@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { directoryIdOf, type MemberIdentity } from '@quorate/core/members/member-identity'
-import { StartState } from '@quorate/core/members/unanimous-start'
-import { decode, encode, type Infer, list, map, nodeId, struct, text } from '@quorate/core/model'
+import { decode, encode, type Infer, list, map, nodeId, struct, text } from '@quorate/protocol-api'
+import { directoryIdOf, type MemberIdentity } from '@quorate/protocols/members/member-identity'
+import { StartState } from '@quorate/protocols/members/unanimous-start'
 import type { NodeOptions } from '../config/node-options.ts'
 import { writeFileAtomicallyNow } from '../storage/atomic-file.ts'
 import { isMediaError, readChecksummed, withChecksum } from '../storage/checksummed-file.ts'

@@ -2,8 +2,8 @@
 // may be about to join it, or they may be the real cluster, beside which it must not serve. So it probes them.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { InitialCluster, type MemberIdentity } from '@quorate/core/members/member-identity'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
+import { InitialCluster, type MemberIdentity } from '@quorate/protocols/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import { type Address, addressText } from '../network/address.ts'
 import { probeTimeoutMs } from '../network/handshake.ts'

@@ -6,8 +6,8 @@ import {
   type NodeId,
   natural,
   nodeId,
-} from '@quorate/core/model'
-import type { Raft } from '@quorate/core/protocols/raft/raft'
+} from '@quorate/protocol-api'
+import type { Raft } from '@quorate/protocols/raft/raft'
 import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 

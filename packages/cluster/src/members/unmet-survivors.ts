@@ -2,10 +2,10 @@
 // survivor refuses it for dialling the wrong number, before the handshake can show that it has lost its data.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { KnownMembers } from '@quorate/core/members/known-members'
-import { directoryIdOf, type MemberIdentity } from '@quorate/core/members/member-identity'
-import { RedialBackoff } from '@quorate/core/members/redial-backoff'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
+import type { KnownMembers } from '@quorate/protocols/members/known-members'
+import { directoryIdOf, type MemberIdentity } from '@quorate/protocols/members/member-identity'
+import { RedialBackoff } from '@quorate/protocols/members/redial-backoff'
 import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Transport } from '../network/transport.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Transport } from '../network/transport.ts'
 
 const checkMs = 1_000

@@ -1,5 +1,5 @@
-import type { KnownMembers } from '@quorate/core/members/known-members'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
+import type { KnownMembers } from '@quorate/protocols/members/known-members'
 
 const checkMs = 1_000
 /** Members that are started together come up within this time. */

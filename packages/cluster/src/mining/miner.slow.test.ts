@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import { meetsTarget, targetText } from '@quorate/core/bitcoin-rules/difficulty'
-import { fromHex } from '@quorate/core/model'
+import { meetsTarget, targetText } from '@quorate/bitcoin-rules/difficulty'
+import { fromHex } from '@quorate/protocol-api'
 import { expect, onTestFinished, test } from 'vitest'
 import { Miner } from './miner.ts'
 import { meets } from './target.ts'

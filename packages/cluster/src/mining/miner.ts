@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
-import { equalBytes } from '@quorate/core/model'
-import { siblingModule } from '../runtime/sibling-module.ts'
+import { siblingModule } from '@quorate/platform/sibling-module'
+import { equalBytes } from '@quorate/protocol-api'
 import type { MinerCommand, MinerResult } from './miner-worker.ts'
 import type { Target } from './target.ts'
 

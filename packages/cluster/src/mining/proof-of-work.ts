@@ -1,5 +1,5 @@
-import { targetText } from '@quorate/core/bitcoin-rules'
-import { fromHex } from '@quorate/core/model'
+import { targetText } from '@quorate/bitcoin-rules'
+import { fromHex } from '@quorate/protocol-api'
 import { Miner } from './miner.ts'
 
 export interface ProofOfWorkOptions {

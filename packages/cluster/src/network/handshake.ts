@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto'
-import type { PeerStanding } from '@quorate/core/members/known-members'
 import {
   bytes,
   decode,
@@ -11,7 +10,8 @@ import {
   struct,
   text,
   union,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
+import type { PeerStanding } from '@quorate/protocols/members/known-members'
 import { encodeIntroduction, type Introduction } from './introduction.ts'
 import type { NodeKeys } from './node-keys.ts'
 import { PeerRefusal, refusalKindNamed } from './peer-refusal.ts'

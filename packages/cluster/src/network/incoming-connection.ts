@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { FrameDecoder } from './frame-decoder.ts'
 import { writeFrame } from './frame-writer.ts'
 import {

@@ -7,7 +7,7 @@ import {
   natural,
   option,
   struct,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
 
 /** What a node says about itself in the handshake. */
 const Introduction = struct({

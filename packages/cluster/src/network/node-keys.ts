@@ -9,8 +9,8 @@ import {
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import type { NodeId, Signature } from '@quorate/core/model'
-import { writeAndRename } from '../runtime/write-and-rename.ts'
+import { writeAndRename } from '@quorate/platform/write-and-rename'
+import type { NodeId, Signature } from '@quorate/protocol-api'
 import { tempSuffix } from '../storage/atomic-file.ts'
 
 /** A file with keys cannot be used. The message names the file and what it must contain. */

@@ -1,3 +1,4 @@
+import { PooledEncoder } from '@quorate/platform/pooled-encoder'
 import {
   bytes,
   decode,
@@ -7,8 +8,7 @@ import {
   text,
   union,
   type Writer,
-} from '@quorate/core/model'
-import { PooledEncoder } from '../runtime/pooled-encoder.ts'
+} from '@quorate/protocol-api'
 
 const Envelope = union({
   request: { call: natural, method: text, body: bytes },

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Address } from './address.ts'
 import { addressText, connectionOptions, listenOptionsOf } from './address.ts'
 import {

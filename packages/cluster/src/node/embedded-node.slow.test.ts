@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { freePorts } from '@quorate/platform/free-ports'
 import { expect, test } from 'vitest'
-import { freePorts } from '../runtime/free-ports.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 
 const urlOf = (path: string) => new URL(path, import.meta.url).href

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
-import type { MemberIdentity } from '@quorate/core/members/member-identity'
+import type { MemberIdentity } from '@quorate/protocols/members/member-identity'
 import { type JoinOptions, type NodeOptions, NodeOptionsError } from '../config/node-options.ts'
 import { hasNeverConnected } from '../members/bootstrap.ts'
 import { isSeeded, memberPath, readIdentity, readJoining } from '../members/member-identity.ts'

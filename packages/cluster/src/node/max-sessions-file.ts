@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { decode, encode, natural } from '@quorate/core/model'
+import { decode, encode, natural } from '@quorate/protocol-api'
 import type { NodeOptions } from '../config/node-options.ts'
 import { NotAMemberError } from '../members/member-identity.ts'
 import { writeFileAtomicallyNow } from '../storage/atomic-file.ts'

@@ -1,5 +1,5 @@
-import { decode, encode, list, type NodeId, natural, text } from '@quorate/core/model'
-import { catalogue } from '@quorate/core/protocols'
+import { decode, encode, list, type NodeId, natural, text } from '@quorate/protocol-api'
+import { catalogue } from '@quorate/protocols'
 import type { NodeOptions } from '../config/node-options.ts'
 import { maxSessionsRefusal } from '../network/handshake.ts'
 import type { Transport, TransportEvent } from '../network/transport.ts'

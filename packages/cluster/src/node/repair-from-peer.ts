@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { MemberIdentity } from '@quorate/core/members/member-identity'
+import type { MemberIdentity } from '@quorate/protocols/members/member-identity'
 import type { NodeOptions } from '../config/node-options.ts'
 import { isUnlisted, requestJoin } from '../members/join.ts'
 import { becomeMember, memberFilesIn } from '../members/joined-directory.ts'

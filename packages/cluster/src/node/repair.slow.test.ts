@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { StoredLog } from '@quorate/core/model'
+import type { StoredLog } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'
 import { SalvagedNode } from '../recovery/salvaged-node.ts'

@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { Sessions } from '@quorate/core/machines'
-import type { MemberIdentity } from '@quorate/core/members/member-identity'
 import {
   encode,
   type NodeId,
   type Protocol,
   type SnapshotHandle,
   type Type,
-} from '@quorate/core/model'
-import { protocolNamed } from '@quorate/core/protocols'
+} from '@quorate/protocol-api'
+import { protocolNamed } from '@quorate/protocols'
+import type { MemberIdentity } from '@quorate/protocols/members/member-identity'
+import { Sessions } from '@quorate/state-machines'
 import { initialTable } from '../members/bootstrap.ts'
 import {
   fileOwnerOf,

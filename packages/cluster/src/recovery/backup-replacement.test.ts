@@ -1,6 +1,6 @@
 import { chmodSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { EtcdStore } from '@quorate/core/machines/etcd'
+import { EtcdStore } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { type BackupInfo, backupFile } from '../storage/backup-file.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'

@@ -1,4 +1,4 @@
-import type { AnyNode, StoredLog } from '@quorate/core/model'
+import type { AnyNode, StoredLog } from '@quorate/protocol-api'
 import type { LogRules } from './log-rules.ts'
 
 /**

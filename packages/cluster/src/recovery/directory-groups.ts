@@ -2,7 +2,7 @@ import {
   directoryIdOf,
   InitialCluster,
   type MemberIdentity,
-} from '@quorate/core/members/member-identity'
+} from '@quorate/protocols/members/member-identity'
 import type { SalvagedNode } from './salvaged-node.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { MemberIdentity } from '@quorate/core/members/member-identity'
+import type { MemberIdentity } from '@quorate/protocols/members/member-identity'
 import { fileOwnerOf, memberPath, readIdentityFile } from '../members/member-identity.ts'
 import { type FileOwner, fromOtherDirectory, readableLabel } from '../storage/file-label.ts'
 import { DataLossError, LogDamageError } from '../storage/log-format.ts'

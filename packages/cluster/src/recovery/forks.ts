@@ -1,4 +1,4 @@
-import { lacksRequests } from '@quorate/core/machines/lost-sessions'
+import { lacksRequests } from '@quorate/state-machines/lost-sessions'
 import { isLastCopy } from '../members/last-copy.ts'
 import type { EntryId } from '../storage/file-label.ts'
 import type { DirectoryContents } from './directory-contents.ts'

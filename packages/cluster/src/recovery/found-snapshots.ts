@@ -1,5 +1,5 @@
-import { type Session, Sessions } from '@quorate/core/machines'
-import { decode } from '@quorate/core/model'
+import { decode } from '@quorate/protocol-api'
+import { type Session, Sessions } from '@quorate/state-machines'
 import {
   contentOffset,
   hasValidChecksum,

@@ -1,4 +1,4 @@
-import type { AnyNode, SnapshotHandle, StoredLog } from '@quorate/core/model'
+import type { AnyNode, SnapshotHandle, StoredLog } from '@quorate/protocol-api'
 import type { EntryId } from '../storage/file-label.ts'
 
 /** An entry that some record or checkpoint holds. It may never have been committed. */

@@ -1,5 +1,5 @@
-import type { MultiPaxos, MultiPaxosRecord } from '@quorate/core/protocols/multi-paxos/multi-paxos'
-import type { Snapshot } from '@quorate/core/protocols/multi-paxos/snapshots'
+import type { MultiPaxos, MultiPaxosRecord } from '@quorate/protocols/multi-paxos/multi-paxos'
+import type { Snapshot } from '@quorate/protocols/multi-paxos/snapshots'
 import {
   entriesAfter,
   type FoundEntry,

@@ -1,5 +1,5 @@
-import { EtcdStore } from '@quorate/core/machines/etcd'
-import { joinPieces } from '@quorate/core/machines/pieces'
+import { EtcdStore } from '@quorate/state-machines/etcd'
+import { joinPieces } from '@quorate/state-machines/pieces'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { raiseRevision } from './new-revision.ts'
 

@@ -1,6 +1,6 @@
-import { formatInteger } from '@quorate/core/base/quantity'
-import { withBumpedRevision } from '@quorate/core/machines/etcd'
-import { revisionOfSnapshot } from '@quorate/core/machines/etcd/snapshot'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { withBumpedRevision } from '@quorate/state-machines/etcd'
+import { revisionOfSnapshot } from '@quorate/state-machines/etcd/snapshot'
 import { BadRequestError } from '../client/client-errors.ts'
 
 /** A larger bump would leave too few revisions below 2^53. */

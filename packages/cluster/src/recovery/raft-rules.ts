@@ -1,5 +1,5 @@
-import type { Raft } from '@quorate/core/protocols/raft/raft'
-import type { Entry, RaftRecord, Snapshot } from '@quorate/core/protocols/raft/raft.messages'
+import type { Raft } from '@quorate/protocols/raft/raft'
+import type { Entry, RaftRecord, Snapshot } from '@quorate/protocols/raft/raft.messages'
 import { entriesAfter, type FoundEntry, type LogRules, type NamedSnapshot } from './log-rules.ts'
 
 /** The end of a possible log. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { joinPieces } from '@quorate/core/machines/pieces'
-import type { LogPosition } from '@quorate/core/model'
+import type { LogPosition } from '@quorate/protocol-api'
+import { joinPieces } from '@quorate/state-machines/pieces'
 import { isMediaError, readChecksummed } from '../storage/checksummed-file.ts'
 import { Disk } from '../storage/disk.ts'
 import {

@@ -1,5 +1,5 @@
-import { formatInteger } from '@quorate/core/base/quantity'
-import type { EtcdStore } from '@quorate/core/machines/etcd'
+import { formatInteger } from '@quorate/primitives/quantity'
+import type { EtcdStore } from '@quorate/state-machines/etcd'
 import { hasState } from '../etcd/comparison/keys-hash.ts'
 import { type FinalState, finalStatePath, readFinalState } from '../storage/final-state-file.ts'
 import { LogDamageError } from '../storage/log-format.ts'

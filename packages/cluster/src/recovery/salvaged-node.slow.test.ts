@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { EtcdStore } from '@quorate/core/machines/etcd'
+import { EtcdStore } from '@quorate/state-machines/etcd'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Disk } from '../storage/disk.ts'
 import { LocalNodes } from '../testing/local-nodes.ts'

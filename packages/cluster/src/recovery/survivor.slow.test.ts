@@ -1,5 +1,5 @@
 import { cpSync, rmSync } from 'node:fs'
-import { EtcdStore } from '@quorate/core/machines/etcd'
+import { EtcdStore } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { memberPath } from '../members/member-identity.ts'
 import { markAsOldCopy } from '../members/old-copy.ts'

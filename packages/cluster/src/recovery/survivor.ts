@@ -1,4 +1,4 @@
-import type { EtcdStore } from '@quorate/core/machines/etcd'
+import type { EtcdStore } from '@quorate/state-machines/etcd'
 import { haveMembersChanged } from '../members/member-table.ts'
 import { LogDamageError } from '../storage/log-format.ts'
 import {

@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { BadRequestError } from '../client/client-errors.ts'
 import type { InitialFields } from '../storage/backup-file.ts'
 import { reasonToRejectState, shapeWarnings } from './machine/state-shape.ts'

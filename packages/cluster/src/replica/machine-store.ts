@@ -1,7 +1,7 @@
-import { EtcdStore, encodeAnswer } from '@quorate/core/machines/etcd'
-import { readingSnapshot, type StoreState } from '@quorate/core/machines/etcd/snapshot'
-import { PieceReader } from '@quorate/core/machines/pieces'
-import { bytes, decode, encode } from '@quorate/core/model'
+import { bytes, decode, encode } from '@quorate/protocol-api'
+import { EtcdStore, encodeAnswer } from '@quorate/state-machines/etcd'
+import { readingSnapshot, type StoreState } from '@quorate/state-machines/etcd/snapshot'
+import { PieceReader } from '@quorate/state-machines/pieces'
 import type { SnapshotTiming } from '../storage/snapshot-files.ts'
 import { DeferredEntries } from './machine/deferred-entries.ts'
 import {

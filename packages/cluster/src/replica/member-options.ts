@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { keptRevisions } from '@quorate/core/machines/etcd'
+import { keptRevisions } from '@quorate/state-machines/etcd'
 import { BadRequestError } from '../client/client-errors.ts'
 import { parseEndpoints } from '../client/endpoint-address.ts'
 import { wholeNumber } from '../client/entries.ts'

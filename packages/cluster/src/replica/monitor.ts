@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { idText } from '../client/entries.ts'
 import { cannotReach, graceMs } from '../members/unreachable-peers.ts'
 import { allHaveMet } from '../members/waiting-warning.ts'

@@ -1,5 +1,5 @@
+import { freePorts } from '@quorate/platform/free-ports'
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest'
-import { freePorts } from '../runtime/free-ports.ts'
 import { pollOptions, take } from '../testing/library-clients.ts'
 import { quickRaft } from '../testing/start-cluster.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
+import { freePorts } from '@quorate/platform/free-ports'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ClusterNode } from '../node/cluster-node.ts'
-import { freePorts } from '../runtime/free-ports.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { createReplica } from './create-replica.ts'
 import { MachineFile } from './machine/machine-file.ts'

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { inSlices } from '@quorate/platform/time-slices'
 import { readBackupFileHead } from '../recovery/backup-replacement.ts'
-import { inSlices } from '../runtime/time-slices.ts'
 import { tempSuffix, writeFileAtomically } from '../storage/atomic-file.ts'
 import { backupFile, type InitialFields } from '../storage/backup-file.ts'
 import { Disk } from '../storage/disk.ts'

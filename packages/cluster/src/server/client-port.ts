@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type Server, type Socket } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import type { Protocol } from '@quorate/core/model'
+import type { Protocol } from '@quorate/protocol-api'
 import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { EtcdService } from '../etcd/etcd-service.ts'
 import { connectionOptions, type Listener, listenOptionsOf } from '../network/address.ts'

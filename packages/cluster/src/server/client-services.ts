@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8'
-import { EtcdStore } from '@quorate/core/machines/etcd'
-import type { NodeId, Output } from '@quorate/core/model'
+import type { NodeId, Output } from '@quorate/protocol-api'
+import { EtcdStore } from '@quorate/state-machines/etcd'
 import { clientTlsOf, type NodeOptions } from '../config/node-options.ts'
 import { AttributePublisher } from '../etcd/attribute-publisher.ts'
 import { markCorrupt } from '../etcd/comparison/corrupt-file.ts'

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
+import { descriptorLimit } from '@quorate/platform/descriptor-limit'
 import { defaultClientLimits } from '../config/client-flags.ts'
-import { descriptorLimit } from '../runtime/descriptor-limit.ts'
 import { errorPhrases } from '../wire/call-error-kind.ts'
 
 /** Beyond the limit, this many connections are kept briefly, to answer a probe or to say why they are refused. */

@@ -1,6 +1,6 @@
-import type { Encoded } from '@quorate/core/machines/etcd'
+import { freeBuffer } from '@quorate/platform/free-buffer'
+import type { Encoded } from '@quorate/state-machines/etcd'
 import type { Exchange, ExchangeListener, Fields } from '../http2/exchange.ts'
-import { freeBuffer } from '../runtime/free-buffer.ts'
 import {
   CallError,
   type Caller,

@@ -1,4 +1,4 @@
-import { encode } from '@quorate/core/model'
+import { encode } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { writeFrame } from '../network/frame-writer.ts'

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { decode } from '@quorate/core/model'
+import { decode } from '@quorate/protocol-api'
 import { FrameDecoder } from '../network/frame-decoder.ts'
 import { callOnce } from '../wire/call-once.ts'
 import { FrameBatch } from '../wire/frame-batch.ts'

@@ -1,4 +1,4 @@
-import { EtcdStore } from '@quorate/core/machines/etcd'
+import { EtcdStore } from '@quorate/state-machines/etcd'
 import { logMetrics, storeMetrics } from '../etcd/metrics.ts'
 import { counter, gauge } from '../etcd/prometheus-text.ts'
 import type { ProcessHost } from '../host/process-host.ts'

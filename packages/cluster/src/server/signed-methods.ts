@@ -1,4 +1,3 @@
-import type { EtcdStore } from '@quorate/core/machines/etcd'
 import {
   clientSigner,
   decode,
@@ -8,8 +7,9 @@ import {
   type Protocol,
   type RequestId,
   signedRequest,
-} from '@quorate/core/model'
-import { sessionExpired } from '@quorate/core/model/output'
+} from '@quorate/protocol-api'
+import { sessionExpired } from '@quorate/protocol-api/contract/output'
+import type { EtcdStore } from '@quorate/state-machines/etcd'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
 import { headerOnly, statusResponse } from '../wire/etcd-api.ts'

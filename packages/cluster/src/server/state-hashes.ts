@@ -1,4 +1,4 @@
-import { chainStateOf } from '@quorate/core/model/chain-state'
+import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { BlockState } from '../wire/chain-status.ts'
 

@@ -1,4 +1,4 @@
-import type { ChainStateAccess, StateAtBlock } from '@quorate/core/model/chain-state'
+import type { ChainStateAccess, StateAtBlock } from '@quorate/protocol-api/contract/chain-state'
 import type { ProcessHost } from '../host/process-host.ts'
 import { CallError, codes } from '../wire/method.ts'
 import { readStateRequest, readStateResponse } from '../wire/state-messages.ts'

@@ -1,5 +1,5 @@
-import { message } from '@quorate/core/machines/etcd'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
+import { message } from '@quorate/state-machines/etcd'
 import { ownPeerUrl } from '../etcd/methods/cluster.ts'
 import type { Membership } from '../members/membership.ts'
 import { empty, memberListResponse, methods } from '../wire/etcd-api.ts'

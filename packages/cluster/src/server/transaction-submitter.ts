@@ -1,7 +1,11 @@
 import { randomInt } from 'node:crypto'
-import type { Awaited, Outcome, RequestId } from '@quorate/core/model'
-import { chainStateOf, isOversizeRefusal, refusalReasonOf } from '@quorate/core/model/chain-state'
-import { serversOf } from '@quorate/core/system-model/role-assignment'
+import type { Awaited, Outcome, RequestId } from '@quorate/protocol-api'
+import {
+  chainStateOf,
+  isOversizeRefusal,
+  refusalReasonOf,
+} from '@quorate/protocol-api/contract/chain-state'
+import { serversOf } from '@quorate/protocol-api/system-model/role-assignment'
 import { openNetworkHint } from '../config/open-network-hint.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import { errorPhrases } from '../wire/call-error-kind.ts'

@@ -1,10 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { writeAndRename } from '@quorate/cluster/runtime/write-and-rename'
-import { firstLine, plainReason } from '@quorate/core/base/error-text'
-import { wholeNumberIn } from '@quorate/core/settings'
-import { readText } from '../input/text-file.ts'
-import { UsageError, withUsageErrors } from '../usage-error.ts'
+import { writeAndRename } from '@quorate/platform/write-and-rename'
+import { firstLine, plainReason } from '@quorate/primitives/error-text'
+import { readText } from '@quorate/runner/input/text-file'
+import { wholeNumberIn } from '@quorate/runner/settings'
+import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 
 /** The settings that `quorate up` saves, so that a cluster restarts the same way and clients can find it. */
 export interface ClusterSettings {

@@ -1,12 +1,12 @@
 import { Console } from 'node:console'
 import { createHash } from 'node:crypto'
 import { realpathSync } from 'node:fs'
-import { type Variant, variantNamed } from '@quorate/core/protocols'
-import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
-import { jobCode } from '../job-code.ts'
-import { watchProcess } from '../process/watchdog/watchdog.ts'
-import { oneLine, UsageError, withUsageErrors } from '../usage-error.ts'
-import { exportsOf, loadProtocols } from '../user-files/user-protocol.ts'
+import { type Variant, variantNamed } from '@quorate/protocols'
+import { protocolFile, registerProtocolFile } from '@quorate/protocols/user-protocols'
+import { jobCode } from '@quorate/runner/job-code'
+import { watchProcess } from '@quorate/runner/process/watchdog/watchdog'
+import { oneLine, UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { exportsOf, loadProtocols } from '@quorate/runner/user-files/user-protocol'
 
 /** What another process needs to load the same code. */
 export interface ProtocolReference {

@@ -1,4 +1,4 @@
-import type { BlockState } from '@quorate/cluster/wire/chain-status'
+import type { BlockState } from '../wire/chain-status.ts'
 
 /** The hashes that one node has reported. */
 export interface NodeStates<Name> {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { plainReason } from '@quorate/core/base/error-text'
-import { UsageError } from '../usage-error.ts'
+import { plainReason } from '@quorate/primitives/error-text'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /**
  * Makes a folder unless it exists, and returns the names in it.

@@ -1,4 +1,4 @@
-import type { Protocol } from '@quorate/core/model'
+import type { Protocol } from '@quorate/protocol-api'
 
 /** The size of a node's session table: the last `maxSessions=N` among its arguments, or else the protocol's default. */
 export function maxSessionsOf(

@@ -1,6 +1,6 @@
 // The entry point of a local node whose protocol is in a user's file, or whose links pass through proxies. The
 // last word is its `WorkerSettings`.
-import { runNode } from '@quorate/cluster/run-node'
+import { runNode } from '../node/run-node.ts'
 import { loadReferenced } from './cluster-protocol.ts'
 import type { WorkerSettings } from './node-program.ts'
 

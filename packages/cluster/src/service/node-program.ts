@@ -1,6 +1,6 @@
 import { extname } from 'node:path'
-import type { SupervisorOptions } from '@quorate/cluster'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
+import type { SupervisorOptions } from '../index.ts'
 import type { ClusterProtocol, ProtocolReference } from './cluster-protocol.ts'
 
 /** What a node's process needs besides the flags of `quorate node`. */

@@ -1,20 +1,20 @@
 import { readSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
-import { readBackupFile } from '@quorate/cluster/recovery/backup-files'
-import { BackupFormatError, isBackup } from '@quorate/cluster/storage/backup-file'
-import { shellWord } from '@quorate/core/experiments'
-import { withBumpedRevision } from '@quorate/core/machines/etcd'
-import type { Alarm } from '@quorate/core/machines/etcd/alarms'
-import { SnapshotSummary } from '@quorate/core/machines/etcd/snapshot-summary'
+import { unreadableFile } from '@quorate/runner/input/text-file'
+import type { Job } from '@quorate/runner/job'
+import { UsageError } from '@quorate/runner/usage-error'
+import { shellWord } from '@quorate/simulator/experiments'
+import { withBumpedRevision } from '@quorate/state-machines/etcd'
+import type { Alarm } from '@quorate/state-machines/etcd/alarms'
+import { SnapshotSummary } from '@quorate/state-machines/etcd/snapshot-summary'
 import { type FileBytes, isBoltFile } from '../etcd-snapshot/bolt-file.ts'
 import {
   type EtcdImport,
   type ImportOptions,
   importEtcdSnapshot,
 } from '../etcd-snapshot/import-snapshot.ts'
-import { unreadableFile } from '../input/text-file.ts'
-import type { Job } from '../job.ts'
-import { UsageError } from '../usage-error.ts'
+import { readBackupFile } from '../recovery/backup-files.ts'
+import { BackupFormatError, isBackup } from '../storage/backup-file.ts'
 
 /** What a new cluster is restored from. */
 export interface RestoreSource {

@@ -1,13 +1,13 @@
-import { Experiment, planOf } from '@quorate/core/experiments'
 import {
   type Host,
   microsPerSecond,
   type ParameterValues,
   type Protocol,
-} from '@quorate/core/model'
-import { channelFaultsOf } from '@quorate/core/model/channels'
-import { blockIntervalOf } from '@quorate/core/system-model/block-interval'
-import { hasNodesThat } from '@quorate/core/system-model/node-faults'
+} from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { blockIntervalOf } from '@quorate/protocol-api/system-model/block-interval'
+import { hasNodesThat } from '@quorate/protocol-api/system-model/node-faults'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
 
 /** Why a protocol cannot run as processes, as the rest of a sentence; undefined if it can. */
 export function unmetNeed(

@@ -1,6 +1,6 @@
-import { revisionOfSnapshot } from '@quorate/core/machines/etcd/snapshot'
-import { SnapshotSummary } from '@quorate/core/machines/etcd/snapshot-summary'
-import { Reader } from '@quorate/core/model'
+import { Reader } from '@quorate/protocol-api'
+import { revisionOfSnapshot } from '@quorate/state-machines/etcd/snapshot'
+import { SnapshotSummary } from '@quorate/state-machines/etcd/snapshot-summary'
 import { type BackupInfo, readBackupHeader } from './backup-file.ts'
 
 /** What the first chunks of a backup say about how recent it is. */

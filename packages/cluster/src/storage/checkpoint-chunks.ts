@@ -4,7 +4,7 @@ import {
   type FieldOperations,
   type Type,
   Writer,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
 
 const pieceBytes = 64 << 10
 

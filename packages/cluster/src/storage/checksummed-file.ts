@@ -1,6 +1,6 @@
 import { closeSync, createReadStream, existsSync, openSync, readSync, statSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
-import { PieceReader, withoutPauses } from '@quorate/core/machines/pieces'
+import { PieceReader, withoutPauses } from '@quorate/state-machines/pieces'
 import { DataLossError, LogDamageError } from './log-format.ts'
 
 // The format of write-once files: `QUORATE`, a version byte, the content, and the CRC-32 of all that (4

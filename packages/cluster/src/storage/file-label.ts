@@ -1,7 +1,5 @@
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { EntryId } from '@quorate/core/members/entry-id'
-import { InitialCluster } from '@quorate/core/members/member-identity'
 import {
   decode,
   encode,
@@ -11,7 +9,9 @@ import {
   option,
   struct,
   text,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
+import { EntryId } from '@quorate/protocols/members/entry-id'
+import { InitialCluster } from '@quorate/protocols/members/member-identity'
 import {
   checksumBytes,
   checksummedBlock,

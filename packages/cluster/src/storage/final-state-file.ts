@@ -1,7 +1,7 @@
 import { closeSync, existsSync, fdatasync, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { decode, encode, type Infer, natural, struct, text } from '@quorate/core/model'
+import { decode, encode, type Infer, natural, struct, text } from '@quorate/protocol-api'
 import { writeFileAtomicallyNow } from './atomic-file.ts'
 import { checksummedBlock, contentOfBlock, isMediaError, readPart } from './checksummed-file.ts'
 

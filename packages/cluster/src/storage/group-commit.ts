@@ -1,5 +1,5 @@
-import type { LogPosition } from '@quorate/core/model'
-import { Histogram } from '../runtime/histogram.ts'
+import { Histogram } from '@quorate/platform/histogram'
+import type { LogPosition } from '@quorate/protocol-api'
 
 export interface CommitEvents {
   /** Called when every record up to `position` has reached the disk; never from inside `append`. */

@@ -1,5 +1,5 @@
-import { joinPieces } from '@quorate/core/machines/pieces'
-import type { LogPosition } from '@quorate/core/model'
+import type { LogPosition } from '@quorate/protocol-api'
+import { joinPieces } from '@quorate/state-machines/pieces'
 import { writeFileAtomically } from './atomic-file.ts'
 import { readChecksummed, withChecksum } from './checksummed-file.ts'
 import { Disk } from './disk.ts'

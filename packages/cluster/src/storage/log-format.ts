@@ -9,7 +9,7 @@ import {
   option,
   struct,
   text,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
 
 /**
  * The file format of the write-ahead log (WAL). All 32-bit integers are little-endian.

@@ -9,7 +9,7 @@ import {
   nodeId,
   struct,
   text,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
 import { writeFileAtomically } from './atomic-file.ts'
 import {
   checksummedBlock,

@@ -1,4 +1,4 @@
-import { DecodeError, type LogPosition, type NodeId } from '@quorate/core/model'
+import { DecodeError, type LogPosition, type NodeId } from '@quorate/protocol-api'
 import type { DiskFile } from './disk.ts'
 import {
   DataLossError,

@@ -1,5 +1,5 @@
-import { runOnce, type Session, Sessions } from '@quorate/core/machines'
-import { decode, type StateMachine, type StoredLog } from '@quorate/core/model'
+import { decode, type StateMachine, type StoredLog } from '@quorate/protocol-api'
+import { runOnce, type Session, Sessions } from '@quorate/state-machines'
 import { preparing } from './snapshot-format.ts'
 
 /**

@@ -1,3 +1,5 @@
+import { PooledEncoder } from '@quorate/platform/pooled-encoder'
+import { inSlices } from '@quorate/platform/time-slices'
 import {
   type AnyNode,
   decode,
@@ -10,9 +12,7 @@ import {
   Reader,
   type StateMachine,
   type Type,
-} from '@quorate/core/model'
-import { PooledEncoder } from '../runtime/pooled-encoder.ts'
-import { inSlices } from '../runtime/time-slices.ts'
+} from '@quorate/protocol-api'
 import { checkpointChunks } from './checkpoint-chunks.ts'
 import type { EntryId, FileOwner } from './file-label.ts'
 import type { CommitEvents } from './group-commit.ts'

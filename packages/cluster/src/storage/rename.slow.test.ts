@@ -1,9 +1,9 @@
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
+import { renameWithRetry, renameWithRetrySync } from '@quorate/platform/rename'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { renameWithRetry, renameWithRetrySync } from './rename.ts'
 
 /** A new file whose first renames fail with these codes. Only Windows can really hold a file in that way. */
 function heldFile(platform: NodeJS.Platform, codes: string[]) {

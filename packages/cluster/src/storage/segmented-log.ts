@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { LogPosition } from '@quorate/core/model'
+import type { LogPosition } from '@quorate/protocol-api'
 import { hasValidChecksum, isMediaError } from './checksummed-file.ts'
 import { checkLabel, type EntryId, type FileLabel, type FileOwner } from './file-label.ts'
 import { type CommitEvents, GroupCommit } from './group-commit.ts'

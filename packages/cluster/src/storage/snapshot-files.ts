@@ -1,7 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { withoutPauses } from '@quorate/core/machines/pieces'
-import type { SnapshotHandle, SnapshotHead, SnapshotStore, StateMachine } from '@quorate/core/model'
-import { inSlices } from '../runtime/time-slices.ts'
+import { inSlices } from '@quorate/platform/time-slices'
+import type {
+  SnapshotHandle,
+  SnapshotHead,
+  SnapshotStore,
+  StateMachine,
+} from '@quorate/protocol-api'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { writeFileAtomically } from './atomic-file.ts'
 import { BlockChecksums } from './block-checksums.ts'
 import {

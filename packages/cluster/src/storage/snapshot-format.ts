@@ -1,4 +1,3 @@
-import { joinPieces, PieceReader } from '@quorate/core/machines/pieces'
 import {
   bytes,
   encode,
@@ -7,7 +6,8 @@ import {
   type SnapshotHandle,
   type SnapshotHead,
   type StateMachine,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
+import { joinPieces, PieceReader } from '@quorate/state-machines/pieces'
 import { withChecksum } from './checksummed-file.ts'
 import { checkLabel, type FileStart } from './file-label.ts'
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { LogPosition } from '@quorate/core/model'
+import type { LogPosition } from '@quorate/protocol-api'
 import { tempSuffix } from './atomic-file.ts'
 import { Disk } from './disk.ts'
 import { type CommitEvents, GroupCommit } from './group-commit.ts'

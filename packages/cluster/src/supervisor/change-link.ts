@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { Link } from '../client/link.ts'
 import { type Address, addressText } from '../network/address.ts'
 import { faultMethodPaths, faultRequest, type LinkAction } from '../wire/fault-messages.ts'

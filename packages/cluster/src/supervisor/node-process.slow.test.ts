@@ -4,10 +4,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
-import { catalogue } from '@quorate/core/protocols'
+import { freePorts } from '@quorate/platform/free-ports'
+import { catalogue } from '@quorate/protocols'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeUsage } from '../config/node-options.ts'
-import { freePorts } from '../runtime/free-ports.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 
 const modulePath = fileURLToPath(new URL('./node-process.ts', import.meta.url))

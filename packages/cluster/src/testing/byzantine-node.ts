@@ -1,18 +1,18 @@
 import {
+  type AnyNodeClass,
+  type Host,
+  type Protocol,
+  type RequestId,
+  signedRequest,
+} from '@quorate/protocol-api'
+import {
   calls,
   encodeAnswer,
   encodeCall,
   type KeyValue,
   putRequest,
   rangeResponse,
-} from '@quorate/core/machines/etcd'
-import {
-  type AnyNodeClass,
-  type Host,
-  type Protocol,
-  type RequestId,
-  signedRequest,
-} from '@quorate/core/model'
+} from '@quorate/state-machines/etcd'
 import { parseNodeOptions } from '../config/node-options.ts'
 import { runNode } from '../node/run-node.ts'
 

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { CommandList } from '@quorate/model-checker/world/command-list'
+import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '@quorate/protocol-api'
+import { microsPerMillisecond } from '@quorate/protocol-api'
 import {
   type HostConfig,
   type HostListener,
   type HostUnderTest,
   probeProtocol,
   type SystemUnderTest,
-} from '@quorate/core/conformance/testing'
-import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '@quorate/core/model'
-import { microsPerMillisecond } from '@quorate/core/model'
-import { CommandList } from '@quorate/core/model-checker/world/command-list'
+} from '@quorate/protocols/conformance/testing'
 import { ProcessHost } from '../host/process-host.ts'
 import {
   ensureNodeKey,

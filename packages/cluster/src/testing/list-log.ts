@@ -1,4 +1,4 @@
-import { bytes, decode, encode, type LogPosition, list } from '@quorate/core/model'
+import { bytes, decode, encode, type LogPosition, list } from '@quorate/protocol-api'
 import { Disk } from '../storage/disk.ts'
 import type { GroupCommit } from '../storage/group-commit.ts'
 import { SegmentedLog } from '../storage/segmented-log.ts'

@@ -12,7 +12,7 @@ import {
   struct,
   text,
   union,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
 
 /** The actions that a test can request, one per host method. */
 const Action = union({

@@ -1,4 +1,4 @@
-import { refusals } from '@quorate/core/machines/etcd'
+import { refusals } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { errorPhrases, hasKind } from './call-error-kind.ts'
 import { failures } from './method.ts'

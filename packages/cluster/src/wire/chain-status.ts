@@ -1,4 +1,4 @@
-import { int64, list, message, nested, text } from '@quorate/core/machines/etcd'
+import { int64, list, message, nested, text } from '@quorate/state-machines/etcd'
 
 export const block = message({ id: text(1), height: int64(2) })
 

@@ -10,9 +10,9 @@ import {
 } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { clientSigner, type NodeId, type Signature } from '@quorate/core/model'
+import { writeSecretFile } from '@quorate/platform/secret-file'
+import { clientSigner, type NodeId, type Signature } from '@quorate/protocol-api'
 import { type NodeKeys, NodeKeysError } from '../network/node-keys.ts'
-import { writeSecretFile } from '../runtime/secret-file.ts'
 
 /**
  * Ed25519 client keys for Byzantine clusters. Nodes execute only requests signed by a listed key;

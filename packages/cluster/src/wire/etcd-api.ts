@@ -11,7 +11,7 @@ import {
   message,
   nested,
   text,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 
 /** The messages of etcd's v3 API that the store itself does not use. Field names and numbers are etcd's. */
 

@@ -1,4 +1,4 @@
-import { int64, message } from '@quorate/core/machines/etcd'
+import { int64, message } from '@quorate/state-machines/etcd'
 
 /** Fault injection: `cut` stops all messages between the node and one peer, until `heal`. */
 export const faultMethodPaths = {

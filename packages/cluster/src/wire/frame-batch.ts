@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { type Type, Writer } from '@quorate/core/model'
+import { type Type, Writer } from '@quorate/protocol-api'
 import { lengthBytes } from '../network/frame-decoder.ts'
 
 /** A buffer that has grown beyond this is not kept for the next batch. */

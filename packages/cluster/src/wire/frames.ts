@@ -1,4 +1,13 @@
-import { bool, bytes, type Infer, natural, option, struct, text, union } from '@quorate/core/model'
+import {
+  bool,
+  bytes,
+  type Infer,
+  natural,
+  option,
+  struct,
+  text,
+  union,
+} from '@quorate/protocol-api'
 
 /**
  * The wire protocol between the client library and a node. Methods and messages are those of etcd's API.

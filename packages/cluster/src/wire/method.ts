@@ -1,5 +1,5 @@
-import { type Encoded, type Message, ProtobufError, Refusal } from '@quorate/core/machines/etcd'
-import type { RequestId } from '@quorate/core/model'
+import type { RequestId } from '@quorate/protocol-api'
+import { type Encoded, type Message, ProtobufError, Refusal } from '@quorate/state-machines/etcd'
 
 /**
  * An RPC method, independent of the transport. Servers only move bytes; the method authenticates the

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
-import { calls } from '@quorate/core/machines/etcd'
-import { bytes, type Infer, natural, struct, text, union } from '@quorate/core/model'
+import { bytes, type Infer, natural, struct, text, union } from '@quorate/protocol-api'
+import { calls } from '@quorate/state-machines/etcd'
 
 /** Submits a signed request to the store of a Byzantine cluster, and returns the node's signed reply. */
 export const signedMethod = '/quorate.Signed/Request'

@@ -1,4 +1,4 @@
-import { flag, int64, list, message, nested, text } from '@quorate/core/machines/etcd'
+import { flag, int64, list, message, nested, text } from '@quorate/state-machines/etcd'
 import { block } from './chain-status.ts'
 
 /** Reads one key, or one page of keys, from the state of a chain's node. */

@@ -1,4 +1,4 @@
-import { bytes, flag, int64, message, nested, text } from '@quorate/core/machines/etcd'
+import { bytes, flag, int64, message, nested, text } from '@quorate/state-machines/etcd'
 import { block } from './chain-status.ts'
 
 /**

@@ -1,13 +1,14 @@
-import { durationText, percentText } from '@quorate/core/base/quantity'
-import { listText } from '@quorate/core/captions/caption-text'
 import {
   byteCount,
-  type Compared,
-  type Comparison,
+  durationText,
   formatInteger,
+  percentText,
   pluralize,
   timeSpan,
-} from '@quorate/core/experiments'
+} from '@quorate/primitives/quantity'
+import { listText } from '@quorate/protocol-api/text/caption-text'
+import { type Compared } from '../measurements/compared.ts'
+import { type Comparison } from '../measurements/comparison.ts'
 import { afterIdleText, isChain } from './comparison-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'
 import { systemDefaultsSentences } from './system-sentences.ts'

@@ -1,5 +1,5 @@
+import { runJob } from '@quorate/runner/job'
 import { expect, test } from 'vitest'
-import { runJob } from '../job.ts'
 import { assumptionRows } from './assumption-rows.ts'
 import { compareAll, prepareComparison } from './compare.ts'
 import { comparisonCsv } from './comparison-csv.ts'

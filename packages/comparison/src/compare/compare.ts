@@ -1,11 +1,13 @@
-import { comparisonOf, type Measurements } from '@quorate/core/comparison/comparison'
-import { place } from '@quorate/core/comparison/place'
-import type { Compared, Comparison, ComparisonSettings } from '@quorate/core/experiments'
-import { jobOptionShapes, validOptions } from '../input/options.ts'
-import { type Job, type JobOptions, runJob } from '../job.ts'
-import { inThreads } from '../process/thread-pool.ts'
-import { workerFile } from '../process/worker-file.ts'
-import { loadForThreads } from '../user-files/user-protocol.ts'
+import { jobOptionShapes, validOptions } from '@quorate/runner/input/options'
+import { type Job, type JobOptions, runJob } from '@quorate/runner/job'
+import { inThreads } from '@quorate/runner/process/thread-pool'
+import { workerFile } from '@quorate/runner/process/worker-file'
+import { loadForThreads } from '@quorate/runner/user-files/user-protocol'
+import type { Compared } from '../measurements/compared.ts'
+import type { Comparison } from '../measurements/comparison.ts'
+import { comparisonOf, type Measurements } from '../measurements/comparison.ts'
+import type { ComparisonSettings } from '../measurements/comparison-settings.ts'
+import { place } from '../measurements/place.ts'
 import {
   type Column,
   type ComparisonOptions,

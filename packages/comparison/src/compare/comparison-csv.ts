@@ -1,5 +1,5 @@
-import type { Comparison } from '@quorate/core/experiments'
-import { csvText } from '../output/csv.ts'
+import { csvText } from '@quorate/reports/output/csv'
+import type { Comparison } from '../measurements/comparison.ts'
 import { isChain } from './comparison-rows.ts'
 
 /** A row for each protocol. The name of a column says the unit of its times. */

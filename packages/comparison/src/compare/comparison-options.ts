@@ -1,18 +1,14 @@
-import { misfitOf } from '@quorate/core/comparison/check-comparison'
-import type { NamedSystem } from '@quorate/core/comparison/comparison'
-import {
-  type ComparisonSettings,
-  checkComparison,
-  defaultComparison,
-} from '@quorate/core/experiments'
-import { protocolNamed } from '@quorate/core/protocols'
-import { shareIn } from '@quorate/core/simulator'
-import { parseRegions, totalNodes } from '@quorate/core/simulator/network/regions'
-import { tableShapes } from '../input/option-table.ts'
-import { validOptions } from '../input/options.ts'
-import { withNetworkFile } from '../run/scenario-file.ts'
-import { protocolsNamed } from '../run/system-names.ts'
-import { UsageError } from '../usage-error.ts'
+import { shareIn } from '@quorate/protocol-api/text/units'
+import { protocolNamed } from '@quorate/protocols'
+import { tableShapes } from '@quorate/runner/input/option-table'
+import { validOptions } from '@quorate/runner/input/options'
+import { UsageError } from '@quorate/runner/usage-error'
+import { withNetworkFile } from '@quorate/simulator/run/scenario-file'
+import { protocolsNamed } from '@quorate/simulator/run/system-names'
+import { parseRegions, totalNodes } from '@quorate/simulator/simulation/network/regions'
+import { checkComparison, misfitOf } from '../measurements/check-comparison.ts'
+import type { NamedSystem } from '../measurements/comparison.ts'
+import { type ComparisonSettings, defaultComparison } from '../measurements/comparison-settings.ts'
 import { comparisonOptions } from './comparison-table.ts'
 import { namedSystem, withSystemDefaults } from './system-defaults.ts'
 

@@ -1,9 +1,6 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { type ComparisonSettings, defaultComparison } from '@quorate/core/experiments'
-import { settings as scenarioSettings, settingFrom, settingTexts } from '@quorate/core/settings'
-import { shareIn } from '@quorate/core/simulator'
-import { formatShare } from '@quorate/core/simulator/faults/units'
-import type { TableOf } from '../input/option-table.ts'
+import { percentText } from '@quorate/primitives/quantity'
+import { formatShare, shareIn } from '@quorate/protocol-api/text/units'
+import type { TableOf } from '@quorate/runner/input/option-table'
 import {
   decimal,
   joinWithCommas,
@@ -14,7 +11,9 @@ import {
   repeatedText,
   text,
   wholeNumber,
-} from '../input/option-types.ts'
+} from '@quorate/runner/input/option-types'
+import { settings as scenarioSettings, settingFrom, settingTexts } from '@quorate/runner/settings'
+import { type ComparisonSettings, defaultComparison } from '../measurements/comparison-settings.ts'
 
 const maxClients = 1_000_000
 

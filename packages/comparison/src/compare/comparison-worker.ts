@@ -1,6 +1,6 @@
-import { columnOf } from '@quorate/core/comparison/comparison'
-import { answerTasks } from '../process/thread-pool.ts'
-import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
+import { answerTasks } from '@quorate/runner/process/thread-pool'
+import { loadInheritedProtocols } from '@quorate/runner/user-files/user-protocol'
+import { columnOf } from '../measurements/comparison.ts'
 import type { ColumnTask } from './compare.ts'
 
 await loadInheritedProtocols()

@@ -1,6 +1,7 @@
-import { durationText, percentText } from '@quorate/core/base/quantity'
-import type { Compared, Comparison } from '@quorate/core/experiments'
-import { shortNumber } from '../pictures/number-text.ts'
+import { durationText, percentText } from '@quorate/primitives/quantity'
+import { shortNumber } from '@quorate/reports/pages/number-text'
+import type { Compared } from '../measurements/compared.ts'
+import type { Comparison } from '../measurements/comparison.ts'
 import { hasClients } from './comparison-rows.ts'
 import {
   isAboutPlacement,

@@ -1,9 +1,9 @@
-import { durationText } from '@quorate/core/base/quantity'
-import type { Loss } from '@quorate/core/comparison/compared'
-import { isBetterAfterSomeLoss } from '@quorate/core/comparison/placement-order'
-import type { Compared, Comparison } from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
-import { noBreakSpace } from '../output/text-layout.ts'
+import { durationText } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
+import { noBreakSpace } from '@quorate/reports/output/text-layout'
+import type { Compared, Loss } from '../measurements/compared.ts'
+import type { Comparison } from '../measurements/comparison.ts'
+import { isBetterAfterSomeLoss } from '../measurements/placement-order.ts'
 
 /** A head, and its rows. */
 export type Table = readonly [head: readonly string[], ...rows: (readonly string[])[]]

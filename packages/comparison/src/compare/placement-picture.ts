@@ -1,9 +1,9 @@
-import { durationText, percentText } from '@quorate/core/base/quantity'
-import { element, escaped } from '@quorate/core/diagram/markup'
-import type { Comparison } from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
-import { cutAtWord } from '../output/text-layout.ts'
-import { figure } from '../pictures/page.ts'
+import { durationText, percentText } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
+import { element, escaped } from '@quorate/reports/diagram/markup'
+import { cutAtWord } from '@quorate/reports/output/text-layout'
+import { figure } from '@quorate/reports/pages/page'
+import type { Comparison } from '../measurements/comparison.ts'
 import { type PlacedNodes, placedNodesOf, rolesText } from './placed-nodes.ts'
 
 // A table of round trips has no coordinates, and locations that are near each other would hide each other's labels on a

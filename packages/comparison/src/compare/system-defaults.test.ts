@@ -1,5 +1,5 @@
-import { parametersFor } from '@quorate/core/comparison/deployment'
 import { expect, test } from 'vitest'
+import { parametersFor } from '../measurements/deployment.ts'
 import { type ComparisonOptions, checkSettings, settingsOf } from './comparison-options.ts'
 
 function settingsFor(name: string, options: ComparisonOptions = {}) {

@@ -1,7 +1,7 @@
-import type { NamedSystem } from '@quorate/core/comparison/comparison'
-import type { ComparisonSettings } from '@quorate/core/experiments'
-import type { GivenSystem } from '../run/system-names.ts'
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '@quorate/runner/usage-error'
+import type { GivenSystem } from '@quorate/simulator/run/system-names'
+import type { NamedSystem } from '../measurements/comparison.ts'
+import type { ComparisonSettings } from '../measurements/comparison-settings.ts'
 
 /**
  * A system with the defaults that its name sets, where the user has set nothing else.

@@ -1,6 +1,6 @@
-import { durationText } from '@quorate/core/base/quantity'
-import { listText } from '@quorate/core/captions/caption-text'
-import type { Comparison } from '@quorate/core/experiments'
+import { durationText } from '@quorate/primitives/quantity'
+import { listText } from '@quorate/protocol-api/text/caption-text'
+import type { Comparison } from '../measurements/comparison.ts'
 
 /** What the name of each system has set, in the form of the flags that would set the same. */
 export function systemDefaultsSentences({ systems = [] }: Comparison): string[] {

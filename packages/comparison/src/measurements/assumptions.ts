@@ -1,10 +1,10 @@
-import { planOf } from '../experiments/plan/plan-of.ts'
-import { maxOf } from '../model/index.ts'
-import { type LatencyModel, meanLatency } from '../simulator/network/latency.ts'
-import type { NetworkProfile } from '../simulator/network/profile.ts'
-import { regionNamed } from '../simulator/network/region-name.ts'
-import { parseRegions } from '../simulator/network/regions.ts'
-import { type Costs, defaultCosts } from '../simulator/node/costs.ts'
+import { maxOf } from '@quorate/protocol-api'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
+import { type LatencyModel, meanLatency } from '@quorate/simulator/simulation/network/latency'
+import type { NetworkProfile } from '@quorate/simulator/simulation/network/profile'
+import { regionNamed } from '@quorate/simulator/simulation/network/region-name'
+import { parseRegions } from '@quorate/simulator/simulation/network/regions'
+import { type Costs, defaultCosts } from '@quorate/simulator/simulation/node/costs'
 import type { ComparisonSettings } from './comparison-settings.ts'
 import {
   type Deployment,

@@ -1,5 +1,5 @@
-import type { Verdict } from '../experiments/report.ts'
-import { microsPerSecond, type NodeId } from '../model/index.ts'
+import { microsPerSecond, type NodeId } from '@quorate/protocol-api'
+import type { Verdict } from '@quorate/simulator/experiments/report'
 import { type FaultRun, runTrial } from './fault-run.ts'
 import { nodesByRegion, partitionInto, withAddedVoter, withNonVoters } from './fault-targets.ts'
 import type { Trial } from './fault-trial.ts'

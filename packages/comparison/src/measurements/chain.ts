@@ -1,4 +1,4 @@
-import { microsPerSecond } from '../model/index.ts'
+import { microsPerSecond } from '@quorate/protocol-api'
 import { chainPlan, intervalMicrosOf, startChainRun } from './chain-run.ts'
 import type { ChainThroughput } from './chain-throughput.ts'
 import type { BlockCost } from './compared.ts'

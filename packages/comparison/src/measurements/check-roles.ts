@@ -1,7 +1,7 @@
-import { pluralize } from '../base/quantity.ts'
-import { ScenarioError, within } from '../experiments/scenario/scenario.ts'
-import { isBuiltOn, variantNamed } from '../protocols/catalogue.ts'
-import { parseRegions, totalNodes } from '../simulator/network/regions.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import { isBuiltOn, variantNamed } from '@quorate/protocols/catalogue'
+import { ScenarioError, within } from '@quorate/simulator/experiments/scenario/scenario'
+import { parseRegions, totalNodes } from '@quorate/simulator/simulation/network/regions'
 import type { ComparisonSettings } from './comparison-settings.ts'
 import { parametersFor } from './deployment.ts'
 

@@ -1,6 +1,6 @@
+import { wan } from '@quorate/simulator/simulation/network/profiles'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { wan } from '../simulator/network/profiles.ts'
 import { parseRegionList } from './client-regions.ts'
 
 const regions = ['region=us-east1', 'region=eu,zone=b', 'rack=7', 'Paris, France', 'Oslo']

@@ -1,4 +1,8 @@
-import { findRegion, regionList, regionNamed } from '../simulator/network/region-name.ts'
+import {
+  findRegion,
+  regionList,
+  regionNamed,
+} from '@quorate/simulator/simulation/network/region-name'
 
 /** Regions by name, as in `Frankfurt,Tokyo`, or with weights, as in `Frankfurt=3,Tokyo=1`. */
 export type RegionList = string | readonly string[] | { readonly [region: string]: number }

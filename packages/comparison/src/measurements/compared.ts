@@ -1,5 +1,5 @@
-import type { Verdict } from '../experiments/report.ts'
-import type { DesignAxes, Protocol } from '../model/index.ts'
+import type { DesignAxes, Protocol } from '@quorate/protocol-api'
+import type { Verdict } from '@quorate/simulator/experiments/report'
 import type { EvenSplitResult, OfflineResult, SplitResult } from './availability.ts'
 import type { DecisionCost } from './decision-cost.ts'
 import type { Finality } from './finality.ts'

@@ -1,4 +1,4 @@
-import type { Scenario } from '../experiments/scenario/scenario.ts'
+import type { Scenario } from '@quorate/simulator/experiments/scenario/scenario'
 import type { RegionList } from './client-regions.ts'
 
 /**

@@ -1,5 +1,5 @@
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
 import { describe, expect, test } from 'vitest'
-import { planOf } from '../experiments/plan/plan-of.ts'
 import { checkComparison } from './check-comparison.ts'
 import { compared } from './comparison.ts'
 import { defaultComparison } from './comparison-settings.ts'

@@ -1,5 +1,5 @@
-import { sourceOf } from '../experiments/scenario/network-source.ts'
-import { within } from '../experiments/scenario/scenario.ts'
+import { sourceOf } from '@quorate/simulator/experiments/scenario/network-source'
+import { within } from '@quorate/simulator/experiments/scenario/scenario'
 import { type Assumptions, assumptionsOf, inTypedOrder } from './assumptions.ts'
 import { chainFigures } from './chain-figures.ts'
 import type { Compared, PlacedLeader } from './compared.ts'

@@ -1,9 +1,9 @@
-import { Experiment } from '../experiments/experiment.ts'
-import type { Plan } from '../experiments/plan/plan.ts'
-import { planOf } from '../experiments/plan/plan-of.ts'
-import type { Verdict } from '../experiments/report.ts'
-import type { Micros } from '../model/index.ts'
-import { noCosts } from '../simulator/node/costs.ts'
+import type { Micros } from '@quorate/protocol-api'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import type { Plan } from '@quorate/simulator/experiments/plan/plan'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
+import type { Verdict } from '@quorate/simulator/experiments/report'
+import { noCosts } from '@quorate/simulator/simulation/node/costs'
 
 /**
  * The latency of every message. It is short compared with the heartbeat interval, and nothing else takes

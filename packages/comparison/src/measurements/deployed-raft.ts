@@ -1,6 +1,6 @@
-import type { AnyNodeClass, NodeId, RequestId } from '../model/index.ts'
-import type { RaftCommand, RaftMessage } from '../protocols/raft/raft.messages.ts'
-import type { Raft } from '../protocols/raft/raft.ts'
+import type { AnyNodeClass, NodeId, RequestId } from '@quorate/protocol-api'
+import type { Raft } from '@quorate/protocols/raft/raft'
+import type { RaftCommand, RaftMessage } from '@quorate/protocols/raft/raft.messages'
 import type { Deployment } from './deployment.ts'
 
 /** Clients number their requests from 1, so all of them ignore the reply to this one. */

@@ -1,19 +1,19 @@
-import { Experiment } from '../experiments/experiment.ts'
-import type { Plan } from '../experiments/plan/plan.ts'
-import { wholeNetworkOf } from '../experiments/plan/plan-network.ts'
-import { planOf } from '../experiments/plan/plan-of.ts'
-import { type Scenario, within } from '../experiments/scenario/scenario.ts'
-import type { NodeId, Protocol } from '../model/index.ts'
-import { variantNamed } from '../protocols/catalogue.ts'
-import { regionNamed } from '../simulator/network/region-name.ts'
+import type { NodeId, Protocol } from '@quorate/protocol-api'
+import { variantNamed } from '@quorate/protocols/catalogue'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import type { Plan } from '@quorate/simulator/experiments/plan/plan'
+import { wholeNetworkOf } from '@quorate/simulator/experiments/plan/plan-network'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
+import { type Scenario, within } from '@quorate/simulator/experiments/scenario/scenario'
+import { regionNamed } from '@quorate/simulator/simulation/network/region-name'
 import {
   formatRegions,
   parseRegions,
   type RegionCount,
   totalNodes,
-} from '../simulator/network/regions.ts'
-import type { Costs } from '../simulator/node/costs.ts'
-import { parseRequestSize } from '../simulator/sizes.ts'
+} from '@quorate/simulator/simulation/network/regions'
+import type { Costs } from '@quorate/simulator/simulation/node/costs'
+import { parseRequestSize } from '@quorate/simulator/simulation/sizes'
 import { type ClientShare, parseRegionList } from './client-regions.ts'
 import {
   type ComparisonSettings,

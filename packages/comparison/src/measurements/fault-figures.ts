@@ -1,4 +1,4 @@
-import { minOf } from '../model/index.ts'
+import { minOf } from '@quorate/protocol-api'
 import { evenSplitResult, offlineResult, splitResult } from './availability.ts'
 import type { FaultFigures, FaultTimeouts } from './compared.ts'
 import { type Deployment, isLarge } from './deployment.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { type Deployment, votingNodesOf } from './deployment.ts'
 
 /** Adds a voter to the last region that has one. */

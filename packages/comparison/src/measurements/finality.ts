@@ -1,6 +1,6 @@
-import { exp, ln } from '../base/exact-math.ts'
-import type { Plan } from '../experiments/plan/plan.ts'
-import type { Protocol } from '../model/index.ts'
+import { exp, ln } from '@quorate/primitives/exact-math'
+import type { Protocol } from '@quorate/protocol-api'
+import type { Plan } from '@quorate/simulator/experiments/plan/plan'
 
 /** A protocol's finality: when a decision can no longer be reverted, or only with negligible probability. */
 export interface Finality {

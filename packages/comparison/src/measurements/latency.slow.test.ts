@@ -1,6 +1,6 @@
+import { pbft } from '@quorate/protocols/pbft/pbft.protocol'
+import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
 import { describe, expect, test } from 'vitest'
-import { pbft } from '../protocols/pbft/pbft.protocol.ts'
-import { defineProtocol } from '../user-protocols/define-protocol.ts'
 import { defaultComparison } from './comparison-settings.ts'
 import { deploymentOf, withLeaderIn } from './deployment.ts'
 import { chooseLeader, type LightLoad, measureIdleLatency, measureLatency } from './latency.ts'

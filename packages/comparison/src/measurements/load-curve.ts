@@ -1,5 +1,5 @@
-import { pluralize } from '../base/quantity.ts'
-import { maxOf } from '../model/index.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
 import { busyMicros, fullSizePlan } from './deployed-plan.ts'
 import { type Deployment, isLarge } from './deployment.ts'
 import { type LoadPoint, measureLoad } from './load.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Loss } from './compared.ts'
 import { type Deployment, nodesIn, type Role } from './deployment.ts'
 import { hasStableLeader } from './placed-leader.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { type Deployment, withLeaderIn } from './deployment.ts'
 import { type LightLoad, latencyWithout } from './latency.ts'
 import { losesLeader } from './loss-cases.ts'

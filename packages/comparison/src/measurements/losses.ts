@@ -1,5 +1,5 @@
-import type { NodeId } from '../model/index.ts'
-import type { Judgement } from '../model/verdict.ts'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Judgement } from '@quorate/protocol-api/contract/verdict'
 import { progressOf } from './availability.ts'
 import type { Compared, Figures, Loss, Quantiles, RegionLoss } from './compared.ts'
 import { clientRegionsOf, type Deployment, isLarge } from './deployment.ts'

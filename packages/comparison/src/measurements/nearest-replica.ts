@@ -1,6 +1,6 @@
-import { minOf, type NodeId } from '../model/index.ts'
-import { type LatencyModel, meanLatency } from '../simulator/network/latency.ts'
-import type { NetworkProfile } from '../simulator/network/profile.ts'
+import { minOf, type NodeId } from '@quorate/protocol-api'
+import { type LatencyModel, meanLatency } from '@quorate/simulator/simulation/network/latency'
+import type { NetworkProfile } from '@quorate/simulator/simulation/network/profile'
 import { cycleOf } from './client-regions.ts'
 import type { Deployment } from './deployment.ts'
 

@@ -1,4 +1,4 @@
-import { parseRegions } from '../simulator/network/regions.ts'
+import { parseRegions } from '@quorate/simulator/simulation/network/regions'
 import type { ComparisonSettings } from './comparison-settings.ts'
 
 type Network = ComparisonSettings['network']

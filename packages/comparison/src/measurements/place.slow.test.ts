@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../base/random.ts'
-import { longUnless } from '../testing/long-tier.ts'
 import { checkComparison } from './check-comparison.ts'
 import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
 import { place } from './place.ts'

@@ -1,4 +1,4 @@
-import { ScenarioError } from '../experiments/scenario/scenario.ts'
+import { ScenarioError } from '@quorate/simulator/experiments/scenario/scenario'
 import type { ComparisonSettings } from './comparison-settings.ts'
 import { type Deployment, deploymentOf, withLeaderIn } from './deployment.ts'
 import { chooseLeader, measureLatency } from './latency.ts'

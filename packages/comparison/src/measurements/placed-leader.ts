@@ -1,8 +1,8 @@
-import { Experiment, type ExperimentOptions } from '../experiments/experiment.ts'
-import type { Plan } from '../experiments/plan/plan.ts'
-import type { Micros, Protocol } from '../model/index.ts'
-import { defaultDelayBound } from '../simulator/network/synchrony.ts'
-import type { Simulator } from '../simulator/simulator.ts'
+import type { Micros, Protocol } from '@quorate/protocol-api'
+import { Experiment, type ExperimentOptions } from '@quorate/simulator/experiments/experiment'
+import type { Plan } from '@quorate/simulator/experiments/plan/plan'
+import { defaultDelayBound } from '@quorate/simulator/simulation/network/synchrony'
+import type { Simulator } from '@quorate/simulator/simulation/simulator'
 
 /** If node 0 is not elected in this time, the others may compete. */
 const maxHeadStartMicros = 60_000_000

@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
+import { minOf } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import { Random } from '../base/random.ts'
-import { minOf } from '../model/index.ts'
 import { defaultComparison } from './comparison-settings.ts'
 import { optimalPlacements } from './placement-exact-search.ts'
 import { placementProblemOf } from './placement-problem.ts'

@@ -1,4 +1,4 @@
-import { maxOf } from '../model/index.ts'
+import { maxOf } from '@quorate/protocol-api'
 import { PartialPlacement } from './placement-bounds.ts'
 import type { PlacementFormula } from './placement-formula.ts'
 import {

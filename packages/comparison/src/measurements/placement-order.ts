@@ -1,4 +1,4 @@
-import { minOf } from '../model/index.ts'
+import { minOf } from '@quorate/protocol-api'
 
 /** Each node's location. */
 export type Placement = readonly number[]

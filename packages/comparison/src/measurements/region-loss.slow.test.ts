@@ -1,5 +1,5 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
-import { longUnless } from '../testing/long-tier.ts'
 import { compared } from './comparison.ts'
 import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
 import { figuresOf } from './testing/throughput-tests.ts'

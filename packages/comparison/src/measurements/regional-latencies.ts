@@ -1,5 +1,5 @@
-import type { Micros } from '../model/index.ts'
-import { LatencyHistogram } from '../simulator/latency-histogram.ts'
+import type { Micros } from '@quorate/protocol-api'
+import { LatencyHistogram } from '@quorate/simulator/simulation/latency-histogram'
 import { cycleOf } from './client-regions.ts'
 import type { Deployment } from './deployment.ts'
 

@@ -1,5 +1,5 @@
-import type { Micros } from '../model/index.ts'
-import type { Simulator } from '../simulator/simulator.ts'
+import type { Micros } from '@quorate/protocol-api'
+import type { Simulator } from '@quorate/simulator/simulation/simulator'
 
 /** A replica's progress through the entries that are measured. */
 interface Replica {

@@ -1,5 +1,5 @@
-import type { NodeId } from '../model/index.ts'
-import type { Simulator } from '../simulator/simulator.ts'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Simulator } from '@quorate/simulator/simulation/simulator'
 
 /** Counts the bytes that each node sends to the others from now on. The result gives the greatest count so far. */
 export function watchBusiestNode(simulator: Simulator): () => number {

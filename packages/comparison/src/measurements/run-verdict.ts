@@ -1,6 +1,6 @@
-import type { Experiment } from '../experiments/experiment.ts'
-import { verdictOf } from '../experiments/verdict/verdict.ts'
-import { findingOf, type Judgement, judge } from '../model/verdict.ts'
+import { findingOf, type Judgement, judge } from '@quorate/protocol-api/contract/verdict'
+import type { Experiment } from '@quorate/simulator/experiments/experiment'
+import { verdictOf } from '@quorate/simulator/experiments/verdict/verdict'
 
 /** The verdict of a run that is too short or too large to be judged in full: that of its safety checkers. */
 export function safetyOf(experiment: Experiment): Judgement {

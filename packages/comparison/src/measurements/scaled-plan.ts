@@ -1,7 +1,7 @@
-import type { Plan } from '../experiments/plan/plan.ts'
-import { minOf } from '../model/index.ts'
-import { defaultDelayBound } from '../simulator/network/synchrony.ts'
-import { userProtocolNamed } from '../user-protocols/registry.ts'
+import { minOf } from '@quorate/protocol-api'
+import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
+import type { Plan } from '@quorate/simulator/experiments/plan/plan'
+import { defaultDelayBound } from '@quorate/simulator/simulation/network/synchrony'
 
 // Saturating a wide-area deployment takes tens of thousands of clients, and large requests take gigabytes. To
 // simulate either in seconds, a run is scaled down: its links and disks get slower by the factor by which its

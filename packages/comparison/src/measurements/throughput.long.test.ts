@@ -1,5 +1,5 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
 import { describe, expect, test } from 'vitest'
-import { scaled } from '../testing/scaled.ts'
 import { defaultComparison } from './comparison-settings.ts'
 import { deploymentOf } from './deployment.ts'
 import { figuresOf, testScaledRuns } from './testing/throughput-tests.ts'

@@ -1,5 +1,5 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
-import { longUnless } from '../testing/long-tier.ts'
 import { figuresOf, testScaledRuns } from './testing/throughput-tests.ts'
 
 describe('the throughput and its limit', () => {

@@ -1,5 +1,5 @@
-import { pluralize } from '../base/quantity.ts'
-import { defaultDelayBound } from '../simulator/network/synchrony.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import { defaultDelayBound } from '@quorate/simulator/simulation/network/synchrony'
 import type { Limit, Throughput } from './compared.ts'
 import { fullSizePlan } from './deployed-plan.ts'
 import type { Deployment } from './deployment.ts'

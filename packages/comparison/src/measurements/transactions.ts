@@ -1,5 +1,5 @@
-import type { Judgement } from '../model/verdict.ts'
-import { LatencyHistogram } from '../simulator/latency-histogram.ts'
+import type { Judgement } from '@quorate/protocol-api/contract/verdict'
+import { LatencyHistogram } from '@quorate/simulator/simulation/latency-histogram'
 import { chainPlan, intervalMicrosOf, scenarioDuration, startChainRun } from './chain-run.ts'
 import type { Quantiles } from './compared.ts'
 import { clientRegionsOf, type Deployment, withEvenClients } from './deployment.ts'

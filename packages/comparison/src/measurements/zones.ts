@@ -1,7 +1,7 @@
-import { wholeNetworkOf } from '../experiments/plan/plan-network.ts'
-import { within } from '../experiments/scenario/scenario.ts'
-import { variantNamed } from '../protocols/catalogue.ts'
-import { findRegion, regionNamed } from '../simulator/network/region-name.ts'
+import { variantNamed } from '@quorate/protocols/catalogue'
+import { wholeNetworkOf } from '@quorate/simulator/experiments/plan/plan-network'
+import { within } from '@quorate/simulator/experiments/scenario/scenario'
+import { findRegion, regionNamed } from '@quorate/simulator/simulation/network/region-name'
 import type { ComparisonSettings } from './comparison-settings.ts'
 
 /** For each location of the network that is a zone of some region, the name of that region. */

@@ -1,7 +1,7 @@
-import type { Effort, Reproduction, Row } from '@quorate/core/experiments'
-import type { Job } from '../job.ts'
-import { inThreads } from '../process/thread-pool.ts'
-import { workerFile } from '../process/worker-file.ts'
+import type { Job } from '@quorate/runner/job'
+import { inThreads } from '@quorate/runner/process/thread-pool'
+import { workerFile } from '@quorate/runner/process/worker-file'
+import type { Effort, Reproduction, Row } from '../published-results/reproduction.ts'
 import type { Reproduced } from './reproduced.ts'
 
 /** A published result to measure. Threads look it up by its name. */

@@ -1,4 +1,5 @@
-import { formatInteger, type Reproduction, type Row } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { type Reproduction, type Row } from '../published-results/reproduction.ts'
 
 /** A published result, and what was measured for it. */
 export interface Reproduced {

@@ -1,7 +1,7 @@
-import type { Effort, Row } from '@quorate/core/experiments'
-import { formatInteger } from '@quorate/core/experiments'
-import { lineChart } from '../pictures/line-chart.ts'
-import { page, figure as picture, table } from '../pictures/page.ts'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { lineChart } from '@quorate/reports/pages/line-chart'
+import { page, figure as picture, table } from '@quorate/reports/pages/page'
+import type { Effort, Row } from '../published-results/reproduction.ts'
 import { figure, isCompared, type Reproduced, tally } from './reproduced.ts'
 
 /** Published figures beside ours, as a page with plots that opens from a file. */

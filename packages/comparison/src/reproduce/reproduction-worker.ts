@@ -1,5 +1,6 @@
-import { type Reproduction, reproductions } from '@quorate/core/experiments'
-import { answerTasks } from '../process/thread-pool.ts'
+import { answerTasks } from '@quorate/runner/process/thread-pool'
+import { reproductions } from '../published-results/index.ts'
+import { type Reproduction } from '../published-results/reproduction.ts'
 import type { ReproductionTask } from './reproduce-all.ts'
 
 answerTasks(({ name, effort }: ReproductionTask, progress) => {

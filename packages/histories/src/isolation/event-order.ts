@@ -1,10 +1,6 @@
-import { HistoryError } from '../history.ts'
-import { checkLineOrder, repeatedIndexError } from '../linearizability/recorded/line-order.ts'
-import {
-  type EventType,
-  eventTypeOf,
-  isClientName,
-} from '../linearizability/recorded/recorded-event.ts'
+import { HistoryError } from '@quorate/properties/history'
+import { checkLineOrder, repeatedIndexError } from '../readers/line-order.ts'
+import { type EventType, eventTypeOf, isClientName } from '../readers/recorded-event.ts'
 import {
   EventRecorder,
   excerpt,

@@ -1,6 +1,6 @@
-import { HistoryError } from '../history.ts'
-import { isEventTime, plainName } from '../linearizability/recorded/field-names.ts'
-import { timeInText } from '../linearizability/recorded/time-text.ts'
+import { HistoryError } from '@quorate/properties/history'
+import { isEventTime, plainName } from '../readers/field-names.ts'
+import { timeInText } from '../readers/time-text.ts'
 import { excerpt, type TransactionEvent } from './event-recorder.ts'
 
 /** Reads the times of a history's events. The first event says what their field is called. */

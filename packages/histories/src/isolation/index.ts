@@ -3,7 +3,7 @@
  * @module quorate/transactions
  */
 
-export { HistoryError } from '../history.ts'
+export { HistoryError } from '@quorate/properties/history'
 export type { AnomalyType } from './anomalies.ts'
 export type { TransactionEvent } from './event-recorder.ts'
 export type { VersionOrderOptions } from './inference/version-order.ts'

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
+import { ifPresent, outsideText } from '@quorate/primitives/testing/outside-data'
 import { describe, expect, type TestContext, test } from 'vitest'
-import { ifPresent, outsideText } from '../../testing/outside-data.ts'
 import { EventReader } from './reading/event-reader.ts'
 import { TransactionChecker } from './transaction-checker.ts'
 

@@ -1,4 +1,4 @@
-import type { Examined } from '../../model/verdict.ts'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
 import type { AnomalyType } from './anomalies.ts'
 import type { ConsistencyModel, IsolationLevel } from './isolation-levels.ts'
 

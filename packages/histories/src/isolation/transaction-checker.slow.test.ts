@@ -1,5 +1,5 @@
+import { HistoryError } from '@quorate/properties/history'
 import { describe, expect, test } from 'vitest'
-import { HistoryError } from '../history.ts'
 import type { TransactionEvent } from './event-recorder.ts'
 import { concurrent, operations, sequential, session } from './testing/notation.ts'
 import {

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../base/nearest-name.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
 import { explainCycle } from './cycles/explain-cycle.ts'
 import { findCycles } from './cycles/find-cycles.ts'
 import { EventOrder } from './event-order.ts'

@@ -1,4 +1,4 @@
-import { examined, type Finding, judge } from '../../model/verdict.ts'
+import { examined, type Finding, judge } from '@quorate/protocol-api/contract/verdict'
 import { type AnomalyType, anomalyTypes, definitionOf } from './anomalies.ts'
 import type { EventOrder } from './event-order.ts'
 import type { Findings } from './findings.ts'

@@ -1,4 +1,4 @@
-import { shortened } from '../../base/shortened-text.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
 import type { MicroOperation, Scalar } from './report.ts'
 
 const maxShownElements = 16

@@ -1,30 +1,24 @@
+import { HistoryError } from '@quorate/properties/history'
 import {
   checkLinearizability,
-  HistoryError,
-  type HistoryFormat,
   type LinearizabilityLimits,
-  type ModelledHistory,
-  objectHistory,
-  type RecordedHistory,
-  readHistory,
-  sequentialModel,
-} from '@quorate/core/checkers'
-import {
-  type Datum,
-  guessedFormat,
-  guessedObject,
   linearizabilityCheck,
-  type ObjectKind,
-  type OwnCommand,
-  ownHistory,
-} from '@quorate/core/checkers/linearizability'
-import { judgeHistory } from '@quorate/core/checkers/linearizability/history-verdict'
+  sequentialModel,
+} from '@quorate/properties/linearizability'
+import { judgeHistory } from '@quorate/properties/linearizability/history-verdict'
+import type { Job } from '@quorate/runner/job'
+import { UsageError } from '@quorate/runner/usage-error'
+import { type Datum } from '../readers/datum.ts'
 import {
-  mayRestOnNilReads,
-  underBothReadings,
-} from '@quorate/core/checkers/linearizability/recorded/nil-reads'
-import type { Job } from '../job.ts'
-import { UsageError } from '../usage-error.ts'
+  type ModelledHistory,
+  type OwnCommand,
+  objectHistory,
+  ownHistory,
+} from '../readers/modelled-history.ts'
+import { mayRestOnNilReads, underBothReadings } from '../readers/nil-reads.ts'
+import { guessedObject, type ObjectKind } from '../readers/object-functions.ts'
+import { guessedFormat, type HistoryFormat, readHistory } from '../readers/read-history.ts'
+import { type RecordedHistory } from '../readers/recorded-history.ts'
 import { decidedInProcess } from './custom-model-process.ts'
 import { type Decided, liveLine, type TimeLimit, unfinished } from './decision.ts'
 import { historyText } from './history-file.ts'

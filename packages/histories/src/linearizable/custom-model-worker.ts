@@ -1,19 +1,16 @@
-import {
-  HistoryError,
-  type HistoryFormat,
-  ModelError,
-  type RecordedHistory,
-  readHistory,
-  sequentialModel,
-} from '@quorate/core/checkers'
+import { HistoryError } from '@quorate/properties/history'
 import {
   type LinearizabilityProgress,
   linearizabilityCheck,
-  ownHistory,
-} from '@quorate/core/checkers/linearizability'
-import { type CodeStopped, isCodeStopped } from '../process/watchdog/code-stopped.ts'
-import { watchProcess } from '../process/watchdog/watchdog.ts'
-import { UsageError } from '../usage-error.ts'
+  ModelError,
+  sequentialModel,
+} from '@quorate/properties/linearizability'
+import { type CodeStopped, isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
+import { watchProcess } from '@quorate/runner/process/watchdog/watchdog'
+import { UsageError } from '@quorate/runner/usage-error'
+import { ownHistory } from '../readers/modelled-history.ts'
+import { type HistoryFormat, readHistory } from '../readers/read-history.ts'
+import { type RecordedHistory } from '../readers/recorded-history.ts'
 import { type CustomModel, loadCustomModel } from './custom-model.ts'
 import { type NumberedPart, type NumberedVerdict, numbered } from './numbered-verdict.ts'
 

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
-import type { ModelDefinition } from '@quorate/core/checkers'
-import type { OwnCommand } from '@quorate/core/checkers/linearizability'
-import { isCodeStopped } from '../process/watchdog/code-stopped.ts'
-import { UsageError } from '../usage-error.ts'
-import { importFile } from '../user-files/import-file.ts'
-import { loadErrorText } from '../user-files/load-error.ts'
+import type { ModelDefinition } from '@quorate/properties/linearizability'
+import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
+import { UsageError } from '@quorate/runner/usage-error'
+import { importFile } from '@quorate/runner/user-files/import-file'
+import { loadErrorText } from '@quorate/runner/user-files/load-error'
+import type { OwnCommand } from '../readers/modelled-history.ts'
 
 export type CustomModel = ModelDefinition<unknown, OwnCommand, unknown>
 

@@ -1,5 +1,5 @@
-import type { HistoryPart, LinearizabilityProgress } from '@quorate/core/checkers/linearizability'
-import { formatInteger } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/primitives/quantity'
+import type { HistoryPart, LinearizabilityProgress } from '@quorate/properties/linearizability'
 import type { Outcome } from './history-report.ts'
 
 /** The outcome of a check. */

@@ -1,8 +1,8 @@
-import { operationText } from '@quorate/core/checkers/history-text'
-import { datumText } from '@quorate/core/checkers/linearizability'
-import { element, escaped } from '@quorate/core/diagram/markup'
-import { maxOf } from '@quorate/core/model'
-import { cutAtWord } from '../output/text-layout.ts'
+import { maxOf } from '@quorate/protocol-api'
+import { element, escaped } from '@quorate/reports/diagram/markup'
+import { cutAtWord } from '@quorate/reports/output/text-layout'
+import { datumText } from '../readers/datum.ts'
+import { operationText } from '../readers/history-text.ts'
 import type { Bar, FaultMark, HistoryLayout } from './history-layout.ts'
 
 const laneHeight = 48

@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { decodeText } from '@quorate/cluster/runtime/decode-text'
-import { inputName, readFileOrStdin } from '../input/file-or-stdin.ts'
-import { isGzip } from '../input/file-signatures.ts'
-import { unreadableFile } from '../input/text-file.ts'
-import { UsageError, withUsageErrors } from '../usage-error.ts'
+import { decodeText } from '@quorate/platform/decode-text'
+import { inputName, readFileOrStdin } from '@quorate/runner/input/file-or-stdin'
+import { isGzip } from '@quorate/runner/input/file-signatures'
+import { unreadableFile } from '@quorate/runner/input/text-file'
+import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import type { MemoryLimit } from './memory-limit.ts'
 
 /** The size of the largest history that is read: the operations of a larger one do not fit into memory. */

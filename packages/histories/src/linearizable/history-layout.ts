@@ -1,6 +1,9 @@
-import type { RecordedHistory } from '@quorate/core/checkers'
-import type { RecordedFault, RecordedOperation } from '@quorate/core/checkers/linearizability'
-import { maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/protocol-api'
+import type {
+  RecordedFault,
+  RecordedHistory,
+  RecordedOperation,
+} from '../readers/recorded-history.ts'
 
 /** An operation in the picture. */
 export interface Bar {

@@ -1,8 +1,11 @@
-import type { HistoryFormat, LinearizabilityVerdict, RecordedHistory } from '@quorate/core/checkers'
-import { isRead, unplacedText } from '@quorate/core/checkers/history-text'
-import type { Datum, HistoryPart, RecordedOperation } from '@quorate/core/checkers/linearizability'
-import { datumText, oddsOfCollision, pairOf } from '@quorate/core/checkers/linearizability'
-import type { Examined } from '@quorate/core/model/verdict'
+import type { HistoryPart, LinearizabilityVerdict } from '@quorate/properties/linearizability'
+import { oddsOfCollision } from '@quorate/properties/linearizability'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
+import type { Datum } from '../readers/datum.ts'
+import { datumText, pairOf } from '../readers/datum.ts'
+import { isRead, unplacedText } from '../readers/history-text.ts'
+import type { HistoryFormat } from '../readers/read-history.ts'
+import type { RecordedHistory, RecordedOperation } from '../readers/recorded-history.ts'
 
 export type Verdict = 'linearizable' | 'violated' | 'inconclusive'
 

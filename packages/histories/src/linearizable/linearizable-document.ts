@@ -1,5 +1,5 @@
-import type { RecordedOperation } from '@quorate/core/checkers/linearizability'
-import { plainDatum } from '@quorate/core/checkers/linearizability'
+import { plainDatum } from '../readers/datum.ts'
+import type { RecordedOperation } from '../readers/recorded-history.ts'
 import {
   certaintyOf,
   doubtsOf,

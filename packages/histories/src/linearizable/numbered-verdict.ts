@@ -1,5 +1,5 @@
-import type { History, LinearizabilityVerdict } from '@quorate/core/checkers'
-import type { HistoryPart } from '@quorate/core/checkers/linearizability'
+import type { History } from '@quorate/properties/history'
+import type { HistoryPart, LinearizabilityVerdict } from '@quorate/properties/linearizability'
 
 type Verdict = LinearizabilityVerdict<unknown, unknown>
 type Found<Kind> = Extract<Verdict, { readonly verdict: Kind }>

@@ -1,6 +1,6 @@
-import { operationText } from '@quorate/core/checkers/history-text'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { oneLine } from '../usage-error.ts'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { oneLine } from '@quorate/runner/usage-error'
+import { operationText } from '../readers/history-text.ts'
 import { certaintyOf, type HistoryReport, recordedOf, type Verdict } from './history-report.ts'
 
 // The sentences that the terminal's text and the page share.

@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import { type Datum, datumText } from './datum.ts'
 import type { KeyedOperation } from './keyed-operations.ts'
 import type { Action } from './object-functions.ts'

@@ -1,9 +1,9 @@
+import { sequentialModel } from '@quorate/properties/linearizability/sequential-model'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { sequentialModel } from '../sequential-model.ts'
-import { verdict } from '../testing/recorded-verdict.ts'
 import { type OwnCommand, ownHistory } from './modelled-history.ts'
 import { readHistory } from './read-history.ts'
+import { verdict } from './testing/recorded-verdict.ts'
 
 type Row = Record<string, unknown>
 

@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import { type Datum, datumText, nameOf } from './datum.ts'
 import { EdnReader } from './edn-reader.ts'
 import { eventFields, eventTime } from './event-fields.ts'

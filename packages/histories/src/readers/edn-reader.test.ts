@@ -1,6 +1,6 @@
+import { HistoryError } from '@quorate/properties/history'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { HistoryError } from '../../history.ts'
 import { type Datum, datumText, plainDatum } from './datum.ts'
 import { EdnReader, oneDatum } from './edn-reader.ts'
 

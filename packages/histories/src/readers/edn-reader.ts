@@ -1,5 +1,5 @@
-import { shortened } from '../../../base/shortened-text.ts'
-import { HistoryError } from '../../history.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
+import { HistoryError } from '@quorate/properties/history'
 import { type Datum, datumText } from './datum.ts'
 
 const maxDepth = 200

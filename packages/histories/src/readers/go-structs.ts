@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import { fieldNames, plainName } from './field-names.ts'
 import type { JsonValue } from './json-values.ts'
 

@@ -1,5 +1,5 @@
-import { shortened } from '../../../base/shortened-text.ts'
-import { HistoryError } from '../../history.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
+import { HistoryError } from '@quorate/properties/history'
 import type { Datum } from './datum.ts'
 import { EdnReader } from './edn-reader.ts'
 import { eventFields } from './event-fields.ts'

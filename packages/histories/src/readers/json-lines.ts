@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import type { Datum } from './datum.ts'
 import { eventFields, eventTime, isErrorField } from './event-fields.ts'
 import { isMetadata, mayBeReturnTime, plainName } from './field-names.ts'

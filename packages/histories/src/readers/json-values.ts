@@ -1,6 +1,6 @@
-import { HistoryError } from '../../history.ts'
+import { repeatedKey } from '@quorate/primitives/repeated-key'
+import { HistoryError } from '@quorate/properties/history'
 import { exactInteger } from './edn-reader.ts'
-import { repeatedKey } from './repeated-key.ts'
 
 export interface JsonValue {
   /** The line on which the value begins. */

@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import { type Datum, datumText, pairOf } from './datum.ts'
 import type { Action } from './object-functions.ts'
 import type { RecordedHistory, RecordedOperation } from './recorded-history.ts'

@@ -1,12 +1,12 @@
+import { HistoryError } from '@quorate/properties/history'
+import { checkLinearizability } from '@quorate/properties/linearizability/linearizability'
+import { sequentialModel } from '@quorate/properties/linearizability/sequential-model'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { HistoryError } from '../../history.ts'
-import { checkLinearizability } from '../linearizability.ts'
-import { sequentialModel } from '../sequential-model.ts'
-import { verdict } from '../testing/recorded-verdict.ts'
 import { type OwnCommand, objectHistory, ownHistory } from './modelled-history.ts'
 import { guessedObject, type ObjectKind } from './object-functions.ts'
 import { readHistory } from './read-history.ts'
+import { verdict } from './testing/recorded-verdict.ts'
 
 /**
  * Expands shorthand such as `0 invoke write 3` into JSON lines. The value is JSON, and a key precedes a

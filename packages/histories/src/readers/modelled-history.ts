@@ -1,7 +1,15 @@
-import { type History, HistoryError } from '../../history.ts'
-import { type KeyValueAction, type KeyValueOutcome, keyValueModelFrom } from '../key-value-model.ts'
-import type { SequentialModel } from '../model.ts'
-import { type RegisterCommand, type RegisterResult, registerModelFrom } from '../register-model.ts'
+import { type History, HistoryError } from '@quorate/properties/history'
+import {
+  type KeyValueAction,
+  type KeyValueOutcome,
+  keyValueModelFrom,
+} from '@quorate/properties/linearizability/key-value-model'
+import type { SequentialModel } from '@quorate/properties/linearizability/model'
+import {
+  type RegisterCommand,
+  type RegisterResult,
+  registerModelFrom,
+} from '@quorate/properties/linearizability/register-model'
 import { checkAnswer } from './checked-answer.ts'
 import { type Datum, datumText, pairOf, plainDatum } from './datum.ts'
 import { decodedHistory } from './decoded-history.ts'

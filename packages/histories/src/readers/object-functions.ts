@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import { pairOf } from './datum.ts'
 import { type Action, actionNamed } from './function-names.ts'
 import { porcupineCall } from './porcupine.ts'

@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import { type Datum, datumText } from './datum.ts'
 import { type Answer, errorMeaning, errorOutcome } from './error-codes.ts'
 import { fieldNames, isMetadata } from './field-names.ts'

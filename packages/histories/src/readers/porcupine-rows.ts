@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import { plainName } from './field-names.ts'
 import type { Fields, JsonObject } from './json-values.ts'
 

@@ -1,9 +1,16 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import {
+  isLinearizable,
+  RegisterObject,
+} from '@quorate/properties/linearizability/testing/brute-force'
+import {
+  inSequence,
+  type PorcupineOperation,
+  porcupineTexts,
+} from '@quorate/properties/linearizability/testing/porcupine-text'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { scaled } from '../../../testing/scaled.ts'
-import { isLinearizable, RegisterObject } from '../testing/brute-force.ts'
-import { inSequence, type PorcupineOperation, porcupineTexts } from '../testing/porcupine-text.ts'
-import { verdict } from '../testing/recorded-verdict.ts'
+import { verdict } from './testing/recorded-verdict.ts'
 
 type Call = readonly [input: object, output: unknown]
 

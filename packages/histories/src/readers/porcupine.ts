@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import { type Datum, datumText, nameOf } from './datum.ts'
 import { fieldNames, isMetadata, mayBeKey, plainName } from './field-names.ts'
 import { type Action, actionNamed } from './function-names.ts'

@@ -1,7 +1,7 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { HistoryError } from '@quorate/properties/history'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { scaled } from '../../../testing/scaled.ts'
-import { HistoryError } from '../../history.ts'
 import { datumText } from './datum.ts'
 import { guessedFormat, type HistoryFormat, historyFormats, readHistory } from './read-history.ts'
 

@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import { readEdnHistory } from './edn-history.ts'
 import { looksLikeGo, refuseOtherGoFormats } from './go-structs.ts'
 import { hasJepsenEvent, readJepsenLog } from './jepsen-log.ts'

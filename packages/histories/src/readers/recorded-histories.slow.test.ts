@@ -1,12 +1,15 @@
+import { etcdLogs } from '@quorate/primitives/testing/etcd-logs'
+import { ifPresent, outsideText } from '@quorate/primitives/testing/outside-data'
+import { checkLinearizability } from '@quorate/properties/linearizability/linearizability'
+import {
+  type PorcupineOperation,
+  porcupineTexts,
+} from '@quorate/properties/linearizability/testing/porcupine-text'
 import { describe, expect, it } from 'vitest'
-import { etcdLogs } from '../../testing/etcd-logs.ts'
-import { ifPresent, outsideText } from '../../testing/outside-data.ts'
-import { checkLinearizability } from './linearizability.ts'
-import { pairOf } from './recorded/datum.ts'
-import { type ModelledHistory, objectHistory } from './recorded/modelled-history.ts'
-import { guessedObject } from './recorded/object-functions.ts'
-import { guessedFormat, readHistory } from './recorded/read-history.ts'
-import { type PorcupineOperation, porcupineTexts } from './testing/porcupine-text.ts'
+import { pairOf } from './datum.ts'
+import { type ModelledHistory, objectHistory } from './modelled-history.ts'
+import { guessedObject } from './object-functions.ts'
+import { guessedFormat, readHistory } from './read-history.ts'
 import { verdict } from './testing/recorded-verdict.ts'
 
 function modelled(text: string, format: string, kind: string): ModelledHistory<unknown, unknown> {

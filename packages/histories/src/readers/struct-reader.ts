@@ -1,5 +1,5 @@
-import { shortened } from '../../../base/shortened-text.ts'
-import { HistoryError } from '../../history.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
+import { HistoryError } from '@quorate/properties/history'
 import { type Datum, datumText } from './datum.ts'
 import { type ErrorMeaning, errorMeaning } from './error-codes.ts'
 import { fieldNames, plainName } from './field-names.ts'

@@ -1,4 +1,4 @@
-import type { Operation } from '../../history.ts'
+import type { Operation } from '@quorate/properties/history'
 import type { RecordedOperation } from './recorded-history.ts'
 
 /** A command and its result at the times of a recorded operation. A pending operation has no result. */

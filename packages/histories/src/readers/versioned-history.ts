@@ -1,5 +1,9 @@
-import { HistoryError } from '../../history.ts'
-import { type VersionedCommand, type VersionedResult, versionedModel } from '../versioned-model.ts'
+import { HistoryError } from '@quorate/properties/history'
+import {
+  type VersionedCommand,
+  type VersionedResult,
+  versionedModel,
+} from '@quorate/properties/linearizability/versioned-model'
 import { type Datum, datumText } from './datum.ts'
 import { actionNamed } from './function-names.ts'
 import type { KeyedOperation } from './keyed-operations.ts'

@@ -1,15 +1,15 @@
-import { formatInteger } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { HistoryError } from '@quorate/properties/history'
+import { textPieces } from '@quorate/runner/input/text-stream'
+import type { Job } from '@quorate/runner/job'
+import { UsageError } from '@quorate/runner/usage-error'
 import {
   type EventFormat,
   EventReader,
-  HistoryError,
   TransactionChecker,
   type TransactionOptions,
   type TransactionReport,
-} from '@quorate/core/transactions'
-import { textPieces } from '../input/text-stream.ts'
-import type { Job } from '../job.ts'
-import { UsageError } from '../usage-error.ts'
+} from '../isolation/index.ts'
 
 export interface FileOptions extends TransactionOptions {
   readonly format?: EventFormat

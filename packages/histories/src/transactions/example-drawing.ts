@@ -1,7 +1,7 @@
-import { element, escaped } from '@quorate/core/diagram/markup'
-import { maxOf } from '@quorate/core/model'
-import type { AnomalyExample, Dependency, ReportedTransaction } from '@quorate/core/transactions'
-import { oneLine } from '../usage-error.ts'
+import { maxOf } from '@quorate/protocol-api'
+import { element, escaped } from '@quorate/reports/diagram/markup'
+import { oneLine } from '@quorate/runner/usage-error'
+import type { AnomalyExample, Dependency, ReportedTransaction } from '../isolation/index.ts'
 import { linesText, maxShownSteps, originOf } from './report-wording.ts'
 import { type ShownOperation, shownOperations } from './shown-operations.ts'
 

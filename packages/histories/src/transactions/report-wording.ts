@@ -1,12 +1,12 @@
-import { hasReachedStepLimit } from '@quorate/core/checkers/transactions/verdicts'
-import { scalarText } from '@quorate/core/checkers/transactions/wording'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
 import {
   type Anomaly,
   forbids,
   type ReportedTransaction,
   type TransactionReport,
-} from '@quorate/core/transactions'
+} from '../isolation/index.ts'
+import { hasReachedStepLimit } from '../isolation/verdicts.ts'
+import { scalarText } from '../isolation/wording.ts'
 
 /** The edges of a cycle, or the transactions of an example, that the text and the page show. */
 export const maxShownSteps = 40

@@ -1,5 +1,5 @@
-import { microOperationText } from '@quorate/core/checkers/transactions/wording'
-import type { ReportedTransaction } from '@quorate/core/transactions'
+import type { ReportedTransaction } from '../isolation/index.ts'
+import { microOperationText } from '../isolation/wording.ts'
 
 export interface ShownOperation {
   /** The index of the micro-operation, or -1 for an ellipsis. */

@@ -1,5 +1,5 @@
-import { textPieces } from '../input/text-stream.ts'
-import { UsageError } from '../usage-error.ts'
+import { textPieces } from '@quorate/runner/input/text-stream'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /**
  * Reads the commit order that a database reported.

@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
-import { element, escaped } from '@quorate/core/diagram/markup'
+import { element, escaped } from '@quorate/reports/diagram/markup'
+import { page, type Section } from '@quorate/reports/pages/page'
 import {
   type Anomaly,
   type AnomalyExample,
@@ -7,8 +8,7 @@ import {
   forbids,
   type IsolationLevel,
   type TransactionReport,
-} from '@quorate/core/transactions'
-import { page, type Section } from '../pictures/page.ts'
+} from '../isolation/index.ts'
 import { drawingStyle, exampleDrawing } from './example-drawing.ts'
 import {
   contentText,

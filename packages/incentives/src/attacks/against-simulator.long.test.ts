@@ -1,4 +1,4 @@
-import type { ChainRules } from '../declaration.ts'
+import type { ChainRules } from '@quorate/user-chains/declaration'
 import { testAgainstSimulator } from './testing/against-simulator.ts'
 
 /** Heights decide, so the attacker's late timestamps give its own branch easier blocks. */

@@ -1,4 +1,4 @@
-import type { ChainRules } from '../declaration.ts'
+import type { ChainRules } from '@quorate/user-chains/declaration'
 import { testAgainstSimulator } from './testing/against-simulator.ts'
 
 const uncles: ChainRules = {

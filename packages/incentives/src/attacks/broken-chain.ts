@@ -1,4 +1,4 @@
-import { paceProperty } from '../pace/pace-limit.ts'
+import { paceProperty } from '@quorate/user-chains/pace/pace-limit'
 
 /** The ways in which an attack can break a chain, each with the property that `quorate run` then reports. */
 export const propertyOfFailure = {

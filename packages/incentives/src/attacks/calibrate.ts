@@ -1,9 +1,14 @@
-import { Budget, budgets } from '../budget.ts'
-import type { ChainDeclaration } from '../declaration.ts'
-import { timestampLies } from '../false-timestamps.ts'
-import type { Settling } from '../pace/settling.ts'
-import { RuleError } from '../rules.ts'
-import { honestMining, type Strategy, selfishMining, withChoices } from '../strategy.ts'
+import { Budget, budgets } from '@quorate/user-chains/budget'
+import type { ChainDeclaration } from '@quorate/user-chains/declaration'
+import { timestampLies } from '@quorate/user-chains/false-timestamps'
+import type { Settling } from '@quorate/user-chains/pace/settling'
+import { RuleError } from '@quorate/user-chains/rules'
+import {
+  honestMining,
+  type Strategy,
+  selfishMining,
+  withChoices,
+} from '@quorate/user-chains/strategy'
 import { type Calibration, plainCalibration } from './calibration.ts'
 import type { Batch } from './lottery.ts'
 import { probeRules } from './probe.ts'

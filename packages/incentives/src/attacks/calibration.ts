@@ -1,5 +1,5 @@
-import type { Measured } from '../measured.ts'
-import type { Settling } from '../pace/settling.ts'
+import type { Measured } from '@quorate/user-chains/measured'
+import type { Settling } from '@quorate/user-chains/pace/settling'
 import type { Probe } from './probe.ts'
 
 /** What is measured once, before any attack. */

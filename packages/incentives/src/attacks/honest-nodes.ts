@@ -1,8 +1,8 @@
-import { type Block, type LinkedBlock, noBlocks } from '../block.ts'
-import { countOperations, operationsPerArrivalTime } from '../budget.ts'
-import type { ChainView } from '../declaration.ts'
-import { type GroupMember, MinerGroup } from '../miner-group.ts'
-import type { Rules } from '../rules.ts'
+import { type Block, type LinkedBlock, noBlocks } from '@quorate/user-chains/block'
+import { countOperations, operationsPerArrivalTime } from '@quorate/user-chains/budget'
+import type { ChainView } from '@quorate/user-chains/declaration'
+import { type GroupMember, MinerGroup } from '@quorate/user-chains/miner-group'
+import type { Rules } from '@quorate/user-chains/rules'
 
 /** Its data is the round that found it. Everything else is in arrays by round, which spares the garbage collector. */
 export type FoundBlock = LinkedBlock<number>

@@ -1,8 +1,8 @@
-import type { Random } from '../../model/index.ts'
-import { type Branch, PolicyError, Race, respond } from '../attacker.ts'
-import { type Block, LinkedBlock } from '../block.ts'
-import type { Budget } from '../budget.ts'
-import type { ChainView, MiningPolicy } from '../declaration.ts'
+import type { Random } from '@quorate/protocol-api'
+import { type Branch, PolicyError, Race, respond } from '@quorate/user-chains/attacker'
+import { type Block, LinkedBlock } from '@quorate/user-chains/block'
+import type { Budget } from '@quorate/user-chains/budget'
+import type { ChainView, MiningPolicy } from '@quorate/user-chains/declaration'
 import {
   attackerNode,
   equalMiners,
@@ -10,10 +10,10 @@ import {
   MinerGroup,
   nextFindMs,
   steadyMiners,
-} from '../miner-group.ts'
-import { ownBlockRejected } from '../own-block.ts'
-import { lostPace, maxPaceFactor } from '../pace/pace-limit.ts'
-import { RuleError, type Rules } from '../rules.ts'
+} from '@quorate/user-chains/miner-group'
+import { ownBlockRejected } from '@quorate/user-chains/own-block'
+import { lostPace, maxPaceFactor } from '@quorate/user-chains/pace/pace-limit'
+import { RuleError, type Rules } from '@quorate/user-chains/rules'
 import { BrokenChain } from './broken-chain.ts'
 import { type FoundBlock, HonestNodes, roundOf } from './honest-nodes.ts'
 

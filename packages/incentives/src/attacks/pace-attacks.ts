@@ -1,17 +1,6 @@
-import { Random } from '../../model/index.ts'
-import { Budget } from '../budget.ts'
-import { policyParameters } from '../built-in-policies.ts'
-import { maxKeptFactor } from '../pace/steady-pace.ts'
-import {
-  authorsStrategies,
-  honestMining,
-  keyOf,
-  type Strategy,
-  selfishMining,
-  withChoices,
-} from '../strategy.ts'
-import { type Batch, blocksOf } from './lottery.ts'
-import type { Study } from './study.ts'
+import { Random } from '@quorate/protocol-api'
+import { Budget } from '@quorate/user-chains/budget'
+import { policyParameters } from '@quorate/user-chains/built-in-policies'
 import {
   firstLies,
   type Lie,
@@ -20,7 +9,18 @@ import {
   neighbourOf,
   randomLie,
   timeWarpFor,
-} from './timestamp-patterns.ts'
+} from '@quorate/user-chains/double-spend/timestamp-patterns'
+import { maxKeptFactor } from '@quorate/user-chains/pace/steady-pace'
+import {
+  authorsStrategies,
+  honestMining,
+  keyOf,
+  type Strategy,
+  selfishMining,
+  withChoices,
+} from '@quorate/user-chains/strategy'
+import { type Batch, blocksOf } from './lottery.ts'
+import type { Study } from './study.ts'
 
 // Attacks whose aim is to change the chain's pace, and not to earn more. Many lies get a short run, and the few that
 // changed the pace most get a long one. The study notes those that break the chain.

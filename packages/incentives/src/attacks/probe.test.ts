@@ -1,7 +1,7 @@
+import type { Block } from '@quorate/user-chains/block'
+import type { ChainRules } from '@quorate/user-chains/declaration'
+import { Rules } from '@quorate/user-chains/rules'
 import { expect, test } from 'vitest'
-import type { Block } from '../block.ts'
-import type { ChainRules } from '../declaration.ts'
-import { Rules } from '../rules.ts'
 import { type DishonestBlock, probeRules } from './probe.ts'
 import { parameters } from './testing/study.ts'
 

@@ -1,7 +1,7 @@
-import { type Block, LinkedBlock } from '../block.ts'
-import type { ChainView } from '../declaration.ts'
-import { honestBlock } from '../own-block.ts'
-import { RuleError, type Rules } from '../rules.ts'
+import { type Block, LinkedBlock } from '@quorate/user-chains/block'
+import type { ChainView } from '@quorate/user-chains/declaration'
+import { honestBlock } from '@quorate/user-chains/own-block'
+import { RuleError, type Rules } from '@quorate/user-chains/rules'
 
 // A check that is missing from `valid` changes nothing while all nodes make honest blocks. So before the search, the
 // rule is offered blocks that no honest node makes.

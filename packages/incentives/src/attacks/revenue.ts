@@ -1,5 +1,5 @@
-import { mean } from '../../base/intervals.ts'
-import type { Measured } from '../measured.ts'
+import { mean } from '@quorate/primitives/intervals'
+import type { Measured } from '@quorate/user-chains/measured'
 import type { Batch } from './lottery.ts'
 
 /**

@@ -1,8 +1,8 @@
-import type { Budget } from '../budget.ts'
-import { type PolicyChoices, policyParameters } from '../built-in-policies.ts'
-import { uncleChoices } from '../chosen-uncles.ts'
-import { timestampLies } from '../false-timestamps.ts'
-import { difference, type Measured } from '../measured.ts'
+import type { Budget } from '@quorate/user-chains/budget'
+import { type PolicyChoices, policyParameters } from '@quorate/user-chains/built-in-policies'
+import { uncleChoices } from '@quorate/user-chains/chosen-uncles'
+import { timestampLies } from '@quorate/user-chains/false-timestamps'
+import { difference, type Measured } from '@quorate/user-chains/measured'
 import {
   distinct,
   honestMining,
@@ -10,7 +10,7 @@ import {
   type Strategy,
   selfishMining,
   withChoices,
-} from '../strategy.ts'
+} from '@quorate/user-chains/strategy'
 import { fingerprintOf } from './calibrate.ts'
 import type { Metric } from './revenue.ts'
 import { negligible, type Study } from './study.ts'

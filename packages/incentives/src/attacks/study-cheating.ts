@@ -1,5 +1,5 @@
-import type { PolicyChoices } from '../built-in-policies.ts'
-import { authorsStrategies, distinct, type Strategy } from '../strategy.ts'
+import type { PolicyChoices } from '@quorate/user-chains/built-in-policies'
+import { authorsStrategies, distinct, type Strategy } from '@quorate/user-chains/strategy'
 import { metrics as allMetrics, type Metric } from './revenue.ts'
 import { StrategySearch } from './search.ts'
 import type { Study } from './study.ts'

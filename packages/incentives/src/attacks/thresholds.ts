@@ -1,7 +1,7 @@
-import { sqrt } from '../../base/exact-math.ts'
-import type { Budget } from '../budget.ts'
-import type { Measured } from '../measured.ts'
-import { isAuthors, type Strategy } from '../strategy.ts'
+import { sqrt } from '@quorate/primitives/exact-math'
+import type { Budget } from '@quorate/user-chains/budget'
+import type { Measured } from '@quorate/user-chains/measured'
+import { isAuthors, type Strategy } from '@quorate/user-chains/strategy'
 import type { Metric } from './revenue.ts'
 import { negligible, type Study, type Unmeasured } from './study.ts'
 

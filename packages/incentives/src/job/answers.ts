@@ -1,5 +1,4 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
+import { formatInteger, percentText, pluralize } from '@quorate/primitives/quantity'
 import type { IncentivesReport } from './incentives-report.ts'
 import { cheatingAnswer } from './incentives-wording.ts'
 import { paceAnswer } from './pace-report.ts'

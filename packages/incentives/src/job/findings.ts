@@ -1,4 +1,4 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText } from '@quorate/primitives/quantity'
 import { unconfirmedText, violationText } from './answers.ts'
 import type { IncentivesReport } from './incentives-report.ts'
 import type { ChainViolation } from './violations.ts'

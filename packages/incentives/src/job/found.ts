@@ -1,6 +1,6 @@
-import type { PaymentsReport } from '@quorate/core/user-chains/double-spend/payment-study'
-import type { Calibration } from '@quorate/core/user-chains/incentives/calibration'
-import type { PaceStudy } from '@quorate/core/user-chains/pace/study-pace'
+import type { PaymentsReport } from '@quorate/user-chains/double-spend/payment-study'
+import type { PaceStudy } from '@quorate/user-chains/pace/study-pace'
+import type { Calibration } from '../attacks/calibration.ts'
 import type { StepResult } from './tasks.ts'
 import type { Confirmation } from './violations.ts'
 

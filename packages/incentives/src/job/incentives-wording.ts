@@ -1,7 +1,6 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { formatInteger } from '@quorate/core/experiments'
-import type { Metric } from '@quorate/core/user-chains/incentives/revenue'
-import { maxHashShare, minHashShare } from '@quorate/core/user-chains/incentives/thresholds'
+import { formatInteger, percentText } from '@quorate/primitives/quantity'
+import type { Metric } from '../attacks/revenue.ts'
+import { maxHashShare, minHashShare } from '../attacks/thresholds.ts'
 import type { BestRevenue, IncentivesReport } from './incentives-report.ts'
 import { hasConstantDifficulty } from './pace-report.ts'
 

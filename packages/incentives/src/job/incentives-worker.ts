@@ -1,5 +1,5 @@
-import { answerTasks } from '../process/thread-pool.ts'
-import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
+import { answerTasks } from '@quorate/runner/process/thread-pool'
+import { loadInheritedProtocols } from '@quorate/runner/user-files/user-protocol'
 import { runTask } from './tasks.ts'
 
 await loadInheritedProtocols()

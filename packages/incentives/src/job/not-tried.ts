@@ -1,7 +1,7 @@
-import { percentText } from '@quorate/core/base/quantity'
-import type { Calibration } from '@quorate/core/user-chains/incentives/calibration'
-import { maxAttackShare } from '@quorate/core/user-chains/incentives/pace-attacks'
-import { isAuthors } from '@quorate/core/user-chains/strategy'
+import { percentText } from '@quorate/primitives/quantity'
+import { isAuthors } from '@quorate/user-chains/strategy'
+import type { Calibration } from '../attacks/calibration.ts'
+import { maxAttackShare } from '../attacks/pace-attacks.ts'
 import type { Found } from './found.ts'
 import type { Asked } from './shown-attack.ts'
 

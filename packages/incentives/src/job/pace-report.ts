@@ -1,14 +1,13 @@
-import { durationText, formatNumber, percentText } from '@quorate/core/base/quantity'
-import { pluralize } from '@quorate/core/experiments'
-import type { Measured } from '@quorate/core/user-chains/measured'
-import { type Hopping, hopperPower, steadyPower } from '@quorate/core/user-chains/pace/hopping'
+import { durationText, formatNumber, percentText, pluralize } from '@quorate/primitives/quantity'
+import type { Measured } from '@quorate/user-chains/measured'
+import { type Hopping, hopperPower, steadyPower } from '@quorate/user-chains/pace/hopping'
 import {
   difficultyRangeText,
   intervalText,
   steadyFlawText,
-} from '@quorate/core/user-chains/pace/pace-text'
-import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
-import { recoveryTolerance, type StepResponse } from '@quorate/core/user-chains/pace/step-response'
+} from '@quorate/user-chains/pace/pace-text'
+import type { SteadyPace } from '@quorate/user-chains/pace/steady-pace'
+import { recoveryTolerance, type StepResponse } from '@quorate/user-chains/pace/step-response'
 
 /**
  * How well a chain's difficulty keeps the time between blocks on target if all miners are honest. The nodes have equal

@@ -1,7 +1,7 @@
-import type { Hopping } from '@quorate/core/user-chains/pace/hopping'
-import type { StepResponse } from '@quorate/core/user-chains/pace/step-response'
-import { lineChart } from '../pictures/line-chart.ts'
-import { figure, figures, type Section, table } from '../pictures/page.ts'
+import { lineChart } from '@quorate/reports/pages/line-chart'
+import { figure, figures, type Section, table } from '@quorate/reports/pages/page'
+import type { Hopping } from '@quorate/user-chains/pace/hopping'
+import type { StepResponse } from '@quorate/user-chains/pace/step-response'
 import { questionTexts } from './answers.ts'
 import { hoppingModel, isConstant, type PaceReport, paceAnswer, paceRows } from './pace-report.ts'
 

@@ -1,13 +1,12 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { defaultComparison } from '@quorate/core/comparison/comparison-settings'
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { chanceText, minShownLowerBound } from '@quorate/core/user-chains/double-spend/chance-text'
-import type { LongRaces } from '@quorate/core/user-chains/double-spend/long-races'
-import type { PaymentsReport } from '@quorate/core/user-chains/double-spend/payment-study'
-import type { ReversalChances } from '@quorate/core/user-chains/double-spend/reversal-chances'
-import type { Chance } from '@quorate/core/user-chains/double-spend/sampling'
-import { splitBlocks } from '@quorate/core/user-chains/double-spend/split'
-import { strategyText } from '@quorate/core/user-chains/strategy-text'
+import { defaultComparison } from '@quorate/comparison/measurements/comparison-settings'
+import { formatInteger, percentText, pluralize } from '@quorate/primitives/quantity'
+import { chanceText, minShownLowerBound } from '@quorate/user-chains/double-spend/chance-text'
+import type { LongRaces } from '@quorate/user-chains/double-spend/long-races'
+import type { PaymentsReport } from '@quorate/user-chains/double-spend/payment-study'
+import type { ReversalChances } from '@quorate/user-chains/double-spend/reversal-chances'
+import type { Chance } from '@quorate/user-chains/double-spend/sampling'
+import { splitBlocks } from '@quorate/user-chains/double-spend/split'
+import { strategyText } from '@quorate/user-chains/strategy-text'
 
 // The sentences about double spending that the terminal and the page share.
 

@@ -1,8 +1,8 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { element } from '@quorate/core/diagram/markup'
-import { isMeasured } from '@quorate/core/user-chains/double-spend/chance-text'
-import { lineChart } from '../pictures/line-chart.ts'
-import { figure, figures, items, type Section, table } from '../pictures/page.ts'
+import { percentText } from '@quorate/primitives/quantity'
+import { element } from '@quorate/reports/diagram/markup'
+import { lineChart } from '@quorate/reports/pages/line-chart'
+import { figure, figures, items, type Section, table } from '@quorate/reports/pages/page'
+import { isMeasured } from '@quorate/user-chains/double-spend/chance-text'
 import { questionTexts } from './answers.ts'
 import {
   type Chance,

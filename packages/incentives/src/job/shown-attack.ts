@@ -1,6 +1,6 @@
-import { replayCommand, type Scenario } from '@quorate/core/experiments'
-import type { Strategy } from '@quorate/core/user-chains/strategy'
-import { strategyText } from '@quorate/core/user-chains/strategy-text'
+import { replayCommand, type Scenario } from '@quorate/simulator/experiments'
+import type { Strategy } from '@quorate/user-chains/strategy'
+import { strategyText } from '@quorate/user-chains/strategy-text'
 
 /** A way to cheat, and how to watch it. */
 export interface ShownAttack {

@@ -1,8 +1,8 @@
-import { didYouMean } from '@quorate/core/base/nearest-name'
-import { variantNamed } from '@quorate/core/protocols'
-import type { ChainDeclaration } from '@quorate/core/user-chains/declaration'
-import { type Strategy, selfishMining } from '@quorate/core/user-chains/strategy'
-import { UsageError, withUsageErrors } from '../usage-error.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import { variantNamed } from '@quorate/protocols'
+import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import type { ChainDeclaration } from '@quorate/user-chains/declaration'
+import { type Strategy, selfishMining } from '@quorate/user-chains/strategy'
 
 /**
  * The rules of a mined chain.

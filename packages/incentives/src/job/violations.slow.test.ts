@@ -1,5 +1,5 @@
-import { defineChain } from '@quorate/core'
-import { selfishMining } from '@quorate/core/user-chains/strategy'
+import { defineChain } from '@quorate/user-chains/define-chain'
+import { selfishMining } from '@quorate/user-chains/strategy'
 import { expect, test } from 'vitest'
 import { confirmAttack } from './violations.ts'
 

@@ -1,9 +1,9 @@
-import { Experiment, planOf, replayCommand } from '@quorate/core/experiments'
-import { lostPaceScenario } from '@quorate/core/experiments/verdict/pace'
-import { Budget, budgets } from '@quorate/core/user-chains/budget'
-import { propertyOfFailure } from '@quorate/core/user-chains/incentives/broken-chain'
-import type { AttackViolation } from '@quorate/core/user-chains/incentives/study'
-import type { SteadyPace } from '@quorate/core/user-chains/pace/steady-pace'
+import { Experiment, planOf, replayCommand } from '@quorate/simulator/experiments'
+import { lostPaceScenario } from '@quorate/simulator/experiments/verdict/pace'
+import { Budget, budgets } from '@quorate/user-chains/budget'
+import type { SteadyPace } from '@quorate/user-chains/pace/steady-pace'
+import { propertyOfFailure } from '../attacks/broken-chain.ts'
+import type { AttackViolation } from '../attacks/study.ts'
 import { type Asked, type ShownAttack, shownAttack } from './shown-attack.ts'
 
 // The lottery is only a model of the nodes. So what it finds counts as a violation only if the simulator shows it too.

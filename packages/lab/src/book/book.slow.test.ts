@@ -1,7 +1,7 @@
+import { chromiumFound, launchChromium, unlessFound } from '@quorate/platform/testing/chromium'
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { type BuiltPage, buildAndServe } from '../testing/built-page.ts'
-import { chromiumFound, launchChromium, unlessFound } from '../testing/chromium.ts'
 import { loadedFiles } from '../testing/download-sizes.ts'
 import { Visitor } from '../testing/visitor.ts'
 import { chapterNames } from './testing/chapter-texts.ts'

@@ -1,4 +1,4 @@
-import type { Micros } from '@quorate/core/model'
+import type { Micros } from '@quorate/protocol-api'
 import type { TimeScale } from '../state/time-scale.ts'
 import type { Scene } from './figure.ts'
 

@@ -1,4 +1,4 @@
-import { Experiment, planOf } from '@quorate/core/experiments'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { recordRun } from '../families/testing/record-run.ts'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'

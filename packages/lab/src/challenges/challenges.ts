@@ -1,4 +1,4 @@
-import type { RunReport } from '@quorate/core/experiments'
+import type { RunReport } from '@quorate/simulator/experiments'
 import { fragmentOf, type SettingText, settingsOf } from '../setting-texts.ts'
 import type { FaultInjector } from '../state/fault-injector.ts'
 

@@ -1,6 +1,6 @@
-import { durationText } from '@quorate/core/base/quantity'
-import { longerRunAdvice } from '@quorate/core/experiments/verdict/progress'
-import { maxOf } from '@quorate/core/model'
+import { durationText } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
+import { longerRunAdvice } from '@quorate/simulator/experiments/verdict/progress'
 import type { FinishedRun } from './result-rows.ts'
 
 /** Gives the reason for each verdict other than "held". */

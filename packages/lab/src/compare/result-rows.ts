@@ -1,5 +1,5 @@
-import { formatInteger, formatNumber, pluralize, timeSpan } from '@quorate/core/experiments'
-import type { Outcome, RecordedProtocol } from '@quorate/core/recording'
+import { formatInteger, formatNumber, pluralize, timeSpan } from '@quorate/primitives/quantity'
+import type { Outcome, RecordedProtocol } from '@quorate/recording'
 
 /** A column whose run has ended. */
 export interface FinishedRun {

@@ -1,5 +1,5 @@
-import type { Micros, NodeId, PictureItems, PictureKind } from '@quorate/core/model'
-import type { Recording } from '@quorate/core/recording'
+import type { Micros, NodeId, PictureItems, PictureKind } from '@quorate/protocol-api'
+import type { Recording } from '@quorate/recording'
 import { indexAt } from '../ui/recording-at.ts'
 
 /** The items of a node's picture at a time, oldest first. Empty if the recording has another kind. */

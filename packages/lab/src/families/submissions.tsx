@@ -1,4 +1,6 @@
-import { capitalize } from '@quorate/core/captions/caption-text'
+import type { Micros } from '@quorate/protocol-api'
+import { nonceLabel } from '@quorate/protocol-api/contract/transaction-nonce'
+import { capitalize } from '@quorate/protocol-api/text/caption-text'
 import {
   elsewhereText,
   ownEventsOf,
@@ -6,9 +8,7 @@ import {
   type Submission,
   type SubmissionEvent,
   statusText,
-} from '@quorate/core/experiments/clients/submission'
-import type { Micros } from '@quorate/core/model'
-import { nonceLabel } from '@quorate/core/model/transaction-nonce'
+} from '@quorate/simulator/experiments/clients/submission'
 import { seconds } from '../ui/time-text.ts'
 import type { FamilyProps } from './playback.ts'
 import './submissions.css'

@@ -1,4 +1,4 @@
-import type { DesignAxes } from '@quorate/core/model'
+import type { DesignAxes } from '@quorate/protocol-api'
 
 /** A protocol of the catalogue or a real system, as `map.json` lists it. */
 export interface MapEntry {

@@ -1,4 +1,4 @@
-import type { RecordedVerdict, Recording } from '@quorate/core/recording'
+import type { RecordedVerdict, Recording } from '@quorate/recording'
 import { expect, test } from 'vitest'
 import { captionOf } from './caption.ts'
 

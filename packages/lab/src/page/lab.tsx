@@ -1,4 +1,4 @@
-import type { Micros } from '@quorate/core/model'
+import type { Micros } from '@quorate/protocol-api'
 import { dismissTour, isTourDismissed } from '../state/first-visit.ts'
 import { homeScene, partitionScene } from '../state/home-scene.ts'
 import { isEmbedded, type PageAddress, rememberAddress } from '../state/page-address.ts'

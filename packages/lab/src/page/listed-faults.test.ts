@@ -1,5 +1,5 @@
-import { planOf } from '@quorate/core/experiments'
-import { FirstPass } from '@quorate/core/recording/first-pass'
+import { FirstPass } from '@quorate/recording/first-pass'
+import { planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { recordRun } from '../families/testing/record-run.ts'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'

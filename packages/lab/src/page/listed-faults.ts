@@ -1,9 +1,9 @@
-import { capitalize } from '@quorate/core/captions/caption-text'
-import { submitCommandParts } from '@quorate/core/experiments/scenario/submit-command'
-import type { Micros } from '@quorate/core/model'
-import { type NodeRoles, nodeName } from '@quorate/core/model/roles'
-import { nonceLabel } from '@quorate/core/model/transaction-nonce'
-import type { FaultInterval, Outcome } from '@quorate/core/recording'
+import type { Micros } from '@quorate/protocol-api'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import { nonceLabel } from '@quorate/protocol-api/contract/transaction-nonce'
+import { capitalize } from '@quorate/protocol-api/text/caption-text'
+import type { FaultInterval, Outcome } from '@quorate/recording'
+import { submitCommandParts } from '@quorate/simulator/experiments/scenario/submit-command'
 import type { SettingText } from '../setting-texts.ts'
 
 /** A line in the list of faults: a fault, a Byzantine node or a request. */

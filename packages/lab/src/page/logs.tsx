@@ -1,5 +1,5 @@
 import { useComputed } from '@preact/signals'
-import { type LogCell, maxOf, type NodeId } from '@quorate/core/model'
+import { type LogCell, maxOf, type NodeId } from '@quorate/protocol-api'
 import type { Player } from '../state/player.ts'
 import { toneOf } from '../ui/period-tone.ts'
 import { indexAt, type LogAt, logAt } from '../ui/recording-at.ts'

@@ -1,4 +1,4 @@
-import type { Scenario } from '@quorate/core/experiments'
+import type { Scenario } from '@quorate/simulator/experiments'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { FaultInjector } from '../state/fault-injector.ts'

@@ -1,4 +1,4 @@
-import type { Scenario } from '@quorate/core/experiments'
+import type { Scenario } from '@quorate/simulator/experiments'
 import { writeAddress } from '../state/page-address.ts'
 import type { Player } from '../state/player.ts'
 import { Session } from '../state/session.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { inWords, listedProtocol } from '../state/catalogue.ts'
 import type { FaultInjector } from '../state/fault-injector.ts'

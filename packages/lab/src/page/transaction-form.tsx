@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { textOf, withSetting } from '../setting-texts.ts'
 import type { Edits } from '../state/edits.ts'

@@ -1,5 +1,5 @@
 import { useComputed } from '@preact/signals'
-import type { RecordedVerdict } from '@quorate/core/recording'
+import type { RecordedVerdict } from '@quorate/recording'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Player } from '../state/player.ts'

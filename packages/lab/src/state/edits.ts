@@ -1,5 +1,5 @@
 import { type Signal, signal } from '@preact/signals'
-import type { Micros } from '@quorate/core/model'
+import type { Micros } from '@quorate/protocol-api'
 import { fragmentOf, type SettingText, withSetting, withVersion } from '../setting-texts.ts'
 import type { PageAddress } from './page-address.ts'
 import type { Player } from './player.ts'

@@ -1,4 +1,4 @@
-import type { Micros } from '@quorate/core/model'
+import type { Micros } from '@quorate/protocol-api'
 import { checkPageSettings, momentOf } from '../address-settings.ts'
 import { fragmentOf, type SettingText, settingsOf } from '../setting-texts.ts'
 import { exactText } from '../ui/time-text.ts'

@@ -1,5 +1,5 @@
 import { batch, computed, type Signal, signal } from '@preact/signals'
-import { type Micros, maxOf, type NodeId } from '@quorate/core/model'
+import { type Micros, maxOf, type NodeId } from '@quorate/protocol-api'
 import {
   emptyRecording,
   type FaultInterval,
@@ -9,7 +9,7 @@ import {
   type RecordedMark,
   type RecordedVerdict,
   type Recording,
-} from '@quorate/core/recording'
+} from '@quorate/recording'
 import { cutAt, hasMoment, hasTime, indexAt, inFlightAt } from '../ui/recording-at.ts'
 import { timeScaleOf } from './time-scale.ts'
 

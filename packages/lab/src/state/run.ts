@@ -1,12 +1,12 @@
 import { batch, computed, signal } from '@preact/signals'
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import type { Micros } from '@quorate/core/model'
+import type { Micros } from '@quorate/protocol-api'
 import {
   emptyRecording,
   type Outcome,
   type RecordedVerdict,
   type Recording,
-} from '@quorate/core/recording'
+} from '@quorate/recording'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
 import { errorText } from '../error-text.ts'
 import type { SettingText } from '../setting-texts.ts'
 import { hasMoment } from '../ui/recording-at.ts'

@@ -1,4 +1,4 @@
-import { Experiment, planOf } from '@quorate/core/experiments'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
 
 /** The scene that earlier releases opened on. */

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { planOf } from '@quorate/core/experiments'
+import { planOf } from '@quorate/simulator/experiments'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
 import { type SearchSection, searchSectionsPath } from '../site/search-section.ts'
 

@@ -1,7 +1,7 @@
+import { launchChromium } from '@quorate/platform/testing/chromium'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
 import { type BuiltPage, buildAndServe } from './built-page.ts'
-import { launchChromium } from './chromium.ts'
 import { Visitor, type Way } from './visitor.ts'
 
 export const phone = { viewport: { width: 360, height: 740 }, hasTouch: true }

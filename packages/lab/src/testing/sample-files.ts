@@ -1,6 +1,6 @@
-import { Experiment, encodeTraceFile, planOf, type Scenario } from '@quorate/core/experiments'
-import { encodeCounterexample, explore, worldOptions } from '@quorate/core/model-checker'
-import { variantNamed } from '@quorate/core/protocols'
+import { Experiment, encodeTraceFile, planOf, type Scenario } from '@quorate/simulator/experiments'
+import { encodeCounterexample, explore, worldOptions } from 'quorate/model-checker'
+import { variantNamed } from 'quorate/protocols'
 
 /** A counterexample, as quorate check writes it. */
 export function counterexampleFile(): string {

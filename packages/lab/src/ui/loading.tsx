@@ -1,4 +1,4 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText } from '@quorate/primitives/quantity'
 
 /**
  * Says what the page is waiting for. It floats over the middle of the nearest positioned ancestor, so it moves

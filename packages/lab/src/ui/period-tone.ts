@@ -1,4 +1,4 @@
-import type { Period } from '@quorate/core/model'
+import type { Period } from '@quorate/protocol-api'
 
 const tones = ['t1', 't2', 't3', 't4', 't5'] as const
 

@@ -1,4 +1,4 @@
-import type { Micros } from '@quorate/core/model'
+import type { Micros } from '@quorate/protocol-api'
 
 const micros = 1_000_000
 const hourMicros = 3_600 * micros

@@ -1,6 +1,6 @@
-import { loadProtocol } from '@quorate/core/protocols'
-import { plainName } from '@quorate/core/settings'
-import { protocolFile } from '@quorate/core/user-protocols/registry'
+import { loadProtocol } from '@quorate/protocols'
+import { protocolFile } from '@quorate/protocols/user-protocols/registry'
+import { plainName } from '@quorate/runner/settings'
 import { exampleCoin } from '../example-coin.ts'
 
 /**

@@ -1,5 +1,5 @@
-import type { DefinedProtocol } from '@quorate/core/model'
-import { registerProtocol } from '@quorate/core/user-protocols/registry'
+import type { DefinedProtocol } from '@quorate/protocol-api'
+import { registerProtocol } from '@quorate/protocols/user-protocols/registry'
 
 type Loader = () => Promise<{ readonly default: DefinedProtocol }>
 

@@ -1,25 +1,21 @@
-import { decodeText } from '@quorate/cluster/runtime/decode-text'
-import {
-  checkLinearizability,
-  HistoryError,
-  objectHistory,
-  readHistory,
-} from '@quorate/core/checkers'
-import { guessedFormat, guessedObject, repeatedKey } from '@quorate/core/checkers/linearizability'
-import {
-  mayRestOnNilReads,
-  underBothReadings,
-} from '@quorate/core/checkers/linearizability/recorded/nil-reads'
-import { decodeTraceFile, Experiment, planOf } from '@quorate/core/experiments'
+import { objectHistory } from '@quorate/histories/readers/modelled-history'
+import { mayRestOnNilReads, underBothReadings } from '@quorate/histories/readers/nil-reads'
+import { guessedObject } from '@quorate/histories/readers/object-functions'
+import { guessedFormat, readHistory } from '@quorate/histories/readers/read-history'
+import { decodeCounterexample, replayCounterexample } from '@quorate/model-checker'
+import { looksLikeCounterexample } from '@quorate/model-checker/counterexample/counterexample'
+import { referenceModels } from '@quorate/model-checker/models/reference-models'
+import { decodeText } from '@quorate/platform/decode-text'
+import { repeatedKey } from '@quorate/primitives/repeated-key'
+import { HistoryError } from '@quorate/properties/history'
+import { checkLinearizability } from '@quorate/properties/linearizability'
+import { type Recording, recordCounterexample, recordHistory } from '@quorate/recording'
+import { decodeTraceFile, Experiment, planOf } from '@quorate/simulator/experiments'
 import {
   scenarioOfFile,
   upgradeScenario,
-} from '@quorate/core/experiments/scenario/upgrade-scenario'
-import { looksLikeTrace } from '@quorate/core/experiments/trace-file/trace-file'
-import { decodeCounterexample, replayCounterexample } from '@quorate/core/model-checker'
-import { looksLikeCounterexample } from '@quorate/core/model-checker/counterexample/counterexample'
-import { referenceModels } from '@quorate/core/model-checker/models/reference-models'
-import { type Recording, recordCounterexample, recordHistory } from '@quorate/core/recording'
+} from '@quorate/simulator/experiments/scenario/upgrade-scenario'
+import { looksLikeTrace } from '@quorate/simulator/experiments/trace-file/trace-file'
 import { exactSettings } from '../scenario-settings.ts'
 import type { SettingText } from '../setting-texts.ts'
 import { transactionHistoryAdvice } from '../transaction-history.ts'

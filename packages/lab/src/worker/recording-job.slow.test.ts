@@ -1,4 +1,4 @@
-import { planOf } from '@quorate/core/experiments'
+import { planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { type CompressedWindow, decompress } from './compressed-window.ts'
 import type { RunUpdate } from './messages.ts'

@@ -1,9 +1,9 @@
-import type { Plan } from '@quorate/core/experiments'
-import type { Micros } from '@quorate/core/model'
+import type { Micros } from '@quorate/protocol-api'
 // By file, because the folder's index would add the model checker to the worker's first download.
-import { type Outline, outlineOf } from '@quorate/core/recording/outline'
-import { Recorder } from '@quorate/core/recording/recorder'
-import { SeekableRecording } from '@quorate/core/recording/seekable-recording'
+import { type Outline, outlineOf } from '@quorate/recording/outline'
+import { Recorder } from '@quorate/recording/recorder'
+import { SeekableRecording } from '@quorate/recording/seekable-recording'
+import type { Plan } from '@quorate/simulator/experiments'
 import { type CompressedWindow, compress } from './compressed-window.ts'
 import type { RunUpdate } from './messages.ts'
 

@@ -1,4 +1,4 @@
-import { planOf } from '@quorate/core/experiments'
+import { planOf } from '@quorate/simulator/experiments'
 import { errorText } from '../error-text.ts'
 import { scenarioOf } from '../scenario-address.ts'
 import { textOf } from '../setting-texts.ts'

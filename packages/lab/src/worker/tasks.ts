@@ -1,5 +1,11 @@
-import { Experiment, planOf, type Scenario, Shrinking, sizeText } from '@quorate/core/experiments'
-import { explainRun } from '@quorate/core/explanation/explain-run'
+import {
+  Experiment,
+  planOf,
+  type Scenario,
+  Shrinking,
+  sizeText,
+} from '@quorate/simulator/experiments'
+import { explainRun } from '@quorate/simulator/explanation/explain-run'
 import { exactSettings } from '../scenario-settings.ts'
 import { settingsOf, textOf } from '../setting-texts.ts'
 import { loadAnyProtocol } from './load-any-protocol.ts'

@@ -1,11 +1,11 @@
-import * as core from '@quorate/core'
-import * as checkers from '@quorate/core/checkers'
-import { ScenarioError } from '@quorate/core/experiments'
-import * as machines from '@quorate/core/machines'
-import { thrownText } from '@quorate/core/model'
-import { loadProtocol, protocolNames } from '@quorate/core/protocols'
-import { registerProtocolFile } from '@quorate/core/user-protocols'
-import { provideDefineProtocol } from '@quorate/core/user-protocols/define-protocol.lab'
+import { thrownText } from '@quorate/protocol-api'
+import { loadProtocol, protocolNames } from '@quorate/protocols'
+import { registerProtocolFile } from '@quorate/protocols/user-protocols'
+import { provideDefineProtocol } from '@quorate/protocols/user-protocols/define-protocol.lab'
+import { ScenarioError } from '@quorate/simulator/experiments'
+import * as machines from '@quorate/state-machines'
+import * as core from 'quorate'
+import * as checkers from 'quorate/checkers'
 import {
   type LibraryPart,
   loadErrorPath,

@@ -1,5 +1,5 @@
-import { Experiment, planOf, type RunReport } from '@quorate/core/experiments'
-import { Recorder, type Recording } from '@quorate/core/recording'
+import { Recorder, type Recording } from '@quorate/recording'
+import { Experiment, planOf, type RunReport } from '@quorate/simulator/experiments'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
 
 /** The report on the run of a lab address. */

@@ -1,9 +1,9 @@
-import { goalNamed } from '../../checkers/specification/goals.ts'
-import type { NodeId } from '../../model/identity.ts'
-import type { AnyNode } from '../../model/machine.ts'
-import type { Protocol } from '../../model/protocol.ts'
-import { variantNamed } from '../../protocols/catalogue.ts'
-import { worldFrom } from '../../worlds/world-shape.ts'
+import { goalNamed } from '@quorate/properties/specification/goals'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
+import type { Protocol } from '@quorate/protocol-api/contract/protocol'
+import { worldFrom } from '@quorate/protocol-api/worlds/world-shape'
+import { variantNamed } from '@quorate/protocols/catalogue'
 import {
   defaultMaxSteps,
   FairContinuation,

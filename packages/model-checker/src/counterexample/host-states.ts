@@ -1,4 +1,4 @@
-import type { Type, View } from '../../model/schema/type.ts'
+import type { Type, View } from '@quorate/protocol-api/contract/schema/type'
 import { unarmed } from '../node/local-state.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import type { Step } from '../world/step.ts'

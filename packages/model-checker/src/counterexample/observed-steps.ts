@@ -1,5 +1,5 @@
-import type { Micros, NodeId } from '../../model/identity.ts'
-import type { AnyNode } from '../../model/machine.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { ExploreOptions } from '../setup/options.ts'
 import { initialStateOf } from '../states/initial-state.ts'
 import type { Step, StepEffects } from '../world/step.ts'

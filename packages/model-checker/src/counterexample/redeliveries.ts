@@ -1,4 +1,4 @@
-import type { AnyNode } from '../../model/machine.ts'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { ExploreOptions } from '../setup/options.ts'
 import { searchSetupOf } from '../setup/search-setup.ts'
 import { initialStateOf } from '../states/initial-state.ts'

@@ -1,4 +1,4 @@
-import { checkShape, type JsonShape } from '../../base/json-shape.ts'
+import { checkShape, type JsonShape } from '@quorate/primitives/json-shape'
 import type { Step } from '../world/step.ts'
 
 type Fields = NonNullable<JsonShape['properties']>

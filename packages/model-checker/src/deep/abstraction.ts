@@ -5,8 +5,8 @@ import {
   mixText,
   requestId,
   type Type,
-} from '../../model/index.ts'
-import type { IdealSignatures } from '../../simulator/signatures.ts'
+} from '@quorate/protocol-api'
+import type { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
 
 /** What is left of a state or a message without its signatures, node ids and exact contents. */
 export interface Abstraction {

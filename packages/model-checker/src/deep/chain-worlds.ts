@@ -1,10 +1,13 @@
-import type { Random } from '../../base/random.ts'
-import { standardPropertiesOf } from '../../checkers/standard-properties.ts'
-import { chainStateOf, submissionFor } from '../../model/chain-state.ts'
-import type { CheckWorld, Protocol, WorldCommand } from '../../model/index.ts'
-import { type ClusterSizes, maxSearchedNodes } from '../../system-model/cluster-sizes.ts'
-import { hasNodesThat } from '../../system-model/node-faults.ts'
-import { worldFaultsOf } from '../../system-model/world-faults.ts'
+import type { Random } from '@quorate/primitives/random'
+import { standardPropertiesOf } from '@quorate/properties/standard-properties'
+import type { CheckWorld, Protocol, WorldCommand } from '@quorate/protocol-api'
+import { chainStateOf, submissionFor } from '@quorate/protocol-api/contract/chain-state'
+import {
+  type ClusterSizes,
+  maxSearchedNodes,
+} from '@quorate/protocol-api/system-model/cluster-sizes'
+import { hasNodesThat } from '@quorate/protocol-api/system-model/node-faults'
+import { worldFaultsOf } from '@quorate/protocol-api/system-model/world-faults'
 import {
   fewestMiners,
   hasLeaderLottery,
@@ -14,7 +17,7 @@ import {
   needsTimelyMessages,
   signerSizesOf,
   withChainAssumptions,
-} from '../../user-protocols/chain-assumptions.ts'
+} from '@quorate/protocols/user-protocols/chain-assumptions'
 import { toleratedTwins } from './deep-worlds.ts'
 
 /** What a world contains, besides blocks, timeouts and transactions. */

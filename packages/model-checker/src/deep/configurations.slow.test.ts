@@ -1,6 +1,6 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import type { AnyNodeClass, Protocol } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { AnyNodeClass, Protocol } from '../../model/index.ts'
-import { longUnless } from '../../testing/long-tier.ts'
 import { worldOptions } from '../setup/world-options.ts'
 import { reconfiguration } from '../testing/reconfiguration.ts'
 import { DeepSearch } from './deep-search.ts'

@@ -1,5 +1,12 @@
-import { extendsBuiltIn } from '../../model/built-in-parts.ts'
-import type { AnyNode, AnyNodeClass, FieldObject, NodeId, Random, Type } from '../../model/index.ts'
+import type {
+  AnyNode,
+  AnyNodeClass,
+  FieldObject,
+  NodeId,
+  Random,
+  Type,
+} from '@quorate/protocol-api'
+import { extendsBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import type { Run } from './run.ts'
 

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { Protocol, Type, WorldCommand } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Protocol, Type, WorldCommand } from '@quorate/protocol-api'
 import { maxCommands } from '../setup/search-setup.ts'
 
 /** Each client has one request, and they compete. */

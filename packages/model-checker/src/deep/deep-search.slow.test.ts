@@ -1,6 +1,6 @@
+import type { AnyNode, CheckWorld } from '@quorate/protocol-api'
+import { variantNamed } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'
-import type { AnyNode, CheckWorld } from '../../model/index.ts'
-import { variantNamed } from '../../protocols/catalogue.ts'
 import { replayViolation } from '../counterexample/counterexample-replay.ts'
 import {
   DeepSearch,

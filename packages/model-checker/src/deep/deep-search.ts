@@ -1,9 +1,9 @@
-import { Random } from '../../base/random.ts'
-import { goalNamed } from '../../checkers/specification/goals.ts'
-import { type Evidence, witnesses } from '../../model/evidence.ts'
-import type { AnyNode } from '../../model/index.ts'
-import type { Protocol } from '../../model/protocol.ts'
-import { examined } from '../../model/verdict.ts'
+import { Random } from '@quorate/primitives/random'
+import { goalNamed } from '@quorate/properties/specification/goals'
+import type { AnyNode } from '@quorate/protocol-api'
+import { type Evidence, witnesses } from '@quorate/protocol-api/contract/evidence'
+import type { Protocol } from '@quorate/protocol-api/contract/protocol'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import {
   type CounterexampleReplay,
   replayViolation,

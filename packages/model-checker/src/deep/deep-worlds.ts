@@ -1,18 +1,18 @@
-import { pluralize } from '../../base/quantity.ts'
-import type { Random } from '../../base/random.ts'
-import { goalsOf } from '../../checkers/specification/goals.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import type { Random } from '@quorate/primitives/random'
+import { goalsOf } from '@quorate/properties/specification/goals'
 import {
   hasOnlyOwnCommands,
   hasOwnCommands,
   retries,
-} from '../../checkers/specification/own-commands.ts'
-import type { WorldClient, WorldCommand } from '../../model/check-world.ts'
-import type { CheckWorld, Protocol, WorldBound } from '../../model/index.ts'
-import { parameterValues } from '../../model/parameters.ts'
-import { hasNodesThat, toleratedAmong } from '../../system-model/node-faults.ts'
-import { worldFaultsOf } from '../../system-model/world-faults.ts'
-import { worldDefaults } from '../../worlds/world-parameters.ts'
-import { positionsFor } from '../../worlds/world-positions.ts'
+} from '@quorate/properties/specification/own-commands'
+import type { CheckWorld, Protocol, WorldBound } from '@quorate/protocol-api'
+import type { WorldClient, WorldCommand } from '@quorate/protocol-api/contract/check-world'
+import { parameterValues } from '@quorate/protocol-api/contract/parameters'
+import { hasNodesThat, toleratedAmong } from '@quorate/protocol-api/system-model/node-faults'
+import { worldFaultsOf } from '@quorate/protocol-api/system-model/world-faults'
+import { worldDefaults } from '@quorate/protocol-api/worlds/world-parameters'
+import { positionsFor } from '@quorate/protocol-api/worlds/world-positions'
 import type { Hearing } from '../world/twins.ts'
 import { conflictingRequests, membershipChanges, sessionRequests } from './deep-requests.ts'
 

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { AnyNode } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { AnyNode } from '@quorate/protocol-api'
 import { deliver, kindOf, localEvent } from '../node/local-event.ts'
 import { Lies, type PreparedLie } from './lies.ts'
 import type { Moves } from './moves.ts'

@@ -1,4 +1,4 @@
-import { type AnyNode, mix, type Type } from '../../model/index.ts'
+import { type AnyNode, mix, type Type } from '@quorate/protocol-api'
 import { argumentOf, kindOf } from '../node/local-event.ts'
 import { Abstractions } from './abstraction.ts'
 import type { Run } from './run.ts'

@@ -1,4 +1,4 @@
-import { type AnyNode, maxOf, mix, type Type } from '../../model/index.ts'
+import { type AnyNode, maxOf, mix, type Type } from '@quorate/protocol-api'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { type Abstraction, Abstractions } from './abstraction.ts'
 import { type Configurations, sizeOf } from './configurations.ts'

@@ -1,7 +1,7 @@
-import { Random } from '../../base/random.ts'
-import type { CheckWorld } from '../../model/index.ts'
-import { ClusterSizes, maxSearchedNodes } from '../../system-model/cluster-sizes.ts'
-import { refusesSize, withWorldDefaults } from '../../worlds/world-parameters.ts'
+import { Random } from '@quorate/primitives/random'
+import type { CheckWorld } from '@quorate/protocol-api'
+import { ClusterSizes, maxSearchedNodes } from '@quorate/protocol-api/system-model/cluster-sizes'
+import { refusesSize, withWorldDefaults } from '@quorate/protocol-api/worlds/world-parameters'
 import { deepWorld, hasDerivedWorlds, type WorldKind } from './deep-worlds.ts'
 import {
   completion,

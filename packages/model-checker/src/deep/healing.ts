@@ -2,11 +2,11 @@ import {
   faultyAfterCrash,
   goalNamed,
   recoversFromDisk,
-} from '../../checkers/specification/goals.ts'
-import { channelFaultsOf } from '../../model/channels.ts'
-import type { AnyNode, Protocol } from '../../model/index.ts'
-import { minimalSets, type NeededNodes } from '../../system-model/needed-nodes.ts'
-import { tolerates } from '../../system-model/node-faults.ts'
+} from '@quorate/properties/specification/goals'
+import type { AnyNode, Protocol } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { minimalSets, type NeededNodes } from '@quorate/protocol-api/system-model/needed-nodes'
+import { tolerates } from '@quorate/protocol-api/system-model/node-faults'
 import { type Situation, stayingDownForGoals } from '../liveness/fair-run.ts'
 import { type Demand, demandOf, isClientProgress, isDeclaredGoal } from '../liveness/progress.ts'
 import { type Progress, quickEffort, Stalls } from '../liveness/stalls.ts'

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { AnyNode } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { AnyNode } from '@quorate/protocol-api'
 import { kindOf, localEvent, restart } from '../node/local-event.ts'
 import { interruptSends } from './interrupted-sends.ts'
 import { packetOf, type Run } from './run.ts'

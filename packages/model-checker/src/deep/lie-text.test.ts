@@ -1,6 +1,6 @@
+import { bytes, list, natural, struct, type Type } from '@quorate/protocol-api'
+import { partsOf, withPart } from '@quorate/protocol-api/lies/parts'
 import { expect, test } from 'vitest'
-import { bytes, list, natural, struct, type Type } from '../../model/index.ts'
-import { partsOf, withPart } from '../../simulator/lies/parts.ts'
 import { lieText } from './lie-text.ts'
 
 const type = struct({

@@ -1,8 +1,8 @@
-import { listText } from '../../captions/caption-text.ts'
-import { commandWords } from '../../checkers/value-text.ts'
-import type { NodeId, Type, View } from '../../model/index.ts'
-import type { Lie, PartChange } from '../../simulator/lies/changes.ts'
-import { type Part, partsOf } from '../../simulator/lies/parts.ts'
+import { commandWords } from '@quorate/properties/value-text'
+import type { NodeId, Type, View } from '@quorate/protocol-api'
+import type { Lie, PartChange } from '@quorate/protocol-api/lies/changes'
+import { type Part, partsOf } from '@quorate/protocol-api/lies/parts'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 
 /** A longer value is not repeated, since the step that delivers the lie shows the whole message. */
 const maxValueLength = 60

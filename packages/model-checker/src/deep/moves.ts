@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { AnyNode, Output } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { AnyNode, Output } from '@quorate/protocol-api'
 import { deliver, kindOf, type LocalEvent, localEvent, restart, sync } from '../node/local-event.ts'
 import { interruptSends } from './interrupted-sends.ts'
 import type { PreparedLie } from './lies.ts'

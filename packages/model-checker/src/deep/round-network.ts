@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { AnyNode } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { AnyNode } from '@quorate/protocol-api'
 import { envelopeOf, type Packet, type Run, senderOf } from './run.ts'
 import type { Runner } from './runner.ts'
 

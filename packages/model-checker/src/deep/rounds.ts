@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import { type AnyNode, finish, maxOf, mix } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { type AnyNode, finish, maxOf, mix } from '@quorate/protocol-api'
 import { argumentOf, kindOf, type LocalEvent, localEvent, propose } from '../node/local-event.ts'
 import { Configurations, hasConfigurations } from './configurations.ts'
 import { Deliveries } from './deliveries.ts'

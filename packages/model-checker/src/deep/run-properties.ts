@@ -1,4 +1,4 @@
-import type { AnyNode, NodeId } from '../../model/index.ts'
+import type { AnyNode, NodeId } from '@quorate/protocol-api'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { BitSet } from '../tables/bit-set.ts'
 import { VectorTable } from '../tables/vector-table.ts'

@@ -1,4 +1,4 @@
-import { type AnyNode, type FieldObject, mixBytes } from '../../model/index.ts'
+import { type AnyNode, type FieldObject, mixBytes } from '@quorate/protocol-api'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, deliver, kindOf, type LocalEvent, localEvent } from '../node/local-event.ts'
 import { unarmed } from '../node/local-state.ts'

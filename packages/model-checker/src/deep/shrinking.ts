@@ -1,5 +1,5 @@
-import { type AnyNode, encode, type Type, toHex } from '../../model/index.ts'
-import { minimize } from '../../shrinking/delta-debugging.ts'
+import { minimize } from '@quorate/primitives/delta-debugging'
+import { type AnyNode, encode, type Type, toHex } from '@quorate/protocol-api'
 import { argumentOf, deliver, kindOf, localEvent } from '../node/local-event.ts'
 import { SeenSignatures } from '../states/forgery.ts'
 import { envelopeView, linkFaultView, stepView } from '../states/step-view.ts'

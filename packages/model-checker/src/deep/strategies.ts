@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { AnyNode } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { AnyNode } from '@quorate/protocol-api'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import type { Preference } from './archive.ts'
 import { Configurations, hasConfigurations } from './configurations.ts'

@@ -1,6 +1,9 @@
-import { hasOnlyOwnCommands, hasOwnCommands } from '../../checkers/specification/own-commands.ts'
-import type { Protocol } from '../../model/index.ts'
-import { type ClusterSizes, maxSearchedNodes } from '../../system-model/cluster-sizes.ts'
+import { hasOnlyOwnCommands, hasOwnCommands } from '@quorate/properties/specification/own-commands'
+import type { Protocol } from '@quorate/protocol-api'
+import {
+  type ClusterSizes,
+  maxSearchedNodes,
+} from '@quorate/protocol-api/system-model/cluster-sizes'
 import { hasConfigurations } from './configurations.ts'
 import { hasDefaultGoal, hasDerivedWorlds, type WorldKind } from './deep-worlds.ts'
 

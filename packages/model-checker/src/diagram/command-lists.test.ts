@@ -1,6 +1,6 @@
+import { valueWords } from '@quorate/reports/diagram/value-words'
 import { expect, test } from 'vitest'
 import { withCommandLists } from './command-lists.ts'
-import { valueWords } from './value-words.ts'
 
 test('a snapshot of two writes is not read as a put of the key-value store', () => {
   const view = { snapshot: { state: '0201610163', index: 2 }, digests: ['02ff'] }

@@ -1,9 +1,9 @@
-import { fromHex, toHex } from '../base/hex.ts'
-import { hexText } from '../checkers/value-text.ts'
-import { decode } from '../model/index.ts'
-import type { View } from '../model/schema/type.ts'
-import { Commands } from '../model-checker/world/command-list.ts'
-import { isFields } from './value-words.ts'
+import { fromHex, toHex } from '@quorate/primitives/hex'
+import { hexText } from '@quorate/properties/value-text'
+import { decode } from '@quorate/protocol-api'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
+import { isFields } from '@quorate/reports/diagram/value-words'
+import { Commands } from '../world/command-list.ts'
 
 /**
  * Spells out the snapshots of the model checker's state machine, which are lists of writes. Their bytes could

@@ -1,11 +1,11 @@
-import { expect, test } from 'vitest'
-import type { CheckWorld, Protocol, RequestId } from '../../model/index.ts'
+import type { CheckWorld, Protocol, RequestId } from '@quorate/protocol-api'
 import {
   type OfficeDeclaration,
   TicketOffice,
   ticketOffice,
   ticketSessions,
-} from '../../user-protocols/testing/ticket-office.ts'
+} from '@quorate/protocols/user-protocols/testing/ticket-office'
+import { expect, test } from 'vitest'
 import { replayViolation } from '../counterexample/counterexample-replay.ts'
 import { DeepSearch } from '../deep/deep-search.ts'
 import { Exploration, worldOptions } from '../index.ts'

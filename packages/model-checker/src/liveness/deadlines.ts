@@ -1,4 +1,4 @@
-import { type AnyNode, type Micros, microsPerSecond } from '../../model/index.ts'
+import { type AnyNode, type Micros, microsPerSecond } from '@quorate/protocol-api'
 import { argumentOf, kindOf } from '../node/local-event.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import type { ContinuedStep, Turn } from './fair-run.ts'

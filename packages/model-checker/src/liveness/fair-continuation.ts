@@ -1,5 +1,5 @@
-import { Random } from '../../model/index.ts'
-import type { AnyNode } from '../../model/machine.ts'
+import { Random } from '@quorate/protocol-api'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import {

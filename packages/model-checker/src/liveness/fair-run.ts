@@ -1,5 +1,5 @@
-import { addAll } from '../../model/index.ts'
-import type { AnyNode } from '../../model/machine.ts'
+import { addAll } from '@quorate/protocol-api'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { ExploredNode } from '../node/explored-node.ts'
 import {
   argumentOf,

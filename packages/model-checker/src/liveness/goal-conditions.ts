@@ -1,4 +1,4 @@
-import type { AnyNode, Goal, GoalView, LivenessGoal, NodeId } from '../../model/index.ts'
+import type { AnyNode, Goal, GoalView, LivenessGoal, NodeId } from '@quorate/protocol-api'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import { specificationStateIn } from '../world/specification-history.ts'

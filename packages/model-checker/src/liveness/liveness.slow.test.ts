@@ -1,11 +1,11 @@
+import type { AnyNode, Goal } from '@quorate/protocol-api'
+import { paxosTermination } from '@quorate/protocols/paxos/checks/paxos.invariants'
+import { Paxos } from '@quorate/protocols/paxos/paxos'
+import { paxos } from '@quorate/protocols/paxos/paxos.protocol'
+import { raftProgress } from '@quorate/protocols/raft/checks/raft.invariants'
+import { Raft } from '@quorate/protocols/raft/raft'
+import { raft } from '@quorate/protocols/raft/raft.protocol'
 import { describe, expect, test } from 'vitest'
-import type { AnyNode, Goal } from '../../model/index.ts'
-import { paxosTermination } from '../../protocols/paxos/checks/paxos.invariants.ts'
-import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
-import { Paxos } from '../../protocols/paxos/paxos.ts'
-import { raftProgress } from '../../protocols/raft/checks/raft.invariants.ts'
-import { raft } from '../../protocols/raft/raft.protocol.ts'
-import { Raft } from '../../protocols/raft/raft.ts'
 import {
   checkLiveness,
   describeStep,

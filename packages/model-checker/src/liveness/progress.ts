@@ -1,14 +1,14 @@
-import { maxOf } from '../../base/long-lists.ts'
-import { goalNamed, goalsOf } from '../../checkers/specification/goals.ts'
+import { maxOf } from '@quorate/primitives/long-lists'
+import { goalNamed, goalsOf } from '@quorate/properties/specification/goals'
 import {
   mayGrowOnDemand,
   type PropertyName,
   promisesResults,
   standardPropertiesOf,
-} from '../../checkers/standard-properties.ts'
-import { isBuiltIn } from '../../model/built-in-parts.ts'
-import { refusalReasonOf } from '../../model/chain-state.ts'
-import type { AnyNode, NodeId, Protocol } from '../../model/index.ts'
+} from '@quorate/properties/standard-properties'
+import type { AnyNode, NodeId, Protocol } from '@quorate/protocol-api'
+import { isBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import { refusalReasonOf } from '@quorate/protocol-api/contract/chain-state'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { initialStateOf } from '../states/initial-state.ts'

@@ -1,4 +1,4 @@
-import { type AnyNode, mix, mixText, Random } from '../../model/index.ts'
+import { type AnyNode, mix, mixText, Random } from '@quorate/protocol-api'
 import { argumentOf, kindOf } from '../node/local-event.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { Deadlines } from './deadlines.ts'

@@ -1,4 +1,4 @@
-import type { AnyNode, Micros } from '../../model/index.ts'
+import type { AnyNode, Micros } from '@quorate/protocol-api'
 import type { Deadlines } from './deadlines.ts'
 import type { Turn } from './fair-run.ts'
 

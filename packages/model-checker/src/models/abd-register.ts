@@ -11,7 +11,7 @@ import {
   struct,
   text,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import {
   beginPut,
   clientFields,

@@ -1,6 +1,6 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import type { AnyNodeClass, NodeId } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import type { AnyNodeClass, NodeId } from '../../model/index.ts'
-import { longUnless } from '../../testing/long-tier.ts'
 import { describeStep, type ExploreOptions, explore, replay } from '../index.ts'
 import { naiveModelCheck } from '../testing/naive-model-checker.ts'
 import { AbdRegister } from './abd-register.ts'

@@ -1,4 +1,4 @@
-import type { AnyNodeClass, Invariant, NodeId } from '../../model/index.ts'
+import type { AnyNodeClass, Invariant, NodeId } from '@quorate/protocol-api'
 import type { ExploreOptions, Sometimes } from '../setup/options.ts'
 import type { Envelope } from '../world/history.ts'
 import { AbdRegister } from './abd-register.ts'

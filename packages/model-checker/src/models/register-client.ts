@@ -1,5 +1,5 @@
-import type { Host, NodeId } from '../../model/index.ts'
-import { type Infer, natural, option, text, union } from '../../model/index.ts'
+import type { Host, NodeId } from '@quorate/protocol-api'
+import { type Infer, natural, option, text, union } from '@quorate/protocol-api'
 
 /** The messages between a register's clients and servers. A response carries the id of its request. */
 export const registerMessages = {

@@ -1,10 +1,10 @@
-import type { History, Operation } from '../../checkers/history.ts'
-import { checkLinearizability } from '../../checkers/linearizability/linearizability.ts'
+import type { History, Operation } from '@quorate/properties/history'
+import { checkLinearizability } from '@quorate/properties/linearizability/linearizability'
 import {
   type RegisterCommand,
   type RegisterResult,
   registerModel,
-} from '../../checkers/linearizability/register-model.ts'
+} from '@quorate/properties/linearizability/register-model'
 import {
   bool,
   type Infer,
@@ -15,7 +15,7 @@ import {
   perNode,
   struct,
   text,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Envelope, HistoryInvariant, HistoryVariable, Observation } from '../world/history.ts'
 import type { RegisterMessage } from './register-client.ts'
 

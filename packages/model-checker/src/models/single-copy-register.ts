@@ -1,4 +1,4 @@
-import { type Infer, machine, type NodeId, option, text, union } from '../../model/index.ts'
+import { type Infer, machine, type NodeId, option, text, union } from '@quorate/protocol-api'
 import {
   beginPut,
   clientFields,

@@ -1,4 +1,4 @@
-import { type Infer, machine, type NodeId, nodeSet, oneOf, union } from '../../model/index.ts'
+import { type Infer, machine, type NodeId, nodeSet, oneOf, union } from '@quorate/protocol-api'
 
 /** The transaction manager; all other nodes are resource managers. */
 const transactionManager: NodeId = 0

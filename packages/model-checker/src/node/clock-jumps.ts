@@ -1,4 +1,4 @@
-import { type Micros, maxOf, type NodeId } from '../../model/index.ts'
+import { type Micros, maxOf, type NodeId } from '@quorate/protocol-api'
 
 /** The jumps of a world's clocks. Each clock jumps at most once, as soon as it has passed a given time. */
 export class ClockJumps {

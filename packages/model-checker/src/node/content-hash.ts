@@ -1,5 +1,5 @@
-import { mixBytes } from '../../model/schema/hash.ts'
-import { Writer } from '../../model/schema/writer.ts'
+import { mixBytes } from '@quorate/protocol-api/contract/schema/hash'
+import { Writer } from '@quorate/protocol-api/contract/schema/writer'
 
 const writer = new Writer()
 

@@ -1,4 +1,4 @@
-import { finish, mix } from '../../model/schema/hash.ts'
+import { finish, mix } from '@quorate/protocol-api/contract/schema/hash'
 import type { LocalEvent } from './local-event.ts'
 
 /** Up to this many steps, each new step causes all earlier ones to be rerun. */

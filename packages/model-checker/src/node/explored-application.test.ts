@@ -1,9 +1,9 @@
+import { toHex } from '@quorate/primitives/hex'
+import type { StateMachine } from '@quorate/protocol-api'
+import { encodeCommand } from '@quorate/state-machines/key-value-command'
+import { KeyValueStore } from '@quorate/state-machines/key-value-store'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { toHex } from '../../base/hex.ts'
-import { encodeCommand } from '../../machines/key-value-command.ts'
-import { KeyValueStore } from '../../machines/key-value-store.ts'
-import type { StateMachine } from '../../model/index.ts'
 import { CommandList } from '../world/command-list.ts'
 import { applicationIdentity, ExploredApplication } from './explored-application.ts'
 

@@ -1,5 +1,6 @@
-import { equalBytes, mix, mixBytes } from '../../model/schema/index.ts'
-import type { StateMachine } from '../../model/state-machine.ts'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
+import { mix, mixBytes } from '@quorate/protocol-api/contract/schema'
+import type { StateMachine } from '@quorate/protocol-api/contract/state-machine'
 import type { Identity } from './value-table.ts'
 
 /**

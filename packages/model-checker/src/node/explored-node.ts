@@ -1,9 +1,12 @@
-import type { Micros, NodeId } from '../../model/identity.ts'
-import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
-import { thrownText } from '../../model/protocol-error.ts'
-import { checkNoFieldForgotten, ForgottenPart } from '../../model/schema/forgotten.ts'
-import type { Renaming } from '../../model/schema/rename.ts'
-import type { StateMachine } from '../../model/state-machine.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api/contract/machine'
+import { thrownText } from '@quorate/protocol-api/contract/protocol-error'
+import {
+  checkNoFieldForgotten,
+  ForgottenPart,
+} from '@quorate/protocol-api/contract/schema/forgotten'
+import type { Renaming } from '@quorate/protocol-api/contract/schema/rename'
+import type { StateMachine } from '@quorate/protocol-api/contract/state-machine'
 import { DeterminismCheck } from './determinism-check.ts'
 import { DrawSearch } from './draw-search.ts'
 import { Draws, maxSampledDraws } from './draws.ts'

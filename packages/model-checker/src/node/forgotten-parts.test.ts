@@ -1,4 +1,3 @@
-import { describe, expect, test } from 'vitest'
 import {
   ForgottenPart,
   list,
@@ -7,7 +6,8 @@ import {
   nodeId,
   struct,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { describe, expect, test } from 'vitest'
 import { explore } from '../index.ts'
 
 const schema = {

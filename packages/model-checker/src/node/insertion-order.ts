@@ -1,4 +1,4 @@
-import { type FieldObject, mix, type Type } from '../../model/schema/index.ts'
+import { type FieldObject, mix, type Type } from '@quorate/protocol-api/contract/schema'
 
 /** Mixes in the order of insertion into each set and map of a value, which the schema's hash leaves out. */
 export function mixInsertionOrder(hash: number, type: Type<unknown>, value: unknown): number {

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/identity.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { Envelopes } from './envelopes.ts'
 
 /** The ids of ordered links are negative, so they differ from those of envelopes. A world has fewer slots than this. */

@@ -1,5 +1,5 @@
-import type { Micros } from '../../model/identity.ts'
-import { mix, mixNumber } from '../../model/schema/hash.ts'
+import type { Micros } from '@quorate/protocol-api/contract/identity'
+import { mix, mixNumber } from '@quorate/protocol-api/contract/schema/hash'
 import type { Links } from './links.ts'
 import { crash, type LocalEvent, localEvent, mine, restart, sync, timeout } from './local-event.ts'
 import type { Identity } from './value-table.ts'

@@ -1,5 +1,5 @@
+import { bool, durable, machine, natural, union } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import { bool, durable, machine, natural, union } from '../../model/index.ts'
 import { type ExploreOptions, explore, replay } from '../index.ts'
 
 const Poke = machine({

@@ -1,21 +1,26 @@
-import { sha256 } from '../../base/sha256.ts'
-import type { ExpiringKeys } from '../../model/expiring-keys.ts'
-import type { AttackerHost, Digest, Signature } from '../../model/host.ts'
+import { sha256 } from '@quorate/primitives/sha256'
+import type { ExpiringKeys } from '@quorate/protocol-api/contract/expiring-keys'
+import type { AttackerHost, Digest, Signature } from '@quorate/protocol-api/contract/host'
 import {
   checkDelay,
   checkMessage,
   checkOutput,
   checkReceiver,
   checkReply,
-} from '../../model/host-calls.ts'
-import type { LogPosition, Micros, NodeId, RequestId } from '../../model/identity.ts'
-import type { Outcome, Output, Reply } from '../../model/output.ts'
-import { checkMatches } from '../../model/schema/mismatch.ts'
-import type { Type } from '../../model/schema/type.ts'
-import type { StateMachine } from '../../model/state-machine.ts'
-import type { VerifiableLottery } from '../../model/verifiable-lottery.ts'
-import { copyPlain } from '../../plain-data/plain-content.ts'
-import { idealExpiringKeys, idealLottery } from '../../simulator/ideal-keys.ts'
+} from '@quorate/protocol-api/contract/host-calls'
+import type {
+  LogPosition,
+  Micros,
+  NodeId,
+  RequestId,
+} from '@quorate/protocol-api/contract/identity'
+import type { Outcome, Output, Reply } from '@quorate/protocol-api/contract/output'
+import { checkMatches } from '@quorate/protocol-api/contract/schema/mismatch'
+import type { Type } from '@quorate/protocol-api/contract/schema/type'
+import type { StateMachine } from '@quorate/protocol-api/contract/state-machine'
+import type { VerifiableLottery } from '@quorate/protocol-api/contract/verifiable-lottery'
+import { idealExpiringKeys, idealLottery } from '@quorate/protocol-api/ideal-crypto/ideal-keys'
+import { copyPlain } from '@quorate/protocol-api/plain-data/plain-content'
 import type { Draws } from './draws.ts'
 import { type Departure, type LocalState, none, unarmed } from './local-state.ts'
 import type { SharedWorld } from './shared-world.ts'

@@ -1,5 +1,5 @@
-import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
-import type { FieldObject, Type } from '../../model/schema/type.ts'
+import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api/contract/machine'
+import type { FieldObject, Type } from '@quorate/protocol-api/contract/schema/type'
 import { contentHash } from './content-hash.ts'
 import { type ApplicationState, applicationIdentity } from './explored-application.ts'
 import { mixInsertionOrder } from './insertion-order.ts'

@@ -1,6 +1,6 @@
+import { list, map, natural, set, struct, text } from '@quorate/protocol-api'
+import { FieldOperations } from '@quorate/protocol-api/contract/schema/fields'
 import { expect, test } from 'vitest'
-import { list, map, natural, set, struct, text } from '../../model/index.ts'
-import { FieldOperations } from '../../model/schema/fields.ts'
 import { reverseContainers } from './reversed-containers.ts'
 
 const fields = new FieldOperations({

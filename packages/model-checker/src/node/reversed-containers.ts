@@ -1,4 +1,4 @@
-import { isMap, isPlainObject, isSet } from '../../base/realms.ts'
+import { isMap, isPlainObject, isSet } from '@quorate/primitives/realms'
 
 /**
  * Reverses the insertion order of every set and map in the fields, in place. States that differ only in that

@@ -1,24 +1,24 @@
-import { toHex } from '../../base/hex.ts'
-import { Random } from '../../base/random.ts'
-import { doubleSha256 } from '../../base/sha256.ts'
-import type { Micros, NodeId, RequestId } from '../../model/identity.ts'
-import type { AnyNodeClass } from '../../model/machine.ts'
-import type { Reply } from '../../model/output.ts'
-import type { Roles } from '../../model/roles.ts'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
+import { toHex } from '@quorate/primitives/hex'
+import { Random } from '@quorate/primitives/random'
+import { doubleSha256 } from '@quorate/primitives/sha256'
+import type { Micros, NodeId, RequestId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNodeClass } from '@quorate/protocol-api/contract/machine'
+import type { Reply } from '@quorate/protocol-api/contract/output'
+import type { Roles } from '@quorate/protocol-api/contract/roles'
 import {
   checkNothingForgotten,
   encode,
-  equalBytes,
   mix,
   mixBytes,
   mixNumber,
   mixText,
-} from '../../model/schema/index.ts'
-import type { Renaming } from '../../model/schema/rename.ts'
-import type { Type } from '../../model/schema/type.ts'
-import { IdealSignatures } from '../../simulator/signatures.ts'
-import type { DeclaredFault } from '../../system-model/declared-faults.ts'
-import { rolesOfNodes, serversOf } from '../../system-model/role-assignment.ts'
+} from '@quorate/protocol-api/contract/schema'
+import type { Renaming } from '@quorate/protocol-api/contract/schema/rename'
+import type { Type } from '@quorate/protocol-api/contract/schema/type'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import type { DeclaredFault } from '@quorate/protocol-api/system-model/declared-faults'
+import { rolesOfNodes, serversOf } from '@quorate/protocol-api/system-model/role-assignment'
 import { ClockJumps } from './clock-jumps.ts'
 import { contentHash } from './content-hash.ts'
 import { Envelopes } from './envelopes.ts'

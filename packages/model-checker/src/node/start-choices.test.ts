@@ -1,6 +1,6 @@
+import { machine, natural, union } from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
 import { expect, test } from 'vitest'
-import { machine, natural, union } from '../../model/index.ts'
-import { defineProtocol } from '../../user-protocols/define-protocol.ts'
 import { upgradeCounterexample } from '../counterexample/upgrade-counterexample.ts'
 import { searchSetupOf } from '../setup/search-setup.ts'
 import { worldOptions } from '../setup/world-options.ts'

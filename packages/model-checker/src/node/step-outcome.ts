@@ -1,5 +1,5 @@
-import type { Micros, RequestId } from '../../model/identity.ts'
-import type { Output, Reply } from '../../model/output.ts'
+import type { Micros, RequestId } from '@quorate/protocol-api/contract/identity'
+import type { Output, Reply } from '@quorate/protocol-api/contract/output'
 import type { LocalEventKind } from './local-event.ts'
 
 /** The effect of one step of one node, for one combination of random draws. */

@@ -1,4 +1,3 @@
-import { describe, expect, test } from 'vitest'
 import {
   type AnyNodeClass,
   bytes,
@@ -7,7 +6,8 @@ import {
   natural,
   type RequestId,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { describe, expect, test } from 'vitest'
 import { explore, UnsoundProtocol } from '../index.ts'
 import { DepthFirst } from '../search/depth-first.ts'
 

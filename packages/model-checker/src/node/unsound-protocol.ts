@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/identity.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { LocalEventKind } from './local-event.ts'
 
 /** Each kind of event, phrased to follow "when". */

@@ -1,4 +1,4 @@
-import type { AnyNode } from '../../model/machine.ts'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { ExploredNode } from '../node/explored-node.ts'
 import {
   argumentOf,

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../model/identity.ts'
-import type { AnyNode } from '../../model/machine.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateSpace } from '../states/state-space.ts'
 import type { Visitor } from '../states/visitor.ts'

@@ -1,5 +1,5 @@
+import { variantNamed } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'
-import { variantNamed } from '../../protocols/catalogue.ts'
 import { type ExplorationResult, type ExploreOptions, explore, worldOptions } from '../index.ts'
 import { atMostOneElected, Vote, VotesTwice } from '../testing/vote.ts'
 import { bitstate } from './bitstate.ts'

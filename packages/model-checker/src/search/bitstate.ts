@@ -1,4 +1,4 @@
-import type { AnyNode } from '../../model/machine.ts'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { Certainty } from '../fingerprints/certainty.ts'
 import type { Claim, Expansion, Visited } from '../fingerprints/visited-set.ts'
 import type { ExploreOptions } from '../setup/options.ts'

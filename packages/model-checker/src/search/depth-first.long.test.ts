@@ -1,5 +1,5 @@
+import { catalogue } from '@quorate/protocols/catalogue'
 import { expect, test } from 'vitest'
-import { catalogue } from '../../protocols/catalogue.ts'
 import { explore, worldOptions } from '../index.ts'
 import { DepthFirst } from './depth-first.ts'
 

@@ -1,6 +1,6 @@
+import { finish, mix } from '@quorate/protocol-api/contract/schema/hash'
+import { variantNamed } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'
-import { finish, mix } from '../../model/schema/hash.ts'
-import { variantNamed } from '../../protocols/catalogue.ts'
 import type { Certainty } from '../fingerprints/certainty.ts'
 import { FingerprintTable } from '../fingerprints/fingerprint-table.ts'
 import type { Claim, Expansion, Visited } from '../fingerprints/visited-set.ts'

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../model/identity.ts'
-import type { AnyNode } from '../../model/machine.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import { Fingerprints } from '../fingerprints/fingerprint.ts'
 import { FingerprintTable } from '../fingerprints/fingerprint-table.ts'
 import type { Visited } from '../fingerprints/visited-set.ts'

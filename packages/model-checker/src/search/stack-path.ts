@@ -1,4 +1,4 @@
-import type { AnyNode } from '../../model/machine.ts'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { StateSpace } from '../states/state-space.ts'
 import type { Step } from '../world/step.ts'
 import type { SearchStack } from './search-stack.ts'

@@ -1,4 +1,4 @@
-import type { AnyNode } from '../../model/machine.ts'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { StateSpace } from '../states/state-space.ts'
 import type { Symmetry } from '../symmetry/symmetry.ts'

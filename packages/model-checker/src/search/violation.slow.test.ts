@@ -1,5 +1,5 @@
+import type { Invariant } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import type { Invariant } from '../../model/index.ts'
 import { describeStep, Exploration, type ExploreOptions, explore, replay } from '../index.ts'
 import { GossipChain } from '../testing/gossip-chain.ts'
 import {

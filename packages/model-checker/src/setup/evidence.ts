@@ -1,5 +1,5 @@
-import type { AnyNode } from '../../model/machine.ts'
-import type { DeclaredFault } from '../../system-model/declared-faults.ts'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
+import type { DeclaredFault } from '@quorate/protocol-api/system-model/declared-faults'
 import type { SearchSetup } from './search-setup.ts'
 
 /** What a search of this setup has exercised so far. */

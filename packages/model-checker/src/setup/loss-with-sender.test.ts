@@ -1,5 +1,5 @@
 // The receiver's possible logs are compared with those that the manual's sentences allow.
-import { describe, expect, test } from 'vitest'
+
 import {
   bool,
   type CheckWorld,
@@ -10,8 +10,12 @@ import {
   natural,
   type Protocol,
   union,
-} from '../../model/index.ts'
-import { defineProtocol, type ProtocolDeclaration } from '../../user-protocols/define-protocol.ts'
+} from '@quorate/protocol-api'
+import {
+  defineProtocol,
+  type ProtocolDeclaration,
+} from '@quorate/protocols/user-protocols/define-protocol'
+import { describe, expect, test } from 'vitest'
 import { decodeCounterexample, encodeCounterexample } from '../counterexample/counterexample.ts'
 import { replayCounterexample } from '../counterexample/counterexample-replay.ts'
 import { DeepSearch } from '../deep/deep-search.ts'

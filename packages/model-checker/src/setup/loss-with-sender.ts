@@ -1,8 +1,8 @@
-import { goalsOf } from '../../checkers/specification/goals.ts'
-import { promisesResults } from '../../checkers/standard-properties.ts'
-import { channelFaultsOf } from '../../model/channels.ts'
-import type { AnyNode } from '../../model/machine.ts'
-import { hasNodesThat } from '../../system-model/node-faults.ts'
+import { goalsOf } from '@quorate/properties/specification/goals'
+import { promisesResults } from '@quorate/properties/standard-properties'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
+import { hasNodesThat } from '@quorate/protocol-api/system-model/node-faults'
 import type { ExploreOptions } from './options.ts'
 
 /**

@@ -1,5 +1,5 @@
-import { channelFaultsOf } from '../../model/channels.ts'
-import type { AnyNode } from '../../model/machine.ts'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { ExploreOptions } from './options.ts'
 
 /**

@@ -1,5 +1,3 @@
-import fc from 'fast-check'
-import { expect, test } from 'vitest'
 import {
   bigNatural,
   bool,
@@ -15,7 +13,9 @@ import {
   text,
   toHex,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
 import { parseValue } from './parse-value.ts'
 
 const Book = shared('Book', { version: natural, content: bytes })

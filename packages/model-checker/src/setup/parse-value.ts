@@ -1,7 +1,7 @@
-import { fromHex } from '../../base/hex.ts'
-import { didYouMean } from '../../base/nearest-name.ts'
-import { utf8Bytes } from '../../base/utf8.ts'
-import { bigNatural, bytes, decode, encode, type Type } from '../../model/schema/index.ts'
+import { fromHex } from '@quorate/primitives/hex'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import { bigNatural, bytes, decode, encode, type Type } from '@quorate/protocol-api/contract/schema'
 
 type Fields = NonNullable<Type<unknown>['fields']>
 

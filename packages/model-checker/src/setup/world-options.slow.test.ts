@@ -1,8 +1,8 @@
+import { variantNamed } from '@quorate/protocols/catalogue'
+import { paxos } from '@quorate/protocols/paxos/paxos.protocol'
+import { pbft } from '@quorate/protocols/pbft/pbft.protocol'
+import { raft } from '@quorate/protocols/raft/raft.protocol'
 import { describe, expect, test } from 'vitest'
-import { variantNamed } from '../../protocols/catalogue.ts'
-import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
-import { pbft } from '../../protocols/pbft/pbft.protocol.ts'
-import { raft } from '../../protocols/raft/raft.protocol.ts'
 import { explore } from '../index.ts'
 import { worldOptions } from './world-options.ts'
 

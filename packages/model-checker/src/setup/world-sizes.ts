@@ -1,6 +1,6 @@
-import type { WorldClient, WorldCommand } from '../../model/check-world.ts'
-import type { CheckWorld, OpeningEvent, Protocol } from '../../model/index.ts'
-import type { ClusterSizes } from '../../system-model/cluster-sizes.ts'
+import type { CheckWorld, OpeningEvent, Protocol } from '@quorate/protocol-api'
+import type { WorldClient, WorldCommand } from '@quorate/protocol-api/contract/check-world'
+import type { ClusterSizes } from '@quorate/protocol-api/system-model/cluster-sizes'
 
 const same = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.stringify(right)
 

@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import { expect, test } from 'vitest'
-import type { AnyNode } from '../../model/machine.ts'
-import { scaled } from '../../testing/scaled.ts'
 import { Exploration } from '../search/exploration.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { randomWorld } from '../testing/random-world.ts'

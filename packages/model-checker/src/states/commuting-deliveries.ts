@@ -1,4 +1,4 @@
-import type { AnyNode } from '../../model/machine.ts'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import type { Commuting } from './visitor.ts'
 

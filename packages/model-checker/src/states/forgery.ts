@@ -1,5 +1,5 @@
-import { type AnyNode, type Type, toHex } from '../../model/index.ts'
-import { partsOf } from '../../simulator/lies/parts.ts'
+import { type AnyNode, type Type, toHex } from '@quorate/protocol-api'
+import { partsOf } from '@quorate/protocol-api/lies/parts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 
 /** Shorter bytes cannot hold a signature. */

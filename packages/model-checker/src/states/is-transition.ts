@@ -1,5 +1,5 @@
-import type { NodeId } from '../../model/identity.ts'
-import type { AnyNode } from '../../model/machine.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'

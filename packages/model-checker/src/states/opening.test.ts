@@ -1,8 +1,8 @@
+import type { CheckWorld } from '@quorate/protocol-api'
+import { worldFrom } from '@quorate/protocol-api/worlds/world-shape'
+import { byzantineGenerals } from '@quorate/protocols/byzantine-generals/byzantine-generals.protocol'
+import { raft } from '@quorate/protocols/raft/raft.protocol'
 import { describe, expect, test } from 'vitest'
-import type { CheckWorld } from '../../model/index.ts'
-import { byzantineGenerals } from '../../protocols/byzantine-generals/byzantine-generals.protocol.ts'
-import { raft } from '../../protocols/raft/raft.protocol.ts'
-import { worldFrom } from '../../worlds/world-shape.ts'
 import { explore, replay, worldOptions } from '../index.ts'
 
 const three = { name: 'three servers', nodes: 3, commands: [{ write: 'a', node: 0 }] } as const

@@ -1,6 +1,6 @@
-import type { OpeningEvent } from '../../model/check-world.ts'
-import type { NodeId } from '../../model/identity.ts'
-import type { AnyNode } from '../../model/machine.ts'
+import type { OpeningEvent } from '@quorate/protocol-api/contract/check-world'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { ExploredNode } from '../node/explored-node.ts'
 import {
   crash,

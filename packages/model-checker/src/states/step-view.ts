@@ -1,5 +1,5 @@
-import type { AnyNode } from '../../model/machine.ts'
-import type { Type } from '../../model/schema/type.ts'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
+import type { Type } from '@quorate/protocol-api/contract/schema/type'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'

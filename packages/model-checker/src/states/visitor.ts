@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/identity.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
 
 /** Knows which deliveries lead to a state that the search reaches in another way. */
 export interface Commuting {

@@ -1,6 +1,6 @@
-import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
-import type { Renaming } from '../../model/schema/rename.ts'
-import type { Type } from '../../model/schema/type.ts'
+import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api/contract/machine'
+import type { Renaming } from '@quorate/protocol-api/contract/schema/rename'
+import type { Type } from '@quorate/protocol-api/contract/schema/type'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { Links } from '../node/links.ts'
 import {

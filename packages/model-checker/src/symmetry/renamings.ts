@@ -1,5 +1,5 @@
-import type { NodeId } from '../../model/identity.ts'
-import type { Renaming } from '../../model/schema/rename.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import type { Renaming } from '@quorate/protocol-api/contract/schema/rename'
 
 /**
  * Every permutation of these nodes, in lexicographic order. The rest of the `count` nodes stay fixed.

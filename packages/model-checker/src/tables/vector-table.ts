@@ -1,4 +1,4 @@
-import { finish } from '../../model/schema/hash.ts'
+import { finish } from '@quorate/protocol-api/contract/schema/hash'
 import type { StateStore } from './state-store.ts'
 
 /** 4 MB. A vector lies within one chunk. */

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { HistoryVariable } from '../world/history.ts'
 
 /** Every output with its node, in order: the finest possible history. */

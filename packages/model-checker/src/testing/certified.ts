@@ -10,8 +10,8 @@ import {
   perNode,
   struct,
   union,
-} from '../../model/index.ts'
-import { defineProtocol } from '../../user-protocols/index.ts'
+} from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
 
 const Signed = struct({ node: nodeId, signature: bytes })
 const Message = union({

@@ -1,4 +1,4 @@
-import type { AnyNode } from '../../model/index.ts'
+import type { AnyNode } from '@quorate/protocol-api'
 import type { Exploration } from '../search/exploration.ts'
 import { stateTexts } from './state-text.ts'
 

@@ -1,4 +1,4 @@
-import type { NodeId, RequestId } from '../../model/index.ts'
+import type { NodeId, RequestId } from '@quorate/protocol-api'
 import {
   bool,
   bytes,
@@ -8,7 +8,7 @@ import {
   machine,
   natural,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 const ChainMessage = union({ chain: { headers: list(bytes) } })
 const ChainRecord = union({ adopt: { headers: list(bytes) } })

@@ -1,4 +1,4 @@
-import { utf8Bytes } from '../../base/utf8.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
 import {
   bytes,
   type Infer,
@@ -13,7 +13,7 @@ import {
   struct,
   text,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 const Block = struct({ id: text, time: natural, transactions: list(natural) })
 const Message = union({ chain: { blocks: list(Block) } })

@@ -1,7 +1,7 @@
-import { toHex } from '../../base/hex.ts'
-import { sha256 } from '../../base/sha256.ts'
-import type { AnyNode, AnyNodeClass, Host, NodeId, Outcome, RequestId } from '../../model/index.ts'
-import { encode } from '../../model/index.ts'
+import { toHex } from '@quorate/primitives/hex'
+import { sha256 } from '@quorate/primitives/sha256'
+import type { AnyNode, AnyNodeClass, Host, NodeId, Outcome, RequestId } from '@quorate/protocol-api'
+import { encode } from '@quorate/protocol-api'
 import { CommandList } from '../world/command-list.ts'
 import { type Envelope, type NaiveNode, type NaiveWorld, text } from './naive-world.ts'
 

@@ -5,8 +5,8 @@ import type {
   Host,
   NodeId,
   RequestId,
-} from '../../model/index.ts'
-import { decode, parameterValues, Reader, Writer } from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { decode, parameterValues, Reader, Writer } from '@quorate/protocol-api'
 import { NaiveHost } from './naive-host.ts'
 import {
   distinct,

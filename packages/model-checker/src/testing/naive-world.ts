@@ -1,5 +1,5 @@
-import { toHex } from '../../base/hex.ts'
-import type { NodeId } from '../../model/index.ts'
+import { toHex } from '@quorate/primitives/hex'
+import type { NodeId } from '@quorate/protocol-api'
 import { CommandList } from '../world/command-list.ts'
 
 /** The state of one node, and of its host. */

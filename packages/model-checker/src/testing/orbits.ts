@@ -1,4 +1,4 @@
-import type { AnyNode } from '../../model/index.ts'
+import type { AnyNode } from '@quorate/protocol-api'
 import { Exploration } from '../search/exploration.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { renamingsOf } from '../symmetry/renamings.ts'

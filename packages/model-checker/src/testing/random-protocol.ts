@@ -1,6 +1,6 @@
-import type { AnyNodeClass, NodeId, RequestId } from '../../model/index.ts'
-import { durable, machine, natural, nodeId, nodeSet, option, union } from '../../model/index.ts'
-import { finish, mix } from '../../model/schema/hash.ts'
+import type { AnyNodeClass, NodeId, RequestId } from '@quorate/protocol-api'
+import { durable, machine, natural, nodeId, nodeSet, option, union } from '@quorate/protocol-api'
+import { finish, mix } from '@quorate/protocol-api/contract/schema/hash'
 
 interface RandomTraits {
   readonly seed: number

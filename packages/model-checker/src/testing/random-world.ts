@@ -1,5 +1,5 @@
-import { Random } from '../../base/random.ts'
-import type { AnyNode, NodeId } from '../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import type { AnyNode, NodeId } from '@quorate/protocol-api'
 import type { ExploreOptions } from '../index.ts'
 import { allOutputs } from './all-outputs.ts'
 import { randomProtocol } from './random-protocol.ts'

@@ -1,7 +1,7 @@
 // Leader election with reconfiguration outside the log, as in MongoDB (Schultz, Zhou, Dardik and Tripakis 2021).
 // A leader removes one voter at a time. Before that, a quorum must have stored its configuration in its own term.
+
 import {
-  defineProtocol,
   durable,
   type Infer,
   list,
@@ -14,7 +14,8 @@ import {
   type RequestId,
   struct,
   union,
-} from '../../index.ts'
+} from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
 
 const Configuration = struct({ voters: list(nodeId), version: natural, term: natural })
 type Configuration = Infer<typeof Configuration>

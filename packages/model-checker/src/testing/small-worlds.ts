@@ -1,4 +1,4 @@
-import type { AnyNode, CheckWorld, Mutant, Protocol } from '../../model/index.ts'
+import type { AnyNode, CheckWorld, Mutant, Protocol } from '@quorate/protocol-api'
 import { DeepSearch, sampleSettings } from '../deep/deep-search.ts'
 import { checkLiveness, Exploration, explore, type LivenessResult, worldOptions } from '../index.ts'
 

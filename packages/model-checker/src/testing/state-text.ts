@@ -5,7 +5,7 @@ import {
   type Type,
   toHex,
   Writer,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateSpace } from '../states/state-space.ts'

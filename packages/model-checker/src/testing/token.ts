@@ -1,4 +1,4 @@
-import { machine, oneOf, union } from '../../model/index.ts'
+import { machine, oneOf, union } from '@quorate/protocol-api'
 
 /** Nodes pass a token back and forth forever. A node that has had it may declare itself done at any time. */
 export class Token extends machine({

@@ -1,5 +1,5 @@
-import type { Invariant, NodeId } from '../../model/index.ts'
-import { durable, machine, nodeId, nodeSet, oneOf, option, union } from '../../model/index.ts'
+import type { Invariant, NodeId } from '@quorate/protocol-api'
+import { durable, machine, nodeId, nodeSet, oneOf, option, union } from '@quorate/protocol-api'
 
 /**
  * One election, small enough to count by hand. A node becomes a candidate when its timer fires or a client

@@ -1,5 +1,5 @@
+import type { AnyNode, CheckWorld, Protocol } from '@quorate/protocol-api'
 import { expect, type TestOptions, test } from 'vitest'
-import type { AnyNode, CheckWorld, Protocol } from '../../model/index.ts'
 import { DeepSearch, sampleSettings } from '../deep/deep-search.ts'
 import { explore, worldOptions } from '../index.ts'
 import { exploreWorld, shortestCounterexample, type WorldCounts } from './small-worlds.ts'

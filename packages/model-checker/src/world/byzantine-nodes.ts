@@ -1,5 +1,5 @@
-import type { NodeId } from '../../model/identity.ts'
-import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api/contract/machine'
 import type { Hearing, Twin } from './twins.ts'
 
 /** A Byzantine node that runs the code of an attack, over the protocol's own messages. */

@@ -1,4 +1,4 @@
-import { judgeReceipt } from '../../checkers/chain/judge-receipt.ts'
+import { judgeReceipt } from '@quorate/properties/chain/judge-receipt'
 import {
   addFinalBlocks,
   type ChainOutput,
@@ -8,10 +8,10 @@ import {
   isChainOutput,
   newChain,
   type ReportedChain,
-} from '../../checkers/chain/reported-chain.ts'
-import { compared } from '../../checkers/compared.ts'
-import { equalBytes, type NodeId, type Protocol, type RequestId } from '../../model/index.ts'
-import { examined } from '../../model/verdict.ts'
+} from '@quorate/properties/chain/reported-chain'
+import { compared } from '@quorate/properties/compared'
+import { equalBytes, type NodeId, type Protocol, type RequestId } from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import type { HistoryVariable, Observation } from './history.ts'
 import { type Operation, sameRequest } from './linearizability.ts'
 import { type Fail, type OutputHistory, outputHistory } from './output-history.ts'

@@ -1,11 +1,11 @@
-import { expect, test } from 'vitest'
-import type { CheckWorld, GoalView, RequestId } from '../../model/index.ts'
+import type { CheckWorld, GoalView, RequestId } from '@quorate/protocol-api'
 import {
   type OfficeDeclaration,
   TicketOffice,
   ticketOffice,
   ticketSessions,
-} from '../../user-protocols/testing/ticket-office.ts'
+} from '@quorate/protocols/user-protocols/testing/ticket-office'
+import { expect, test } from 'vitest'
 import { decodeCounterexample, encodeCounterexample } from '../counterexample/counterexample.ts'
 import { replayCounterexample } from '../counterexample/counterexample-replay.ts'
 import { Exploration, explore, worldOptions } from '../index.ts'

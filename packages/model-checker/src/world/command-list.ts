@@ -1,7 +1,7 @@
-import { equalBytes } from '../../base/equal-bytes.ts'
-import { decode, encode, list } from '../../model/schema/index.ts'
-import { bytes } from '../../model/schema/scalars.ts'
-import type { StateMachine } from '../../model/state-machine.ts'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
+import { decode, encode, list } from '@quorate/protocol-api/contract/schema'
+import { bytes } from '@quorate/protocol-api/contract/schema/scalars'
+import type { StateMachine } from '@quorate/protocol-api/contract/state-machine'
 
 /** The result of a read of a `CommandList`. */
 export const Commands = list(bytes)

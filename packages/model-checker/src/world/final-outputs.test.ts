@@ -1,6 +1,6 @@
+import type { Output } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Output } from '../../model/index.ts'
 import { finalOutputsHistory } from './final-outputs.ts'
 
 test('the history of final outputs is the same in every order, or violated in every order', () => {

@@ -1,10 +1,10 @@
-import { toHex } from '../../base/hex.ts'
-import { compared } from '../../checkers/compared.ts'
-import { orderFlaw } from '../../checkers/prefix-order.ts'
-import { opaqueText } from '../../checkers/value-text.ts'
-import type { NodeId, RequestId } from '../../model/identity.ts'
-import type { Output, Reply } from '../../model/output.ts'
-import { examined } from '../../model/verdict.ts'
+import { toHex } from '@quorate/primitives/hex'
+import { compared } from '@quorate/properties/compared'
+import { orderFlaw } from '@quorate/properties/prefix-order'
+import { opaqueText } from '@quorate/properties/value-text'
+import type { NodeId, RequestId } from '@quorate/protocol-api/contract/identity'
+import type { Output, Reply } from '@quorate/protocol-api/contract/output'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { type Fail, type Outputs, outputHistory } from './output-history.ts'
 
 /** Each node's part is the last index that it has output since it started. */

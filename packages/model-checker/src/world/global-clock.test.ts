@@ -1,6 +1,6 @@
+import type { CheckWorld } from '@quorate/protocol-api'
+import { raft } from '@quorate/protocols/raft/raft.protocol'
 import { describe, expect, test } from 'vitest'
-import type { CheckWorld } from '../../model/index.ts'
-import { raft } from '../../protocols/raft/raft.protocol.ts'
 import { explore, worldOptions } from '../index.ts'
 
 const world = raft.worlds?.find(

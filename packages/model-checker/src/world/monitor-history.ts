@@ -1,8 +1,8 @@
-import type { Conflict, RunningMonitor } from '../../checkers/specification/running-monitor.ts'
-import type { Micros, NodeId, Outcome, RequestId } from '../../model/index.ts'
-import { mixText } from '../../model/schema/index.ts'
-import type { MonitorEvent } from '../../model/specification.ts'
-import { copyPlain, plainKey } from '../../plain-data/plain-content.ts'
+import type { Conflict, RunningMonitor } from '@quorate/properties/specification/running-monitor'
+import type { Micros, NodeId, Outcome, RequestId } from '@quorate/protocol-api'
+import { mixText } from '@quorate/protocol-api/contract/schema'
+import type { MonitorEvent } from '@quorate/protocol-api/contract/specification'
+import { copyPlain, plainKey } from '@quorate/protocol-api/plain-data/plain-content'
 import type { Identity } from '../node/value-table.ts'
 import type { HistoryInvariant, HistoryVariable, Observation } from './history.ts'
 

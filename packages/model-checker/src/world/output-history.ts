@@ -1,6 +1,6 @@
-import type { NodeId } from '../../model/identity.ts'
-import { mixText } from '../../model/schema/index.ts'
-import type { Examined } from '../../model/verdict.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import { mixText } from '@quorate/protocol-api/contract/schema'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
 import type { HistoryVariable, Observation } from './history.ts'
 
 /** What the correct nodes have output: `first` for all of them, and one part for each. */

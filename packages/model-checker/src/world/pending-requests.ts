@@ -1,5 +1,5 @@
-import type { NodeId, RequestId } from '../../model/identity.ts'
-import { mixText } from '../../model/schema/index.ts'
+import type { NodeId, RequestId } from '@quorate/protocol-api/contract/identity'
+import { mixText } from '@quorate/protocol-api/contract/schema'
 import type { HistoryVariable } from './history.ts'
 
 /** The requests without a reply, in alphabetical order, each with the node that got it. */

@@ -1,10 +1,10 @@
-import type { NodeId, Protocol } from '../../model/index.ts'
+import type { NodeId, Protocol } from '@quorate/protocol-api'
 import {
   type CrashModel,
   crashModelsOf,
   toleratedAmong,
   tolerates,
-} from '../../system-model/node-faults.ts'
+} from '@quorate/protocol-api/system-model/node-faults'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 

@@ -1,15 +1,15 @@
-import { toHex } from '../../base/hex.ts'
+import { toHex } from '@quorate/primitives/hex'
 import {
   type CommandOperation,
   type CompiledModel,
   compiledModelOf,
-} from '../../checkers/specification/command-model.ts'
-import { goalsOf } from '../../checkers/specification/goals.ts'
-import { type Conflict, RunningMonitor } from '../../checkers/specification/running-monitor.ts'
-import type { NodeId, Protocol, Reply, RequestId } from '../../model/index.ts'
-import { observerMethods } from '../../model/specification.ts'
-import { examined } from '../../model/verdict.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+} from '@quorate/properties/specification/command-model'
+import { goalsOf } from '@quorate/properties/specification/goals'
+import { type Conflict, RunningMonitor } from '@quorate/properties/specification/running-monitor'
+import type { NodeId, Protocol, Reply, RequestId } from '@quorate/protocol-api'
+import { observerMethods } from '@quorate/protocol-api/contract/specification'
+import { examined } from '@quorate/protocol-api/contract/verdict'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import type { HistoryInvariant, HistoryVariable, Observation } from './history.ts'
 import { sameRequest } from './linearizability.ts'
 import {

@@ -1,7 +1,7 @@
-import type { NodeId } from '../../model/index.ts'
-import { mix, mixText } from '../../model/schema/index.ts'
-import { exactKey } from '../../plain-data/exact-key.ts'
-import { plainKey } from '../../plain-data/plain-content.ts'
+import type { NodeId } from '@quorate/protocol-api'
+import { mix, mixText } from '@quorate/protocol-api/contract/schema'
+import { exactKey } from '@quorate/protocol-api/plain-data/exact-key'
+import { plainKey } from '@quorate/protocol-api/plain-data/plain-content'
 import type { Identity } from '../node/value-table.ts'
 import type { MonitorStates } from './monitor-history.ts'
 

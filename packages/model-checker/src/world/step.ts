@@ -1,6 +1,6 @@
-import type { NodeId, RequestId } from '../../model/identity.ts'
-import type { Output, Reply } from '../../model/output.ts'
-import type { View } from '../../model/schema/type.ts'
+import type { NodeId, RequestId } from '@quorate/protocol-api/contract/identity'
+import type { Output, Reply } from '@quorate/protocol-api/contract/output'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
 
 /** One event of a path, as plain data that can be printed and replayed. */
 export type Step = StepEvent & {

@@ -1,5 +1,9 @@
-import type { AnyNode, NodeId, ParameterValues, Protocol } from '../../model/index.ts'
-import { assumptionBrokenBy, mustOutlast, nodesThat } from '../../system-model/node-faults.ts'
+import type { AnyNode, NodeId, ParameterValues, Protocol } from '@quorate/protocol-api'
+import {
+  assumptionBrokenBy,
+  mustOutlast,
+  nodesThat,
+} from '@quorate/protocol-api/system-model/node-faults'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 

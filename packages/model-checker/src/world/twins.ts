@@ -1,5 +1,5 @@
-import type { NodeId } from '../../model/identity.ts'
-import type { Renaming } from '../../model/schema/rename.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import type { Renaming } from '@quorate/protocol-api/contract/schema/rename'
 
 /** When messages to a Byzantine node are delivered. */
 export type Hearing = 'at once' | 'in time'

@@ -1,5 +1,5 @@
-import type { AnyNode, Checker, Moment, NodeId, Output, Violation } from '../../model/index.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
+import type { AnyNode, Checker, Moment, NodeId, Output, Violation } from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import { blockText } from './block-text.ts'
 
 /** A block that some node counted as final, and when. */

@@ -1,5 +1,5 @@
+import type { Checker, NodeId } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { Checker, NodeId } from '../../model/index.ts'
 import { Chains, FinalisedBlocksAgree, HeadExtendsFinalised } from './finalised-blocks.ts'
 
 /**

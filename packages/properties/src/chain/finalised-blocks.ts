@@ -1,5 +1,5 @@
-import type { Checker, Micros, Moment, NodeId, Output, Violation } from '../../model/index.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
+import type { Checker, Micros, Moment, NodeId, Output, Violation } from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import { compared } from '../compared.ts'
 import { Waits } from '../waits.ts'
 import {

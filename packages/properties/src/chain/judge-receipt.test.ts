@@ -1,6 +1,6 @@
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import type { Awaited, Protocol } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import { utf8Bytes } from '../../base/utf8.ts'
-import type { Awaited, Protocol } from '../../model/index.ts'
 import { judgeReceipt } from './judge-receipt.ts'
 
 interface Case {

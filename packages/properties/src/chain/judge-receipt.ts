@@ -1,4 +1,4 @@
-import type { AnyNode, Awaited, Protocol } from '../../model/index.ts'
+import type { AnyNode, Awaited, Protocol } from '@quorate/protocol-api'
 import { blockText } from './block-text.ts'
 import { blockNamedBy, type ReportedChain } from './reported-chain.ts'
 

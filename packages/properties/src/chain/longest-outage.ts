@@ -1,4 +1,4 @@
-import { pow } from '../../base/exact-math.ts'
+import { pow } from '@quorate/primitives/exact-math'
 
 /** One in this many outages may reverse a final block. */
 const outagesPerLoss = 1_000_000

@@ -1,5 +1,5 @@
-import { readUtf8 } from '../../base/utf8.ts'
-import type { Output } from '../../model/index.ts'
+import { readUtf8 } from '@quorate/primitives/utf8'
+import type { Output } from '@quorate/protocol-api'
 import { blockText } from './block-text.ts'
 
 // The definitions of finality, which the simulator, the model checker and `chaos` share. A flaw is the rest of a

@@ -1,6 +1,6 @@
-import { percentText } from '../../base/quantity.ts'
-import type { AnyNode, Checker, Moment, NodeId, Output, Violation } from '../../model/index.ts'
-import { examined } from '../../model/verdict.ts'
+import { percentText } from '@quorate/primitives/quantity'
+import type { AnyNode, Checker, Moment, NodeId, Output, Violation } from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 
 /** A shorter chain is not checked, because the sample is too small. */
 const minChainLength = 100

@@ -1,4 +1,4 @@
-import { toHex } from '../../base/hex.ts'
+import { toHex } from '@quorate/primitives/hex'
 import type {
   AnyNode,
   Checker,
@@ -9,8 +9,8 @@ import type {
   Protocol,
   RequestId,
   Violation,
-} from '../../model/index.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
+} from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import { type Meaning, meaningOf } from '../request-meaning.ts'
 import type { Chains } from './finalised-blocks.ts'
 import { judgeReceipt } from './judge-receipt.ts'

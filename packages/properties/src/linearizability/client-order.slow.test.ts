@@ -1,6 +1,6 @@
+import type { KeyValueCommand, KeyValueResult } from '@quorate/state-machines/key-value-command'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
 import type { History } from '../history.ts'
 import { keyValueModel } from './key-value-model.ts'
 import { checkLinearizability } from './linearizability.ts'

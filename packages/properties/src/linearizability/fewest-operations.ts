@@ -1,5 +1,5 @@
-import { protocolErrorText } from '../../model/index.ts'
-import { minimize } from '../../shrinking/delta-debugging.ts'
+import { minimize } from '@quorate/primitives/delta-debugging'
+import { protocolErrorText } from '@quorate/protocol-api'
 import type { Operation } from '../history.ts'
 import {
   checkLinearizability,

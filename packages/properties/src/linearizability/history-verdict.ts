@@ -1,4 +1,9 @@
-import { type Examined, examined, type Judgement, judge } from '../../model/verdict.ts'
+import {
+  type Examined,
+  examined,
+  type Judgement,
+  judge,
+} from '@quorate/protocol-api/contract/verdict'
 import type { History } from '../history.ts'
 
 /** The commands of the built-in models that succeed in every state, unless they name a version. */

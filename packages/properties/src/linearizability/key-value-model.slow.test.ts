@@ -1,11 +1,11 @@
-import { describe, expect, it } from 'vitest'
 import {
   decodeResult,
   encodeCommand,
   type KeyValueResult,
-} from '../../machines/key-value-command.ts'
-import { maxRangeBytes, maxValueBytes } from '../../machines/key-value-encoding.ts'
-import { KeyValueStore } from '../../machines/key-value-store.ts'
+} from '@quorate/state-machines/key-value-command'
+import { maxRangeBytes, maxValueBytes } from '@quorate/state-machines/key-value-encoding'
+import { KeyValueStore } from '@quorate/state-machines/key-value-store'
+import { describe, expect, it } from 'vitest'
 import type { Operation } from '../history.ts'
 import { type KeyValueAction, type KeyValueOutcome, keyValueModel } from './key-value-model.ts'
 import { checkLinearizability } from './linearizability.ts'

@@ -1,12 +1,12 @@
-import { expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
+import { Random } from '@quorate/primitives/random'
 import {
   decodeResult,
   encodeCommand,
   type KeyValueCommand,
   type KeyValueResult,
-} from '../../machines/key-value-command.ts'
-import { KeyValueStore } from '../../machines/key-value-store.ts'
+} from '@quorate/state-machines/key-value-command'
+import { KeyValueStore } from '@quorate/state-machines/key-value-store'
+import { expect, test } from 'vitest'
 import { HistoryRecorder } from '../history.ts'
 import { keyValueModel } from './key-value-model.ts'
 import { checkLinearizability } from './linearizability.ts'

@@ -1,4 +1,4 @@
-import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
+import type { KeyValueCommand, KeyValueResult } from '@quorate/state-machines/key-value-command'
 
 /** A value of one key, and the value that replaced it. */
 interface Version {

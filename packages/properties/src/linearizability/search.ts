@@ -1,4 +1,4 @@
-import { refuseRemovedMembers } from '../../base/removed-members.ts'
+import { refuseRemovedMembers } from '@quorate/primitives/removed-members'
 import type { History } from '../history.ts'
 import { Backtracking, type SearchLimits, type SearchOutcome } from './backtracking.ts'
 import {

@@ -1,4 +1,4 @@
-import { isPromise } from '../../base/realms.ts'
+import { isPromise } from '@quorate/primitives/realms'
 import type { History, Operation } from '../history.ts'
 import { impossible, type SequentialModel, type Specification } from './model.ts'
 import { frozen, PlainDataError, plainCopy, plainText } from './plain-data.ts'

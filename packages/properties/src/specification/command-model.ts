@@ -1,7 +1,11 @@
-import { fromHex, toHex } from '../../base/hex.ts'
-import { encode, type Protocol, type Type } from '../../model/index.ts'
-import type { CommandModel } from '../../model/specification.ts'
-import { copyPlainParts, copyWithoutAliases, plainKey } from '../../plain-data/plain-content.ts'
+import { fromHex, toHex } from '@quorate/primitives/hex'
+import { encode, type Protocol, type Type } from '@quorate/protocol-api'
+import type { CommandModel } from '@quorate/protocol-api/contract/specification'
+import {
+  copyPlainParts,
+  copyWithoutAliases,
+  plainKey,
+} from '@quorate/protocol-api/plain-data/plain-content'
 import type { Operation } from '../history.ts'
 import {
   decideLinearizability,

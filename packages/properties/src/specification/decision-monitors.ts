@@ -1,14 +1,14 @@
 /** The standard safety properties of a decision. The simulator and the model checker run the same monitors. */
 
-import { fromHex, toHex } from '../../base/hex.ts'
+import { fromHex, toHex } from '@quorate/primitives/hex'
 import {
   type AnyNode,
   type Checker,
   equalBytes,
   type NodeId,
   type Protocol,
-} from '../../model/index.ts'
-import { examined } from '../../model/verdict.ts'
+} from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { compared } from '../compared.ts'
 import { meaningOf } from '../request-meaning.ts'
 import { opaqueText } from '../value-text.ts'

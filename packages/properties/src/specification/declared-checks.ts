@@ -1,10 +1,10 @@
 /** What an author has declared must be exercised before a check may say that it held. */
 
-import { listText } from '../../captions/caption-text.ts'
-import { extendsBuiltIn } from '../../model/built-in-parts.ts'
-import { checkedName } from '../../model/checked-name.ts'
-import type { Protocol } from '../../model/index.ts'
-import type { Examined } from '../../model/verdict.ts'
+import type { Protocol } from '@quorate/protocol-api'
+import { extendsBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import { checkedName } from '@quorate/protocol-api/contract/checked-name'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 import { standardProperties } from '../standard-properties.ts'
 import { goalsOf } from './goals.ts'
 import { ownKindsOf } from './own-commands.ts'

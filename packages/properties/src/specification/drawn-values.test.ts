@@ -1,6 +1,4 @@
-import fc from 'fast-check'
-import { expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
+import { Random } from '@quorate/primitives/random'
 import {
   bigNatural,
   bool,
@@ -19,7 +17,9 @@ import {
   type Type,
   text,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
 import { drawFields } from './drawn-values.ts'
 
 const fields = {

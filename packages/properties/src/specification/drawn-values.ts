@@ -1,6 +1,6 @@
-import type { Random } from '../../base/random.ts'
-import { utf8Bytes } from '../../base/utf8.ts'
-import type { NodeId, Type } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import type { NodeId, Type } from '@quorate/protocol-api'
 
 type Fields = NonNullable<Type<unknown>['fields']>
 

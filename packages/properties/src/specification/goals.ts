@@ -1,7 +1,7 @@
-import { isBuiltIn } from '../../model/built-in-parts.ts'
-import type { AnyNode, NodeId, Protocol } from '../../model/index.ts'
-import type { LivenessGoal } from '../../model/specification.ts'
-import { crashModelsOf } from '../../system-model/node-faults.ts'
+import type { AnyNode, NodeId, Protocol } from '@quorate/protocol-api'
+import { isBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import type { LivenessGoal } from '@quorate/protocol-api/contract/specification'
+import { crashModelsOf } from '@quorate/protocol-api/system-model/node-faults'
 
 /**
  * The goals that every engine checks. The `eventually` of a built-in protocol is not among them: it restates the

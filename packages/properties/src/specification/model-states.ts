@@ -1,5 +1,5 @@
-import { exactKey } from '../../plain-data/exact-key.ts'
-import { plainKey } from '../../plain-data/plain-content.ts'
+import { exactKey } from '@quorate/protocol-api/plain-data/exact-key'
+import { plainKey } from '@quorate/protocol-api/plain-data/plain-content'
 
 /** A state of a user's model. */
 export interface ModelState {

@@ -1,4 +1,4 @@
-import { toHex } from '../../base/hex.ts'
+import { toHex } from '@quorate/primitives/hex'
 import type {
   Checker,
   CheckerContext,
@@ -9,10 +9,10 @@ import type {
   Protocol,
   RequestId,
   Violation,
-} from '../../model/index.ts'
-import type { Monitor, MonitorEvent } from '../../model/specification.ts'
-import type { Examined } from '../../model/verdict.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+} from '@quorate/protocol-api'
+import type { Monitor, MonitorEvent } from '@quorate/protocol-api/contract/specification'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import { type Conflict, RunningMonitor } from './running-monitor.ts'
 
 /** A request that has reached a node, and the results that it has had, in hexadecimal. */

@@ -1,8 +1,8 @@
 /** The commands that a protocol's own clients send, as opposed to the standard requests. */
-import { utf8Bytes } from '../../base/utf8.ts'
-import { extendsBuiltIn } from '../../model/built-in-parts.ts'
-import { DecodeError, decode, type Protocol, type Type } from '../../model/index.ts'
-import type { ClientContext } from '../../model/specification.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import { DecodeError, decode, type Protocol, type Type } from '@quorate/protocol-api'
+import { extendsBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import type { ClientContext } from '@quorate/protocol-api/contract/specification'
 import { drawFields } from './drawn-values.ts'
 
 /** The members of a protocol that say what its clients send. */

@@ -1,5 +1,5 @@
-import { toHex } from '../../base/hex.ts'
-import type { Protocol } from '../../model/index.ts'
+import { toHex } from '@quorate/primitives/hex'
+import type { Protocol } from '@quorate/protocol-api'
 import { hexText } from '../value-text.ts'
 import { decodedResult } from './own-commands.ts'
 

@@ -1,15 +1,19 @@
-import type { NodeId, Outcome, Protocol, RequestId } from '../../model/index.ts'
-import type { Renaming } from '../../model/schema/rename.ts'
+import type { NodeId, Outcome, Protocol, RequestId } from '@quorate/protocol-api'
+import type { Renaming } from '@quorate/protocol-api/contract/schema/rename'
 import {
   type Monitor,
   type MonitorEvent,
   type ObserverMethod,
   observerMethods,
   type Unchecked,
-} from '../../model/specification.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
-import { exactKey } from '../../plain-data/exact-key.ts'
-import { copyPlainParts, copyWithoutAliases, plainKey } from '../../plain-data/plain-content.ts'
+} from '@quorate/protocol-api/contract/specification'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
+import { exactKey } from '@quorate/protocol-api/plain-data/exact-key'
+import {
+  copyPlainParts,
+  copyWithoutAliases,
+  plainKey,
+} from '@quorate/protocol-api/plain-data/plain-content'
 import { decodedResult, kindOfCommand } from './own-commands.ts'
 import { resultWords } from './request-text.ts'
 

@@ -1,4 +1,4 @@
-import type { Micros, Moment, NodeId } from '../../model/index.ts'
+import type { Micros, Moment, NodeId } from '@quorate/protocol-api'
 import { type Hearing, StoreChecker } from './store-checker.ts'
 
 type Promised = Hearing & { readonly untilMicros: Micros }

@@ -1,5 +1,5 @@
-import type { Checker, Moment, NodeId, Violation } from '../../model/index.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 
 /** The client that received a response, the node that sent it, and the time. */
 export interface Hearing extends Moment {

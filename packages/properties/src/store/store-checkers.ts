@@ -1,12 +1,12 @@
-import type { Answer } from '../../machines/etcd/answer.ts'
+import type { Checker, Micros, Moment, NodeId, Output, RequestId } from '@quorate/protocol-api'
+import type { Answer } from '@quorate/state-machines/etcd/answer'
 import {
   type Event,
   eventTypes,
   type RangeRequest,
   rangeResponse,
-} from '../../machines/etcd/messages.ts'
-import type { WatchCursor } from '../../machines/etcd/watch.ts'
-import type { Checker, Micros, Moment, NodeId, Output, RequestId } from '../../model/index.ts'
+} from '@quorate/state-machines/etcd/messages'
+import type { WatchCursor } from '@quorate/state-machines/etcd/watch'
 import { NoEarlyLeaseExpiry } from './no-early-lease-expiry.ts'
 import { ReplicasMatchLog } from './replicas-match-log.ts'
 import { type Hearing, StoreChecker } from './store-checker.ts'

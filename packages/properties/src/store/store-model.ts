@@ -1,4 +1,4 @@
-import { calls } from '../../machines/etcd/calls.ts'
+import { calls } from '@quorate/state-machines/etcd/calls'
 import {
   type Compare,
   compactionRequest,
@@ -18,7 +18,7 @@ import {
   sortOrders,
   type Transaction,
   transaction,
-} from '../../machines/etcd/messages.ts'
+} from '@quorate/state-machines/etcd/messages'
 import { deleteText, putText, rangeText, refusedText, transactionText } from './store-text.ts'
 
 /** One change of one key. A deletion has no value. */

@@ -1,5 +1,5 @@
-import type { Answer } from '../../machines/etcd/answer.ts'
-import { calls } from '../../machines/etcd/calls.ts'
+import type { Answer } from '@quorate/state-machines/etcd/answer'
+import { calls } from '@quorate/state-machines/etcd/calls'
 import {
   type DeleteResponse,
   deleteResponse,
@@ -9,7 +9,7 @@ import {
   type RangeResponse,
   type TransactionResponse,
   transactionResponse,
-} from '../../machines/etcd/messages.ts'
+} from '@quorate/state-machines/etcd/messages'
 
 /**
  * The store's responses as text. The checkers compare a response's text with the model's and show both if

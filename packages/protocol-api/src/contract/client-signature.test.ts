@@ -1,7 +1,7 @@
+import { equalBytes } from '@quorate/primitives/equal-bytes'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { clientSigner, signedRequest } from './client-signature.ts'
-import { equalBytes } from './schema/index.ts'
 
 test('different requests have different signed bytes', () => {
   const request = fc.record({ client: fc.nat(), sequence: fc.nat() })

@@ -1,4 +1,4 @@
-import { isMap, isSet } from '../base/realms.ts'
+import { isMap, isSet } from '@quorate/primitives/realms'
 import type { Micros, NodeId, RequestId } from './identity.ts'
 import type { Outcome, Output } from './output.ts'
 import { requestId } from './request-id.ts'

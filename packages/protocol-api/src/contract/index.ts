@@ -1,8 +1,8 @@
-export { dropFirst } from '../base/drop-first.ts'
-export { fromHex, toHex } from '../base/hex.ts'
-export { addAll, maxOf, minOf } from '../base/long-lists.ts'
-export { Random } from '../base/random.ts'
-export { doubleSha256, sha256 } from '../base/sha256.ts'
+export { dropFirst } from '@quorate/primitives/drop-first'
+export { fromHex, toHex } from '@quorate/primitives/hex'
+export { addAll, maxOf, minOf } from '@quorate/primitives/long-lists'
+export { Random } from '@quorate/primitives/random'
+export { doubleSha256, sha256 } from '@quorate/primitives/sha256'
 export type { ChannelFaults, Channels } from './channels.ts'
 export type {
   CheckWorld,

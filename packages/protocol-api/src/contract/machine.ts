@@ -1,4 +1,4 @@
-import { checkDeclared, type JsonShape } from '../base/json-shape.ts'
+import { checkDeclared, type JsonShape } from '@quorate/primitives/json-shape'
 import type { Host } from './host.ts'
 import type { LogPosition } from './identity.ts'
 import {

@@ -1,5 +1,5 @@
-import { didYouMean, nearestName } from '../base/nearest-name.ts'
-import { prototypeThatRefuses } from '../base/unknown-names.ts'
+import { didYouMean, nearestName } from '@quorate/primitives/nearest-name'
+import { prototypeThatRefuses } from '@quorate/primitives/unknown-names'
 
 /** One tunable number of a protocol, declared once for the constructor, the command line and the lab. */
 export interface ParameterDeclaration {

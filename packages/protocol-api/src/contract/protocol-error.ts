@@ -1,5 +1,5 @@
-import { isError } from '../base/realms.ts'
-import { sourceLocationOf } from '../base/source-location.ts'
+import { isError } from '@quorate/primitives/realms'
+import { sourceLocationOf } from '@quorate/primitives/source-location'
 import { describeValue } from './schema/mismatch.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { Random } from '../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import type { Channels } from './channels.ts'
 import type { CheckWorld } from './check-world.ts'
 import type { Checker, CheckerContext, Invariant } from './checker.ts'

@@ -1,4 +1,4 @@
-import { didYouMean } from '../base/nearest-name.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
 import type { NodeId } from './identity.ts'
 
 /** A kind of node, such as a controller or a store. A node keeps its role for the whole run. */

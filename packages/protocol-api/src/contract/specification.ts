@@ -2,7 +2,7 @@
  * What a protocol's author says that it promises: the commands that clients send, a sequential model of their
  * results, monitors and goals. The simulator, the model checker and the deep search all check these.
  */
-import type { Random } from '../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import type { Micros, NodeId } from './identity.ts'
 import type { AnyNode } from './machine.ts'
 import type { Output } from './output.ts'

@@ -2,7 +2,7 @@
  * Turns evidence into a verdict, for every engine. No other file may produce `held`: the linter enforces that
  * (`lint/verdicts.ts`).
  */
-import { formatInteger } from '../base/quantity.ts'
+import { formatInteger } from '@quorate/primitives/quantity'
 
 /**
  * The result of a check. The verdict is `held` only if no property was violated or left undecided, and at least one

@@ -1,8 +1,8 @@
-import { sha256 } from '../base/sha256.ts'
-import type { ExpiringKeys } from '../model/expiring-keys.ts'
-import type { Micros, NodeId } from '../model/identity.ts'
-import { bytes, encode, natural, struct } from '../model/schema/index.ts'
-import type { VerifiableLottery } from '../model/verifiable-lottery.ts'
+import { sha256 } from '@quorate/primitives/sha256'
+import type { ExpiringKeys } from '../contract/expiring-keys.ts'
+import type { Micros, NodeId } from '../contract/identity.ts'
+import { bytes, encode, natural, struct } from '../contract/schema/index.ts'
+import type { VerifiableLottery } from '../contract/verifiable-lottery.ts'
 import type { IdealSignatures } from './signatures.ts'
 
 // The lottery and the expiring keys are ideal signatures under other signers' numbers, which `Host.sign`

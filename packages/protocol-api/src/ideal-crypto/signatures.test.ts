@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Random } from '../base/random.ts'
 import { IdealSignatures } from './signatures.ts'
 
 const signatures = new IdealSignatures(new Random(1))

@@ -1,6 +1,6 @@
-import type { Random } from '../base/random.ts'
-import type { NodeId, Signature } from '../model/index.ts'
-import { mix, mixBytes } from '../model/schema/hash.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { NodeId, Signature } from '../contract/index.ts'
+import { mix, mixBytes } from '../contract/schema/hash.ts'
 
 /** The bytes that an ideal signature needs. A longer one is padded with zeros, to take the room of a real one. */
 const neededBytes = 12

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import { equalBytes, type NodeId, type Type } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { equalBytes, type NodeId, type Type } from '../contract/index.ts'
 import { type Part, partsOf, withPart } from './parts.ts'
 
 /** A message that a Byzantine node makes up. */

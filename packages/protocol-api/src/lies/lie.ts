@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import { encode, equalBytes, type NodeId, type Type, toHex } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { encode, equalBytes, type NodeId, type Type, toHex } from '../contract/index.ts'
 import { changeOnePart, type Knowledge, type Lie } from './changes.ts'
 import { partsOf, withPart } from './parts.ts'
 import type { Rehearsal } from './rehearsal.ts'

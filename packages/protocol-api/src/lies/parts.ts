@@ -1,4 +1,4 @@
-import type { FieldObject, Type } from '../../model/index.ts'
+import type { FieldObject, Type } from '../contract/index.ts'
 
 /** The field names and list indexes that lead to a part. Options add nothing to it. */
 type Path = readonly (string | number)[]

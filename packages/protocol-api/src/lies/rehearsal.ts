@@ -1,4 +1,4 @@
-import type { AnyNode, AnyNodeClass, FieldObject, Host, NodeId } from '../../model/index.ts'
+import type { AnyNode, AnyNodeClass, FieldObject, Host, NodeId } from '../contract/index.ts'
 
 /** What a node did with a message, in a step that had no effect on the simulator. */
 export interface Rehearsal {

@@ -1,5 +1,5 @@
-import { toHex } from '../base/hex.ts'
-import { isMap, isSet } from '../base/realms.ts'
+import { toHex } from '@quorate/primitives/hex'
+import { isMap, isSet } from '@quorate/primitives/realms'
 
 /**
  * A text that two values of plain data share only if a function cannot tell them apart. Unlike `plainKey`, it has the

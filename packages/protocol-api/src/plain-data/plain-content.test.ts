@@ -1,6 +1,6 @@
+import { toHex } from '@quorate/primitives/hex'
 import { expect, test } from 'vitest'
-import { toHex } from '../base/hex.ts'
-import { Writer } from '../model/schema/writer.ts'
+import { Writer } from '../contract/schema/writer.ts'
 import { writePlain } from './plain-content.ts'
 
 function written(value: unknown): string {

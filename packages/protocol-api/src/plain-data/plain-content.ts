@@ -1,6 +1,6 @@
-import { toHex } from '../base/hex.ts'
-import { isMap, isSet } from '../base/realms.ts'
-import { Writer } from '../model/schema/writer.ts'
+import { toHex } from '@quorate/primitives/hex'
+import { isMap, isSet } from '@quorate/primitives/realms'
+import { Writer } from '../contract/schema/writer.ts'
 
 const kinds = {
   undefined: 0,

@@ -1,8 +1,8 @@
 /** The assumptions of a system model, each as the rest of "the protocol assumes that". */
 
-import { percentText, pluralize, timeSpan } from '../base/quantity.ts'
-import { channelFaultsOf } from '../model/channels.ts'
-import type { Micros, NodeId, ParameterValues, Protocol } from '../model/index.ts'
+import { percentText, pluralize, timeSpan } from '@quorate/primitives/quantity'
+import { channelFaultsOf } from '../contract/channels.ts'
+import type { Micros, NodeId, ParameterValues, Protocol } from '../contract/index.ts'
 import { assumptionBrokenBy, crashModelsOf, exceededRole, tolerates } from './node-faults.ts'
 import { rolesOfNodes } from './role-assignment.ts'
 

@@ -1,6 +1,6 @@
-import { type Micros, microsPerSecond } from '../model/identity.ts'
-import { type ParameterValues, parameterValues } from '../model/parameters.ts'
-import type { Protocol } from '../model/protocol.ts'
+import { type Micros, microsPerSecond } from '../contract/identity.ts'
+import { type ParameterValues, parameterValues } from '../contract/parameters.ts'
+import type { Protocol } from '../contract/protocol.ts'
 
 type Declaration = Pick<Protocol, 'blockIntervalMicros'>
 

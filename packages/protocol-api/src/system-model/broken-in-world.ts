@@ -1,6 +1,6 @@
-import { channelFaultsOf } from '../model/channels.ts'
-import { type CheckWorld, type NodeId, type Protocol, stakeShare } from '../model/index.ts'
-import { parameterValues } from '../model/parameters.ts'
+import { channelFaultsOf } from '../contract/channels.ts'
+import { type CheckWorld, type NodeId, type Protocol, stakeShare } from '../contract/index.ts'
+import { parameterValues } from '../contract/parameters.ts'
 import {
   assumptions,
   brokenByCrash,

@@ -1,7 +1,7 @@
-import type { Random } from '../base/random.ts'
-import { extendsBuiltIn } from '../model/built-in-parts.ts'
-import type { CheckWorld, Micros, NodeId, Protocol } from '../model/index.ts'
-import { nodeName } from '../model/roles.ts'
+import type { Random } from '@quorate/primitives/random'
+import { extendsBuiltIn } from '../contract/built-in-parts.ts'
+import type { CheckWorld, Micros, NodeId, Protocol } from '../contract/index.ts'
+import { nodeName } from '../contract/roles.ts'
 import { isDerived } from './derived-members.ts'
 import { rolesOfNodes } from './role-assignment.ts'
 

@@ -1,4 +1,4 @@
-import type { Protocol } from '../model/index.ts'
+import type { Protocol } from '../contract/index.ts'
 import { isDerived } from './derived-members.ts'
 import { assignmentsOf, rolesOfNodes } from './role-assignment.ts'
 

@@ -1,5 +1,5 @@
-import { channelFaultsOf } from '../model/channels.ts'
-import type { Protocol } from '../model/index.ts'
+import { channelFaultsOf } from '../contract/channels.ts'
+import type { Protocol } from '../contract/index.ts'
 import { ClusterSizes } from './cluster-sizes.ts'
 import { hasNodesThat } from './node-faults.ts'
 import { worldFaultsOf } from './world-faults.ts'

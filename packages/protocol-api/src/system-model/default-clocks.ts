@@ -1,4 +1,4 @@
-import type { Protocol } from '../model/protocol.ts'
+import type { Protocol } from '../contract/protocol.ts'
 import { hasDelayBound } from './delay-bound.ts'
 import { isDerived } from './derived-members.ts'
 

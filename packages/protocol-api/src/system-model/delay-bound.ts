@@ -1,4 +1,4 @@
-import type { Protocol } from '../model/protocol.ts'
+import type { Protocol } from '../contract/protocol.ts'
 
 /** Whether a protocol assumes that every message arrives within Δ. A chain assumes only that blocks are far apart. */
 export function hasDelayBound({

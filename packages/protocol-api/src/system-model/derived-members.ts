@@ -1,4 +1,4 @@
-import type { Protocol } from '../model/protocol.ts'
+import type { Protocol } from '../contract/protocol.ts'
 
 /**
  * Where a user's protocol keeps the members that its author left out and that follow from the others. A spread copies

@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/index.ts'
+import type { NodeId } from '../contract/index.ts'
 
 /** Sets of nodes without which a protocol does not even start, such as a fixed leader. Their loss excuses a stall. */
 export type NeededNodes = readonly (readonly NodeId[])[]

@@ -1,6 +1,6 @@
-import { pluralize } from '../base/quantity.ts'
-import type { NodeId, ParameterValues, Protocol } from '../model/index.ts'
-import type { Role } from '../model/roles.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import type { NodeId, ParameterValues, Protocol } from '../contract/index.ts'
+import type { Role } from '../contract/roles.ts'
 import { rolesOfNodes } from './role-assignment.ts'
 
 export type CrashModel = NonNullable<Role['crashes']>

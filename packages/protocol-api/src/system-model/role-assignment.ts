@@ -1,5 +1,5 @@
-import type { NodeId, Protocol } from '../model/index.ts'
-import type { Role, Roles } from '../model/roles.ts'
+import type { NodeId, Protocol } from '../contract/index.ts'
+import type { Role, Roles } from '../contract/roles.ts'
 
 type Declaration = Partial<Pick<Protocol, 'nodeRoles'>>
 

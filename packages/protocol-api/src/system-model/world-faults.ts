@@ -1,5 +1,5 @@
-import { channelFaultsOf } from '../model/channels.ts'
-import type { NodeId, Protocol } from '../model/index.ts'
+import { channelFaultsOf } from '../contract/channels.ts'
+import type { NodeId, Protocol } from '../contract/index.ts'
 import { hasDelayBound } from './delay-bound.ts'
 import { hasNodesThat, nodesThat, toleratedAmong } from './node-faults.ts'
 import { rolesOfNodes } from './role-assignment.ts'

@@ -1,5 +1,5 @@
-import type { NodeId } from '../model/identity.ts'
-import type { FaultState } from '../model/presentation.ts'
+import type { NodeId } from '../contract/identity.ts'
+import type { FaultState } from '../contract/presentation.ts'
 
 /** Helpers that the captions of all protocols share, so that they read alike. */
 

@@ -1,4 +1,4 @@
-import { type Micros, microsPerMillisecond, microsPerSecond } from '../../model/index.ts'
+import { type Micros, microsPerMillisecond, microsPerSecond } from '../contract/index.ts'
 
 const microsPerUnit: { readonly [unit: string]: number } = {
   us: 1,

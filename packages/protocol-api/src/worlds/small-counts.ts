@@ -1,6 +1,6 @@
-import { Random } from '../base/random.ts'
-import { isDivisible, type ParameterDeclaration } from '../model/parameters.ts'
-import type { Protocol } from '../model/protocol.ts'
+import { Random } from '@quorate/primitives/random'
+import { isDivisible, type ParameterDeclaration } from '../contract/parameters.ts'
+import type { Protocol } from '../contract/protocol.ts'
 import { firstAccepted, someValuesOf } from './values-to-try.ts'
 
 type Values = { readonly [name: string]: number }

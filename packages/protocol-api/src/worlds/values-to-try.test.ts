@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
-import { Random } from '../base/random.ts'
-import { machine, type ParameterDeclaration, type Protocol, union } from '../model/index.ts'
+import { machine, type ParameterDeclaration, type Protocol, union } from '../contract/index.ts'
 import { smallCounts } from './small-counts.ts'
 import { drawValuesToTry } from './values-to-try.ts'
 

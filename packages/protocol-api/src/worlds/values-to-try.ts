@@ -1,6 +1,6 @@
-import type { Random } from '../base/random.ts'
-import type { ParameterDeclaration } from '../model/parameters.ts'
-import type { Protocol } from '../model/protocol.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { ParameterDeclaration } from '../contract/parameters.ts'
+import type { Protocol } from '../contract/protocol.ts'
 import { acceptsWithDefaults } from './world-parameters.ts'
 
 type Values = { readonly [name: string]: number }

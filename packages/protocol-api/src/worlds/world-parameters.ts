@@ -1,7 +1,7 @@
-import { extendsBuiltIn } from '../model/built-in-parts.ts'
-import type { CheckWorld } from '../model/check-world.ts'
-import { parameterValues } from '../model/parameters.ts'
-import type { Protocol } from '../model/protocol.ts'
+import { extendsBuiltIn } from '../contract/built-in-parts.ts'
+import type { CheckWorld } from '../contract/check-world.ts'
+import { parameterValues } from '../contract/parameters.ts'
+import type { Protocol } from '../contract/protocol.ts'
 
 type Values = { readonly [name: string]: number }
 

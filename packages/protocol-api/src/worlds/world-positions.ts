@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../model/check-world.ts'
+import type { CheckWorld } from '../contract/check-world.ts'
 
 /** A protocol with a `durable` of its own may keep the positions of records, which a derived world must not renew. */
 export function positionsFor({

@@ -1,6 +1,6 @@
-import { checkShape, type JsonShape } from '../base/json-shape.ts'
-import type { CheckWorld } from '../model/check-world.ts'
-import { minNonce } from '../model/transaction-nonce.ts'
+import { checkShape, type JsonShape } from '@quorate/primitives/json-shape'
+import type { CheckWorld } from '../contract/check-world.ts'
+import { minNonce } from '../contract/transaction-nonce.ts'
 
 const count = { type: 'integer', minimum: 0 } as const
 const text = { type: 'string' } as const

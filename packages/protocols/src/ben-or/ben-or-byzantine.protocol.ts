@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { benOr } from './ben-or.protocol.ts'
 import { ByzantineBenOr } from './byzantine-ben-or.ts'
 import { benOrInvariants, byzantineBenOrCheckers } from './checks/ben-or.invariants.ts'

@@ -1,5 +1,5 @@
-import { atLeastOnce } from '../../model/channels.ts'
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { atLeastOnce } from '@quorate/protocol-api/contract/channels'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { BenOr, type BenOrCommand } from './ben-or.ts'
 import { benOrCheckers, benOrInvariants, benOrTermination } from './checks/ben-or.invariants.ts'
 import { benOrMutants } from './checks/ben-or.mutants.ts'

@@ -34,7 +34,7 @@ import {
   struct,
   union,
   Writer,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** The value that is agreed on. */
 const Bit = oneOf('0', '1')

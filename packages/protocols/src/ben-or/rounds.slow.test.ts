@@ -1,5 +1,5 @@
+import { Experiment, planOf } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf } from '../../experiments/index.ts'
 import type { BenOr } from './ben-or.ts'
 
 /** Returns the last round in which any node decides, averaged over many asynchronous runs. */

@@ -12,7 +12,7 @@ import {
   shared,
   struct,
   text,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { encodeState, restoreState } from './execution.ts'
 import type { LogNode } from './log-node.ts'
 import { areSignaturesOf, Signatures, signaturesOf } from './signatures.ts'

@@ -1,5 +1,5 @@
-import type { Protocol } from '../../model/index.ts'
-import { aboveDefaults, type OfferedLoad } from '../../model/tuning.ts'
+import type { Protocol } from '@quorate/protocol-api'
+import { aboveDefaults, type OfferedLoad } from '@quorate/protocol-api/contract/tuning'
 import { type LogCommand, logParameters } from './log-node.ts'
 
 const unsigned = new Uint8Array(0)

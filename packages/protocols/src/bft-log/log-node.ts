@@ -1,5 +1,3 @@
-import { Sessions } from '../../machines/session.ts'
-import { Request } from '../../machines/signed-request.ts'
 import {
   bytes,
   type FieldValues,
@@ -10,7 +8,9 @@ import {
   type ParameterValues,
   struct,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Sessions } from '@quorate/state-machines/session'
+import { Request } from '@quorate/state-machines/signed-request'
 
 // The papers on Byzantine logs order opaque blocks. This folder has the rest of a replicated service: signed
 // requests, exactly-once execution, and checkpoints. A protocol spreads these fields and parameters into its own.

@@ -1,7 +1,7 @@
-import type { Execution } from '../../machines/session.ts'
-import type { Request } from '../../machines/signed-request.ts'
-import type { RequestId } from '../../model/index.ts'
-import { sessionExpired } from '../../model/output.ts'
+import type { RequestId } from '@quorate/protocol-api'
+import { sessionExpired } from '@quorate/protocol-api/contract/output'
+import type { Execution } from '@quorate/state-machines/session'
+import type { Request } from '@quorate/state-machines/signed-request'
 import type { LogNode } from './log-node.ts'
 
 // What a node reports about a request: an output for the checkers, and a reply for the client. A committed

@@ -1,5 +1,5 @@
-import { isSignedByClient, Request } from '../../machines/signed-request.ts'
-import type { RequestId } from '../../model/index.ts'
+import type { RequestId } from '@quorate/protocol-api'
+import { isSignedByClient, Request } from '@quorate/state-machines/signed-request'
 import type { LogNode } from './log-node.ts'
 import { refuse, replyDone } from './replies.ts'
 

@@ -8,7 +8,7 @@ import {
   nodeId,
   type Signature,
   struct,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** Signatures of one statement, by ascending node. */
 export const Signatures = list(struct({ node: nodeId, signature: bytes }))

@@ -1,5 +1,5 @@
-import { atLeastOnce } from '../../model/channels.ts'
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { atLeastOnce } from '@quorate/protocol-api/contract/channels'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { commander, type GeneralsCommand, OralGenerals, orders } from './byzantine-generals.ts'
 import { generalsInvariants } from './checks/generals.invariants.ts'
 import { oralSwarmSettings } from './checks/generals.swarm.ts'

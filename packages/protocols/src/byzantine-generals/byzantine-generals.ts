@@ -36,7 +36,7 @@ import {
   text,
   union,
   Writer,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** The possible orders. */
 export const Order = oneOf('retreat', 'attack')

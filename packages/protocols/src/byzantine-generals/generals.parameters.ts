@@ -1,4 +1,4 @@
-import { type Micros, microsPerMillisecond, type Resilience } from '../../model/index.ts'
+import { type Micros, microsPerMillisecond, type Resilience } from '@quorate/protocol-api'
 
 /** The maximum clock drift that the round length allows for. */
 export const largestDriftPpm = 1_000

@@ -1,5 +1,5 @@
+import type { Outcome } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import type { Outcome } from '../../model/index.ts'
 import { OralGenerals, orderBytes, orderOf } from './byzantine-generals.ts'
 import { largestDriftPpm, roundFor } from './generals.parameters.ts'
 import { Lockstep } from './testing/lockstep.ts'

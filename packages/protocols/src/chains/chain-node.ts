@@ -14,7 +14,7 @@ import {
   struct,
   text,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 // The parts of a node that proof-of-stake chains share, and that their papers leave out: the active chain
 // (active-chain.ts), and the mempool with its clients (mempool.ts). Transactions are opaque bytes.

@@ -1,6 +1,6 @@
-import { utf8Bytes } from '../../base/utf8.ts'
-import { oversizeReason } from '../../model/chain-state.ts'
-import { type RequestId, sha256, toHex } from '../../model/index.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import { type RequestId, sha256, toHex } from '@quorate/protocol-api'
+import { oversizeReason } from '@quorate/protocol-api/contract/chain-state'
 import type { ChainBlock, ChainCommand, ChainNode, WaitingClient } from './chain-node.ts'
 
 // Transactions from their arrival until a block has them, and the clients that wait for them.

@@ -1,7 +1,7 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { scaled } from '@quorate/primitives/testing/scaled'
 import { describe, it } from 'vitest'
-import { catalogue } from '../protocols/catalogue.ts'
-import { longUnless } from '../testing/long-tier.ts'
-import { scaled } from '../testing/scaled.ts'
+import { catalogue } from '../catalogue.ts'
 import { declaredModelTests } from './testing/declared-model.ts'
 
 const seeds = Array.from({ length: scaled(1) }, (_, i) => i + 1)

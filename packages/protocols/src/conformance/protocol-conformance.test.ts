@@ -1,5 +1,5 @@
+import { type AnyNodeClass, immutable, machine, natural, union } from '@quorate/protocol-api'
 import { describe, expect, it } from 'vitest'
-import { type AnyNodeClass, immutable, machine, natural, union } from '../model/index.ts'
 import {
   Census,
   type CensusMessage,

@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
 import { describe, it } from 'vitest'
-import { catalogue } from '../protocols/catalogue.ts'
-import { scaled } from '../testing/scaled.ts'
+import { catalogue } from '../catalogue.ts'
 import { catalogued } from './testing/catalogued.ts'
 import { protocolConformance } from './testing/protocol-conformance.ts'
 import { runTests } from './testing/protocol-runs.ts'

@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { campaignScenario, Experiment, planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { campaignScenario, Experiment, planOf } from '../experiments/index.ts'
-import { scaled } from '../testing/scaled.ts'
 
 /** A snapshot is almost always being written, so crashes and elections interrupt one. */
 const slow = {

@@ -6,7 +6,7 @@ import {
   nodeId,
   shared,
   Writer,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Dls, Message, RoundMessage } from './dls.ts'
 import { roundOf } from './phase.ts'
 

@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { dlsAttacks } from './checks/dls.attacks.ts'
 import { dlsCheckers, dlsInvariants, dlsTermination } from './checks/dls.invariants.ts'
 import { dlsMutants } from './checks/dls.mutants.ts'

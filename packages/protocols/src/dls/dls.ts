@@ -35,7 +35,7 @@ import {
   struct,
   union,
   Writer,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import {
   Claim,
   claimNextRound,

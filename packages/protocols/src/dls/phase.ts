@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { RoundMessage } from './dls.ts'
 
 /** The message kinds of a phase's four rounds: three trying rounds, and one for lock release. */

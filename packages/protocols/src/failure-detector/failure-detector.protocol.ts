@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { EventualStrongAccuracy } from './checks/eventual-strong-accuracy.ts'
 import { detectorInvariants, suspectsTheCrashed } from './checks/failure-detector.invariants.ts'
 import { detectorMutants } from './checks/failure-detector.mutants.ts'

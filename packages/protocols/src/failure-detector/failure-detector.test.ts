@@ -1,6 +1,12 @@
+import type { NodeId } from '@quorate/protocol-api'
+import {
+  Experiment,
+  hunt,
+  planOf,
+  type RunReport,
+  type Scenario,
+} from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { Experiment, hunt, planOf, type RunReport, type Scenario } from '../../experiments/index.ts'
-import type { NodeId } from '../../model/index.ts'
 import { detectorInvariants } from './checks/failure-detector.invariants.ts'
 import { failureDetector } from './failure-detector.protocol.ts'
 import type { FailureDetector } from './failure-detector.ts'

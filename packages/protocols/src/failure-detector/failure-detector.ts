@@ -25,7 +25,7 @@ import {
   type ParameterValues,
   perNode,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 const DetectorMessage = union({
   /** The paper's "p-is-alive". */

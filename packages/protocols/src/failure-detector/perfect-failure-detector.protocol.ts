@@ -1,5 +1,5 @@
-import { atLeastOnce } from '../../model/channels.ts'
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { atLeastOnce } from '@quorate/protocol-api/contract/channels'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import {
   perfectDetectorInvariants,
   suspectsTheCrashed,

@@ -12,7 +12,7 @@
  * One message later than Δ is enough to cause a false suspicion, which is never revoked.
  */
 
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { FailureDetector } from './failure-detector.ts'
 
 /** Tasks 1 and 2 of ◊P, with a timeout that is never too short. */

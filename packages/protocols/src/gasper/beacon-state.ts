@@ -3,7 +3,7 @@
  * Ethereum's consensus specification (Fulu), under the same names. A block's state is a pure function of
  * its chain, and is never modified. Rewards, deposits and the correlation penalty are left out.
  */
-import { bool, type Infer, int, list, natural, option, shared, text } from '../../model/index.ts'
+import { bool, type Infer, int, list, natural, option, shared, text } from '@quorate/protocol-api'
 import {
   type Attestation,
   type AttesterSlashing,

@@ -2,7 +2,7 @@
  * Who attests and who proposes in each slot. Ethereum draws both from randomness on the chain (RANDAO); here
  * they follow from a public seed, so an attacker can look ahead but cannot influence them.
  */
-import { finish, mix, type NodeId, Random } from '../../model/index.ts'
+import { finish, mix, type NodeId, Random } from '@quorate/protocol-api'
 import { epochAt, isActive, maxEffectiveBalance, type Validator } from './beacon-state.ts'
 import type { ValidatorIndex } from './gasper.messages.ts'
 import type { GasperParameters } from './gasper.parameters.ts'

@@ -1,5 +1,5 @@
 /** Blocks from peers: gossip, and fetching the ancestors that a node lacks, from the newest backwards. */
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Block, Root } from './gasper.messages.ts'
 import type { Gasper } from './gasper.ts'
 import { isWellFormed } from './signatures.ts'

@@ -2,7 +2,7 @@
  * LMD-GHOST with proposer boost, constrained by Casper FFG. It follows fork-choice.md of Ethereum's consensus
  * specification (Fulu), under the same names. Where the specification asserts, a handler returns false.
  */
-import { type Micros, machine } from '../../model/index.ts'
+import { type Micros, machine } from '@quorate/protocol-api'
 import { ChainCommand } from '../chains/chain-node.ts'
 import {
   attesterOffenders,

@@ -1,4 +1,13 @@
-import { bytes, type Infer, list, natural, shared, struct, text, union } from '../../model/index.ts'
+import {
+  bytes,
+  type Infer,
+  list,
+  natural,
+  shared,
+  struct,
+  text,
+  union,
+} from '@quorate/protocol-api'
 import { transactionMessage } from '../chains/chain-node.ts'
 
 /** The specification's name for a block's id: its hash, in hexadecimal digits. */

@@ -1,4 +1,4 @@
-import { type Micros, microsPerMillisecond, type ParameterValues } from '../../model/index.ts'
+import { type Micros, microsPerMillisecond, type ParameterValues } from '@quorate/protocol-api'
 import { chainParameters } from '../chains/chain-node.ts'
 
 /** The defaults are those of Ethereum's mainnet, except for the number of validators and the length of an epoch. */

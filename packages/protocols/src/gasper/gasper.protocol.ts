@@ -1,5 +1,5 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
-import type { Micros, ParameterValues } from '../../model/index.ts'
+import type { Micros, ParameterValues } from '@quorate/protocol-api'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { chainDeclaration } from '../chains/chain-node.ts'
 import { gasperAttacks } from './checks/gasper.attacks.ts'
 import { gasperBrokenAssumptions } from './checks/gasper.broken-assumptions.ts'

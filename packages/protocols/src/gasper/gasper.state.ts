@@ -12,7 +12,7 @@ import {
   struct,
   type Type,
   text,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { chainState } from '../chains/chain-node.ts'
 import { BeaconState, genesisState } from './beacon-state.ts'
 import {

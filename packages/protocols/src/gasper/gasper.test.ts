@@ -1,8 +1,11 @@
+import { parameterValues, Random } from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import type { ScriptedHost } from '@quorate/simulator/simulation/scripted/scripted-host'
+import {
+  type MessageInFlight,
+  ScriptedNodes,
+} from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import { parameterValues, Random } from '../../model/index.ts'
-import type { ScriptedHost } from '../../simulator/scripted/scripted-host.ts'
-import { type MessageInFlight, ScriptedNodes } from '../../simulator/scripted/scripted-nodes.ts'
-import { IdealSignatures } from '../../simulator/signatures.ts'
 import { genesisState, Validator } from './beacon-state.ts'
 import { Duties } from './duties.ts'
 import {

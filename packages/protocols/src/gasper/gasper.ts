@@ -9,8 +9,8 @@
  * The algorithm has the specification's three parts: the state transition (beacon-state.ts), the fork choice
  * (fork-choice.ts), and the honest validator, which is this file. One node runs many validators.
  */
-import { type NodeId, type RequestId, stakesOf } from '../../model/index.ts'
-import { microsUntilSlot } from '../../model/slots.ts'
+import { type NodeId, type RequestId, stakesOf } from '@quorate/protocol-api'
+import { microsUntilSlot } from '@quorate/protocol-api/contract/slots'
 import { adopt, finalise, startChain } from '../chains/active-chain.ts'
 import type { ChainCommand } from '../chains/chain-node.ts'
 import { addToMempool, submit, transactionsToPropose } from '../chains/mempool.ts'

@@ -1,5 +1,5 @@
 /** What validators sign, and the checks of a message that need no chain. */
-import { encode, list, natural, sha256, text, toHex, union } from '../../model/index.ts'
+import { encode, list, natural, sha256, text, toHex, union } from '@quorate/protocol-api'
 import { fitsInBlock } from '../chains/mempool.ts'
 import {
   Attestation,

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { encodeState } from '../bft-log/execution.ts'
 import { type Block, Checkpoint, type Message } from './hotstuff.messages.ts'
 import type { HotStuff } from './hotstuff.ts'

@@ -1,4 +1,3 @@
-import { Request } from '../../machines/signed-request.ts'
 import {
   bytes,
   type Immutable,
@@ -10,7 +9,8 @@ import {
   shared,
   struct,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 
 /** The statements that nodes sign. The kind is encoded too, so a signature is not valid for another kind. */
 export const Statement = union({

@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { logDeclaration, logTuning } from '../bft-log/declaration.ts'
 import { maximumFaulty } from '../bft-log/quorum.ts'
 import { hotStuffAttacks } from './checks/hotstuff.attacks.ts'

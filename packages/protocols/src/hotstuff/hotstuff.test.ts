@@ -1,9 +1,10 @@
+import type { NodeId } from '@quorate/protocol-api'
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
+import { Request } from '@quorate/state-machines/signed-request'
 import { describe, expect, test } from 'vitest'
-import { Request } from '../../machines/signed-request.ts'
-import type { NodeId } from '../../model/index.ts'
 import { Block, Certificate, type HotStuffMessage, type Message } from './hotstuff.messages.ts'
 import type { HotStuff } from './hotstuff.ts'
-import { among, ofKind, ScriptedCluster } from './testing/scripted-cluster.ts'
+import { ofKind, ScriptedCluster } from './testing/scripted-cluster.ts'
 
 /** Builds an empty block for any view, proposed by that view's leader. */
 function leaf(node: HotStuff, view: number, justify: Certificate): Block {

@@ -1,5 +1,3 @@
-import { Request } from '../../machines/signed-request.ts'
-import { micros } from '../../model/identity.ts'
 import {
   encode,
   equalBytes,
@@ -8,7 +6,9 @@ import {
   type NodeId,
   type RequestId,
   type Signature,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
+import { Request } from '@quorate/state-machines/signed-request'
 import type { LogCommand } from '../bft-log/log-node.ts'
 import { maximumFaulty, quorumOf } from '../bft-log/quorum.ts'
 import { admit, isPendingOrSigned, oldestPending, remember } from '../bft-log/requests.ts'

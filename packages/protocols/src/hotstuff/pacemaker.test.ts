@@ -1,5 +1,6 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import { among, ofKind, ScriptedCluster } from './testing/scripted-cluster.ts'
+import { ofKind, ScriptedCluster } from './testing/scripted-cluster.ts'
 
 const first = { client: 1, sequence: 1 }
 

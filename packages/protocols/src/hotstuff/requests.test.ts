@@ -1,5 +1,5 @@
+import { decode, encode, text } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import { decode, encode, text } from '../../model/index.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'
 
 describe('a request', () => {

@@ -1,6 +1,7 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
 import { Checkpoint, type Message, type Signatures } from './hotstuff.messages.ts'
-import { among, type InFlight, ofKind, ScriptedCluster } from './testing/scripted-cluster.ts'
+import { type InFlight, ofKind, ScriptedCluster } from './testing/scripted-cluster.ts'
 
 /** Nodes 0 to 2 commit these lines while node 3 receives nothing. */
 function without3(cluster: ScriptedCluster, lines: number, firstClient = 1): void {

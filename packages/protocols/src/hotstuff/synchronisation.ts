@@ -1,5 +1,5 @@
-import { micros } from '../../model/identity.ts'
-import { equalBytes, minOf, type NodeId } from '../../model/index.ts'
+import { equalBytes, minOf, type NodeId } from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
 import { restore } from './execution.ts'
 import type { Block, Certificate, Message } from './hotstuff.messages.ts'
 import type { HotStuff } from './hotstuff.ts'

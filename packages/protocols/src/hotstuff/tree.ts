@@ -1,4 +1,4 @@
-import { encode, equalBytes, machine } from '../../model/index.ts'
+import { encode, equalBytes, machine } from '@quorate/protocol-api'
 import { LogCommand } from '../bft-log/log-node.ts'
 import {
   type Block,

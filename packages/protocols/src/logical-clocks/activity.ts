@@ -4,7 +4,7 @@ import {
   microsPerMillisecond,
   type NodeId,
   type ParameterValues,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** How busy the processes are. What they do is left open, as in the papers. */
 export const activityParameters = {

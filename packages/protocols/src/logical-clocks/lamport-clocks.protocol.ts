@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { lamportCheckers, lamportInvariants } from './checks/lamport-clocks.invariants.ts'
 import { lamportMutants } from './checks/lamport-clocks.mutants.ts'
 import { logicalClocksBrokenAssumptions } from './checks/logical-clocks.broken-assumptions.ts'

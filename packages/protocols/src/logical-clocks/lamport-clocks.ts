@@ -30,7 +30,7 @@ import {
   nodeId,
   struct,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { activityParameters, drawDelay, drawPeer } from './activity.ts'
 
 /** An event in the total order: its timestamp, and its process, which breaks ties. */

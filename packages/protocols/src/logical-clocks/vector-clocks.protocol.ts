@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { logicalClocksBrokenAssumptions } from './checks/logical-clocks.broken-assumptions.ts'
 import { logicalClocksSwarmSettings } from './checks/logical-clocks.swarm.ts'
 import { clockWorlds } from './checks/logical-clocks.worlds.ts'

@@ -29,7 +29,7 @@ import {
   nodeId,
   oneOf,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { activityParameters, drawDelay, drawPeer } from './activity.ts'
 
 /** A vector timestamp: for each process, the number of its events in the stamped event's causal past. */

@@ -1,4 +1,4 @@
-import { type Infer, natural, struct } from '../model/index.ts'
+import { type Infer, natural, struct } from '@quorate/protocol-api'
 
 /** An entry of the replicated log. In Multi-Paxos, these are a slot and a ballot. */
 export const EntryId = struct({ index: natural, term: natural })

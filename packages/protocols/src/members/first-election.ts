@@ -1,5 +1,5 @@
-import type { Host } from '../model/index.ts'
-import type { Raft } from '../protocols/raft/raft.ts'
+import type { Host } from '@quorate/protocol-api'
+import type { Raft } from '../raft/raft.ts'
 import type { KnownMembers } from './known-members.ts'
 
 type Timers = Pick<Host<unknown, unknown, string>, 'setTimer' | 'cancelTimer'>

@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import {
   directoryIdOf,
   InitialCluster,

@@ -1,5 +1,4 @@
-import { equalBytes } from '../base/equal-bytes.ts'
-import { lacksRequests, type RequestRun } from '../machines/lost-sessions.ts'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
 import {
   bool,
   bytes,
@@ -9,7 +8,8 @@ import {
   natural,
   option,
   struct,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
+import { lacksRequests, type RequestRun } from '@quorate/state-machines/lost-sessions'
 import { EntryId } from './entry-id.ts'
 
 /**

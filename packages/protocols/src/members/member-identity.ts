@@ -9,7 +9,7 @@ import {
   oneOf,
   struct,
   text,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 
 const MemberEntry = struct({
   node: nodeId,

@@ -1,9 +1,5 @@
-import { encode } from '../model/index.ts'
-import {
-  type MultiPaxos,
-  type MultiPaxosMessage,
-  Value,
-} from '../protocols/multi-paxos/multi-paxos.ts'
+import { encode } from '@quorate/protocol-api'
+import { type MultiPaxos, type MultiPaxosMessage, Value } from '../multi-paxos/multi-paxos.ts'
 import type { EntryId } from './entry-id.ts'
 import { type AppliedSessions, LogComparison, type LogComparisonParts } from './log-comparison.ts'
 

@@ -1,7 +1,7 @@
-import type { RequestRun } from '../machines/lost-sessions.ts'
-import { encode, type NodeId } from '../model/index.ts'
-import { Entry, type RaftMessage } from '../protocols/raft/raft.messages.ts'
-import type { Raft } from '../protocols/raft/raft.ts'
+import { encode, type NodeId } from '@quorate/protocol-api'
+import type { RequestRun } from '@quorate/state-machines/lost-sessions'
+import { Entry, type RaftMessage } from '../raft/raft.messages.ts'
+import type { Raft } from '../raft/raft.ts'
 import type { EntryId } from './entry-id.ts'
 import { type AppliedSessions, LogComparison, type LogComparisonParts } from './log-comparison.ts'
 

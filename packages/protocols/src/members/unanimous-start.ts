@@ -1,4 +1,4 @@
-import { type Infer, oneOf } from '../model/index.ts'
+import { type Infer, oneOf } from '@quorate/protocol-api'
 import type { KnownMembers } from './known-members.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { logDeclaration, logTuning } from '../bft-log/declaration.ts'
 import { replicaSwarmSettings } from '../simplex/checks/replica.swarm.ts'
 import { replicaPresentation } from '../simplex/presentation/replica.presentation.ts'

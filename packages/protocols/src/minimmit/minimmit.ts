@@ -1,4 +1,4 @@
-import { equalBytes, type Micros, union } from '../../model/index.ts'
+import { equalBytes, type Micros, union } from '@quorate/protocol-api'
 import {
   type Block,
   type Certificate,

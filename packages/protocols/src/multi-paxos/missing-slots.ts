@@ -1,5 +1,5 @@
-import { micros } from '../../model/identity.ts'
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
 import type { Message, MultiPaxos } from './multi-paxos.ts'
 import { offerSnapshot } from './snapshots.ts'
 

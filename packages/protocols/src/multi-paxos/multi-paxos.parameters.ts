@@ -1,6 +1,6 @@
-import { snapshotMs } from '../../machines/inline-snapshots.ts'
-import type { ParameterValues } from '../../model/index.ts'
-import { aboveDefaults, type OfferedLoad } from '../../model/tuning.ts'
+import type { ParameterValues } from '@quorate/protocol-api'
+import { aboveDefaults, type OfferedLoad } from '@quorate/protocol-api/contract/tuning'
+import { snapshotMs } from '@quorate/state-machines/inline-snapshots'
 
 /** The defaults suit wide-area networks. Within one data centre, all times can be ten times shorter. */
 export const multiPaxosParameters = {

@@ -1,5 +1,5 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import { among } from '../../simulator/scripted/scripted-nodes.ts'
 import { carries, MultiPaxosScript } from './testing/multi-paxos-script.ts'
 
 describe('under a stable leader', () => {

@@ -13,8 +13,6 @@
  * (snapshots.ts) are functions over the same state.
  */
 
-import { type Execution, runOnce, type Session, Sessions } from '../../machines/session.ts'
-import { micros } from '../../model/identity.ts'
 import {
   bool,
   bytes,
@@ -37,8 +35,10 @@ import {
   struct,
   successionDelay,
   union,
-} from '../../model/index.ts'
-import { sessionExpired } from '../../model/output.ts'
+} from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
+import { sessionExpired } from '@quorate/protocol-api/contract/output'
+import { type Execution, runOnce, type Session, Sessions } from '@quorate/state-machines/session'
 import { onLacking, requestMissingSlots } from './missing-slots.ts'
 import { checkMultiPaxosParameters, multiPaxosParameters } from './multi-paxos.parameters.ts'
 import { reachedByQuorum } from './reached-by-quorum.ts'

@@ -1,7 +1,7 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
 import { expect, test } from 'vitest'
-import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import { scaled } from '../../testing/scaled.ts'
 
 const cutAtMicros = 5_000_000
 const endMicros = 25_000_000

@@ -1,4 +1,4 @@
-import type { RequestId } from '../../model/index.ts'
+import type { RequestId } from '@quorate/protocol-api'
 import type { MultiPaxos } from './multi-paxos.ts'
 
 // Linearizable reads without a log slot, like Raft's ReadIndex. The leader serves a read from its own state

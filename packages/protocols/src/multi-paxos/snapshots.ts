@@ -1,6 +1,3 @@
-import { snapshotsOf } from '../../machines/inline-snapshots.ts'
-import { Sessions } from '../../machines/session.ts'
-import { micros } from '../../model/identity.ts'
 import {
   bytes,
   decode,
@@ -10,7 +7,10 @@ import {
   natural,
   type StoredLog,
   shared,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
+import { snapshotsOf } from '@quorate/state-machines/inline-snapshots'
+import { Sessions } from '@quorate/state-machines/session'
 import type { Message, MultiPaxos } from './multi-paxos.ts'
 
 // Log compaction (Chandra et al. 2007, §5.5). A snapshot replaces a prefix of the log. A replica that needs

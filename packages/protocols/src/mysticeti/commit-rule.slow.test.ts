@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { Random, toHex } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import { Random, toHex } from '../../model/index.ts'
-import { scaled } from '../../testing/scaled.ts'
 import * as plantedRules from './checks/wrong-commit-rules.ts'
 import { CommitRule, type SlotStatus } from './commit-rule.ts'
 import type { Dag } from './dag.ts'

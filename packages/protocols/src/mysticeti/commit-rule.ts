@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { quorumOf } from '../bft-log/quorum.ts'
 import { blocksOf, countAuthors, type Dag, historyOf, referenceOf, refersTo } from './dag.ts'
 import type { Block } from './mysticeti.messages.ts'

@@ -1,4 +1,4 @@
-import { equalBytes, type NodeId } from '../../model/index.ts'
+import { equalBytes, type NodeId } from '@quorate/protocol-api'
 import type { Block, Reference } from './mysticeti.messages.ts'
 
 /** Blocks by round. Those of a round are sorted by author and id. */

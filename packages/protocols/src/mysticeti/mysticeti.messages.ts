@@ -1,4 +1,3 @@
-import { Request } from '../../machines/signed-request.ts'
 import {
   bool,
   bytes,
@@ -10,7 +9,8 @@ import {
   shared,
   struct,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 import { checkpointMessages, checkpointRecords } from '../bft-log/checkpoints.ts'
 
 /** Names a block. An equivocator has several blocks in a round, and the id tells them apart. */

@@ -1,4 +1,4 @@
-import { type Micros, microsPerMillisecond } from '../../model/index.ts'
+import { type Micros, microsPerMillisecond } from '@quorate/protocol-api'
 import { logParameters } from '../bft-log/log-node.ts'
 
 /** The defaults suit wide-area networks. If Δ is known, `defaultMysticetiParameters` gives better values. */

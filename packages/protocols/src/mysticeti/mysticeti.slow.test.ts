@@ -1,6 +1,6 @@
+import { Experiment, planOf } from '@quorate/simulator/experiments'
+import { Request } from '@quorate/state-machines/signed-request'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf } from '../../experiments/index.ts'
-import { Request } from '../../machines/signed-request.ts'
 import { referenceTo } from './dag.ts'
 import { Block } from './mysticeti.messages.ts'
 import { defaultMysticetiParameters } from './mysticeti.parameters.ts'

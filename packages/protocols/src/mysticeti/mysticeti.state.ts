@@ -1,4 +1,4 @@
-import { bytes, durable, list, map, natural, option, perNode, struct } from '../../model/index.ts'
+import { bytes, durable, list, map, natural, option, perNode, struct } from '@quorate/protocol-api'
 import { checkpointState } from '../bft-log/checkpoints.ts'
 import { logState } from '../bft-log/log-node.ts'
 import { Block, Rounds } from './mysticeti.messages.ts'

@@ -1,5 +1,3 @@
-import { Request } from '../../machines/signed-request.ts'
-import { micros } from '../../model/identity.ts'
 import {
   decode,
   encode,
@@ -11,8 +9,10 @@ import {
   minOf,
   type NodeId,
   type RequestId,
-} from '../../model/index.ts'
-import { hashEncoded } from '../../model/schema/type.ts'
+} from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
+import { hashEncoded } from '@quorate/protocol-api/contract/schema/type'
+import { Request } from '@quorate/state-machines/signed-request'
 import { type Checkpoint, onCheckpointVote, takeCheckpoint } from '../bft-log/checkpoints.ts'
 import { executeBatch, restoreState } from '../bft-log/execution.ts'
 import { LogCommand } from '../bft-log/log-node.ts'

@@ -1,5 +1,5 @@
-import { micros } from '../../model/identity.ts'
-import { maxOf, minOf, type NodeId } from '../../model/index.ts'
+import { maxOf, minOf, type NodeId } from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
 import { installCheckpoint, isStable } from '../bft-log/checkpoints.ts'
 import { blockBy, blocksOf, insertSorted, refersTo, resolve } from './dag.ts'
 import { Block, type Message, type Reference } from './mysticeti.messages.ts'

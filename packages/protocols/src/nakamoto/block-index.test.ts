@@ -1,7 +1,7 @@
+import { fast } from '@quorate/bitcoin-rules/chain-parameters'
+import { BlockHeader } from '@quorate/bitcoin-rules/header'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { fast } from '../../bitcoin-rules/chain-parameters.ts'
-import { BlockHeader } from '../../bitcoin-rules/header.ts'
 import { BlockEntry, forkPoint } from './block-index.ts'
 
 function headerAfter(parent: BlockHeader, nonce: number): BlockHeader {

@@ -7,17 +7,17 @@
  * requests the missing transactions. If short ids collide, it requests the full block.
  */
 
-import type { Block } from '../../bitcoin-rules/block.ts'
+import type { Block } from '@quorate/bitcoin-rules/block'
 import {
   type CompactBlock,
   compactBlockOf,
   type Reconstruction,
   reconstruct,
-} from '../../bitcoin-rules/compact-block.ts'
-import type { BlockHeader } from '../../bitcoin-rules/header.ts'
-import type { Identifier } from '../../bitcoin-rules/identifier.ts'
-import type { Transaction } from '../../bitcoin-rules/transaction.ts'
-import type { NodeId } from '../../model/index.ts'
+} from '@quorate/bitcoin-rules/compact-block'
+import type { BlockHeader } from '@quorate/bitcoin-rules/header'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import type { Transaction } from '@quorate/bitcoin-rules/transaction'
+import type { NodeId } from '@quorate/protocol-api'
 import { BlockEntry } from './block-index.ts'
 import { acceptBlock, isEarly } from './chain-selection.ts'
 import { acceptHeader } from './header-tree.ts'

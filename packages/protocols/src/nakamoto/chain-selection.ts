@@ -7,9 +7,9 @@
  * them fails to connect, it is marked invalid and the next best branch is tried.
  */
 
-import type { Block } from '../../bitcoin-rules/block.ts'
-import type { Identifier } from '../../bitcoin-rules/identifier.ts'
-import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
+import type { Block } from '@quorate/bitcoin-rules/block'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import type { RuleViolation } from '@quorate/bitcoin-rules/rule-violation'
 import { type BlockEntry, forkPoint } from './block-index.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { penalizeAnnouncers } from './peer-state.ts'

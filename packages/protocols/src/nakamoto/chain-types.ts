@@ -1,20 +1,20 @@
-import { digestBytes } from '../../base/sha256.ts'
-import { CoinSet } from '../../bitcoin-rules/coin-set.ts'
+import { CoinSet } from '@quorate/bitcoin-rules/coin-set'
 import {
   type CompactBlock,
   decodeCompactBlock,
   encodeCompactBlock,
-} from '../../bitcoin-rules/compact-block.ts'
-import { headerBytes } from '../../bitcoin-rules/header.ts'
+} from '@quorate/bitcoin-rules/compact-block'
+import { headerBytes } from '@quorate/bitcoin-rules/header'
 import {
   hashOf,
   type Identifier,
   identifierAt,
   nullIdentifier,
-} from '../../bitcoin-rules/identifier.ts'
-import { transactionSize } from '../../bitcoin-rules/transaction.ts'
-import type { Coin } from '../../bitcoin-rules/transaction-fields.ts'
-import { countSize } from '../../bitcoin-rules/wire-writer.ts'
+} from '@quorate/bitcoin-rules/identifier'
+import { transactionSize } from '@quorate/bitcoin-rules/transaction'
+import type { Coin } from '@quorate/bitcoin-rules/transaction-fields'
+import { countSize } from '@quorate/bitcoin-rules/wire-writer'
+import { digestBytes } from '@quorate/primitives/sha256'
 import {
   bool,
   bytes,
@@ -26,7 +26,7 @@ import {
   struct,
   type Type,
   text,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** The size of a short transaction id (BIP152). */
 const shortIdBytes = 6

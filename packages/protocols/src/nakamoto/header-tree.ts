@@ -3,17 +3,17 @@
  * to compare branches. A header is accepted if its parent is known and it obeys every header rule.
  */
 
-import { checkTargetRange, meetsTarget } from '../../bitcoin-rules/difficulty.ts'
-import type { BlockHeader } from '../../bitcoin-rules/header.ts'
-import { LinkedHistory } from '../../bitcoin-rules/header-history.ts'
+import { checkTargetRange, meetsTarget } from '@quorate/bitcoin-rules/difficulty'
+import type { BlockHeader } from '@quorate/bitcoin-rules/header'
+import { LinkedHistory } from '@quorate/bitcoin-rules/header-history'
 import {
   checkFuture,
   checkMedianTime,
   checkTimewarp,
   checkVersion,
-} from '../../bitcoin-rules/header-rules.ts'
-import { checkDifficulty } from '../../bitcoin-rules/retarget.ts'
-import { type RuleViolation, violation } from '../../bitcoin-rules/rule-violation.ts'
+} from '@quorate/bitcoin-rules/header-rules'
+import { checkDifficulty } from '@quorate/bitcoin-rules/retarget'
+import { type RuleViolation, violation } from '@quorate/bitcoin-rules/rule-violation'
 import type { BlockEntry } from './block-index.ts'
 import type { Nakamoto } from './nakamoto.ts'
 

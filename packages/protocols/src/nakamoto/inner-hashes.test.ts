@@ -1,7 +1,7 @@
+import { Block } from '@quorate/bitcoin-rules/block'
+import { hashOf, type Identifier } from '@quorate/bitcoin-rules/identifier'
+import { decodeTransaction } from '@quorate/bitcoin-rules/transaction'
 import { expect, test } from 'vitest'
-import { Block } from '../../bitcoin-rules/block.ts'
-import { hashOf, type Identifier } from '../../bitcoin-rules/identifier.ts'
-import { decodeTransaction } from '../../bitcoin-rules/transaction.ts'
 import { forgeBranch, forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 

@@ -4,12 +4,12 @@
  * Transactions that a reorg disconnects return here.
  */
 
-import type { Block } from '../../bitcoin-rules/block.ts'
-import type { Identifier } from '../../bitcoin-rules/identifier.ts'
-import { checkTransaction } from '../../bitcoin-rules/ledger.ts'
-import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
-import { type Transaction, transactionSize } from '../../bitcoin-rules/transaction.ts'
-import type { Coin, Outpoint } from '../../bitcoin-rules/transaction-fields.ts'
+import type { Block } from '@quorate/bitcoin-rules/block'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import { checkTransaction } from '@quorate/bitcoin-rules/ledger'
+import type { RuleViolation } from '@quorate/bitcoin-rules/rule-violation'
+import { type Transaction, transactionSize } from '@quorate/bitcoin-rules/transaction'
+import type { Coin, Outpoint } from '@quorate/bitcoin-rules/transaction-fields'
 import { ledgerContext } from './block-effects.ts'
 import type { BlockEntry } from './block-index.ts'
 import type { MempoolEntry } from './nakamoto.state.ts'

@@ -1,7 +1,7 @@
+import { checkBlock, checkBlockInContext } from '@quorate/bitcoin-rules/block-rules'
+import { decodeHeader, headerBytes } from '@quorate/bitcoin-rules/header'
+import { subsidyAt } from '@quorate/bitcoin-rules/subsidy'
 import { describe, expect, test } from 'vitest'
-import { checkBlock, checkBlockInContext } from '../../bitcoin-rules/block-rules.ts'
-import { decodeHeader, headerBytes } from '../../bitcoin-rules/header.ts'
-import { subsidyAt } from '../../bitcoin-rules/subsidy.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 
 const pay = { kind: 'pay', to: 1, amount: 1_000, fee: 700 } as const

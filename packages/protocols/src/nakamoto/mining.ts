@@ -3,14 +3,14 @@
  * `template` when it needs the candidate block, and `mined` when it has found the proof of work.
  */
 
-import { digestBytes } from '../../base/sha256.ts'
-import { Block, witnessRootOf } from '../../bitcoin-rules/block.ts'
-import { BlockHeader, decodeHeader, encodeHeader } from '../../bitcoin-rules/header.ts'
-import { nullIdentifier } from '../../bitcoin-rules/identifier.ts'
-import { merkleRoot } from '../../bitcoin-rules/merkle.ts'
-import { pushOf, pushOfHeight } from '../../bitcoin-rules/script/pushes.ts'
-import { finalSequence, nullIndex, Transaction } from '../../bitcoin-rules/transaction.ts'
-import { commitmentScript, witnessCommitment } from '../../bitcoin-rules/witness-commitment.ts'
+import { Block, witnessRootOf } from '@quorate/bitcoin-rules/block'
+import { BlockHeader, decodeHeader, encodeHeader } from '@quorate/bitcoin-rules/header'
+import { nullIdentifier } from '@quorate/bitcoin-rules/identifier'
+import { merkleRoot } from '@quorate/bitcoin-rules/merkle'
+import { pushOf, pushOfHeight } from '@quorate/bitcoin-rules/script/pushes'
+import { finalSequence, nullIndex, Transaction } from '@quorate/bitcoin-rules/transaction'
+import { commitmentScript, witnessCommitment } from '@quorate/bitcoin-rules/witness-commitment'
+import { digestBytes } from '@quorate/primitives/sha256'
 import type { BlockEntry } from './block-index.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { lockToNode } from './node-owner.ts'

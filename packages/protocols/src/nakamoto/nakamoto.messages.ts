@@ -2,7 +2,7 @@ import {
   blockType as block,
   headerType as header,
   transactionType as transaction,
-} from '../../bitcoin-rules/wire-types.ts'
+} from '@quorate/bitcoin-rules/wire-types'
 import {
   bool,
   bytes,
@@ -15,7 +15,7 @@ import {
   struct,
   text,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { compactBlockType, identifierType as identifier } from './chain-types.ts'
 
 /**

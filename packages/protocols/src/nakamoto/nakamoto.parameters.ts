@@ -4,9 +4,9 @@ import {
   mainnet,
   regtest,
   withoutHashing,
-} from '../../bitcoin-rules/chain-parameters.ts'
-import { workOf } from '../../bitcoin-rules/difficulty.ts'
-import type { ParameterValues } from '../../model/index.ts'
+} from '@quorate/bitcoin-rules/chain-parameters'
+import { workOf } from '@quorate/bitcoin-rules/difficulty'
+import type { ParameterValues } from '@quorate/protocol-api'
 
 /** Parameters that only attackers use. */
 const attackParameters = {

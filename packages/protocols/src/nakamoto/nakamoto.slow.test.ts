@@ -1,8 +1,8 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { decode, encode, type NodeId, parameterValues } from '@quorate/protocol-api'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf } from '../../experiments/index.ts'
-import { decode, encode, type NodeId, parameterValues } from '../../model/index.ts'
-import { scaled } from '../../testing/scaled.ts'
 import { nakamotoInvariants } from './checks/nakamoto.invariants.ts'
 import { NakamotoMessage, NakamotoRecord } from './nakamoto.messages.ts'
 import {

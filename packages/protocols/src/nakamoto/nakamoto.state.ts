@@ -1,4 +1,4 @@
-import { blockType, headerType, transactionType } from '../../bitcoin-rules/wire-types.ts'
+import { blockType, headerType, transactionType } from '@quorate/bitcoin-rules/wire-types'
 import {
   bigNatural,
   bool,
@@ -13,7 +13,7 @@ import {
   option,
   struct,
   text,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import {
   coinSetType,
   coinType,

@@ -1,5 +1,5 @@
-import { lockTo, ownerOf } from '../../bitcoin-rules/ownership.ts'
-import type { NodeId } from '../../model/index.ts'
+import { lockTo, ownerOf } from '@quorate/bitcoin-rules/ownership'
+import type { NodeId } from '@quorate/protocol-api'
 
 /**
  * Coins belong to nodes. The public key in a scriptPubKey is a node id, as four little-endian bytes, and

@@ -1,9 +1,9 @@
 /** Per-peer state: which blocks each peer has, what was requested from it, and the deadlines. */
 
-import type { CompactBlock } from '../../bitcoin-rules/compact-block.ts'
-import { type Identifier, nullIdentifier } from '../../bitcoin-rules/identifier.ts'
-import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
-import type { NodeId } from '../../model/index.ts'
+import type { CompactBlock } from '@quorate/bitcoin-rules/compact-block'
+import { type Identifier, nullIdentifier } from '@quorate/bitcoin-rules/identifier'
+import type { RuleViolation } from '@quorate/bitcoin-rules/rule-violation'
+import type { NodeId } from '@quorate/protocol-api'
 import type { BlockEntry } from './block-index.ts'
 import type { Peer } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'

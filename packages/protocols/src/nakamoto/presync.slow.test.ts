@@ -1,6 +1,6 @@
+import type { Block } from '@quorate/bitcoin-rules/block'
+import type { NodeId } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { Block } from '../../bitcoin-rules/block.ts'
-import type { NodeId } from '../../model/index.ts'
 import { bestOf } from './peer-state.ts'
 import { commitmentPeriod, secondPassOf } from './presync.ts'
 import { maxHeaders } from './synchronisation.ts'

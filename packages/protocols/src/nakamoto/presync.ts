@@ -11,13 +11,13 @@
  * which covers every header below it and needs no secret.
  */
 
-import { checkTargetRange, workOf } from '../../bitcoin-rules/difficulty.ts'
-import type { BlockHeader } from '../../bitcoin-rules/header.ts'
-import { checkHeaderInContext } from '../../bitcoin-rules/header-rules.ts'
-import type { Identifier } from '../../bitcoin-rules/identifier.ts'
-import { medianTimeSpan } from '../../bitcoin-rules/median-time.ts'
-import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
-import type { NodeId } from '../../model/index.ts'
+import { checkTargetRange, workOf } from '@quorate/bitcoin-rules/difficulty'
+import type { BlockHeader } from '@quorate/bitcoin-rules/header'
+import { checkHeaderInContext } from '@quorate/bitcoin-rules/header-rules'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import { medianTimeSpan } from '@quorate/bitcoin-rules/median-time'
+import type { RuleViolation } from '@quorate/bitcoin-rules/rule-violation'
+import type { NodeId } from '@quorate/protocol-api'
 import type { BlockEntry } from './block-index.ts'
 import { checkMarks, checkWork, unknownParent } from './header-tree.ts'
 import type { Presync } from './nakamoto.state.ts'

@@ -1,15 +1,15 @@
-import { describe, expect, test } from 'vitest'
-import type { Block } from '../../bitcoin-rules/block.ts'
+import type { Block } from '@quorate/bitcoin-rules/block'
 import {
   type ChainParameters,
   regtest,
   withoutHashing,
-} from '../../bitcoin-rules/chain-parameters.ts'
-import { decodeHeader, encodeHeader } from '../../bitcoin-rules/header.ts'
-import type { VerifyScripts } from '../../bitcoin-rules/script/verify-scripts.ts'
-import { finalSequence, Transaction } from '../../bitcoin-rules/transaction.ts'
-import type { Outpoint, TransactionFields } from '../../bitcoin-rules/transaction-fields.ts'
-import { equalBytes } from '../../model/index.ts'
+} from '@quorate/bitcoin-rules/chain-parameters'
+import { decodeHeader, encodeHeader } from '@quorate/bitcoin-rules/header'
+import type { VerifyScripts } from '@quorate/bitcoin-rules/script/verify-scripts'
+import { finalSequence, Transaction } from '@quorate/bitcoin-rules/transaction'
+import type { Outpoint, TransactionFields } from '@quorate/bitcoin-rules/transaction-fields'
+import { equalBytes } from '@quorate/protocol-api'
+import { describe, expect, test } from 'vitest'
 import type { BlockOrder } from './mining.ts'
 import { Nakamoto } from './nakamoto.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'

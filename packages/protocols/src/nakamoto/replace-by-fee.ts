@@ -5,9 +5,9 @@
  * the first transaction stays.
  */
 
-import type { Identifier } from '../../bitcoin-rules/identifier.ts'
-import { violation } from '../../bitcoin-rules/rule-violation.ts'
-import type { Transaction } from '../../bitcoin-rules/transaction.ts'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import { violation } from '@quorate/bitcoin-rules/rule-violation'
+import type { Transaction } from '@quorate/bitcoin-rules/transaction'
 import { ancestry, type MempoolRejection } from './mempool.ts'
 import type { MempoolEntry } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'

@@ -9,11 +9,11 @@
  * (`presync.ts`), so the most work wins at any depth.
  */
 
-import type { BlockHeader } from '../../bitcoin-rules/header.ts'
-import { type Identifier, nullIdentifier } from '../../bitcoin-rules/identifier.ts'
-import { locatorHeights, maxLocator } from '../../bitcoin-rules/locator.ts'
-import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
-import type { NodeId } from '../../model/index.ts'
+import type { BlockHeader } from '@quorate/bitcoin-rules/header'
+import { type Identifier, nullIdentifier } from '@quorate/bitcoin-rules/identifier'
+import { locatorHeights, maxLocator } from '@quorate/bitcoin-rules/locator'
+import type { RuleViolation } from '@quorate/bitcoin-rules/rule-violation'
+import type { NodeId } from '@quorate/protocol-api'
 import type { BlockEntry } from './block-index.ts'
 import { isEarly, repairBestHeader } from './chain-selection.ts'
 import type { Message, NakamotoMessage } from './nakamoto.messages.ts'

@@ -1,6 +1,6 @@
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import { encodeTransaction, type Transaction } from '@quorate/bitcoin-rules/transaction'
 import { describe, expect, test } from 'vitest'
-import type { Identifier } from '../../bitcoin-rules/identifier.ts'
-import { encodeTransaction, type Transaction } from '../../bitcoin-rules/transaction.ts'
 import { withWitness } from './checks/attacks/malleated-transactions.ts'
 import { forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'

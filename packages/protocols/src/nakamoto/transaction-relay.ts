@@ -3,10 +3,10 @@
  * It relays only transactions that are valid in the next block.
  */
 
-import type { RuleName } from '../../bitcoin-rules/consensus-rules.ts'
-import type { Identifier } from '../../bitcoin-rules/identifier.ts'
-import { outpointOf, type Transaction } from '../../bitcoin-rules/transaction.ts'
-import type { NodeId } from '../../model/index.ts'
+import type { RuleName } from '@quorate/bitcoin-rules/consensus-rules'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import { outpointOf, type Transaction } from '@quorate/bitcoin-rules/transaction'
+import type { NodeId } from '@quorate/protocol-api'
 import type { MempoolRejection } from './mempool.ts'
 import { mempoolGrew } from './mining.ts'
 import type { Message } from './nakamoto.messages.ts'

@@ -6,12 +6,12 @@
  * host. Each node still verifies the signatures itself.
  */
 
-import type { Block } from '../../bitcoin-rules/block.ts'
-import type { CoinSet } from '../../bitcoin-rules/coin-set.ts'
-import { type RuleViolation, violation } from '../../bitcoin-rules/rule-violation.ts'
-import { blockScriptFlags, type ScriptFlags } from '../../bitcoin-rules/script/script-flags.ts'
-import { checkSignatureCost, paymentsOf } from '../../bitcoin-rules/script-rules.ts'
-import type { Coin, Outpoint } from '../../bitcoin-rules/transaction-fields.ts'
+import type { Block } from '@quorate/bitcoin-rules/block'
+import type { CoinSet } from '@quorate/bitcoin-rules/coin-set'
+import { type RuleViolation, violation } from '@quorate/bitcoin-rules/rule-violation'
+import { blockScriptFlags, type ScriptFlags } from '@quorate/bitcoin-rules/script/script-flags'
+import { checkSignatureCost, paymentsOf } from '@quorate/bitcoin-rules/script-rules'
+import type { Coin, Outpoint } from '@quorate/bitcoin-rules/transaction-fields'
 import { type BlockEffects, connectForEffects } from './block-effects.ts'
 import type { BlockEntry } from './block-index.ts'
 import { isInMempool } from './mempool.ts'

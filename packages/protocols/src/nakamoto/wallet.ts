@@ -4,17 +4,17 @@
  * sent, so the wallet never pays twice, even if the request is retried after a crash.
  */
 
-import { isMature } from '../../bitcoin-rules/coins.ts'
-import type { Identifier } from '../../bitcoin-rules/identifier.ts'
-import { checkNoWitness, unlockWith } from '../../bitcoin-rules/ownership.ts'
-import { decodeTransaction, finalSequence, Transaction } from '../../bitcoin-rules/transaction.ts'
+import { isMature } from '@quorate/bitcoin-rules/coins'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import { checkNoWitness, unlockWith } from '@quorate/bitcoin-rules/ownership'
+import { decodeTransaction, finalSequence, Transaction } from '@quorate/bitcoin-rules/transaction'
 import type {
   Coin,
   Outpoint,
   TransactionInput,
   TransactionOutput,
-} from '../../bitcoin-rules/transaction-fields.ts'
-import { DecodeError, encode, type NodeId, type RequestId } from '../../model/index.ts'
+} from '@quorate/bitcoin-rules/transaction-fields'
+import { DecodeError, encode, type NodeId, type RequestId } from '@quorate/protocol-api'
 import type { BlockEntry } from './block-index.ts'
 import { spendable, transactionsBetween } from './mempool.ts'
 import { Balance, type Command, Receipt } from './nakamoto.messages.ts'

@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { paxosBrokenAssumptions } from './checks/paxos.broken-assumptions.ts'
 import { paxosCheckers, paxosInvariants, paxosTermination } from './checks/paxos.invariants.ts'
 import { paxosMutants } from './checks/paxos.mutants.ts'

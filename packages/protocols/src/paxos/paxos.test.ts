@@ -1,5 +1,5 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import { among } from '../../simulator/scripted/scripted-nodes.ts'
 import { paxos } from './paxos.protocol.ts'
 import type { Paxos, PaxosMessage } from './paxos.ts'
 import { Script, type ScriptOptions } from './testing/script.ts'

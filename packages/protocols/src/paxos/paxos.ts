@@ -12,7 +12,6 @@
  * Every node is a proposer, an acceptor and a learner.
  */
 
-import { micros } from '../../model/identity.ts'
 import {
   bytes,
   durable,
@@ -30,7 +29,8 @@ import {
   requestId,
   shared,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
 
 /** A value with its ballot, which the paper calls the proposal number. Ballots start at 1 and are unique. */
 const Proposal = shared('Proposal', { ballot: natural, value: bytes })

@@ -1,4 +1,4 @@
-import { type Digest, equalBytes, type NodeId } from '../../model/index.ts'
+import { type Digest, equalBytes, type NodeId } from '@quorate/protocol-api'
 import type { Vote } from './pbft.messages.ts'
 import type { Ballot, Ballots } from './pbft.state.ts'
 import type { Pbft } from './pbft.ts'

@@ -1,6 +1,6 @@
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
 import { expect, test } from 'vitest'
-import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
 import { Pbft } from './pbft.ts'
 
 class IgnoresStatus extends Pbft {

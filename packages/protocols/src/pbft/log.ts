@@ -1,4 +1,4 @@
-import { type Digest, equalBytes, machine } from '../../model/index.ts'
+import { type Digest, equalBytes, machine } from '@quorate/protocol-api'
 import {
   type Batch,
   type NewView,

@@ -1,5 +1,3 @@
-import { Sessions } from '../../machines/session.ts'
-import { Request } from '../../machines/signed-request.ts'
 import {
   bool,
   bytes,
@@ -14,7 +12,9 @@ import {
   shared,
   struct,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Sessions } from '@quorate/state-machines/session'
+import { Request } from '@quorate/state-machines/signed-request'
 
 /** The requests that share one sequence number. The null request is an empty batch (§4.4). */
 export const Batch = shared('Batch', { requests: list(Request) })

@@ -1,10 +1,11 @@
+import type { NodeId } from '@quorate/protocol-api'
+import { encode, text } from '@quorate/protocol-api'
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
+import { Request } from '@quorate/state-machines/signed-request'
 import { describe, expect, test } from 'vitest'
-import { Request } from '../../machines/signed-request.ts'
-import type { NodeId } from '../../model/index.ts'
-import { encode, text } from '../../model/index.ts'
 import { Batch, type PbftMessage, ViewChange } from './pbft.messages.ts'
 import { Pbft } from './pbft.ts'
-import { among, ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
+import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
 /** The primary's first pre-prepare, which is in flight to each backup. */
 function prePrepareFrom(replicas: ScriptedReplicas): Extract<PbftMessage, { kind: 'prePrepare' }> {

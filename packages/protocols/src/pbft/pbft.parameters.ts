@@ -1,5 +1,5 @@
-import { type Micros, microsPerMillisecond, type ParameterValues } from '../../model/index.ts'
-import { aboveDefaults, type OfferedLoad } from '../../model/tuning.ts'
+import { type Micros, microsPerMillisecond, type ParameterValues } from '@quorate/protocol-api'
+import { aboveDefaults, type OfferedLoad } from '@quorate/protocol-api/contract/tuning'
 
 /** The defaults suit wide-area networks. If Δ is known, `defaultPbftParameters` gives better values. */
 export const pbftParameters = {

@@ -1,5 +1,5 @@
+import { parameterValues } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import { parameterValues } from '../../model/index.ts'
 import { checkPbftParameters, defaultPbftParameters, pbftParameters } from './pbft.parameters.ts'
 import { pbft } from './pbft.protocol.ts'
 

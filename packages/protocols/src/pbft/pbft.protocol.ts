@@ -1,5 +1,5 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
-import type { ParameterValues } from '../../model/index.ts'
+import type { ParameterValues } from '@quorate/protocol-api'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { pbftAttacks } from './checks/pbft.attacks.ts'
 import { pbftBrokenAssumptions } from './checks/pbft.broken-assumptions.ts'
 import { pbftCheckers, pbftInvariants, pbftProgress } from './checks/pbft.invariants.ts'

@@ -1,5 +1,3 @@
-import { Sessions } from '../../machines/session.ts'
-import { Request } from '../../machines/signed-request.ts'
 import {
   bool,
   bytes,
@@ -12,7 +10,9 @@ import {
   oneOf,
   option,
   struct,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Sessions } from '@quorate/state-machines/session'
+import { Request } from '@quorate/state-machines/signed-request'
 import {
   Batch,
   CommittedCertificate,

@@ -21,9 +21,6 @@
  *   state-transfer   the state of a checkpoint, for a replica that has fallen behind (thesis, §5.3)
  */
 
-import { type Execution, runOnce } from '../../machines/session.ts'
-import { isSignedByClient, Request } from '../../machines/signed-request.ts'
-import { micros } from '../../model/identity.ts'
 import {
   type Digest,
   decode,
@@ -35,7 +32,10 @@ import {
   type RequestId,
   type Signature,
   type Type,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
+import { type Execution, runOnce } from '@quorate/state-machines/session'
+import { isSignedByClient, Request } from '@quorate/state-machines/signed-request'
 import { outputCommitted, refuse, replyDone, replyExecuted } from '../bft-log/replies.ts'
 import { addVote, ballotsFor, countFor, votesFor } from './ballots.ts'
 import { PbftLog } from './log.ts'

@@ -1,5 +1,6 @@
+import type { NodeId } from '@quorate/protocol-api'
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import type { NodeId } from '../../model/index.ts'
 import {
   NewView,
   nullBatch,
@@ -8,7 +9,7 @@ import {
   ViewChange,
   type Vote,
 } from './pbft.messages.ts'
-import { among, ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
+import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
 /** Replica 0, the primary of view 0, has not received the requests that the others have. */
 function unserved(): ScriptedReplicas {

@@ -1,11 +1,12 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { StateMachineSafety } from '@quorate/properties/state-machine-safety'
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
-import { longUnless } from '../../testing/long-tier.ts'
 import { pbftCheckers } from './checks/pbft.invariants.ts'
 import { pbftMutants } from './checks/pbft.mutants.ts'
 import type { PbftMessage } from './pbft.messages.ts'
 import type { Pbft } from './pbft.ts'
-import { among, ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
+import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
 /** Slow disks: each delivered message syncs one replica's disk, in turn. */
 function lagging(node?: typeof Pbft): ScriptedReplicas {

@@ -1,6 +1,6 @@
 /** Signatures and quorum certificates, with which a replica proves its claims to others (§4.3, §4.4). */
 
-import { encode, type NodeId, type Signature } from '../../model/index.ts'
+import { encode, type NodeId, type Signature } from '@quorate/protocol-api'
 import {
   type CommittedCertificate,
   type NewView,

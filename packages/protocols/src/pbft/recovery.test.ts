@@ -1,8 +1,8 @@
+import { Random } from '@quorate/primitives/random'
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { StateMachineSafety } from '@quorate/properties/state-machine-safety'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
-import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
-import { scaled } from '../../testing/scaled.ts'
 import { pbftCheckers } from './checks/pbft.invariants.ts'
 import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 

@@ -1,7 +1,7 @@
 /** Pending client requests: the latest of each client, in order of arrival (§4.1). */
 
-import type { Request } from '../../machines/signed-request.ts'
-import type { RequestId } from '../../model/index.ts'
+import type { RequestId } from '@quorate/protocol-api'
+import type { Request } from '@quorate/state-machines/signed-request'
 import type { Pbft } from './pbft.ts'
 
 /** The maximum number of requests forwarded to the primary in one tick. */

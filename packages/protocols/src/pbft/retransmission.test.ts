@@ -1,6 +1,7 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
 import type { PbftMessage } from './pbft.messages.ts'
-import { among, ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
+import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
 /** Triggers retransmission. Each replica needs two ticks: one to detect the stall, and one to report it. */
 function ticks(replicas: ScriptedReplicas): void {

@@ -4,7 +4,7 @@
  * certificates and new-view messages.
  */
 
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Message } from './pbft.messages.ts'
 import type { LogEntry } from './pbft.state.ts'
 import type { Pbft } from './pbft.ts'

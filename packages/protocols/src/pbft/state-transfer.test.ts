@@ -1,9 +1,10 @@
+import type { NodeId } from '@quorate/protocol-api'
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import type { NodeId } from '../../model/index.ts'
 import { pbftAttacks } from './checks/pbft.attacks.ts'
 import type { PbftMessage } from './pbft.messages.ts'
 import type { Pbft } from './pbft.ts'
-import { among, type ReplicasOptions, ScriptedReplicas } from './testing/scripted-replicas.ts'
+import { type ReplicasOptions, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
 const parameters = { checkpointInterval: 4, logWindow: 8, statePartBytes: 16 }
 

@@ -7,7 +7,7 @@
  * from another replica.
  */
 
-import { bytes, type Digest, equalBytes, list, type NodeId } from '../../model/index.ts'
+import { bytes, type Digest, equalBytes, list, type NodeId } from '@quorate/protocol-api'
 import type { Message, StableCertificate } from './pbft.messages.ts'
 import type { Transfer } from './pbft.state.ts'
 import type { Pbft } from './pbft.ts'

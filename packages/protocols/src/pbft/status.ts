@@ -3,7 +3,7 @@
  * it lacks.
  */
 
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { PbftMessage } from './pbft.messages.ts'
 import type { LogEntry } from './pbft.state.ts'
 import type { Pbft } from './pbft.ts'

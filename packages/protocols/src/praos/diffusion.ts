@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { isOnChain } from '../chains/active-chain.ts'
 import type { Block, PraosMessage } from './praos.messages.ts'
 import type { Praos } from './praos.ts'

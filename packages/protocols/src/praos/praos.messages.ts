@@ -11,7 +11,7 @@ import {
   text,
   toHex,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { transactionMessage } from '../chains/chain-node.ts'
 
 const blockFields = {

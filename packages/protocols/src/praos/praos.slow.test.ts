@@ -1,5 +1,5 @@
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
 import { Block, ValidBlock } from './praos.messages.ts'
 import type { Praos } from './praos.ts'
 import { safeDepth, settlementErrorAfter } from './settlement.ts'

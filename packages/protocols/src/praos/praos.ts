@@ -1,5 +1,5 @@
-import { pow } from '../../base/exact-math.ts'
-import { utf8Bytes } from '../../base/utf8.ts'
+import { pow } from '@quorate/primitives/exact-math'
+import { utf8Bytes } from '@quorate/primitives/utf8'
 import {
   bytes,
   durable,
@@ -19,7 +19,7 @@ import {
   stakesOf,
   struct,
   text,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { adopt, finalise, forkHeight, startChain } from '../chains/active-chain.ts'
 import { ChainCommand, chainState } from '../chains/chain-node.ts'
 import { addToMempool, fitsInBlock, submit, transactionsToPropose } from '../chains/mempool.ts'

@@ -1,4 +1,4 @@
-import { ln } from '../../base/exact-math.ts'
+import { ln } from '@quorate/primitives/exact-math'
 
 // How likely an attacker can still undo a block if the network has no delay: Blum, Kiayias, Moore, Quader and
 // Russell, "The Combinatorics of the Longest-Chain Rule" (SODA 2020). Only slots with a leader count. Each has

@@ -1,4 +1,4 @@
-import type { RequestId } from '../../model/index.ts'
+import type { RequestId } from '@quorate/protocol-api'
 import { type Command, Entry, type EntryContent } from './raft.messages.ts'
 import type { Raft } from './raft.ts'
 import { answerCommitted } from './sessions.ts'

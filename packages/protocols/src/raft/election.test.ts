@@ -1,5 +1,6 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import { among, ScriptedCluster } from './testing/scripted-cluster.ts'
+import { ScriptedCluster } from './testing/scripted-cluster.ts'
 
 describe('leader election (§3.4)', () => {
   test('a server that hears from no leader campaigns, and a majority elects it', () => {

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Entry } from './raft.messages.ts'
 import type { Flow } from './raft.state.ts'
 import type { Raft } from './raft.ts'

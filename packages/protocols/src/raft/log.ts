@@ -1,4 +1,4 @@
-import { dropFirst, type LogPosition, machine, type NodeId } from '../../model/index.ts'
+import { dropFirst, type LogPosition, machine, type NodeId } from '@quorate/protocol-api'
 import {
   Configuration,
   type Entry,

@@ -1,6 +1,7 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
 import { AddressBook } from './raft.messages.ts'
-import { among, ScriptedCluster } from './testing/scripted-cluster.ts'
+import { ScriptedCluster } from './testing/scripted-cluster.ts'
 
 const all = [0, 1, 2, 3, 4]
 

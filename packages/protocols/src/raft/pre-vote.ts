@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { isQuorum } from './quorum.ts'
 import type { Message } from './raft.messages.ts'
 import type { Raft } from './raft.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Configuration } from './raft.messages.ts'
 
 /** The smallest number of `voters` such that any two groups of this size share a voter. */

@@ -11,7 +11,7 @@ import {
   shared,
   struct,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** The request id of a client's operation, as stored in the log. */
 const requestId = struct({ client: natural, sequence: natural })

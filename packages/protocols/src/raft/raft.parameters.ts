@@ -1,6 +1,6 @@
-import { snapshotMs } from '../../machines/inline-snapshots.ts'
-import type { ParameterValues } from '../../model/index.ts'
-import { aboveDefaults, type OfferedLoad } from '../../model/tuning.ts'
+import type { ParameterValues } from '@quorate/protocol-api'
+import { aboveDefaults, type OfferedLoad } from '@quorate/protocol-api/contract/tuning'
+import { snapshotMs } from '@quorate/state-machines/inline-snapshots'
 
 /**
  * The defaults suit wide-area networks: a round trip between ten cities takes up to 0.3 s, and the broadcast

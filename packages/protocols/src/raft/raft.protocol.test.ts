@@ -1,5 +1,5 @@
+import { parameterValues } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import { parameterValues } from '../../model/index.ts'
 import { raftParameters } from './raft.parameters.ts'
 import { raft } from './raft.protocol.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'

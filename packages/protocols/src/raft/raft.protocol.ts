@@ -1,5 +1,5 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
-import type { ParameterValues } from '../../model/index.ts'
+import type { ParameterValues } from '@quorate/protocol-api'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { raftBrokenAssumptions } from './checks/raft.broken-assumptions.ts'
 import { raftCheckers } from './checks/raft.checkers.ts'
 import { raftInvariants, raftProgress } from './checks/raft.invariants.ts'

@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { scaled } from '../../testing/scaled.ts'
 import { RandomSchedule, type ScheduleOptions } from './testing/random-schedule.ts'
 
 /** Checks safety under faults, then ends the faults and checks progress. */

@@ -1,4 +1,3 @@
-import { Sessions } from '../../machines/session.ts'
 import {
   ascendingNodes,
   bool,
@@ -15,7 +14,8 @@ import {
   option,
   struct,
   type Type,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Sessions } from '@quorate/state-machines/session'
 import { AddressBook, Configuration, Entry, Snapshot } from './raft.messages.ts'
 
 const noConfiguration = Configuration({ voters: [], learners: [], oldVoters: [] })

@@ -1,5 +1,3 @@
-import { type Execution, runOnce, type Session } from '../../machines/session.ts'
-import { micros } from '../../model/identity.ts'
 import {
   type LogPosition,
   type Micros,
@@ -7,7 +5,9 @@ import {
   type RequestId,
   type SnapshotHandle,
   successionDelay,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
+import { type Execution, runOnce, type Session } from '@quorate/state-machines/session'
 import { applyAddressBook, proposeAddressBook } from './address-book.ts'
 import {
   addInflight,

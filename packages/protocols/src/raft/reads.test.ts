@@ -1,6 +1,7 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
 import type { RaftMessage } from './raft.messages.ts'
-import { among, type InFlight, ScriptedCluster } from './testing/scripted-cluster.ts'
+import { type InFlight, ScriptedCluster } from './testing/scripted-cluster.ts'
 
 function cluster(): ScriptedCluster {
   const made = new ScriptedCluster({ nodes: 3 })

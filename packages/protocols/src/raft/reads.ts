@@ -1,5 +1,5 @@
-import { micros } from '../../model/identity.ts'
-import { dropFirst, type NodeId, type RequestId } from '../../model/index.ts'
+import { dropFirst, type NodeId, type RequestId } from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
 import type { Command, Message } from './raft.messages.ts'
 import type { Raft } from './raft.ts'
 

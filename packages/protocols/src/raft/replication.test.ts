@@ -1,3 +1,4 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
 import { Entry, type Message } from './raft.messages.ts'
 import {
@@ -11,7 +12,7 @@ import {
   S3,
   S5,
 } from './testing/figure-3-7.ts'
-import { among, type InFlight, ScriptedCluster } from './testing/scripted-cluster.ts'
+import { type InFlight, ScriptedCluster } from './testing/scripted-cluster.ts'
 
 const isAppend = ({ message }: InFlight): boolean => message.kind === 'appendEntries'
 const appendsTo = (cluster: ScriptedCluster, to: number): Message<'appendEntries'>[] =>

@@ -1,5 +1,5 @@
-import type { RequestId } from '../../model/index.ts'
-import { sessionExpired } from '../../model/output.ts'
+import type { RequestId } from '@quorate/protocol-api'
+import { sessionExpired } from '@quorate/protocol-api/contract/output'
 import type { Raft } from './raft.ts'
 
 /**

@@ -1,6 +1,7 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
 import type { Message } from './raft.messages.ts'
-import { among, type InFlight, ScriptedCluster } from './testing/scripted-cluster.ts'
+import { type InFlight, ScriptedCluster } from './testing/scripted-cluster.ts'
 
 const isChunk = ({ message }: InFlight): boolean => message.kind === 'installSnapshot'
 const chunkOf = ({ message }: InFlight) => message as Message<'installSnapshot'>

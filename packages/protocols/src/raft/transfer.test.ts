@@ -1,5 +1,6 @@
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import { among, ScriptedCluster } from './testing/scripted-cluster.ts'
+import { ScriptedCluster } from './testing/scripted-cluster.ts'
 
 function cluster(): ScriptedCluster {
   const made = new ScriptedCluster({ nodes: 3 })

@@ -1,4 +1,4 @@
-import type { NodeId, RequestId } from '../../model/index.ts'
+import type { NodeId, RequestId } from '@quorate/protocol-api'
 import type { Command, Message } from './raft.messages.ts'
 import type { Raft } from './raft.ts'
 

@@ -1,4 +1,4 @@
-import type { Micros } from '../../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import { maximumFaulty } from '../bft-log/quorum.ts'
 import type { Block, Certificate, Statement } from './replica/messages.ts'
 import { Replica } from './replica/replica.ts'

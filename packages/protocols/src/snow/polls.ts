@@ -13,7 +13,7 @@ import {
   stakesOf,
   struct,
   text,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { PollParameters } from './snow.parameters.ts'
 
 // Polls, which Snowball and Snowman share. A node has one poll in progress at a time.

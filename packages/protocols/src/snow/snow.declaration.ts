@@ -1,4 +1,4 @@
-import type { Micros, ParameterValues, Protocol } from '../../model/index.ts'
+import type { Micros, ParameterValues, Protocol } from '@quorate/protocol-api'
 import {
   checkPollParameters,
   defaultPollParameters,

@@ -1,4 +1,4 @@
-import type { Micros, ParameterValues } from '../../model/index.ts'
+import type { Micros, ParameterValues } from '@quorate/protocol-api'
 import { chainParameters } from '../chains/chain-node.ts'
 
 /** The defaults are those of avalanchego. */

@@ -1,6 +1,6 @@
+import { parameterValues } from '@quorate/protocol-api'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
-import { parameterValues } from '../../model/index.ts'
 import { holderAt } from './polls.ts'
 import { snowmanParameters } from './snow.parameters.ts'
 import { snowball } from './snowball.protocol.ts'

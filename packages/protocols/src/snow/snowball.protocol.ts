@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { snowballAttacks } from './checks/snow.attacks.ts'
 import { snowballBrokenAssumptions } from './checks/snow.broken-assumptions.ts'
 import { snowballMutants } from './checks/snow.mutants.ts'

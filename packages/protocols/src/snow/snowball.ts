@@ -1,4 +1,4 @@
-import { utf8Bytes } from '../../base/utf8.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
 import {
   bool,
   bytes,
@@ -13,7 +13,7 @@ import {
   type RequestId,
   text,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { addAnswer, beginPoll, endPoll, isPolling, leadingChoice, pollState } from './polls.ts'
 import { rules, snowballParameters } from './snow.parameters.ts'
 

@@ -1,4 +1,4 @@
-import { type Infer, list, natural, struct, text } from '../../model/index.ts'
+import { type Infer, list, natural, struct, text } from '@quorate/protocol-api'
 import type { PollParameters } from './snow.parameters.ts'
 
 // Chooses among the children of one block. Among three or more, none might ever get a quorum. So Snowman decides

@@ -1,4 +1,4 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { chainDeclaration } from '../chains/chain-node.ts'
 import { snowmanAttacks } from './checks/snow.attacks.ts'
 import { snowmanBrokenAssumptions } from './checks/snow.broken-assumptions.ts'

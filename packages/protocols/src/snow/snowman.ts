@@ -1,4 +1,4 @@
-import { utf8Bytes } from '../../base/utf8.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
 import {
   bool,
   durable,
@@ -14,7 +14,7 @@ import {
   sha256,
   slotAt,
   text,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { adopt, finalise, isOnChain, startChain } from '../chains/active-chain.ts'
 import { ChainCommand, chainState } from '../chains/chain-node.ts'
 import { addToMempool, fitsInBlock, submit, transactionsToPropose } from '../chains/mempool.ts'

@@ -1,5 +1,5 @@
+import { decode, encode } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import { decode, encode } from '../../model/index.ts'
 import { Block, Commit, Snapshot, SnapshotContent } from './tendermint.messages.ts'
 import { among, ScriptedValidators } from './testing/scripted-validators.ts'
 

@@ -1,4 +1,4 @@
-import { equalBytes, type NodeId } from '../../model/index.ts'
+import { equalBytes, type NodeId } from '@quorate/protocol-api'
 import { runDecided } from './execution.ts'
 import { status } from './gossip.ts'
 import { replyToExecutedRequests } from './requests.ts'

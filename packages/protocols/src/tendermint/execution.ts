@@ -1,4 +1,4 @@
-import { runOnce } from '../../machines/session.ts'
+import { runOnce } from '@quorate/state-machines/session'
 import { outputCommitted, replyExecuted } from '../bft-log/replies.ts'
 import { proveCheckpoint, takeCheckpoint } from './snapshots.ts'
 import type { Block } from './tendermint.messages.ts'

@@ -1,5 +1,5 @@
-import { micros } from '../../model/identity.ts'
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
 import { sameId } from './ledger.ts'
 import type { Message, RoundHeld, Vote, VoteType } from './tendermint.messages.ts'
 import type { Round, VoteSet } from './tendermint.state.ts'

@@ -1,4 +1,4 @@
-import { type Digest, encode, equalBytes, machine, type NodeId } from '../../model/index.ts'
+import { type Digest, encode, equalBytes, machine, type NodeId } from '@quorate/protocol-api'
 import {
   Block,
   type Certificate,

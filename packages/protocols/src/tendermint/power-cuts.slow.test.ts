@@ -1,6 +1,6 @@
+import { decode, text } from '@quorate/protocol-api'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { decode, text } from '../../model/index.ts'
 import { Accountability } from './checks/accountability.ts'
 import { HeightAgreement } from './checks/height-agreement.ts'
 import { tendermintMutants } from './checks/tendermint.mutants.ts'

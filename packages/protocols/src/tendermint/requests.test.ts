@@ -1,5 +1,5 @@
+import { decode, text } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import { decode, text } from '../../model/index.ts'
 import { linesOf, ScriptedValidators } from './testing/scripted-validators.ts'
 
 const asked = { client: 1, sequence: 1 }

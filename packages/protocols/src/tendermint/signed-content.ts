@@ -1,4 +1,4 @@
-import { bytes, encode, int, natural, option, union } from '../../model/index.ts'
+import { bytes, encode, int, natural, option, union } from '@quorate/protocol-api'
 import type { Proposal, Vote } from './tendermint.messages.ts'
 
 const votedFor = { height: natural, round: natural, id: option(bytes) }

@@ -1,4 +1,4 @@
-import { type Digest, decode, encode } from '../../model/index.ts'
+import { type Digest, decode, encode } from '@quorate/protocol-api'
 import { Snapshot, SnapshotContent } from './tendermint.messages.ts'
 import type { Tendermint } from './tendermint.ts'
 

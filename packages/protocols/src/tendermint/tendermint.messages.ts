@@ -1,5 +1,3 @@
-import { Sessions } from '../../machines/session.ts'
-import { Request } from '../../machines/signed-request.ts'
 import {
   bool,
   bytes,
@@ -13,7 +11,9 @@ import {
   shared,
   struct,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Sessions } from '@quorate/state-machines/session'
+import { Request } from '@quorate/state-machines/signed-request'
 
 /** A value of the paper: what one height decides. Votes name it by its id, the hash of its encoding. */
 export const Block = shared('Block', {

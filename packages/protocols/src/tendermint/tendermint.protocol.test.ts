@@ -1,5 +1,5 @@
+import { parameterValues } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import { parameterValues } from '../../model/index.ts'
 import { tendermintParameters } from './tendermint.parameters.ts'
 import { tendermint } from './tendermint.protocol.ts'
 import { ScriptedValidators } from './testing/scripted-validators.ts'

@@ -1,5 +1,5 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
-import { microsPerSecond, type ParameterValues, type Signature } from '../../model/index.ts'
+import { microsPerSecond, type ParameterValues, type Signature } from '@quorate/protocol-api'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
 import { tendermintAttacks } from './checks/tendermint.attacks.ts'
 import { tendermintBrokenAssumptions } from './checks/tendermint.broken-assumptions.ts'
 import {

@@ -1,5 +1,5 @@
+import { Request } from '@quorate/state-machines/signed-request'
 import { describe, expect, test } from 'vitest'
-import { Request } from '../../machines/signed-request.ts'
 import { Block } from './tendermint.messages.ts'
 import { idOf, ScriptedValidators } from './testing/scripted-validators.ts'
 

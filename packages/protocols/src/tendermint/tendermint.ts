@@ -1,5 +1,3 @@
-import { isSignedByClient, Request } from '../../machines/signed-request.ts'
-import { micros } from '../../model/identity.ts'
 import {
   equalBytes,
   type LogPosition,
@@ -7,7 +5,9 @@ import {
   maxOf,
   type NodeId,
   type RequestId,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
+import { isSignedByClient, Request } from '@quorate/state-machines/signed-request'
 import { onCommits, onSnapshot, requestBlocks, sendBlocks } from './block-sync.ts'
 import { runDecided } from './execution.ts'
 import { onStatus, onStatusTimeout, status } from './gossip.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 
 // Votes are counted by power, of which each validator has one or more: "n" and "f" of the paper are
 // powers too (section II). With equal powers they are numbers of validators.

@@ -1,4 +1,3 @@
-import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
 import type {
   AnyNodeClass,
   Caption,
@@ -8,7 +7,8 @@ import type {
   NodeId,
   NodeSummary,
   Presentation,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 
 /** Simulates a run, and collects the captions that the protocol's presentation gives it. */
 export class CaptionedRun {

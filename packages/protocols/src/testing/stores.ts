@@ -1,5 +1,5 @@
-import { machine, natural, union } from '../model/index.ts'
-import { membersOf, roleOf } from '../model/roles.ts'
+import { machine, natural, union } from '@quorate/protocol-api'
+import { membersOf, roleOf } from '@quorate/protocol-api/contract/roles'
 import { defineProtocol } from '../user-protocols/define-protocol.ts'
 
 const Message = union({ ping: {} })

@@ -1,8 +1,11 @@
-import { finality } from '../checkers/standard-properties.ts'
-import type { Awaited, CheckWorld, Protocol } from '../model/index.ts'
-import type { ClusterSizes, SizeDeclaration } from '../system-model/cluster-sizes.ts'
-import type { FaultDeclaration } from '../system-model/world-faults.ts'
-import { positionsFor } from '../worlds/world-positions.ts'
+import { finality } from '@quorate/properties/standard-properties'
+import type { Awaited, CheckWorld, Protocol } from '@quorate/protocol-api'
+import type {
+  ClusterSizes,
+  SizeDeclaration,
+} from '@quorate/protocol-api/system-model/cluster-sizes'
+import type { FaultDeclaration } from '@quorate/protocol-api/system-model/world-faults'
+import { positionsFor } from '@quorate/protocol-api/worlds/world-positions'
 
 /** The members of a chain from which its worlds are derived. */
 export type ChainDeclaration = SizeDeclaration &

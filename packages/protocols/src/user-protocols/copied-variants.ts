@@ -1,6 +1,6 @@
-import { extendsClass, honestClasses } from '../model/honest-classes.ts'
-import { type AnyNodeClass, withFields } from '../model/machine.ts'
-import { ProtocolError } from '../model/protocol-error.ts'
+import { extendsClass, honestClasses } from '@quorate/protocol-api/contract/honest-classes'
+import { type AnyNodeClass, withFields } from '@quorate/protocol-api/contract/machine'
+import { ProtocolError } from '@quorate/protocol-api/contract/protocol-error'
 
 /** An attack or a planted bug. */
 type Variant = { readonly name: string; readonly node: AnyNodeClass }

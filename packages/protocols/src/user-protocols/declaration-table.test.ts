@@ -1,6 +1,6 @@
+import { machine } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import { machine } from '../model/index.ts'
-import { catalogue } from '../protocols/catalogue.ts'
+import { catalogue } from '../catalogue.ts'
 import { defineProtocol } from './define-protocol.ts'
 import { ChoosesAgain, FirstCome } from './testing/first-come.ts'
 

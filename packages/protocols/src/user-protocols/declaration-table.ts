@@ -1,6 +1,6 @@
-import type { JsonShape } from '../base/json-shape.ts'
-import { designAxes, type Protocol } from '../model/index.ts'
-import { worldShape } from '../worlds/world-shape.ts'
+import type { JsonShape } from '@quorate/primitives/json-shape'
+import { designAxes, type Protocol } from '@quorate/protocol-api'
+import { worldShape } from '@quorate/protocol-api/worlds/world-shape'
 
 export const families = ['crash', 'byzantine', 'proof-of-work', 'proof-of-stake', 'model'] as const
 export const shapes = ['decision', 'log', 'chain', 'none'] as const

@@ -1,6 +1,6 @@
+import { machine, membersOf, type Roles, roleOf, union } from '@quorate/protocol-api'
+import { ClusterSizes } from '@quorate/protocol-api/system-model/cluster-sizes'
 import { describe, expect, test } from 'vitest'
-import { machine, membersOf, type Roles, roleOf, union } from '../model/index.ts'
-import { ClusterSizes } from '../system-model/cluster-sizes.ts'
 import { defineProtocol, type ProtocolDeclaration } from './define-protocol.ts'
 
 class Idle extends machine({

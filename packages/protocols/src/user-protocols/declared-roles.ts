@@ -1,9 +1,9 @@
-import { didYouMean } from '../base/nearest-name.ts'
-import { listText } from '../captions/caption-text.ts'
-import type { AnyNode, Protocol } from '../model/index.ts'
-import { type Role, type Roles, roleOf } from '../model/roles.ts'
-import { maxFaultyOf } from '../system-model/node-faults.ts'
-import { assignmentsOf, countsOf } from '../system-model/role-assignment.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import type { AnyNode, Protocol } from '@quorate/protocol-api'
+import { type Role, type Roles, roleOf } from '@quorate/protocol-api/contract/roles'
+import { maxFaultyOf } from '@quorate/protocol-api/system-model/node-faults'
+import { assignmentsOf, countsOf } from '@quorate/protocol-api/system-model/role-assignment'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 
 type Declaration = Partial<Omit<Protocol, 'roles'>> & Pick<Protocol, 'family' | 'node'>
 

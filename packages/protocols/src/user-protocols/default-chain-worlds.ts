@@ -1,7 +1,7 @@
-import { submissionFor } from '../model/chain-state.ts'
-import type { CheckWorld, WorldCommand } from '../model/index.ts'
-import type { ClusterSizes } from '../system-model/cluster-sizes.ts'
-import { worldFaultsOf } from '../system-model/world-faults.ts'
+import type { CheckWorld, WorldCommand } from '@quorate/protocol-api'
+import { submissionFor } from '@quorate/protocol-api/contract/chain-state'
+import type { ClusterSizes } from '@quorate/protocol-api/system-model/cluster-sizes'
+import { worldFaultsOf } from '@quorate/protocol-api/system-model/world-faults'
 import {
   type ChainDeclaration,
   fewestMiners,

@@ -1,7 +1,7 @@
-import { listText } from '../captions/caption-text.ts'
-import { channelFaultsOf } from '../model/channels.ts'
-import type { Protocol } from '../model/index.ts'
-import { hasNodesThat } from '../system-model/node-faults.ts'
+import type { Protocol } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { hasNodesThat } from '@quorate/protocol-api/system-model/node-faults'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 
 type Declaration = Pick<Protocol, 'family' | 'channels' | 'crashes' | 'nodeRoles'>
 

@@ -1,11 +1,14 @@
-import { channelFaultsOf } from '../model/channels.ts'
-import type { Protocol, Random } from '../model/index.ts'
-import type { SettledSettings } from '../model/protocol.ts'
-import { hasBlockInterval } from '../system-model/block-interval.ts'
-import { ClusterSizes, type SizeDeclaration } from '../system-model/cluster-sizes.ts'
-import { hasDelayBound } from '../system-model/delay-bound.ts'
-import { nodesThat } from '../system-model/node-faults.ts'
-import type { FaultDeclaration } from '../system-model/world-faults.ts'
+import type { Protocol, Random } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import type { SettledSettings } from '@quorate/protocol-api/contract/protocol'
+import { hasBlockInterval } from '@quorate/protocol-api/system-model/block-interval'
+import {
+  ClusterSizes,
+  type SizeDeclaration,
+} from '@quorate/protocol-api/system-model/cluster-sizes'
+import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
+import { nodesThat } from '@quorate/protocol-api/system-model/node-faults'
+import type { FaultDeclaration } from '@quorate/protocol-api/system-model/world-faults'
 import { longestWaitOf } from './chain-assumptions.ts'
 
 type Assumptions = SizeDeclaration &

@@ -3,20 +3,20 @@ import {
   hasOnlyOwnCommands,
   hasOwnCommands,
   kindOfCommand,
-} from '../checkers/specification/own-commands.ts'
-import type { CheckWorld, Protocol, WorldBounds } from '../model/index.ts'
+} from '@quorate/properties/specification/own-commands'
+import type { CheckWorld, Protocol, WorldBounds } from '@quorate/protocol-api'
 import {
   ClusterSizes,
   maxSearchedNodes,
   type SizeDeclaration,
-} from '../system-model/cluster-sizes.ts'
-import { serversOf } from '../system-model/role-assignment.ts'
+} from '@quorate/protocol-api/system-model/cluster-sizes'
+import { serversOf } from '@quorate/protocol-api/system-model/role-assignment'
 import {
   byzantineCandidates,
   type FaultDeclaration,
   worldFaultsOf,
-} from '../system-model/world-faults.ts'
-import { positionsFor } from '../worlds/world-positions.ts'
+} from '@quorate/protocol-api/system-model/world-faults'
+import { positionsFor } from '@quorate/protocol-api/worlds/world-positions'
 import type { ChainDeclaration } from './chain-assumptions.ts'
 import { defaultChainWorlds } from './default-chain-worlds.ts'
 

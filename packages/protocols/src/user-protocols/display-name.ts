@@ -1,8 +1,8 @@
-import { standardProperties } from '../checkers/standard-properties.ts'
-import type { CheckWorld } from '../model/check-world.ts'
-import { checkedName } from '../model/checked-name.ts'
-import { parameterValues } from '../model/parameters.ts'
-import type { Protocol } from '../model/protocol.ts'
+import { standardProperties } from '@quorate/properties/standard-properties'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { checkedName } from '@quorate/protocol-api/contract/checked-name'
+import { parameterValues } from '@quorate/protocol-api/contract/parameters'
+import type { Protocol } from '@quorate/protocol-api/contract/protocol'
 import { formerNames } from './former-names.ts'
 
 type Replacements = Iterable<readonly [former: string, current: string]>

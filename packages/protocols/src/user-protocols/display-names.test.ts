@@ -1,8 +1,8 @@
+import { Experiment, planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { Experiment, planOf } from '../experiments/index.ts'
-import { displayName } from '../names/display-name.ts'
-import { variantNamed } from '../protocols/index.ts'
+import { variantNamed } from '../index.ts'
 import { defineProtocol } from './define-protocol.ts'
+import { displayName } from './display-name.ts'
 import { FirstCome } from './testing/first-come.ts'
 
 const never = () => undefined

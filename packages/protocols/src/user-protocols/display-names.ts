@@ -1,12 +1,7 @@
-import { isBuiltIn } from '../model/built-in-parts.ts'
-import { honestClasses } from '../model/honest-classes.ts'
-import type { Mutant, Protocol } from '../model/index.ts'
-import {
-  displayName,
-  type Naming,
-  replacedWords,
-  withWordsReplaced,
-} from '../names/display-name.ts'
+import type { Mutant, Protocol } from '@quorate/protocol-api'
+import { isBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import { honestClasses } from '@quorate/protocol-api/contract/honest-classes'
+import { displayName, type Naming, replacedWords, withWordsReplaced } from './display-name.ts'
 
 type Named = Naming & Pick<Protocol, 'checkers' | 'invariants' | 'mutants' | 'attacks'>
 

@@ -1,7 +1,7 @@
-import type { OpeningEvent } from '../model/check-world.ts'
-import type { NodeId, RequestId } from '../model/identity.ts'
-import type { AnyNode } from '../model/machine.ts'
-import type { Reply } from '../model/output.ts'
+import type { OpeningEvent } from '@quorate/protocol-api/contract/check-world'
+import type { NodeId, RequestId } from '@quorate/protocol-api/contract/identity'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
+import type { Reply } from '@quorate/protocol-api/contract/output'
 
 /** A check of one numbered rule in the README of an exercise. A rule may have several checks. */
 export interface ExerciseRule<N extends AnyNode = AnyNode, Message = unknown> {

@@ -1,6 +1,6 @@
-import { declaredBy } from '../base/own-members.ts'
-import { ProtocolError, thrownText } from '../model/protocol-error.ts'
-import { describeValue } from '../model/schema/mismatch.ts'
+import { declaredBy } from '@quorate/primitives/own-members'
+import { ProtocolError, thrownText } from '@quorate/protocol-api/contract/protocol-error'
+import { describeValue } from '@quorate/protocol-api/contract/schema/mismatch'
 
 type Callback = (...given: never[]) => unknown
 

@@ -1,7 +1,4 @@
-import { refuseRemovedMembers } from '../base/removed-members.ts'
-import { isBuiltIn } from '../model/built-in-parts.ts'
-import { checkerObservations } from '../model/checker.ts'
-import { hasNarration } from '../model/complete-protocol.ts'
+import { refuseRemovedMembers } from '@quorate/primitives/removed-members'
 import type {
   AnyNode,
   Checker,
@@ -14,8 +11,11 @@ import type {
   Trigger,
   Type,
   Violation,
-} from '../model/index.ts'
-import { checkMatches, describeValue } from '../model/schema/mismatch.ts'
+} from '@quorate/protocol-api'
+import { isBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import { checkerObservations } from '@quorate/protocol-api/contract/checker'
+import { hasNarration } from '@quorate/protocol-api/contract/complete-protocol'
+import { checkMatches, describeValue } from '@quorate/protocol-api/contract/schema/mismatch'
 import { Guard, isOfType, type ResultCheck, wrongResult } from './guard.ts'
 
 /** The callbacks of a declaration, and the type of their results. `checkParameters` throws by design. */

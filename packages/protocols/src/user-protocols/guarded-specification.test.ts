@@ -1,6 +1,6 @@
+import { ProtocolError } from '@quorate/protocol-api/contract/protocol-error'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { Experiment, planOf } from '../experiments.ts'
-import { ProtocolError } from '../model/protocol-error.ts'
 import { TicketOffice, ticketOffice } from './testing/ticket-office.ts'
 
 const replied = () => undefined

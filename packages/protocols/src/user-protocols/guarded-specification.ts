@@ -1,12 +1,12 @@
 /** Validates a protocol's commands, model, monitors and goals, and wraps their callbacks. */
 
-import { didYouMean } from '../base/nearest-name.ts'
-import { isPlainObject } from '../base/realms.ts'
-import { standardRowsOf } from '../checkers/standard-properties.ts'
-import type { CommandModel, LivenessGoal, Monitor, Protocol, Type } from '../model/index.ts'
-import { checkMatches, describeValue } from '../model/schema/mismatch.ts'
-import { observerMethods } from '../model/specification.ts'
-import { copyPlain, plainKey } from '../plain-data/plain-content.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import { isPlainObject } from '@quorate/primitives/realms'
+import { standardRowsOf } from '@quorate/properties/standard-properties'
+import type { CommandModel, LivenessGoal, Monitor, Protocol, Type } from '@quorate/protocol-api'
+import { checkMatches, describeValue } from '@quorate/protocol-api/contract/schema/mismatch'
+import { observerMethods } from '@quorate/protocol-api/contract/specification'
+import { copyPlain, plainKey } from '@quorate/protocol-api/plain-data/plain-content'
 import { Guard, isOfType, type ResultCheck, wrongResult } from './guard.ts'
 
 type Declaration = Partial<Protocol> &

@@ -6,7 +6,7 @@ import type {
   Moment,
   NodeId,
   Violation,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 
 /**
  * The first steps of a run are all checked. After that the interval grows by one for this many steps, since an

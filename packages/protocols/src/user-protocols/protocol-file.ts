@@ -1,4 +1,4 @@
-import { withDerivedMembers } from '../model/complete-protocol.ts'
+import { withDerivedMembers } from '@quorate/protocol-api/contract/complete-protocol'
 import { defineProtocol, type ProtocolDeclaration } from './define-protocol.ts'
 import { registerProtocol } from './registry.ts'
 

@@ -1,4 +1,4 @@
-import type { AnyNode, DefinedProtocol } from '../model/index.ts'
+import type { AnyNode, DefinedProtocol } from '@quorate/protocol-api'
 
 let currentJob: () => object | undefined = () => undefined
 

@@ -1,11 +1,12 @@
 // oxlint-disable vocabulary/no-retired-words -- the names that are refused
+
+import { explore, worldOptions } from '@quorate/model-checker'
+import { checkLinearizability, registerModel } from '@quorate/properties/linearizability'
+import { diagramOfRun } from '@quorate/simulator/diagram/run-diagram'
+import { Experiment, planOf, shrink } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { checkLinearizability, registerModel } from '../checkers/index.ts'
-import { diagramOfRun } from '../diagram/index.ts'
-import { Experiment, planOf, shrink } from '../experiments/index.ts'
-import { explore, worldOptions } from '../model-checker/index.ts'
-import { raft } from '../protocols/raft/raft.protocol.ts'
-import { Raft } from '../protocols/raft/raft.ts'
+import { raft } from '../raft/raft.protocol.ts'
+import { Raft } from '../raft/raft.ts'
 import { defineProtocol } from './define-protocol.ts'
 import { FirstCome } from './testing/first-come.ts'
 

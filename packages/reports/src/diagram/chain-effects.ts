@@ -1,11 +1,11 @@
 // What a step does to a node of `defineChain`, in terms of blocks, transactions and the chain's state.
 
-import { blockText } from '../checkers/chain/block-text.ts'
-import { idOf, type NodeBlock, sealedOf } from '../user-chains/messages.ts'
-import type { RulesNode } from '../user-chains/rules-node.ts'
-import type { State } from '../user-chains/state/block-states.ts'
-import { differences } from '../user-chains/state/persistent-map.ts'
-import { stateIfAny } from '../user-chains/state/state-node.ts'
+import { blockText } from '@quorate/properties/chain/block-text'
+import { idOf, type NodeBlock, sealedOf } from '@quorate/user-chains/messages'
+import type { RulesNode } from '@quorate/user-chains/rules-node'
+import type { State } from '@quorate/user-chains/state/block-states'
+import { differences } from '@quorate/user-chains/state/persistent-map'
+import { stateIfAny } from '@quorate/user-chains/state/state-node'
 import {
   blockAtHeight,
   itemsText,
@@ -14,7 +14,7 @@ import {
   opaqueTransactionText,
   stateText,
   transactionText,
-} from '../user-chains/state/state-words.ts'
+} from '@quorate/user-chains/state/state-words'
 import type { FieldChange } from './message-diagram.ts'
 
 const maxNamed = 4

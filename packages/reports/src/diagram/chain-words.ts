@@ -1,18 +1,18 @@
 // The words for a chain's messages, records and receipts. They name a block as its outputs and its checkers do.
 
-import { fromHex } from '../base/hex.ts'
-import { blockText } from '../checkers/chain/block-text.ts'
-import { hexText, plainValueText } from '../checkers/value-text.ts'
-import type { ViewWords } from '../experiments/words/view-words.ts'
-import { chainStateOf } from '../model/chain-state.ts'
-import type { Protocol } from '../model/index.ts'
-import type { View } from '../model/schema/type.ts'
-import { RulesNode } from '../user-chains/rules-node.ts'
+import { fromHex } from '@quorate/primitives/hex'
+import { blockText } from '@quorate/properties/chain/block-text'
+import { hexText, plainValueText } from '@quorate/properties/value-text'
+import type { Protocol } from '@quorate/protocol-api'
+import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
+import { RulesNode } from '@quorate/user-chains/rules-node'
 import {
   itemsText,
   opaqueTransactionText,
   transactionText,
-} from '../user-chains/state/state-words.ts'
+} from '@quorate/user-chains/state/state-words'
+import type { ViewWords } from '../words/view-words.ts'
 import { isFields, messageWords, type ViewFields } from './value-words.ts'
 
 const maxNamed = 3

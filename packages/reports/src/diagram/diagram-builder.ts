@@ -1,4 +1,4 @@
-import type { ViewWords } from '../experiments/words/view-words.ts'
+import type { ViewWords } from '../words/view-words.ts'
 import type {
   Arrow,
   DiagramMoment,

@@ -1,4 +1,4 @@
-import { visibleLines } from '../base/visible-text.ts'
+import { visibleLines } from '@quorate/primitives/visible-text'
 
 /** Escapes text for HTML and XML. XML allows no control characters, U+FFFE or U+FFFF, so those become visible escapes. */
 export function escaped(text: string): string {

@@ -1,4 +1,4 @@
-import type { View } from '../model/schema/type.ts'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
 
 /**
  * A message sequence chart (space-time diagram) of a run or a counterexample, as plain data. It has a lane

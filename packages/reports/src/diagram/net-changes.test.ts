@@ -1,5 +1,5 @@
+import type { View } from '@quorate/protocol-api/contract/schema/type'
 import { expect, test } from 'vitest'
-import type { View } from '../model/schema/type.ts'
 import { netChanges } from './net-changes.ts'
 import { viewChanges } from './view-changes.ts'
 

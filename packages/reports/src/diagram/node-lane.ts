@@ -1,5 +1,5 @@
-import type { NodeId } from '../model/index.ts'
-import { nodeName } from '../model/roles.ts'
+import type { NodeId } from '@quorate/protocol-api'
+import { nodeName } from '@quorate/protocol-api/contract/roles'
 import type { Lane } from './message-diagram.ts'
 
 /** The lane of a node. */

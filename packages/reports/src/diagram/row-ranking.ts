@@ -1,6 +1,6 @@
-import { ln } from '../base/exact-math.ts'
-import { faultEndWords } from '../experiments/words/run-words.ts'
-import { maxOf } from '../model/index.ts'
+import { ln } from '@quorate/primitives/exact-math'
+import { maxOf } from '@quorate/protocol-api'
+import { faultEndWords } from '@quorate/simulator/experiments/words/run-words'
 import type { Row } from './diagram-rows.ts'
 import type { DiagramMoment, MarkKind, MessageDiagram } from './message-diagram.ts'
 

@@ -1,4 +1,4 @@
-import type { View } from '../model/schema/type.ts'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
 import { type LaneState, laneList, type MessageDiagram } from './message-diagram.ts'
 import { elementsWords, truncated, valueWords } from './value-words.ts'
 import { isSameView } from './view-changes.ts'

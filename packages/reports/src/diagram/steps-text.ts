@@ -1,5 +1,5 @@
-import { timeText } from '../base/quantity.ts'
-import { maxOf } from '../model/index.ts'
+import { timeText } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
 import { type DescribedStep, stepParagraphs } from './described-steps.ts'
 import type { Lane } from './message-diagram.ts'
 import { keyEntries, symbolTexts } from './symbol-key.ts'

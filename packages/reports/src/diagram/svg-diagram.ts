@@ -1,4 +1,4 @@
-import { secondsText } from '../base/quantity.ts'
+import { secondsText } from '@quorate/primitives/quantity'
 import { diagramStyle, standaloneStyle } from './diagram-style.ts'
 import { element, escaped } from './markup.ts'
 import { type Mark, type MessageDiagram, outagesOf } from './message-diagram.ts'

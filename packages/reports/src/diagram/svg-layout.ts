@@ -1,4 +1,4 @@
-import { maxOf } from '../model/index.ts'
+import { maxOf } from '@quorate/protocol-api'
 import { type Arrow, linesOf, type MessageDiagram, type MomentLine } from './message-diagram.ts'
 import { wordsOf } from './words.ts'
 

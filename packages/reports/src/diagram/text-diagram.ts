@@ -1,5 +1,5 @@
-import { pluralize } from '../base/quantity.ts'
-import { addAll } from '../model/index.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import { addAll } from '@quorate/protocol-api'
 import { describedSteps } from './described-steps.ts'
 import { singleRowsOf } from './diagram-rows.ts'
 import { inFlightLines, type MessageDiagram, momentWords } from './message-diagram.ts'

@@ -1,4 +1,4 @@
-import { visibleText } from '../base/visible-text.ts'
+import { visibleText } from '@quorate/primitives/visible-text'
 import type { Highlight } from './described-steps.ts'
 import type { MarkKind } from './message-diagram.ts'
 

@@ -1,5 +1,5 @@
-import { timeText } from '../base/quantity.ts'
-import { maxOf } from '../model/index.ts'
+import { timeText } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
 import type { Row } from './diagram-rows.ts'
 import { type DiagramMoment, type MessageDiagram, outagesOf } from './message-diagram.ts'
 import { asciiGlyphs, boxGlyphs, type Glyphs } from './text-glyphs.ts'

@@ -1,6 +1,6 @@
-import { commandWords } from '../checkers/value-text.ts'
-import type { ViewWords } from '../experiments/words/view-words.ts'
-import type { View } from '../model/schema/type.ts'
+import { commandWords } from '@quorate/properties/value-text'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
+import type { ViewWords } from '../words/view-words.ts'
 
 export type ViewFields = { readonly [name: string]: View }
 

@@ -1,4 +1,4 @@
-import type { View } from '../model/schema/type.ts'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
 import type { FieldChange } from './message-diagram.ts'
 import {
   elementsWords,

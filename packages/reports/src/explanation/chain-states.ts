@@ -1,14 +1,14 @@
 // The evidence for a violation by a chain with a state: the transactions, and what they did to the state.
 
-import { listText } from '../captions/caption-text.ts'
-import { finality } from '../checkers/standard-properties.ts'
-import { chainStateOf } from '../model/chain-state.ts'
-import type { AnyNode, NodeId, Protocol } from '../model/index.ts'
-import { type NodeBlock, sealedOf } from '../user-chains/messages.ts'
-import type { RulesNode } from '../user-chains/rules-node.ts'
-import { differences } from '../user-chains/state/persistent-map.ts'
-import { CheckedInvariant } from '../user-chains/state/state-invariants.ts'
-import { type StateNode, stateIfAny } from '../user-chains/state/state-node.ts'
+import { finality } from '@quorate/properties/standard-properties'
+import type { AnyNode, NodeId, Protocol } from '@quorate/protocol-api'
+import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
+import { listText } from '@quorate/protocol-api/text/caption-text'
+import { type NodeBlock, sealedOf } from '@quorate/user-chains/messages'
+import type { RulesNode } from '@quorate/user-chains/rules-node'
+import { differences } from '@quorate/user-chains/state/persistent-map'
+import { CheckedInvariant } from '@quorate/user-chains/state/state-invariants'
+import { type StateNode, stateIfAny } from '@quorate/user-chains/state/state-node'
 import {
   blockAtHeight,
   changesText,
@@ -16,7 +16,7 @@ import {
   stateText,
   transactionsText,
   transactionText,
-} from '../user-chains/state/state-words.ts'
+} from '@quorate/user-chains/state/state-words'
 import { maxNodes } from './node-fields.ts'
 
 /** Of the blocks with transactions that lead to a broken invariant, only the latest are listed. */

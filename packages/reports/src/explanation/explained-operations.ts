@@ -1,12 +1,12 @@
-import type { Operation } from '../checkers/history.ts'
+import type { Operation } from '@quorate/properties/history'
 import {
   type Contradiction,
   fewestOperations,
   unlessModelThrows,
-} from '../checkers/linearizability/fewest-operations.ts'
-import { decideLinearizability } from '../checkers/linearizability/linearizability.ts'
-import type { SequentialModel } from '../checkers/linearizability/model.ts'
-import type { ShortestViolation } from '../checkers/linearizability/shortest-violation.ts'
+} from '@quorate/properties/linearizability/fewest-operations'
+import { decideLinearizability } from '@quorate/properties/linearizability/linearizability'
+import type { SequentialModel } from '@quorate/properties/linearizability/model'
+import type { ShortestViolation } from '@quorate/properties/linearizability/shortest-violation'
 import type { ExplainedOperation } from './explanation.ts'
 
 /** An operation in words. Its call and its return may be on any scale. */

@@ -1,10 +1,10 @@
-import { pluralize, timeText } from '../base/quantity.ts'
+import { pluralize, timeText } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
 import type { DescribedStep } from '../diagram/described-steps.ts'
 import { type Content, type Html, html } from '../diagram/html.ts'
 import type { Lane } from '../diagram/message-diagram.ts'
 import { keyEntries, type SymbolKind } from '../diagram/symbol-key.ts'
 import { boxGlyphs } from '../diagram/text-glyphs.ts'
-import { maxOf } from '../model/index.ts'
 import type { ExplainedEvent, ExplainedOperation, Explanation } from './explanation.ts'
 import { headings, intervalText, noFaultsText, operationText, whenText } from './sections.ts'
 

@@ -1,8 +1,8 @@
-import { columnWidths } from '../base/column-widths.ts'
+import { columnWidths } from '@quorate/primitives/column-widths'
+import { maxOf } from '@quorate/protocol-api'
 import { stepsText } from '../diagram/steps-text.ts'
 import { asciiGlyphs, boxGlyphs, type Glyphs } from '../diagram/text-glyphs.ts'
 import { wrappedText } from '../diagram/text-layout.ts'
-import { maxOf } from '../model/index.ts'
 import type { ExplainedEvent, ExplainedOperation, Explanation } from './explanation.ts'
 import {
   foldedText,

@@ -1,9 +1,9 @@
-import { listText } from '../captions/caption-text.ts'
-import { goalNamed } from '../checkers/specification/goals.ts'
-import type { AnyNode, Invariant, NodeId, Protocol } from '../model/index.ts'
-import { type NodeRoles, nodeName } from '../model/roles.ts'
-import type { FieldObject } from '../model/schema/type.ts'
-import { observerMethods } from '../model/specification.ts'
+import { goalNamed } from '@quorate/properties/specification/goals'
+import type { AnyNode, Invariant, NodeId, Protocol } from '@quorate/protocol-api'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import type { FieldObject } from '@quorate/protocol-api/contract/schema/type'
+import { observerMethods } from '@quorate/protocol-api/contract/specification'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 import { fieldsWords, maxNodes, nodeLines, typesOf } from './node-fields.ts'
 
 /** The parts of the nodes' states that break an invariant. */

@@ -1,20 +1,20 @@
-import { decisionMonitors, proposalsBy } from '../checkers/specification/decision-monitors.ts'
-import { MonitorChecker } from '../checkers/specification/monitor-checker.ts'
-import { plainValueWords } from '../checkers/specification/request-text.ts'
-import { RunningMonitor } from '../checkers/specification/running-monitor.ts'
-import { commandWords } from '../checkers/value-text.ts'
-import { outputText } from '../experiments/words/output-words.ts'
-import { checkedName } from '../model/checked-name.ts'
-import type { CheckerContext, Output, Protocol } from '../model/index.ts'
-import { nodeName } from '../model/roles.ts'
+import { minimize } from '@quorate/primitives/delta-debugging'
+import { decisionMonitors, proposalsBy } from '@quorate/properties/specification/decision-monitors'
+import { MonitorChecker } from '@quorate/properties/specification/monitor-checker'
+import { plainValueWords } from '@quorate/properties/specification/request-text'
+import { RunningMonitor } from '@quorate/properties/specification/running-monitor'
+import { commandWords } from '@quorate/properties/value-text'
+import type { CheckerContext, Output, Protocol } from '@quorate/protocol-api'
+import { checkedName } from '@quorate/protocol-api/contract/checked-name'
+import { nodeName } from '@quorate/protocol-api/contract/roles'
 import {
   type Monitor,
   type MonitorEvent,
   type ObserverMethod,
   observerMethods,
   type RequestEvent,
-} from '../model/specification.ts'
-import { minimize } from '../shrinking/delta-debugging.ts'
+} from '@quorate/protocol-api/contract/specification'
+import { outputText } from '../words/output-words.ts'
 import type { ExplainedEvent } from './explanation.ts'
 
 /** A call of one of a monitor's methods. */

@@ -1,7 +1,7 @@
-import { listText } from '../captions/caption-text.ts'
+import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api/contract/machine'
+import type { FieldObject } from '@quorate/protocol-api/contract/schema/type'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 import { valueWords } from '../diagram/value-words.ts'
-import type { AnyNode, AnyNodeClass } from '../model/machine.ts'
-import type { FieldObject } from '../model/schema/type.ts'
 
 /** More nodes than this are not named one by one. */
 export const maxNodes = 5

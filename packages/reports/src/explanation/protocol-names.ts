@@ -1,5 +1,5 @@
-import type { Protocol } from '../model/index.ts'
-import { type NodeRoles, nodeName } from '../model/roles.ts'
+import type { Protocol } from '@quorate/protocol-api'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
 
 /**
  * The protocol's name at the start of a summary.

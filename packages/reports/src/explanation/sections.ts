@@ -1,4 +1,4 @@
-import { pluralize, timeText } from '../base/quantity.ts'
+import { pluralize, timeText } from '@quorate/primitives/quantity'
 import type { ExplainedEvent, ExplainedOperation, Explanation } from './explanation.ts'
 
 /** The headings of an explanation's parts, which every drawing of it shares. */

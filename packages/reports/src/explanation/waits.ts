@@ -1,4 +1,4 @@
-import { listText } from '../captions/caption-text.ts'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 import { type Row, singleRowsOf } from '../diagram/diagram-rows.ts'
 import { cycleNote, laneList, type MessageDiagram, outagesOf } from '../diagram/message-diagram.ts'
 

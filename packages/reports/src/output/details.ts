@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/protocol-api'
 import type { SummaryItem } from './summary.ts'
 import { labelled, wrapped } from './text-layout.ts'
 import { statusMark } from './verdict-style.ts'

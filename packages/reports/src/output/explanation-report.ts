@@ -1,7 +1,7 @@
 import { styleText } from 'node:util'
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import { explanationLines } from '@quorate/core/explanation/explanation-text'
-import { headings } from '@quorate/core/explanation/sections'
+import type { Explanation } from '../explanation/explanation.ts'
+import { explanationLines } from '../explanation/explanation-text.ts'
+import { headings } from '../explanation/sections.ts'
 import { labelledCommand, wrapped } from './text-layout.ts'
 import { styledAs, verdictWords } from './verdict-style.ts'
 

@@ -8,9 +8,9 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
-import { plainReason } from '@quorate/core/base/error-text'
-import { UsageError } from '../usage-error.ts'
+import { renameWithRetrySync } from '@quorate/platform/rename'
+import { plainReason } from '@quorate/primitives/error-text'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /**
  * A file that is written at the end of a command, whole or not at all: first under another name, then

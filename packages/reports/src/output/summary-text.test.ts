@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
-import { Random } from '@quorate/core/base/random'
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
 import { type SummaryItem, type SummaryOf, shortItems, shortPhrases, shortText } from './summary.ts'
 import { summaryText } from './summary-text.ts'

@@ -1,4 +1,4 @@
-import { maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/protocol-api'
 import type { Summary, SummaryGroup, SummaryItem, SummaryOf } from './summary.ts'
 import { labelled, proseColumnsOf, wrapped } from './text-layout.ts'
 import { statusMark, styledAs, verdictWords } from './verdict-style.ts'

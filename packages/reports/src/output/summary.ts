@@ -1,5 +1,5 @@
-import { listText } from '@quorate/core/captions/caption-text'
-import type { PropertyStatus, Verdict } from '@quorate/core/model/verdict'
+import type { PropertyStatus, Verdict } from '@quorate/protocol-api/contract/verdict'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 import { cutAtWord } from './text-layout.ts'
 
 /** A result that has no violation to explain, as the terminal and the HTML report show it. */

@@ -5,7 +5,7 @@ import {
   pluralize,
   timeSpan,
   wallTime,
-} from '@quorate/core/experiments'
+} from '@quorate/primitives/quantity'
 import { describe, expect, test } from 'vitest'
 import { cutAtWord, labelled, labelledCommand, noBreakSpace, wrapped } from './text-layout.ts'
 

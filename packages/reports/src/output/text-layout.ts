@@ -1,6 +1,6 @@
-import { columnWidths } from '@quorate/core/base/column-widths'
-import { wordsOf } from '@quorate/core/diagram/words'
-import { visibleText } from '@quorate/core/settings'
+import { columnWidths } from '@quorate/primitives/column-widths'
+import { visibleText } from '@quorate/primitives/visible-text'
+import { wordsOf } from '../diagram/words.ts'
 
 /** Holds two words on one line. */
 export const noBreakSpace = '\u00a0'

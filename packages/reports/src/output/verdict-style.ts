@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import type { PropertyStatus } from '@quorate/core/model/verdict'
+import type { PropertyStatus } from '@quorate/protocol-api/contract/verdict'
 
 /** The verdicts in words. The mark distinguishes them without colour. */
 export const verdictWords = {

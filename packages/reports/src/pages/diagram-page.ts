@@ -1,7 +1,7 @@
-import { type MessageDiagram, svgDiagram } from '@quorate/core/diagram'
-import { momentWords } from '@quorate/core/diagram/message-diagram'
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import type { Verdict } from '@quorate/core/model/verdict'
+import type { Verdict } from '@quorate/protocol-api/contract/verdict'
+import { type MessageDiagram, momentWords } from '../diagram/message-diagram.ts'
+import { svgDiagram } from '../diagram/svg-diagram.ts'
+import type { Explanation } from '../explanation/explanation.ts'
 import { explanationPage } from './explanation-page.ts'
 import { page, type Section, table } from './page.ts'
 

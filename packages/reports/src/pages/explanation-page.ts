@@ -1,5 +1,5 @@
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import { explanationHtml, explanationStyle } from '@quorate/core/explanation/explanation-html'
+import type { Explanation } from '../explanation/explanation.ts'
+import { explanationHtml, explanationStyle } from '../explanation/explanation-html.ts'
 import { verdictWords } from '../output/verdict-style.ts'
 import { page, type Section } from './page.ts'
 

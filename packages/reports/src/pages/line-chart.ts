@@ -1,5 +1,5 @@
-import { element, escaped } from '@quorate/core/diagram/markup'
-import { maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/protocol-api'
+import { element, escaped } from '../diagram/markup.ts'
 import { shortNumber } from './number-text.ts'
 import { positionOn, type Scale, scaleAround, scaleOf, ticksOf } from './scale.ts'
 

@@ -1,4 +1,4 @@
-import { element, escaped } from '@quorate/core/diagram/markup'
+import { element, escaped } from '../diagram/markup.ts'
 
 /** A part of a page: a heading, a sentence, and markup. */
 export interface Section {

@@ -1,6 +1,6 @@
-import { element, escaped } from '@quorate/core/diagram/markup'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { element, escaped } from '../diagram/markup.ts'
 import { barChart } from './bar-chart.ts'
 import { intervalChart } from './interval-chart.ts'
 import { lineChart } from './line-chart.ts'

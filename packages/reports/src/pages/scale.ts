@@ -1,4 +1,4 @@
-import { maxOf, minOf } from '@quorate/core/model'
+import { maxOf, minOf } from '@quorate/protocol-api'
 
 /** A mapping from values to positions along an axis. */
 export interface Scale {

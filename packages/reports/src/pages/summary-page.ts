@@ -1,4 +1,4 @@
-import { element, escaped } from '@quorate/core/diagram/markup'
+import { element, escaped } from '../diagram/markup.ts'
 import type { DetailSection } from '../output/details.ts'
 import type { SummaryGroup, SummaryOf } from '../output/summary.ts'
 import { plainMark, verdictWords } from '../output/verdict-style.ts'

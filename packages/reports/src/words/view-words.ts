@@ -1,5 +1,5 @@
-import { hexText } from '../../checkers/value-text.ts'
-import type { View } from '../../model/schema/type.ts'
+import { hexText } from '@quorate/properties/value-text'
+import type { View } from '@quorate/protocol-api/contract/schema/type'
 
 /** Longer lists are truncated. */
 const maxElements = 4

@@ -1,5 +1,5 @@
-import { firstLine } from '@quorate/core/base/error-text'
-import { repeatedKey } from '@quorate/core/checkers/linearizability'
+import { firstLine } from '@quorate/primitives/error-text'
+import { repeatedKey } from '@quorate/primitives/repeated-key'
 import { isNode, LineCounter, parseDocument } from 'yaml'
 import { UsageError } from '../usage-error.ts'
 import { withoutRows, withRows } from './number-rows.ts'

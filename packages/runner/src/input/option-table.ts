@@ -1,4 +1,4 @@
-import type { JsonShape } from '@quorate/core/base/json-shape'
+import type { JsonShape } from '@quorate/primitives/json-shape'
 import type { OptionType } from './option-types.ts'
 
 /** The declaration of one option. */

@@ -1,5 +1,5 @@
-import type { JsonShape } from '@quorate/core/base/json-shape'
-import { type SettingField, settingFrom, settingTexts, wholeNumberIn } from '@quorate/core/settings'
+import type { JsonShape } from '@quorate/primitives/json-shape'
+import { type SettingField, settingFrom, settingTexts, wholeNumberIn } from '../settings/index.ts'
 
 /** The values of an option: which are valid, and how its flag writes them. */
 export interface OptionType<Value> {

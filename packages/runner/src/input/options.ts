@@ -1,4 +1,4 @@
-import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
+import { checkShape, type JsonShape } from '@quorate/primitives/json-shape'
 import type { JobOptions } from '../job.ts'
 import { withUsageErrors } from '../usage-error.ts'
 

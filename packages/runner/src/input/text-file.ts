@@ -1,6 +1,6 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
-import { decodeText } from '@quorate/cluster/runtime/decode-text'
-import { plainReason } from '@quorate/core/base/error-text'
+import { decodeText } from '@quorate/platform/decode-text'
+import { plainReason } from '@quorate/primitives/error-text'
 import { similarFile } from '../similar-file.ts'
 import { UsageError, withUsageErrors } from '../usage-error.ts'
 

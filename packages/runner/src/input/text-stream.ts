@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { decodeTextStream, EncodingError } from '@quorate/cluster/runtime/decode-text'
+import { decodeTextStream, EncodingError } from '@quorate/platform/decode-text'
 import { UsageError } from '../usage-error.ts'
 import { inputName } from './file-or-stdin.ts'
 import { isGzip } from './file-signatures.ts'

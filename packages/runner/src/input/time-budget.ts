@@ -1,4 +1,4 @@
-import { parseDuration } from '@quorate/core/simulator/faults/units'
+import { parseDuration } from '@quorate/protocol-api/text/units'
 import { UsageError } from '../usage-error.ts'
 import { type OptionType, text } from './option-types.ts'
 

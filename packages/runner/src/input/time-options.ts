@@ -1,4 +1,4 @@
-import { maxDurationMicros, parseDuration } from '@quorate/core/simulator/faults/units'
+import { maxDurationMicros, parseDuration } from '@quorate/protocol-api/text/units'
 import { decimal, type OptionType, parseDecimal, text } from './option-types.ts'
 
 /**

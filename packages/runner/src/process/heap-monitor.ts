@@ -1,6 +1,6 @@
 import { PerformanceObserver } from 'node:perf_hooks'
 import { getHeapStatistics } from 'node:v8'
-import { byteCount } from '@quorate/core/experiments'
+import { byteCount } from '@quorate/primitives/quantity'
 
 /**
  * The most that Node.js sets aside for short-lived objects. It is part of the heap limit, but a run's

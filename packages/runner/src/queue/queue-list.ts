@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { checkShape } from '@quorate/core/base/json-shape'
+import { checkShape } from '@quorate/primitives/json-shape'
 import { Queue } from 'bullmq'
 import type { Build } from '../program.ts'
 import { claim, release } from './queue-claim.ts'

@@ -1,4 +1,4 @@
-import { shellWord } from '@quorate/core/experiments'
+import { shellWord } from '@quorate/simulator/experiments'
 import { passwordVariable, type RedisAddress } from '../input/redis-address.ts'
 import type { Build } from '../program.ts'
 

@@ -1,4 +1,4 @@
-import type { JsonShape } from '../base/json-shape.ts'
+import type { JsonShape } from '@quorate/primitives/json-shape'
 import { letters, normalizeNumber, normalizeParameters } from './normalize-settings.ts'
 
 const regionCounts = {

@@ -1,5 +1,5 @@
-export { didYouMean } from '../base/nearest-name.ts'
-export { visibleLines, visibleText } from '../base/visible-text.ts'
+export { didYouMean } from '@quorate/primitives/nearest-name'
+export { visibleLines, visibleText } from '@quorate/primitives/visible-text'
 export { normalizeSettings } from './normalize-settings.ts'
 export {
   isDecimal,

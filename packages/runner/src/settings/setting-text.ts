@@ -1,5 +1,5 @@
-import { percentText } from '../base/quantity.ts'
-import { userProtocolNamed } from '../user-protocols/registry.ts'
+import { percentText } from '@quorate/primitives/quantity'
+import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
 import { type Setting, type SettingField, settings } from './settings.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { JsonShape } from '../base/json-shape.ts'
+import type { JsonShape } from '@quorate/primitives/json-shape'
 import { storeBugs } from './store-bugs.ts'
 
 /** The version of the format of scenarios that this release writes. */

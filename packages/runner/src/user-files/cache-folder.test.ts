@@ -8,8 +8,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { temporaryFolder } from '../testing/temporary-folder.ts'
 import { UsageError } from '../usage-error.ts'
 import { cacheFolder } from './cache-folder.ts'
 

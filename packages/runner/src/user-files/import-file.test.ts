@@ -1,6 +1,6 @@
 import { join } from 'node:path'
+import { folderWith } from '@quorate/platform/testing/folder-with'
 import { expect, test } from 'vitest'
-import { folderWith } from '../testing/folder-with.ts'
 import { importFile } from './import-file.ts'
 
 test.for(['commonjs', 'module'])('both formats load in a project of type %s', async (type) => {

@@ -1,8 +1,8 @@
 // oxlint-disable error-text/no-matching -- other people's wordings only choose the advice and the location that is shown
 
 import { basename } from 'node:path'
-import { isError } from '@quorate/core/base/realms'
-import { thrownText } from '@quorate/core/model'
+import { isError } from '@quorate/primitives/realms'
+import { thrownText } from '@quorate/protocol-api'
 import { UsageError } from '../usage-error.ts'
 
 /** What to do about errors whose own message does not say. */

@@ -1,4 +1,4 @@
-import type { Protocol } from '@quorate/core/model'
+import type { Protocol } from '@quorate/protocol-api'
 import type { Purpose } from './syntax/optional-code.ts'
 
 /** A function of an invariant, a monitor, a goal or a model. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { noEvent } from '../simulator/causes.ts'
+import { noEvent } from '../simulation/causes.ts'
 import { CausalOrder, type EventOrder, noProcess } from './causal-order.ts'
 
 /** A run as a list of events: the process of each event, and the event that sent the message it received. */

@@ -1,4 +1,4 @@
-import { noEvent } from '../simulator/causes.ts'
+import { noEvent } from '../simulation/causes.ts'
 
 /** The process of events that belong to no process: faults and message losses. */
 export const noProcess = -1

@@ -3,7 +3,7 @@
  * @module quorate/causality
  */
 
-export { noEvent } from '../simulator/causes.ts'
+export { noEvent } from '../simulation/causes.ts'
 export {
   CausalOrder,
   type CausalPast,

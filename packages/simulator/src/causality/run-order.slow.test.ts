@@ -1,12 +1,12 @@
-import { describe, expect, test } from 'vitest'
-import { campaignScenario, Experiment, planOf, type Scenario } from '../experiments/index.ts'
-import type { Checker, Moment, NodeId } from '../model/index.ts'
+import type { Checker, Moment, NodeId } from '@quorate/protocol-api'
 import {
   type EventRecord,
   ObservedHistory,
-} from '../protocols/logical-clocks/checks/observed-history.ts'
-import { vectorLess } from '../protocols/logical-clocks/vector-clocks.ts'
-import { noEvent } from '../simulator/causes.ts'
+} from '@quorate/protocols/logical-clocks/checks/observed-history'
+import { vectorLess } from '@quorate/protocols/logical-clocks/vector-clocks'
+import { describe, expect, test } from 'vitest'
+import { campaignScenario, Experiment, planOf, type Scenario } from '../experiments/index.ts'
+import { noEvent } from '../simulation/causes.ts'
 import type { CausalOrder } from './causal-order.ts'
 import { causalOrderOf } from './run-order.ts'
 

@@ -1,5 +1,5 @@
-import type { Simulator } from '../simulator/simulator.ts'
-import type { TraceEvent } from '../simulator/trace.ts'
+import type { Simulator } from '../simulation/simulator.ts'
+import type { TraceEvent } from '../simulation/trace.ts'
 import { CausalOrder, noProcess } from './causal-order.ts'
 
 /**

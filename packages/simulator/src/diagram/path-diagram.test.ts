@@ -1,8 +1,8 @@
+import { explore, replay } from '@quorate/model-checker'
+import { diagramOfPath } from '@quorate/model-checker/diagram/path-diagram'
+import { atMostOneElected, Throws, VotesTwice } from '@quorate/model-checker/testing/vote'
+import { momentWords } from '@quorate/reports/diagram/message-diagram'
 import { describe, expect, test } from 'vitest'
-import { explore, replay } from '../model-checker/index.ts'
-import { atMostOneElected, Throws, VotesTwice } from '../model-checker/testing/vote.ts'
-import { momentWords } from './message-diagram.ts'
-import { diagramOfPath } from './path-diagram.ts'
 import { electionPath, raftPath } from './testing/sample-diagrams.ts'
 
 describe('the diagram of a path', () => {

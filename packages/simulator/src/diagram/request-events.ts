@@ -1,7 +1,7 @@
 import type { PropertyReport } from '../experiments/index.ts'
-import { noEvent } from '../simulator/causes.ts'
-import type { Simulator } from '../simulator/simulator.ts'
-import type { TraceEvent } from '../simulator/trace.ts'
+import { noEvent } from '../simulation/causes.ts'
+import type { Simulator } from '../simulation/simulator.ts'
+import type { TraceEvent } from '../simulation/trace.ts'
 
 /** The events of the requests that a violation is about. */
 export interface RequestEvents {

@@ -1,8 +1,8 @@
+import { momentWords } from '@quorate/reports/diagram/message-diagram'
 import { describe, expect, test } from 'vitest'
 import { causalOrderOf } from '../causality/index.ts'
 import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
-import { diagramOfRun } from './index.ts'
-import { momentWords } from './message-diagram.ts'
+import { diagramOfRun } from './run-diagram.ts'
 import { run } from './testing/sample-diagrams.ts'
 
 const lossy: Scenario = {

@@ -1,24 +1,29 @@
-import { refuseRemovedMembers } from '../base/removed-members.ts'
-import { commandWords } from '../checkers/value-text.ts'
+import { refuseRemovedMembers } from '@quorate/primitives/removed-members'
+import { commandWords } from '@quorate/properties/value-text'
+import { maxOf } from '@quorate/protocol-api'
+import type { Reply } from '@quorate/protocol-api/contract/output'
+import { ProtocolError } from '@quorate/protocol-api/contract/protocol-error'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
+import type { Type } from '@quorate/protocol-api/contract/schema/type'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import type { Wording } from '@quorate/reports/diagram/chain-words'
+import { DiagramBuilder } from '@quorate/reports/diagram/diagram-builder'
+import { singleRowsOf } from '@quorate/reports/diagram/diagram-rows'
+import type {
+  DiagramMoment,
+  MessageDiagram,
+  Sending,
+} from '@quorate/reports/diagram/message-diagram'
+import { rankedRows } from '@quorate/reports/diagram/row-ranking'
+import { asRepeated } from '@quorate/reports/diagram/value-words'
+import { outputText, replyText } from '@quorate/reports/words/output-words'
 import { Experiment, type Plan, type PropertyReport } from '../experiments/index.ts'
 import { mainViolation } from '../experiments/verdict/verdict.ts'
-import { outputText, replyText } from '../experiments/words/output-words.ts'
 import { answerWords, faultEventOf } from '../experiments/words/run-words.ts'
-import { maxOf } from '../model/index.ts'
-import type { Reply } from '../model/output.ts'
-import { ProtocolError } from '../model/protocol-error.ts'
-import type { NodeRoles } from '../model/roles.ts'
-import type { Type } from '../model/schema/type.ts'
-import { noEvent } from '../simulator/causes.ts'
-import type { Simulator } from '../simulator/simulator.ts'
-import type { TraceEvent } from '../simulator/trace.ts'
-import { rolesOfNodes } from '../system-model/role-assignment.ts'
-import type { Wording } from './chain-words.ts'
-import { DiagramBuilder } from './diagram-builder.ts'
-import { singleRowsOf } from './diagram-rows.ts'
-import type { DiagramMoment, MessageDiagram, Sending } from './message-diagram.ts'
+import { noEvent } from '../simulation/causes.ts'
+import type { Simulator } from '../simulation/simulator.ts'
+import type { TraceEvent } from '../simulation/trace.ts'
 import { type RequestEvents, requestEventsOf } from './request-events.ts'
-import { rankedRows } from './row-ranking.ts'
 import { advanceTo, effectsOfRun, noteTimers, wordingOfRun } from './run-effects.ts'
 import { RunLanes } from './run-lanes.ts'
 import {
@@ -30,7 +35,6 @@ import {
   selectRange,
   startsOrStops,
 } from './shown-events.ts'
-import { asRepeated } from './value-words.ts'
 import { WatchedRun } from './watched-run.ts'
 
 /** Selects the events of a run to draw. */

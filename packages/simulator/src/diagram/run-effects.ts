@@ -1,11 +1,11 @@
+import type { Type } from '@quorate/protocol-api/contract/schema/type'
+import { type Wording, wordingOf } from '@quorate/reports/diagram/chain-words'
+import { NodeEffects } from '@quorate/reports/diagram/node-effects'
+import { messageWords } from '@quorate/reports/diagram/value-words'
 import type { Experiment, Plan } from '../experiments/index.ts'
 import { storeResultWords } from '../experiments/words/run-words.ts'
-import type { Type } from '../model/schema/type.ts'
-import type { Disk } from '../simulator/node/disk.ts'
-import type { Trace, TraceEvent } from '../simulator/trace.ts'
-import { type Wording, wordingOf } from './chain-words.ts'
-import { NodeEffects } from './node-effects.ts'
-import { messageWords } from './value-words.ts'
+import type { Disk } from '../simulation/node/disk.ts'
+import type { Trace, TraceEvent } from '../simulation/trace.ts'
 
 /** Only a node's latest records are kept, to name those that it syncs or loses next. */
 const maxRecords = 32

@@ -1,9 +1,9 @@
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import type { Lane } from '@quorate/reports/diagram/message-diagram'
+import { laneOf } from '@quorate/reports/diagram/node-lane'
 import type { Plan } from '../experiments/index.ts'
 import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
-import type { TraceEvent } from '../simulator/trace.ts'
-import { rolesOfNodes } from '../system-model/role-assignment.ts'
-import type { Lane } from './message-diagram.ts'
-import { laneOf } from './node-lane.ts'
+import type { TraceEvent } from '../simulation/trace.ts'
 
 /** With more nodes than this, only those that take part in the shown events get a lane. */
 const maxIdleNodes = 10

@@ -1,7 +1,7 @@
+import { maxOf } from '@quorate/protocol-api'
 import { causalOrderOf } from '../causality/index.ts'
-import { maxOf } from '../model/index.ts'
-import type { Simulator } from '../simulator/simulator.ts'
-import type { TraceEvent } from '../simulator/trace.ts'
+import type { Simulator } from '../simulation/simulator.ts'
+import type { TraceEvent } from '../simulation/trace.ts'
 import type { RequestEvents } from './request-events.ts'
 
 /** Selects the events of a run to draw. */

@@ -1,9 +1,12 @@
+import { type Counterexample, replayCounterexample, type Step } from '@quorate/model-checker'
+import { diagramOfCounterexample } from '@quorate/model-checker/diagram/counterexample-diagram'
+import { memoized } from '@quorate/primitives/testing/memoized'
+import { DiagramBuilder } from '@quorate/reports/diagram/diagram-builder'
+import { type MessageDiagram } from '@quorate/reports/diagram/message-diagram'
+import { textDiagram } from '@quorate/reports/diagram/text-diagram'
 import { describe, expect, test } from 'vitest'
 import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
-import { type Counterexample, replayCounterexample, type Step } from '../model-checker/index.ts'
-import { memoized } from '../testing/memoized.ts'
-import { DiagramBuilder } from './diagram-builder.ts'
-import { diagramOfCounterexample, diagramOfRun, type MessageDiagram, textDiagram } from './index.ts'
+import { diagramOfRun } from './run-diagram.ts'
 
 function diagramOf(scenario: Scenario): MessageDiagram {
   return diagramOfRun(new Experiment(planOf(scenario)).complete())

@@ -1,7 +1,7 @@
+import { linesOf } from '@quorate/reports/diagram/message-diagram'
+import { svgDiagram } from '@quorate/reports/diagram/svg-diagram'
+import { type Box, layoutDiagram } from '@quorate/reports/diagram/svg-layout'
 import { describe, expect, test } from 'vitest'
-import { svgDiagram } from './index.ts'
-import { linesOf } from './message-diagram.ts'
-import { type Box, layoutDiagram } from './svg-layout.ts'
 import { electionPath, sampleDiagrams } from './testing/sample-diagrams.ts'
 
 const samples = Object.entries(sampleDiagrams())

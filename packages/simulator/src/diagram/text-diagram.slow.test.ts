@@ -1,6 +1,6 @@
+import { type MessageDiagram, momentWords } from '@quorate/reports/diagram/message-diagram'
+import { textDiagram } from '@quorate/reports/diagram/text-diagram'
 import { describe, expect, test } from 'vitest'
-import { type MessageDiagram, textDiagram } from './index.ts'
-import { momentWords } from './message-diagram.ts'
 import { electionPath, sampleDiagrams } from './testing/sample-diagrams.ts'
 
 const samples = Object.entries(sampleDiagrams())

@@ -1,6 +1,6 @@
+import type { Output, Reply } from '@quorate/protocol-api/contract/output'
 import { Experiment, type Plan } from '../experiments/index.ts'
-import type { Output, Reply } from '../model/output.ts'
-import type { SentMessage } from '../simulator/causes.ts'
+import type { SentMessage } from '../simulation/causes.ts'
 
 /**
  * A run that keeps what a trace omits for some chosen events: what was received and sent, and the outputs.

@@ -1,6 +1,6 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { scaled } from '@quorate/primitives/testing/scaled'
 import { expect, test } from 'vitest'
-import { longUnless } from '../testing/long-tier.ts'
-import { scaled } from '../testing/scaled.ts'
 import { campaignRun, campaignScenario, campaignVariants } from './campaign.ts'
 import { checkHunt } from './testing/check-hunt.ts'
 

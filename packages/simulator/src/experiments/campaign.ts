@@ -1,5 +1,5 @@
-import { catalogue } from '../protocols/catalogue.ts'
-import { storeBugs } from '../settings/store-bugs.ts'
+import { catalogue } from '@quorate/protocols/catalogue'
+import { storeBugs } from '@quorate/runner/settings/store-bugs'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import type { RunReport } from './report.ts'

@@ -1,9 +1,12 @@
+import { explore, worldOptions } from '@quorate/model-checker'
+import { DeepSearch } from '@quorate/model-checker/deep/deep-search'
+import { membersOf, type Protocol, roleOf } from '@quorate/protocol-api'
+import {
+  type OfficeDeclaration,
+  ticketOffice,
+} from '@quorate/protocols/user-protocols/testing/ticket-office'
 import { expect, test } from 'vitest'
-import { Experiment, planOf } from '../../experiments/index.ts'
-import { membersOf, type Protocol, roleOf } from '../../model/index.ts'
-import { DeepSearch } from '../../model-checker/deep/deep-search.ts'
-import { explore, worldOptions } from '../../model-checker/index.ts'
-import { type OfficeDeclaration, ticketOffice } from '../../user-protocols/testing/ticket-office.ts'
+import { Experiment, planOf } from './index.ts'
 
 /** The messages of the simulator, the model checker and the deep search. */
 function violationsOf(declared: OfficeDeclaration): (string | undefined)[] {

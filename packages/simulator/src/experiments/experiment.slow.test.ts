@@ -1,5 +1,5 @@
+import { memoized } from '@quorate/primitives/testing/memoized'
 import { describe, expect, test } from 'vitest'
-import { memoized } from '../testing/memoized.ts'
 import { hunt } from './campaign.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'

@@ -1,10 +1,10 @@
+import { Exploration, worldOptions } from '@quorate/model-checker'
+import { DeepSearch } from '@quorate/model-checker/deep/deep-search'
+import { GoalCheck } from '@quorate/model-checker/liveness/goal-check'
+import { type LivenessGoal, machine, natural, type Protocol, union } from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
 import { expect, test } from 'vitest'
-import { Experiment, planOf } from '../../experiments/index.ts'
-import { type LivenessGoal, machine, natural, type Protocol, union } from '../../model/index.ts'
-import { DeepSearch } from '../../model-checker/deep/deep-search.ts'
-import { Exploration, worldOptions } from '../../model-checker/index.ts'
-import { GoalCheck } from '../../model-checker/liveness/goal-check.ts'
-import { defineProtocol } from '../../user-protocols/define-protocol.ts'
+import { Experiment, planOf } from './index.ts'
 
 /** `phase` runs through 0, 1 and 2 for ever. `age` stops at 5. */
 class Counter extends machine({

@@ -5,7 +5,7 @@ export {
   pluralize,
   timeSpan,
   wallTime,
-} from '../base/quantity.ts'
+} from '@quorate/primitives/quantity'
 export {
   campaignRun,
   campaignScenario,

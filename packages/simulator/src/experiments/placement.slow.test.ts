@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { type Sweep, SweepPlan } from '../sweep/sweep.ts'
-import { sweepReport } from '../sweep/sweep-report.ts'
+import { type Sweep, SweepPlan } from '../sweep-rows/sweep.ts'
+import { sweepReport } from '../sweep-rows/sweep-report.ts'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import { withDrawnSettings } from './scenario/drawn-settings.ts'

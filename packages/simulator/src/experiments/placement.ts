@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Plan } from './plan/plan.ts'
 
 /** Whether reports say where the nodes are. They need not if the network has only one region. */

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { RecordFolding } from '../simulator/node/record-folding.ts'
+import { RecordFolding } from '../simulation/node/record-folding.ts'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { formatFault } from '../simulator/faults/fault-spec.ts'
+import { formatFault } from '../simulation/faults/fault-spec.ts'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'

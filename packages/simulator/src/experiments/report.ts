@@ -1,6 +1,6 @@
-import type { NodeId, Violation } from '../model/index.ts'
-import type { Examined, PropertyStatus, Verdict } from '../model/verdict.ts'
-import type { DrawnTransactionsReport } from '../simulator/workload/drawn-transactions.ts'
+import type { NodeId, Violation } from '@quorate/protocol-api'
+import type { Examined, PropertyStatus, Verdict } from '@quorate/protocol-api/contract/verdict'
+import type { DrawnTransactionsReport } from '../simulation/workload/drawn-transactions.ts'
 import type { Scenario } from './scenario/scenario.ts'
 
 export type { Verdict }

@@ -1,12 +1,4 @@
-import { describe, expect, test } from 'vitest'
-import {
-  Experiment,
-  planOf,
-  type Scenario,
-  SweepPlan,
-  sweepReport,
-  sweepRun,
-} from '../experiments.ts'
+import { explore, worldOptions } from '@quorate/model-checker'
 import {
   type AnyNode,
   bytes,
@@ -22,9 +14,11 @@ import {
   stakeShare,
   stakesOf,
   union,
-} from '../model/index.ts'
-import { explore, worldOptions } from '../model-checker/index.ts'
-import { defineProtocol } from '../user-protocols/index.ts'
+} from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { describe, expect, test } from 'vitest'
+import { SweepPlan, sweepReport, sweepRun } from '../sweep-rows/index.ts'
+import { Experiment, planOf, type Scenario } from './index.ts'
 
 const Message = union({ won: { slot: natural, proof: bytes } })
 const seed = Uint8Array.of(1)

@@ -1,12 +1,12 @@
+import type { ExploreOptions } from '@quorate/model-checker/setup/options'
+import { searchSetupOf } from '@quorate/model-checker/setup/search-setup'
+import { worldOptions } from '@quorate/model-checker/setup/world-options'
+import type { AnyNode, NodeId } from '@quorate/protocol-api'
+import { extendsBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import type { FieldObject } from '@quorate/protocol-api/contract/schema/type'
+import { fieldsWords, nodeLines, typesOf } from '@quorate/reports/explanation/node-fields'
 import { Experiment, type Plan } from '../experiments/index.ts'
-import { extendsBuiltIn } from '../model/built-in-parts.ts'
-import type { AnyNode, NodeId } from '../model/index.ts'
-import { type NodeRoles, nodeName } from '../model/roles.ts'
-import type { FieldObject } from '../model/schema/type.ts'
-import type { ExploreOptions } from '../model-checker/setup/options.ts'
-import { searchSetupOf } from '../model-checker/setup/search-setup.ts'
-import { worldOptions } from '../model-checker/setup/world-options.ts'
-import { fieldsWords, nodeLines, typesOf } from './node-fields.ts'
 
 /** The ways in which a node can start, one for each outcome of its random draws. */
 interface Starts {

@@ -1,10 +1,29 @@
-import { timeSpan, timeText } from '../base/quantity.ts'
-import type { Operation } from '../checkers/history.ts'
-import { keyValueModel } from '../checkers/linearizability/key-value-model.ts'
-import { commandText, resultText } from '../checkers/operation-text.ts'
-import { singleRowsOf } from '../diagram/diagram-rows.ts'
-import { endingLine, type MessageDiagram } from '../diagram/message-diagram.ts'
-import { rowWords } from '../diagram/row-words.ts'
+import { timeSpan, timeText } from '@quorate/primitives/quantity'
+import type { Operation } from '@quorate/properties/history'
+import { keyValueModel } from '@quorate/properties/linearizability/key-value-model'
+import { commandText, resultText } from '@quorate/properties/operation-text'
+import { isStateProperty } from '@quorate/protocol-api/contract/chain-state'
+import { nodeName } from '@quorate/protocol-api/contract/roles'
+import { brokenByDuplicate } from '@quorate/protocol-api/system-model/assumptions'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { singleRowsOf } from '@quorate/reports/diagram/diagram-rows'
+import { endingLine, type MessageDiagram } from '@quorate/reports/diagram/message-diagram'
+import { rowWords } from '@quorate/reports/diagram/row-words'
+import { explanationOf, withReadFields } from '@quorate/reports/explanation/assembly'
+import { chainStates } from '@quorate/reports/explanation/chain-states'
+import {
+  linearizabilityEvidence,
+  type OperationEvidence,
+  type WordedOperation,
+} from '@quorate/reports/explanation/explained-operations'
+import type { ExplainedEvent, Explanation } from '@quorate/reports/explanation/explanation'
+import {
+  goalStates,
+  invariantStates,
+  withBlamed,
+} from '@quorate/reports/explanation/invariant-states'
+import { MonitorEvents, monitorOf } from '@quorate/reports/explanation/monitor-events'
+import { subjectOf, withRoleNames } from '@quorate/reports/explanation/protocol-names'
 import { brokenIn, drawnViolation } from '../diagram/run-diagram.ts'
 import { advanceTo } from '../diagram/run-effects.ts'
 import { Experiment, type PropertyReport } from '../experiments/index.ts'
@@ -12,30 +31,15 @@ import { formatStrategy } from '../experiments/scenario/format-strategy.ts'
 import { brokenAssumptionsOf } from '../experiments/verdict/broken-assumptions.ts'
 import { messageWithoutWait } from '../experiments/verdict/progress.ts'
 import { membersOf } from '../experiments/verdict/properties.ts'
-import { isStateProperty } from '../model/chain-state.ts'
-import { nodeName } from '../model/roles.ts'
-import { faultText } from '../simulator/faults/fault-table.ts'
-import { whyMissed } from '../simulator/faults/missed-fault.ts'
-import type { DelayPattern } from '../simulator/network/extreme-delays.ts'
-import { defaultDelayBound, delayPatternOf } from '../simulator/network/synchrony.ts'
-import type { Simulator } from '../simulator/simulator.ts'
-import type { Answers } from '../simulator/workload/answers.ts'
-import { brokenByDuplicate } from '../system-model/assumptions.ts'
-import { rolesOfNodes } from '../system-model/role-assignment.ts'
-import { explanationOf, withReadFields } from './assembly.ts'
-import { chainStates } from './chain-states.ts'
+import { faultText } from '../simulation/faults/fault-table.ts'
+import { whyMissed } from '../simulation/faults/missed-fault.ts'
+import type { DelayPattern } from '../simulation/network/extreme-delays.ts'
+import { defaultDelayBound, delayPatternOf } from '../simulation/network/synchrony.ts'
+import type { Simulator } from '../simulation/simulator.ts'
+import type { Answers } from '../simulation/workload/answers.ts'
 import { drawnInRun } from './drawn-states.ts'
-import {
-  linearizabilityEvidence,
-  type OperationEvidence,
-  type WordedOperation,
-} from './explained-operations.ts'
-import type { ExplainedEvent, Explanation } from './explanation.ts'
-import { goalStates, invariantStates, withBlamed } from './invariant-states.ts'
-import { MonitorEvents, monitorOf } from './monitor-events.ts'
 import { assumptionsNeededByRun } from './needed-assumptions.ts'
 import { lossRemarksOnRun } from './needed-loss.ts'
-import { subjectOf, withRoleNames } from './protocol-names.ts'
 
 const notShrunk =
   'This run is not shrunk, so the violation may need only a few of its faults and steps.'

@@ -1,25 +1,25 @@
 /** A run may break an assumption without needing to, so each fault is removed in turn to see whether the violation stays. */
 
+import { type Counterexample, explore } from '@quorate/model-checker'
+import {
+  type CounterexampleReplay,
+  replayViolation,
+} from '@quorate/model-checker/counterexample/counterexample-replay'
+import { redeliveriesIn } from '@quorate/model-checker/counterexample/redeliveries'
+import { worldOptions } from '@quorate/model-checker/setup/world-options'
+import type { Step } from '@quorate/model-checker/world/step'
+import type { CheckWorld, NodeId, Protocol } from '@quorate/protocol-api'
+import { isStateProperty } from '@quorate/protocol-api/contract/chain-state'
+import type { OpeningEvent } from '@quorate/protocol-api/contract/check-world'
+import { assumptions, brokenByFaultyNodes } from '@quorate/protocol-api/system-model/assumptions'
+import { brokenInWorld } from '@quorate/protocol-api/system-model/broken-in-world'
+import { worldFaultsOf } from '@quorate/protocol-api/system-model/world-faults'
+import { worldFrom } from '@quorate/protocol-api/worlds/world-shape'
 import { brokenIn } from '../diagram/run-diagram.ts'
 import { Experiment } from '../experiments/index.ts'
 import type { Plan } from '../experiments/plan/plan.ts'
 import { breachesOf, stoppedNodes } from '../experiments/verdict/broken-assumptions.ts'
-import { isStateProperty } from '../model/chain-state.ts'
-import type { OpeningEvent } from '../model/check-world.ts'
-import type { CheckWorld, NodeId, Protocol } from '../model/index.ts'
-import {
-  type CounterexampleReplay,
-  replayViolation,
-} from '../model-checker/counterexample/counterexample-replay.ts'
-import { redeliveriesIn } from '../model-checker/counterexample/redeliveries.ts'
-import { type Counterexample, explore } from '../model-checker/index.ts'
-import { worldOptions } from '../model-checker/setup/world-options.ts'
-import type { Step } from '../model-checker/world/step.ts'
-import type { FaultAction } from '../simulator/faults/fault.ts'
-import { assumptions, brokenByFaultyNodes } from '../system-model/assumptions.ts'
-import { brokenInWorld } from '../system-model/broken-in-world.ts'
-import { worldFaultsOf } from '../system-model/world-faults.ts'
-import { worldFrom } from '../worlds/world-shape.ts'
+import type { FaultAction } from '../simulation/faults/fault.ts'
 
 /** Returns the run without some fault, or undefined if that run does not violate the property. */
 type Removal<Run> = (run: Run) => Run | undefined

@@ -1,9 +1,9 @@
+import type { Step } from '@quorate/model-checker/world/step'
+import type { Protocol } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
 import { brokenIn } from '../diagram/run-diagram.ts'
 import { Experiment } from '../experiments/index.ts'
 import { hasLostWithSender } from '../experiments/verdict/lost-with-sender.ts'
-import { channelFaultsOf } from '../model/channels.ts'
-import type { Protocol } from '../model/index.ts'
-import type { Step } from '../model-checker/world/step.ts'
 
 const neededLoss =
   'This run needs a crash that loses messages which the node had already sent. If your messages survive their sender, as in a durable queue, declare messagesSurviveSender: true.'

@@ -1,7 +1,7 @@
-import { Experiment, planOf, type Scenario } from '@quorate/core/experiments'
-import { explainRun } from '@quorate/core/explanation/explain-run'
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import { shortCommand } from '../output/explanation-report.ts'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import { shortCommand } from '@quorate/reports/output/explanation-report'
+import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
+import { explainRun } from '../explanation/explain-run.ts'
 
 /** An explanation repeats its run twice, so a longer run gets one only after it has been shrunk. */
 const maxUnshrunkEvents = 200_000

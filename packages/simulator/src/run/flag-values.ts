@@ -1,8 +1,8 @@
-import type { Scenario } from '@quorate/core/experiments'
-import { type SettingField, settingFrom, settings } from '@quorate/core/settings'
-import { joinedList } from '@quorate/core/settings/normalize-settings'
-import { allFaults, randomFaultNames } from '@quorate/core/simulator/faults/fault-names'
-import { UsageError, withUsageErrors } from '../usage-error.ts'
+import { type SettingField, settingFrom, settings } from '@quorate/runner/settings'
+import { joinedList } from '@quorate/runner/settings/normalize-settings'
+import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import type { Scenario } from '../experiments/index.ts'
+import { allFaults, randomFaultNames } from '../simulation/faults/fault-names.ts'
 
 /** Settings that may also be written as their flags take them: `reads: '90%'`, `parameters: 'heartbeatMs=20'`. */
 export type WithFlagValues<Settings> = {

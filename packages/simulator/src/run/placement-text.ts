@@ -1,5 +1,5 @@
-import { formatInteger, pluralize } from '@quorate/core/experiments'
-import { visibleText } from '@quorate/core/settings'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { visibleText } from '@quorate/primitives/visible-text'
 
 /** Beyond these limits, the text only counts nodes, or leaves regions out. */
 const maxRanges = 30

@@ -1,7 +1,7 @@
-import { secondsText } from '@quorate/core/base/quantity'
-import { type Experiment, formatInteger, type RunReport } from '@quorate/core/experiments'
-import type { Ended, Job } from '../job.ts'
-import { HeapMonitor } from '../process/heap-monitor.ts'
+import { formatInteger, secondsText } from '@quorate/primitives/quantity'
+import type { Ended, Job } from '@quorate/runner/job'
+import { HeapMonitor } from '@quorate/runner/process/heap-monitor'
+import { type Experiment, type RunReport } from '../experiments/index.ts'
 
 /** Events between two checks of the clock, the terminal and the signals. */
 const eventsPerSlice = 4_000

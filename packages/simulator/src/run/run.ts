@@ -1,3 +1,8 @@
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import { jobOptionShapes, type OptionShapes, validOptions } from '@quorate/runner/input/options'
+import { type Job, type JobOptions, runJob } from '@quorate/runner/job'
+import { optionalPart, stoppable } from '@quorate/runner/process/watchdog/watchdog'
+import { loadProtocols, pinProtocol } from '@quorate/runner/user-files/user-protocol'
 import {
   Experiment,
   type Plan,
@@ -8,14 +13,9 @@ import {
   type ShrinkOptions,
   type Shrunk,
   withDrawnSettings,
-} from '@quorate/core/experiments'
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import { parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
-import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
-import { type Job, type JobOptions, runJob } from '../job.ts'
-import { optionalPart, stoppable } from '../process/watchdog/watchdog.ts'
-import { loadProtocols, pinProtocol } from '../user-files/user-protocol.ts'
+} from '../experiments/index.ts'
 import { explainShrunk, explainUnshrunk, withoutCommand } from './explained-run.ts'
+import { parseFlagValues, type WithFlagValues } from './flag-values.ts'
 import { runReport, runToVerdict } from './run-to-end.ts'
 import { withNetworkFile } from './scenario-file.ts'
 import { shrinkToEnd } from './shrink-to-end.ts'

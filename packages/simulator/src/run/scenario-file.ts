@@ -1,26 +1,24 @@
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { planOf, rememberSource, type Scenario, ScenarioError } from '@quorate/core/experiments'
-import {
-  scenarioOfFile,
-  upgradeScenario,
-} from '@quorate/core/experiments/scenario/upgrade-scenario'
-import { normalizeSettings, plainName, visibleText } from '@quorate/core/settings'
+import { visibleText } from '@quorate/primitives/visible-text'
+import { protocolFile } from '@quorate/protocols/user-protocols'
+import { dataIn, lineMeant } from '@quorate/runner/input/data-text'
+import { isTable } from '@quorate/runner/input/network-format'
+import { otherFile } from '@quorate/runner/input/other-files'
+import { canBeReadAgain, readText } from '@quorate/runner/input/text-file'
+import { normalizeSettings, plainName } from '@quorate/runner/settings'
+import { UsageError } from '@quorate/runner/usage-error'
+import { stringify } from 'yaml'
+import { planOf, rememberSource, type Scenario, ScenarioError } from '../experiments/index.ts'
+import { scenarioOfFile, upgradeScenario } from '../experiments/scenario/upgrade-scenario.ts'
 import {
   latencyPairs,
   latencyTable,
   networkProfiles,
   normalizeNetwork,
   parseNetwork,
-} from '@quorate/core/simulator'
-import { protocolFile } from '@quorate/core/user-protocols'
-import { stringify } from 'yaml'
-import { dataIn, lineMeant } from '../input/data-text.ts'
-import { withRandomFaults } from '../input/flag-values.ts'
-import { isTable } from '../input/network-format.ts'
-import { otherFile } from '../input/other-files.ts'
-import { canBeReadAgain, readText } from '../input/text-file.ts'
-import { UsageError } from '../usage-error.ts'
+} from '../simulation/index.ts'
+import { withRandomFaults } from './flag-values.ts'
 
 /** Receives what the user should know about how a file was read. */
 type Notify = ((sentence: string) => void) | undefined

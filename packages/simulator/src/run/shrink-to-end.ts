@@ -1,15 +1,15 @@
+import { formatInteger } from '@quorate/primitives/quantity'
+import { protocolErrorText } from '@quorate/protocol-api'
+import type { Job } from '@quorate/runner/job'
+import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
+import { oneLine } from '@quorate/runner/usage-error'
 import {
-  formatInteger,
   type Scenario,
   Shrinking,
   type ShrinkOptions,
   type Shrunk,
   sizeText,
-} from '@quorate/core/experiments'
-import { protocolErrorText } from '@quorate/core/model'
-import type { Job } from '../job.ts'
-import { isCodeStopped } from '../process/watchdog/code-stopped.ts'
-import { oneLine } from '../usage-error.ts'
+} from '../experiments/index.ts'
 
 /** Events between two checks of the clock, the terminal and the signals. */
 const eventsPerSlice = 20_000

@@ -1,6 +1,6 @@
-import type { DrawnTransactionsReport } from '@quorate/core/simulator/workload/drawn-transactions'
-import { itemsText } from '@quorate/core/user-chains/state/state-words'
-import { oneLine } from '../usage-error.ts'
+import { oneLine } from '@quorate/runner/usage-error'
+import { itemsText } from '@quorate/user-chains/state/state-words'
+import type { DrawnTransactionsReport } from '../simulation/workload/drawn-transactions.ts'
 
 const maxNamed = 5
 

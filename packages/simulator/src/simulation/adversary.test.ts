@@ -1,6 +1,6 @@
+import type { AttackerHost, Checker, NodeId } from '@quorate/protocol-api'
+import { natural, withFields } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import type { AttackerHost, Checker, NodeId } from '../model/index.ts'
-import { natural, withFields } from '../model/index.ts'
 import type { ByzantineStrategy } from './adversary.ts'
 import { type Action, Script, script } from './testing/script.protocol.ts'
 import { ScriptSimulation } from './testing/script-simulation.ts'

@@ -1,4 +1,4 @@
-import type { Random } from '../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import {
   type AnyNodeClass,
   DecodeError,
@@ -9,7 +9,7 @@ import {
   type NodeId,
   type Outcome,
   type Type,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** The behaviour of a Byzantine node. No strategy can forge another node's signature. */
 export type ByzantineStrategy = ByzantineBehaviour & {

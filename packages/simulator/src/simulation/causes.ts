@@ -1,4 +1,4 @@
-import type { Micros, NodeId } from '../model/index.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 import type { MessageName } from './in-flight/message-name.ts'
 
 /** The cause of an event that received nothing from another event. */

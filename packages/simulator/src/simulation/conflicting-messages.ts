@@ -1,4 +1,4 @@
-import { mix, mixNumber, mixText, type NodeId } from '../model/index.ts'
+import { mix, mixNumber, mixText, type NodeId } from '@quorate/protocol-api'
 import type { ByzantineStrategy } from './adversary.ts'
 import type { Packet } from './network/packets.ts'
 

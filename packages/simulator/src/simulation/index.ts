@@ -1,6 +1,5 @@
+export { parseDuration, shareIn } from '@quorate/protocol-api/text/units'
 export { faultKinds } from './faults/fault-kinds.ts'
-
-export { parseDuration, shareIn } from './faults/units.ts'
 export type { LatencyRange } from './latency-histogram.ts'
 export { normalizeNetwork, parseNetwork } from './network/network-file.ts'
 export { networkProfiles } from './network/profiles.ts'

@@ -1,4 +1,4 @@
-import type { Micros } from '../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 
 /** Each power of two is divided into this many buckets, so that a bucket's relative width is at most 1/256. */
 const bucketsPerOctave = 256

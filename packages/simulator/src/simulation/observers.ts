@@ -9,8 +9,8 @@ import type {
   Output,
   RequestId,
   Violation,
-} from '../model/index.ts'
-import { type Examined, examined } from '../model/verdict.ts'
+} from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import type { Disk } from './node/disk.ts'
 import type { Trace } from './trace.ts'
 

@@ -1,5 +1,5 @@
+import { ForgottenPart } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import { ForgottenPart } from '../model/index.ts'
 import { type Action, Script } from './testing/script.protocol.ts'
 import { ScriptSimulation, send } from './testing/script-simulation.ts'
 

@@ -1,6 +1,6 @@
-import type { AnyNode, AnyNodeClass } from '../model/index.ts'
-import { checkNoFieldForgotten, checkNothingForgotten, ForgottenPart } from '../model/index.ts'
-import { ProtocolError, thrownText } from '../model/protocol-error.ts'
+import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api'
+import { checkNoFieldForgotten, checkNothingForgotten, ForgottenPart } from '@quorate/protocol-api'
+import { ProtocolError, thrownText } from '@quorate/protocol-api/contract/protocol-error'
 
 /** The first messages of a run are all checked, and after them one in `messagesApart`. */
 const firstMessages = 100

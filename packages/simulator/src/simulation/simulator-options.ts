@@ -6,7 +6,7 @@ import type {
   ParameterValues,
   Protocol,
   StateMachine,
-} from '../model/index.ts'
+} from '@quorate/protocol-api'
 import type { ByzantineStrategy } from './adversary.ts'
 import type { OnContent, SentMessage } from './causes.ts'
 import type { NetworkProfile } from './network/profiles.ts'

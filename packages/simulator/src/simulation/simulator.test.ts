@@ -1,5 +1,5 @@
+import type { Checker } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import type { Checker } from '../model/index.ts'
 import type { SimulatorOptions } from './simulator.ts'
 import {
   latencyMicros,

@@ -1,5 +1,4 @@
-import { Random } from '../base/random.ts'
-import { channelFaultsOf } from '../model/channels.ts'
+import { Random } from '@quorate/primitives/random'
 import type {
   AnyNode,
   Micros,
@@ -9,9 +8,11 @@ import type {
   Reply,
   RequestId,
   Violation,
-} from '../model/index.ts'
-import { mix, mixBytes, mixNumber, mixText } from '../model/index.ts'
-import { serversOf } from '../system-model/role-assignment.ts'
+} from '@quorate/protocol-api'
+import { mix, mixBytes, mixNumber, mixText } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import { serversOf } from '@quorate/protocol-api/system-model/role-assignment'
 import type { ByzantineStrategy } from './adversary.ts'
 import { Adversary, classOf } from './adversary.ts'
 import { Causes, noEvent } from './causes.ts'
@@ -34,7 +35,6 @@ import { hostsOf } from './node/hosts.ts'
 import type { SimulatedNode } from './node/simulated-node.ts'
 import { hostProperties, Observers } from './observers.ts'
 import { SchemaSamples } from './schema-samples.ts'
-import { IdealSignatures } from './signatures.ts'
 import type { SimulatorOptions } from './simulator-options.ts'
 import { Journal } from './steps/journal.ts'
 import { Streams } from './streams.ts'

@@ -1,4 +1,4 @@
-import { maxValueBytes } from '../machines/key-value-encoding.ts'
+import { maxValueBytes } from '@quorate/state-machines/key-value-encoding'
 
 const bytesPerUnit: ReadonlyMap<string, number> = new Map([
   ['', 1],

@@ -1,4 +1,4 @@
-import type { Random, RandomState } from '../base/random.ts'
+import type { Random, RandomState } from '@quorate/primitives/random'
 
 /** Creates the random streams of a simulator, and tracks them so that all can be reseeded at once. */
 export class Streams {

@@ -1,4 +1,4 @@
-import { mix } from '../model/index.ts'
+import { mix } from '@quorate/protocol-api'
 
 /**
  * The kinds of events in a trace. Their indexes are part of the trace format and the trace hash, so only

@@ -1,4 +1,4 @@
-export type { Estimate } from '../base/intervals.ts'
+export type { Estimate } from '@quorate/primitives/intervals'
 export { type RunRow, rowFrom, sweepRun } from './run-row.ts'
 export { type ShrunkRow, shrunkRowFrom, shrunkRun } from './shrunk-row.ts'
 export {

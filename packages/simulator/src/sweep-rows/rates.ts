@@ -1,6 +1,6 @@
-import { exp, ln } from '../base/exact-math.ts'
-import { confidence, type Estimate, proportion } from '../base/intervals.ts'
-import type { RateBound } from '../model/index.ts'
+import { exp, ln } from '@quorate/primitives/exact-math'
+import { confidence, type Estimate, proportion } from '@quorate/primitives/intervals'
+import type { RateBound } from '@quorate/protocol-api'
 import type { RunRow } from './run-row.ts'
 
 /** How often the runs of one point violated a property that holds only with high probability. */

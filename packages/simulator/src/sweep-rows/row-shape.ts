@@ -1,4 +1,4 @@
-import type { JsonShape } from '../base/json-shape.ts'
+import type { JsonShape } from '@quorate/primitives/json-shape'
 
 /** The shapes from which result rows are built. */
 export const count: JsonShape = { type: 'integer', minimum: 0 }

@@ -1,4 +1,4 @@
-import type { JsonShape } from '../base/json-shape.ts'
+import type { JsonShape } from '@quorate/primitives/json-shape'
 import { Experiment } from '../experiments/experiment.ts'
 import type { Plan } from '../experiments/plan/plan.ts'
 import { planOf } from '../experiments/plan/plan-of.ts'
@@ -7,7 +7,7 @@ import { needsDecision } from '../experiments/scenario/request-spec.ts'
 import type { Scenario } from '../experiments/scenario/scenario.ts'
 import { checkData } from '../experiments/scenario/scenario.ts'
 import { mainViolation } from '../experiments/verdict/verdict.ts'
-import { faultCounts } from '../simulator/faults/fault-counts.ts'
+import { faultCounts } from '../simulation/faults/fault-counts.ts'
 import { count, record, text } from './row-shape.ts'
 
 /**

@@ -1,8 +1,8 @@
-import { Random } from '../base/random.ts'
+import { Random } from '@quorate/primitives/random'
 import { regionNames, reportsPlacement } from '../experiments/placement.ts'
 import type { Plan } from '../experiments/plan/plan.ts'
 import { planOf } from '../experiments/plan/plan-of.ts'
-import { placed } from '../simulator/network/placement.ts'
+import { placed } from '../simulation/network/placement.ts'
 import type { SweepPlan, SweepPoint } from './sweep.ts'
 
 /** Each node's region; null if it is not the same in all runs; undefined if the network has one region. */

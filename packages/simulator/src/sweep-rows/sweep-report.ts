@@ -1,10 +1,17 @@
-import { confidence, type Estimate, mean, median, proportion, quantile } from '../base/intervals.ts'
+import {
+  confidence,
+  type Estimate,
+  mean,
+  median,
+  proportion,
+  quantile,
+} from '@quorate/primitives/intervals'
+import type { Evidence } from '@quorate/protocol-api/contract/evidence'
+import { type PropertyStatus, statusOf } from '@quorate/protocol-api/contract/verdict'
+import { variantNamed } from '@quorate/protocols/catalogue'
 import type { Verdict } from '../experiments/report.ts'
 import { fingerprint } from '../experiments/scenario/fingerprint.ts'
 import { replayCommand } from '../experiments/scenario/replay-command.ts'
-import type { Evidence } from '../model/evidence.ts'
-import { type PropertyStatus, statusOf } from '../model/verdict.ts'
-import { variantNamed } from '../protocols/catalogue.ts'
 import { isWithinRates, type RateReport, ratesOf } from './rates.ts'
 import type { RunRow } from './run-row.ts'
 import type { ShrunkRow } from './shrunk-row.ts'

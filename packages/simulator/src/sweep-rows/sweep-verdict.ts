@@ -1,8 +1,8 @@
-import { pluralize } from '../base/quantity.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import { type Evidence, witnesses } from '@quorate/protocol-api/contract/evidence'
+import { judge } from '@quorate/protocol-api/contract/verdict'
 import type { Verdict } from '../experiments/report.ts'
 import { isSelected } from '../experiments/verdict/properties.ts'
-import { type Evidence, witnesses } from '../model/evidence.ts'
-import { judge } from '../model/verdict.ts'
 import type { RunRow } from './run-row.ts'
 import type { SweepPlan } from './sweep.ts'
 

@@ -1,6 +1,9 @@
-import type { JsonShape } from '../base/json-shape.ts'
-import { didYouMean } from '../base/nearest-name.ts'
-import { formatInteger, pluralize } from '../base/quantity.ts'
+import type { JsonShape } from '@quorate/primitives/json-shape'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { joinedList } from '@quorate/runner/settings/normalize-settings'
+import { seedRangeIn } from '@quorate/runner/settings/seed-range'
+import { settingTexts } from '@quorate/runner/settings/setting-text'
 import { planOf } from '../experiments/plan/plan-of.ts'
 import { withCurrentNames } from '../experiments/scenario/current-names.ts'
 import { withDrawnSettings } from '../experiments/scenario/drawn-settings.ts'
@@ -14,9 +17,6 @@ import {
   scenarioSchema,
 } from '../experiments/scenario/scenario.ts'
 import { upgradeScenario } from '../experiments/scenario/upgrade-scenario.ts'
-import { joinedList } from '../settings/normalize-settings.ts'
-import { seedRangeIn } from '../settings/seed-range.ts'
-import { settingTexts } from '../settings/setting-text.ts'
 
 /** A parameter sweep as plain data: a base scenario, the fields to vary, and the seeds for each combination. */
 export interface Sweep {

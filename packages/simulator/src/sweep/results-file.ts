@@ -9,9 +9,10 @@ import {
   truncateSync,
 } from 'node:fs'
 import { promisify } from 'node:util'
-import { plainReason } from '@quorate/core/base/error-text'
-import { ScenarioError, SweepPlan, sweepFrom } from '@quorate/core/experiments'
-import { UsageError } from '../usage-error.ts'
+import { plainReason } from '@quorate/primitives/error-text'
+import { UsageError } from '@quorate/runner/usage-error'
+import { ScenarioError } from '../experiments/index.ts'
+import { SweepPlan, sweepFrom } from '../sweep-rows/index.ts'
 import { type Result, resultFrom } from './task.ts'
 
 const schema = 'quorate.sweep-results/2'

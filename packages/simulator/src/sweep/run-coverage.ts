@@ -1,9 +1,10 @@
-import { campaignScenario, sweepRun } from '@quorate/core/experiments'
-import type { DefinedProtocol } from '@quorate/core/model'
-import { variantNamed } from '@quorate/core/protocols'
-import { protocolFile, registerProtocol } from '@quorate/core/user-protocols/registry'
-import { startCoverage, type TakeCoverage } from '../user-files/coverage.ts'
-import { loadedFiles } from '../user-files/user-protocol.ts'
+import type { DefinedProtocol } from '@quorate/protocol-api'
+import { variantNamed } from '@quorate/protocols'
+import { protocolFile, registerProtocol } from '@quorate/protocols/user-protocols/registry'
+import { startCoverage, type TakeCoverage } from '@quorate/runner/user-files/coverage'
+import { loadedFiles } from '@quorate/runner/user-files/user-protocol'
+import { campaignScenario } from '../experiments/index.ts'
+import { sweepRun } from '../sweep-rows/index.ts'
 import type { Result, Task } from './task.ts'
 
 /**

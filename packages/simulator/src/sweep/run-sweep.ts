@@ -1,6 +1,6 @@
-import { durationText } from '@quorate/core/base/quantity'
-import { formatInteger, formatNumber, pluralize, type SweepPlan } from '@quorate/core/experiments'
-import type { Job } from '../job.ts'
+import { durationText, formatInteger, formatNumber, pluralize } from '@quorate/primitives/quantity'
+import type { Job } from '@quorate/runner/job'
+import { type SweepPlan } from '../sweep-rows/index.ts'
 import type { Engine } from './engine.ts'
 import type { SweepResults } from './sweep-results.ts'
 

@@ -1,5 +1,5 @@
+import { ThreadsStopped } from '@quorate/runner/process/thread-pool'
 import { expect, onTestFinished, test } from 'vitest'
-import { ThreadsStopped } from '../process/thread-pool.ts'
 import { RunThreads } from './run-threads.ts'
 import { outOfMemory, type Task } from './task.ts'
 

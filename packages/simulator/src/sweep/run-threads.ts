@@ -1,7 +1,7 @@
-import { ThreadPool, ThreadsStopped } from '../process/thread-pool.ts'
-import { isCodeStopped } from '../process/watchdog/code-stopped.ts'
-import { workerFile } from '../process/worker-file.ts'
-import { UsageError } from '../usage-error.ts'
+import { ThreadPool, ThreadsStopped } from '@quorate/runner/process/thread-pool'
+import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
+import { workerFile } from '@quorate/runner/process/worker-file'
+import { UsageError } from '@quorate/runner/usage-error'
 import { crashOf, type Result, stopOf, type Task } from './task.ts'
 
 /** The tasks that a thread runs in one go. */

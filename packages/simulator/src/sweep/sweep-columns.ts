@@ -1,13 +1,7 @@
-import { percentText } from '@quorate/core/base/quantity'
-import {
-  type Estimate,
-  formatInteger,
-  type MeasureName,
-  type PointReport,
-  pluralize,
-  type SweepReport,
-} from '@quorate/core/experiments'
-import { shortNumber } from '../pictures/number-text.ts'
+import { type Estimate } from '@quorate/primitives/intervals'
+import { formatInteger, percentText, pluralize } from '@quorate/primitives/quantity'
+import { shortNumber } from '@quorate/reports/pages/number-text'
+import { type MeasureName, type PointReport, type SweepReport } from '../sweep-rows/index.ts'
 
 /** A column of the table of points: the measure, its title, and the estimate that is shown. */
 export interface Column {

@@ -1,5 +1,6 @@
-import { type Estimate, fieldName, type SweepReport, valueText } from '@quorate/core/experiments'
-import { type Cell, csvText } from '../output/csv.ts'
+import { type Estimate } from '@quorate/primitives/intervals'
+import { type Cell, csvText } from '@quorate/reports/output/csv'
+import { fieldName, type SweepReport, valueText } from '../sweep-rows/index.ts'
 import { allColumns } from './sweep-columns.ts'
 
 type Cells = { readonly [column: string]: Cell }

@@ -1,20 +1,19 @@
+import { type Estimate } from '@quorate/primitives/intervals'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { maxOf, minOf } from '@quorate/protocol-api'
+import { explanationMarkup } from '@quorate/reports/pages/explanation-page'
+import { intervalChart } from '@quorate/reports/pages/interval-chart'
+import { lineChart } from '@quorate/reports/pages/line-chart'
+import { figure, figures, items, page, type Section, table } from '@quorate/reports/pages/page'
+import { linesNeverRunText } from '@quorate/runner/user-files/lines-never-run'
+import { sizeText } from '../experiments/index.ts'
 import {
-  type Estimate,
   fieldName,
-  formatInteger,
   type PointReport,
-  pluralize,
   type SweepReport,
   seedsText,
-  sizeText,
   valueText,
-} from '@quorate/core/experiments'
-import { maxOf, minOf } from '@quorate/core/model'
-import { explanationMarkup } from '../pictures/explanation-page.ts'
-import { intervalChart } from '../pictures/interval-chart.ts'
-import { lineChart } from '../pictures/line-chart.ts'
-import { figure, figures, items, page, type Section, table } from '../pictures/page.ts'
-import { linesNeverRunText } from '../user-files/lines-never-run.ts'
+} from '../sweep-rows/index.ts'
 import type { SweepResult } from './sweep.ts'
 import {
   type Column,

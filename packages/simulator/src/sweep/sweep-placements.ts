@@ -1,5 +1,5 @@
-import type { SweepReport } from '@quorate/core/experiments'
 import { placementText } from '../run/placement-text.ts'
+import type { SweepReport } from '../sweep-rows/index.ts'
 
 /** Where the nodes are: one row if all points agree, and else one for each point with several regions. */
 export function placementRows({ points }: SweepReport): [label: string, nodes: string][] {

@@ -1,5 +1,5 @@
-import { SweepPlan, sweepRun } from '@quorate/core/experiments'
 import { expect, test } from 'vitest'
+import { SweepPlan, sweepRun } from '../sweep-rows/index.ts'
 import { SweepResults } from './sweep-results.ts'
 import type { Result } from './task.ts'
 

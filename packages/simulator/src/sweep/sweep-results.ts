@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
+import { UsageError } from '@quorate/runner/usage-error'
+import { type LinesNeverRun, mergeLinesNeverRun } from '@quorate/runner/user-files/lines-never-run'
 import {
   type CrashedRun,
   hasFailed,
@@ -8,9 +10,7 @@ import {
   type SweepPlan,
   type SweepReport,
   sweepReport,
-} from '@quorate/core/experiments'
-import { UsageError } from '../usage-error.ts'
-import { type LinesNeverRun, mergeLinesNeverRun } from '../user-files/lines-never-run.ts'
+} from '../sweep-rows/index.ts'
 import type { ResultSink } from './engine.ts'
 import { checkBelongs, type ResultsFile } from './results-file.ts'
 import { isCovered } from './run-coverage.ts'

@@ -1,22 +1,17 @@
 import { availableParallelism } from 'node:os'
-import {
-  pluralize,
-  type Sweep,
-  SweepPlan,
-  type SweepReport,
-  sweepFrom,
-} from '@quorate/core/experiments'
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import { variantNamed } from '@quorate/core/protocols'
-import { parseFlagValue, parseFlagValues, type WithFlagValues } from '../input/flag-values.ts'
-import { jobOptionShapes, type OptionShapes, validOptions } from '../input/options.ts'
-import { type Job, type JobOptions, runJob } from '../job.ts'
-import { buildId, currentBuild } from '../program.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import { variantNamed } from '@quorate/protocols'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import { jobOptionShapes, type OptionShapes, validOptions } from '@quorate/runner/input/options'
+import { type Job, type JobOptions, runJob } from '@quorate/runner/job'
+import { buildId, currentBuild } from '@quorate/runner/program'
+import { UsageError } from '@quorate/runner/usage-error'
+import { refuseSharedState } from '@quorate/runner/user-files/shared-state'
+import { loadForThreads } from '@quorate/runner/user-files/user-protocol'
 import { explainShrunk } from '../run/explained-run.ts'
+import { parseFlagValue, parseFlagValues, type WithFlagValues } from '../run/flag-values.ts'
 import { networkNamed, withNetworkFile } from '../run/scenario-file.ts'
-import { UsageError } from '../usage-error.ts'
-import { refuseSharedState } from '../user-files/shared-state.ts'
-import { loadForThreads } from '../user-files/user-protocol.ts'
+import { type Sweep, SweepPlan, type SweepReport, sweepFrom } from '../sweep-rows/index.ts'
 import type { Engine } from './engine.ts'
 import { ResultsFile } from './results-file.ts'
 import { runSweep } from './run-sweep.ts'

@@ -1,17 +1,15 @@
+import { protocolErrorText } from '@quorate/protocol-api'
+import type { CodeStopped, StopCause } from '@quorate/runner/process/watchdog/code-stopped'
+import { type LinesNeverRun, linesNeverRunShape } from '@quorate/runner/user-files/lines-never-run'
+import { type Scenario, ScenarioError, type ShrinkOptions } from '../experiments/index.ts'
+import { checkData } from '../experiments/scenario/scenario.ts'
 import {
   type CrashedRun,
   type RunRow,
   rowFrom,
-  type Scenario,
-  ScenarioError,
-  type ShrinkOptions,
   type ShrunkRow,
   shrunkRowFrom,
-} from '@quorate/core/experiments'
-import { checkData } from '@quorate/core/experiments/scenario/scenario'
-import { protocolErrorText } from '@quorate/core/model'
-import type { CodeStopped, StopCause } from '../process/watchdog/code-stopped.ts'
-import { type LinesNeverRun, linesNeverRunShape } from '../user-files/lines-never-run.ts'
+} from '../sweep-rows/index.ts'
 
 /** A unit of work for an engine: one run of the sweep, or the shrinking of a failed run. */
 export interface Task {

@@ -1,5 +1,5 @@
-import { utf8Bytes } from '../../base/utf8.ts'
-import { Reader } from '../../model/schema/reader.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import { Reader } from '@quorate/protocol-api/contract/schema/reader'
 import { noBytes, written } from './protobuf.ts'
 import type { Refusal } from './refusal.ts'
 

@@ -1,5 +1,5 @@
-import { Reader } from '../../model/schema/reader.ts'
-import { Writer } from '../../model/schema/writer.ts'
+import { Reader } from '@quorate/protocol-api/contract/schema/reader'
+import { Writer } from '@quorate/protocol-api/contract/schema/writer'
 
 /**
  * The opcodes of the store's commands. The first byte is the opcode, and the protobuf request of etcd's

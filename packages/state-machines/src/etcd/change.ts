@@ -1,6 +1,6 @@
-import { DecodeError } from '../../model/schema/decode-error.ts'
-import type { Reader } from '../../model/schema/reader.ts'
-import type { Writer } from '../../model/schema/writer.ts'
+import { DecodeError } from '@quorate/protocol-api/contract/schema/decode-error'
+import type { Reader } from '@quorate/protocol-api/contract/schema/reader'
+import type { Writer } from '@quorate/protocol-api/contract/schema/writer'
 import type { KeyValue } from './key-value-fields.ts'
 import {
   byteString,

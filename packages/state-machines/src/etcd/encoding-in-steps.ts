@@ -1,4 +1,4 @@
-import { Writer } from '../../model/schema/writer.ts'
+import { Writer } from '@quorate/protocol-api/contract/schema/writer'
 import { type Field, type Message, writeField } from './protobuf.ts'
 
 const bytesPerStep = 256 << 10

@@ -1,5 +1,5 @@
-import type { Reader } from '../../model/schema/reader.ts'
-import { Writer } from '../../model/schema/writer.ts'
+import type { Reader } from '@quorate/protocol-api/contract/schema/reader'
+import { Writer } from '@quorate/protocol-api/contract/schema/writer'
 import { Change, noChange } from './change.ts'
 import { ChangeList } from './change-list.ts'
 import { KeySort } from './key-sort.ts'

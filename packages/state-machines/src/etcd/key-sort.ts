@@ -1,4 +1,4 @@
-import { Writer } from '../../model/schema/writer.ts'
+import { Writer } from '@quorate/protocol-api/contract/schema/writer'
 import { reserve } from './protobuf.ts'
 
 /** Ranges of up to this many keys use insertion sort. */

@@ -1,4 +1,4 @@
-import { DecodeError } from '../../model/schema/decode-error.ts'
+import { DecodeError } from '@quorate/protocol-api/contract/schema/decode-error'
 import { type Alarms, alarmTypes } from './alarms.ts'
 import { type Command, calls, decodeCall } from './calls.ts'
 import { Cost } from './cost.ts'

@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
+import { scaled } from '@quorate/primitives/testing/scaled'
 import { expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
-import { scaled } from '../../testing/scaled.ts'
 import { joinPieces } from '../pieces.ts'
 import type { KeyValue } from './messages.ts'
 import { EtcdStore } from './store.ts'

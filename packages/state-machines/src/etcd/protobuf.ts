@@ -1,5 +1,5 @@
-import { isUtf8, readUtf8 } from '../../base/utf8.ts'
-import { naturalSize, Writer } from '../../model/schema/writer.ts'
+import { isUtf8, readUtf8 } from '@quorate/primitives/utf8'
+import { naturalSize, Writer } from '@quorate/protocol-api/contract/schema/writer'
 import { ProtobufError, ProtobufReader } from './protobuf-reader.ts'
 
 /**

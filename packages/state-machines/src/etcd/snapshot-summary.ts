@@ -1,5 +1,5 @@
-import { DecodeError } from '../../model/schema/decode-error.ts'
-import { Reader } from '../../model/schema/reader.ts'
+import { DecodeError } from '@quorate/protocol-api/contract/schema/decode-error'
+import { Reader } from '@quorate/protocol-api/contract/schema/reader'
 import { joinPieces } from '../pieces.ts'
 import type { Alarm } from './alarms.ts'
 import { Change, noChange } from './change.ts'

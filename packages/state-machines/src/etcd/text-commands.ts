@@ -1,4 +1,4 @@
-import { isUtf8, readUtf8, utf8Bytes } from '../../base/utf8.ts'
+import { isUtf8, readUtf8, utf8Bytes } from '@quorate/primitives/utf8'
 import {
   decodeCommandAs,
   encodeResultAs,

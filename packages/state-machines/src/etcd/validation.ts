@@ -1,4 +1,4 @@
-import { addAll } from '../../base/long-lists.ts'
+import { addAll } from '@quorate/primitives/long-lists'
 import { isWithin, type KeyRange, rangeOf } from './key-range.ts'
 import type { DeleteRequest, Operation, PutRequest, RangeRequest, Transaction } from './messages.ts'
 import { Refusal, refusal } from './refusal.ts'

@@ -1,8 +1,8 @@
 import { symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
 import { expect, onTestFinished, test } from 'vitest'
-import { temporaryFolder } from '../../testing/temporary-folder.ts'
-import { ProgramBuilds } from '../../user-files/program-builds.ts'
 import { nativeCommandOf } from './native-command.ts'
 
 test('a script gets our loader although the path of this Node.js has a link, as it may on Windows', async () => {

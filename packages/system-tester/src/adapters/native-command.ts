@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
-import { UsageError } from '../../usage-error.ts'
-import type { ProgramBuilds } from '../../user-files/program-builds.ts'
+import { UsageError } from '@quorate/runner/usage-error'
+import type { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
 import { buildGo, goSourceAt } from './go/go-build.ts'
 import { nodeCommandOf } from './javascript/node-command.ts'
 import {

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import { equalBytes } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { equalBytes } from '@quorate/protocol-api'
 import type { FileOperation, FileTree, NodeFiles } from '../protocol/files.ts'
 import { type FileSystem, SimulatedDisk } from './simulated-disk.ts'
 

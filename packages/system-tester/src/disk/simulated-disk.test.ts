@@ -1,5 +1,5 @@
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import type { FileOperation, FileTree } from '../protocol/files.ts'
 import { SimulatedDisk } from './simulated-disk.ts'
 

@@ -1,4 +1,4 @@
-import type { Random } from '../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import type { FileOperation, FileTree } from '../protocol/files.ts'
 import { SimulatedFile } from './simulated-file.ts'
 

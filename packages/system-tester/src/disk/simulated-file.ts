@@ -1,4 +1,4 @@
-import type { Random } from '../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import type { ByteRange } from '../protocol/files.ts'
 
 type Change = { readonly offset: number; readonly data: Uint8Array } | { readonly size: number }

@@ -1,4 +1,4 @@
-import type { TestRun } from '@quorate/core/user-systems/index'
+import type { TestRun } from '../index.ts'
 import type { CoverageFact } from './coverage-facts.ts'
 import { harnessFacts, recordHarness } from './harness-coverage.ts'
 

@@ -1,4 +1,4 @@
-import { pluralize } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/primitives/quantity'
 import type { FunctionCoverage, FunctionNeverRun } from './coverage-facts.ts'
 
 const maxListed = 6

@@ -1,6 +1,6 @@
-import type { StepInput } from '@quorate/core/user-systems/index'
-import type { AdapterLink } from '../virtual/lockstep/remote-node.ts'
-import type { StepReport } from '../virtual/lockstep/step-report.ts'
+import type { AdapterLink } from '../adapters/lockstep/remote-node.ts'
+import type { StepReport } from '../adapters/lockstep/step-report.ts'
+import type { StepInput } from '../index.ts'
 import type { CoverageFact } from './coverage-facts.ts'
 import type { HostTexts } from './host-texts.ts'
 

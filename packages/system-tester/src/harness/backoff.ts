@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { FaultInjector } from './fault-injector.ts'
 import { minLongOutageMicros } from './minority-outages.ts'
 import type { SystemTestPlan } from './system-test-plan.ts'

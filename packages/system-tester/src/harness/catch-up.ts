@@ -1,4 +1,4 @@
-import { microsPerSecond } from '../../model/index.ts'
+import { microsPerSecond } from '@quorate/protocol-api'
 import type { HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
 import { probingMicrosOf } from './backoff.ts'
 import type { Facts } from './facts.ts'

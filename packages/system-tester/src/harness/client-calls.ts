@@ -1,4 +1,4 @@
-import type { Micros } from '../../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
 import { excerptOf, isClient, type Message } from './message.ts'

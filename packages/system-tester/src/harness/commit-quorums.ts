@@ -1,5 +1,5 @@
-import { secondsText } from '../../base/quantity.ts'
-import { microsPerSecond } from '../../model/index.ts'
+import { secondsText } from '@quorate/primitives/quantity'
+import { microsPerSecond } from '@quorate/protocol-api'
 import type { Facts } from './facts.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import type { Operator } from './operator.ts'

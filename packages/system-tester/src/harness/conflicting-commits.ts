@@ -1,4 +1,4 @@
-import { secondsText } from '../../base/quantity.ts'
+import { secondsText } from '@quorate/primitives/quantity'
 import { type QuorumContext, reportDelayMicros } from './commit-quorums.ts'
 
 /**

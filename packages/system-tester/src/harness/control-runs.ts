@@ -1,4 +1,4 @@
-import type { Micros } from '../../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import type { FinalParts } from './final-rounds.ts'
 import { hostsInRoleOf, isLastingCrash } from './role-faults.ts'
 import { type Control, type SystemTestPlan, withoutFaults } from './system-test-plan.ts'

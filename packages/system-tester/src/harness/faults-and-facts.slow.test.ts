@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
-import { examined } from '../../model/verdict.ts'
 import { propertyResult } from '../history/properties.ts'
 import type { JsonObject } from '../protocol/json.ts'
 import type { LockstepProgram } from '../protocol/lockstep.ts'

@@ -1,4 +1,4 @@
-import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
+import { type Micros, maxOf, microsPerSecond } from '@quorate/protocol-api'
 import { type Invocation, maxLeaseMicros, type Workload } from '../protocol/workload.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import type { Holders } from './holders/holders.ts'

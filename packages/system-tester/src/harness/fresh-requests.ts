@@ -1,5 +1,5 @@
-import { Random } from '../../base/random.ts'
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
 import { type Attempts, type Before, controlPlans, differs } from './control-runs.ts'
 import { type FinalParts, recoveryLimitMicros } from './final-rounds.ts'

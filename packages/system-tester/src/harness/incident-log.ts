@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { HostError, Incident } from '../protocol/incidents.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import type { Timeline } from './timeline.ts'

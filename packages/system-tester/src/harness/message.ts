@@ -1,5 +1,5 @@
-import { shortened } from '../../base/shortened-text.ts'
-import type { Micros } from '../../model/index.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
+import type { Micros } from '@quorate/protocol-api'
 import { isObject, type JsonObject, parseJson } from '../protocol/json.ts'
 
 import type { SocketEvent } from '../protocol/sockets.ts'

@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond, minOf } from '../../model/index.ts'
+import { type Micros, microsPerSecond, minOf } from '@quorate/protocol-api'
 import { errorCodes } from '../maelstrom/errors.ts'
 import type { HistoryEvent, Workload } from '../protocol/workload.ts'
 import type { Facts } from './facts.ts'

@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { FailureCause, HostOrder } from '../protocol/lockstep.ts'
 import { joinWaitingData, turnsOf } from './connections/waiting-data.ts'
 import type { DelaySchedule } from './delays.ts'

@@ -1,4 +1,4 @@
-import { microsPerSecond } from '../../model/index.ts'
+import { microsPerSecond } from '@quorate/protocol-api'
 import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
 import type { JsonObject } from '../protocol/json.ts'
 import type { ClientCalls } from './client-calls.ts'

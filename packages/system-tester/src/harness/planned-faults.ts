@@ -1,7 +1,7 @@
-import { Random } from '../../base/random.ts'
-import { type Micros, membersOf, microsPerSecond, type NodeId } from '../../model/index.ts'
-import type { FaultAction, Target } from '../../simulator/faults/fault.ts'
-import type { Timing } from '../../simulator/triggers/timing.ts'
+import { Random } from '@quorate/primitives/random'
+import { type Micros, membersOf, microsPerSecond, type NodeId } from '@quorate/protocol-api'
+import type { FaultAction, Target } from '@quorate/simulator/simulation/faults/fault'
+import type { Timing } from '@quorate/simulator/simulation/triggers/timing'
 import { drawSnapshots } from './planned-snapshots.ts'
 import { allowedNodes, mayRestart, withinRoles } from './role-faults.ts'
 import {

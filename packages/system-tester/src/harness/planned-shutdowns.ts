@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { Micros } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Micros } from '@quorate/protocol-api'
 import { servicesOf } from '../protocol/workload.ts'
 import { between, holder, targetOf, timingOf } from './planned-faults.ts'
 import { hostsInRoleOf, restartableHosts } from './role-faults.ts'

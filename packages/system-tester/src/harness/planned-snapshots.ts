@@ -1,5 +1,5 @@
-import { Random } from '../../base/random.ts'
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import { deploymentOf, roleAllows } from './role-faults.ts'
 import { numberOf, type TestSettings } from './settings.ts'
 import { aimsAtHolder, earliestMicros, isAimed, type TestFault } from './test-fault.ts'

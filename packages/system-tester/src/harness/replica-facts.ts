@@ -1,4 +1,4 @@
-import type { Micros } from '../../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import { CommittedEntries, type LogEnd, whyMissing } from './committed-entries.ts'
 
 // What the replicas of a log report about it, and the properties of Raft and Paxos that follow from those reports alone.

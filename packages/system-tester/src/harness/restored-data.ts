@@ -1,5 +1,5 @@
-import { timeText } from '../../base/quantity.ts'
-import type { Micros } from '../../model/index.ts'
+import { timeText } from '@quorate/primitives/quantity'
+import type { Micros } from '@quorate/protocol-api'
 import type { LoadedData } from '../protocol/lockstep.ts'
 import type { TestTrace } from './test-trace.ts'
 import type { Timeline } from './timeline.ts'

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import { maxOf, minOf } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { maxOf, minOf } from '@quorate/protocol-api'
 import { isClient, type Message } from './message.ts'
 
 /**

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import { type Micros, minOf, type NodeId } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { type Micros, minOf, type NodeId } from '@quorate/protocol-api'
 import { type HostDeployment, servicesOf } from '../protocol/workload.ts'
 import { hostsOf, nodeRolesOf, numberOf, type TestSettings, workloadNamed } from './settings.ts'
 import { aimsAtHolder, isOnNetwork, parseTestFault, type TestFault } from './test-fault.ts'

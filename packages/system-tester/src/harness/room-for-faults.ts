@@ -1,5 +1,5 @@
-import { timeSpan } from '../../base/quantity.ts'
-import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
+import { timeSpan } from '@quorate/primitives/quantity'
+import { type Micros, maxOf, microsPerSecond } from '@quorate/protocol-api'
 import { maxRequests, nodeRolesOf } from './settings.ts'
 import { drawPlan, type SystemTestPlan } from './system-test-plan.ts'
 import { parseTestFault, type TestFault } from './test-fault.ts'

@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { Invocation } from '../protocol/workload.ts'
 import { type FinalParts, repeatFinalRequests } from './final-rounds.ts'
 import { hasPassMarks, workloadNamed } from './settings.ts'

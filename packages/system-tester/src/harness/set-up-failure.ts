@@ -1,5 +1,5 @@
-import { secondsText } from '../../base/quantity.ts'
-import { microsPerSecond } from '../../model/index.ts'
+import { secondsText } from '@quorate/primitives/quantity'
+import { microsPerSecond } from '@quorate/protocol-api'
 import { errorCodes, RequestFailed } from '../maelstrom/errors.ts'
 import { excerptOf } from './message.ts'
 import type { NodeUnderTest } from './node-under-test.ts'

@@ -1,6 +1,6 @@
-import { type Micros, microsPerSecond } from '../../model/index.ts'
-import type { NodeRoles } from '../../model/roles.ts'
-import { Registry } from '../../user-protocols/registry.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
+import { Registry } from '@quorate/protocols/user-protocols/registry'
 import { workloads } from '../maelstrom/workloads/workloads.ts'
 import type { SystemHosts, Workload, WorkloadSettings } from '../protocol/workload.ts'
 

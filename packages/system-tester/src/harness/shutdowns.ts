@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import { endedWithoutListener } from '../protocol/lockstep.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import { hostsInRoleOf } from './role-faults.ts'

@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { Connections } from './connections/connections.ts'
 import type { TestTrace } from './test-trace.ts'
 import type { Timeline } from './timeline.ts'

@@ -1,4 +1,4 @@
-import { microsPerSecond } from '../../model/index.ts'
+import { microsPerSecond } from '@quorate/protocol-api'
 import type { JsonObject } from '../protocol/json.ts'
 import { maxStartMicros, type StartReply } from '../protocol/lockstep.ts'
 import { servicesOf, type Workload } from '../protocol/workload.ts'

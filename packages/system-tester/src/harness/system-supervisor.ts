@@ -1,5 +1,5 @@
-import { pluralize, secondsText } from '../../base/quantity.ts'
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { pluralize, secondsText } from '@quorate/primitives/quantity'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { HostError } from '../protocol/incidents.ts'
 import { endOfProcess, type FailureCause } from '../protocol/lockstep.ts'
 import type { IncidentLog } from './incident-log.ts'

@@ -1,5 +1,5 @@
-import { Random } from '../../base/random.ts'
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { Invocation } from '../protocol/workload.ts'
 import { type Delays, drawDelays } from './delays.ts'
 import { drawRandomFaults, plannedFaults } from './planned-faults.ts'

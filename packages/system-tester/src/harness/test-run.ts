@@ -1,5 +1,5 @@
-import { Random } from '../../base/random.ts'
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { NodeDisk } from '../disk/node-disk.ts'
 import { newServices } from '../maelstrom/services/services.ts'
 import { type HolderReport, holderReportStart } from '../protocol/holder-reports.ts'

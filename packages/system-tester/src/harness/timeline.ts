@@ -1,6 +1,9 @@
-import type { Micros } from '../../model/index.ts'
-import { EventHeap } from '../../simulator/event-queue/event-heap.ts'
-import { notInHeap, ScheduledEvent } from '../../simulator/event-queue/scheduled-event.ts'
+import type { Micros } from '@quorate/protocol-api'
+import { EventHeap } from '@quorate/simulator/simulation/event-queue/event-heap'
+import {
+  notInHeap,
+  ScheduledEvent,
+} from '@quorate/simulator/simulation/event-queue/scheduled-event'
 
 export type Timer = ScheduledEvent
 

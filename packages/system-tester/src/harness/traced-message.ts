@@ -1,4 +1,4 @@
-import type { Micros } from '../../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import { type JsonObject, jsonText } from '../protocol/json.ts'
 import type { SegmentWords } from './connections/segment-words.ts'
 import { excerptOf, isClient, type Message, typeOf } from './message.ts'

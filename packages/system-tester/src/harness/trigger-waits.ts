@@ -1,6 +1,6 @@
-import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
-import { notInHeap } from '../../simulator/event-queue/scheduled-event.ts'
-import type { TriggerChain } from '../../simulator/triggers/chain-spec.ts'
+import { type Micros, maxOf, microsPerSecond } from '@quorate/protocol-api'
+import { notInHeap } from '@quorate/simulator/simulation/event-queue/scheduled-event'
+import type { TriggerChain } from '@quorate/simulator/simulation/triggers/chain-spec'
 import { firstStart, isPointTrigger, stepTriggers } from './test-fault.ts'
 import type { Timeline, Timer } from './timeline.ts'
 

@@ -1,6 +1,6 @@
-import { Random } from '../../base/random.ts'
-import type { Micros } from '../../model/index.ts'
-import { Clock } from '../../simulator/node/clock.ts'
+import { Random } from '@quorate/primitives/random'
+import type { Micros } from '@quorate/protocol-api'
+import { Clock } from '@quorate/simulator/simulation/node/clock'
 import { NodeDisk } from '../disk/node-disk.ts'
 import type { ReportedOperation } from '../protocol/files.ts'
 import {

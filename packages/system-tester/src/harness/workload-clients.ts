@@ -1,4 +1,4 @@
-import { type Micros, maxOf, microsPerSecond } from '../../model/index.ts'
+import { type Micros, maxOf, microsPerSecond } from '@quorate/protocol-api'
 import { operationsOf } from '../history/operations.ts'
 import { RecordedHistory } from '../history/recorded-history.ts'
 import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'

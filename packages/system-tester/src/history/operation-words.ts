@@ -1,7 +1,7 @@
-import { shortened } from '../../base/shortened-text.ts'
-import { plainValueWords } from '../../checkers/specification/request-text.ts'
-import { truncated } from '../../diagram/value-words.ts'
-import type { WordedOperation } from '../../explanation/explained-operations.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
+import { plainValueWords } from '@quorate/properties/specification/request-text'
+import { truncated } from '@quorate/reports/diagram/value-words'
+import type { WordedOperation } from '@quorate/reports/explanation/explained-operations'
 import { isObject, type Json, jsonText } from '../protocol/json.ts'
 import type { Operation } from './operations.ts'
 

@@ -1,4 +1,9 @@
-import { type Examined, type Finding, findingOf, judge } from '../../model/verdict.ts'
+import {
+  type Examined,
+  type Finding,
+  findingOf,
+  judge,
+} from '@quorate/protocol-api/contract/verdict'
 import type { PropertyResult } from '../protocol/workload.ts'
 import { isOk, type Operation } from './operations.ts'
 

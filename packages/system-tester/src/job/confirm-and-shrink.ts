@@ -1,4 +1,6 @@
-import { pluralize, wallTime } from '@quorate/core/experiments'
+import { pluralize, wallTime } from '@quorate/primitives/quantity'
+import type { Job } from '@quorate/runner/job'
+import { optionalPart } from '@quorate/runner/process/watchdog/watchdog'
 import {
   type CheckedRun,
   EscapedAdapter,
@@ -6,9 +8,7 @@ import {
   type SystemTestPlan,
   shrinkTest,
   type TestRun,
-} from '@quorate/core/user-systems/index'
-import type { Job } from '../job.ts'
-import { optionalPart } from '../process/watchdog/watchdog.ts'
+} from '../index.ts'
 import type { ProgramRunner } from './program-runner.ts'
 
 interface Limits {

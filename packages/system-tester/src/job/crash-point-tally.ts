@@ -1,6 +1,6 @@
-import { pluralize } from '@quorate/core/experiments'
-import { hostsToCrash } from '@quorate/core/user-systems/harness/role-faults'
-import type { TestRun } from '@quorate/core/user-systems/index'
+import { pluralize } from '@quorate/primitives/quantity'
+import { hostsToCrash } from '../harness/role-faults.ts'
+import type { TestRun } from '../index.ts'
 
 /** One distinct thing that a role sends or writes, and how often a fault struck just before or just after it. */
 export interface StruckPoint {

@@ -1,4 +1,4 @@
-import { examined } from '@quorate/core/model/verdict'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { expect, test } from 'vitest'
 import { examinedTotals } from './examined-totals.ts'
 

@@ -1,5 +1,5 @@
-import { formatInteger } from '@quorate/core/base/quantity'
-import type { Examined } from '@quorate/core/model/verdict'
+import { formatInteger } from '@quorate/primitives/quantity'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
 
 /** By property: what was examined in the runs in which it held. */
 export type ExaminedByProperty = { readonly [property: string]: Examined }

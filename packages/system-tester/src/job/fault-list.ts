@@ -1,6 +1,6 @@
-import { allFaults, randomFaultKinds } from '@quorate/core/simulator/faults/fault-names'
-import { type FaultKind, faultKinds } from '@quorate/core/user-systems/index'
-import { commaSeparated, type OptionType, splitAtCommas } from '../input/option-types.ts'
+import { commaSeparated, type OptionType, splitAtCommas } from '@quorate/runner/input/option-types'
+import { allFaults, randomFaultKinds } from '@quorate/simulator/simulation/faults/fault-names'
+import { type FaultKind, faultKinds } from '../index.ts'
 
 /**
  * The harness's kinds for these names of random faults; undefined for `all`.

@@ -1,8 +1,8 @@
-import { maxOf } from '@quorate/core/model'
-import { deploymentOf, endsProcess } from '@quorate/core/user-systems/harness/role-faults'
-import { numberOf } from '@quorate/core/user-systems/harness/settings'
-import { faultNodes, isOutage, type TestFault } from '@quorate/core/user-systems/harness/test-fault'
-import type { TestRun } from '@quorate/core/user-systems/index'
+import { maxOf } from '@quorate/protocol-api'
+import { deploymentOf, endsProcess } from '../harness/role-faults.ts'
+import { numberOf } from '../harness/settings.ts'
+import { faultNodes, isOutage, type TestFault } from '../harness/test-fault.ts'
+import type { TestRun } from '../index.ts'
 
 /** The kinds of fault that a report tells apart, with their words. Most have the same name in `--faults`. */
 export const struckFaultWords = {

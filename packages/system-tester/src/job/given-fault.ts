@@ -1,18 +1,9 @@
-import { listText } from '@quorate/core/captions/caption-text'
-import { type NodeRoles, nodeName } from '@quorate/core/model/roles'
-import {
-  deploymentOf,
-  hostsInRoleOf,
-  isLastingCrash,
-  roleAllows,
-} from '@quorate/core/user-systems/harness/role-faults'
-import { nodeRolesOf, numberOf } from '@quorate/core/user-systems/harness/settings'
-import {
-  firstStart,
-  type TestFault,
-  waitsForFirstStart,
-} from '@quorate/core/user-systems/harness/test-fault'
-import { parseTestFault, type TestSettings } from '@quorate/core/user-systems/index'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import { listText } from '@quorate/protocol-api/text/caption-text'
+import { deploymentOf, hostsInRoleOf, isLastingCrash, roleAllows } from '../harness/role-faults.ts'
+import { nodeRolesOf, numberOf } from '../harness/settings.ts'
+import { firstStart, type TestFault, waitsForFirstStart } from '../harness/test-fault.ts'
+import { parseTestFault, type TestSettings } from '../index.ts'
 
 /**
  * Parses a fault that the user has written. The simulator's parser sees `kill:n1` as `crash:1`, and its errors say so.

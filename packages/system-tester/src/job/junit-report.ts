@@ -1,5 +1,5 @@
-import { element, escaped } from '@quorate/core/diagram/markup'
-import { explanationReport } from '../output/explanation-report.ts'
+import { element, escaped } from '@quorate/reports/diagram/markup'
+import { explanationReport } from '@quorate/reports/output/explanation-report'
 import type { Finding } from './test-finding.ts'
 
 /** A JUnit report with one test case per seed, and one for each assertion that must sometimes hold. */

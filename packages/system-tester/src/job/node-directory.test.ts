@@ -1,8 +1,8 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { SimulatedDisk } from '@quorate/core/user-systems/disk/simulated-disk'
 import { expect, onTestFinished, test } from 'vitest'
+import { SimulatedDisk } from '../disk/simulated-disk.ts'
 import { NodeDirectory } from './node-directory.ts'
 
 test('hard links still name one file after the files are restored from the simulated disk', () => {

@@ -14,8 +14,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { isAbsolute, join, relative, resolve, sep, toNamespacedPath } from 'node:path'
-import { maxOf } from '@quorate/core/model'
-import type { FileTree, NodeFiles } from '@quorate/core/user-systems/protocol/files'
+import { maxOf } from '@quorate/protocol-api'
+import type { FileTree, NodeFiles } from '../protocol/files.ts'
 
 /** The working directory of one node. */
 export class NodeDirectory implements NodeFiles {

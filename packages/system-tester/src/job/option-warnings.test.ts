@@ -1,5 +1,5 @@
-import { drawPlan } from '@quorate/core/user-systems/index'
 import { expect, test } from 'vitest'
+import { drawPlan } from '../index.ts'
 import { optionWarnings } from './option-warnings.ts'
 import type { TestOptions } from './test-options.ts'
 import { settingsOf } from './test-settings.ts'

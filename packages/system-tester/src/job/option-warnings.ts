@@ -1,8 +1,8 @@
-import { timeSpan } from '@quorate/core/base/quantity'
-import { deploymentOf, endsProcess } from '@quorate/core/user-systems/harness/role-faults'
-import { nodeRolesOf } from '@quorate/core/user-systems/harness/settings'
-import { earliestMicros } from '@quorate/core/user-systems/harness/test-fault'
-import type { SystemTestPlan, TestSettings } from '@quorate/core/user-systems/index'
+import { timeSpan } from '@quorate/primitives/quantity'
+import { deploymentOf, endsProcess } from '../harness/role-faults.ts'
+import { nodeRolesOf } from '../harness/settings.ts'
+import { earliestMicros } from '../harness/test-fault.ts'
+import type { SystemTestPlan, TestSettings } from '../index.ts'
 import { parseGivenFault } from './given-fault.ts'
 import type { TestOptions } from './test-options.ts'
 

@@ -1,6 +1,6 @@
-import type { Job } from '../job.ts'
-import { ThreadPool } from '../process/thread-pool.ts'
-import { workerFile } from '../process/worker-file.ts'
+import type { Job } from '@quorate/runner/job'
+import { ThreadPool } from '@quorate/runner/process/thread-pool'
+import { workerFile } from '@quorate/runner/process/worker-file'
 import type { SeedOutcome } from './seed-runs.ts'
 import type { TestOptions } from './test-options.ts'
 

@@ -1,9 +1,12 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { checkShape, type JsonShape } from '@quorate/core/base/json-shape'
-import { delayKinds, parseDelayName } from '@quorate/core/user-systems/harness/delays'
-import { nodeRolesOf } from '@quorate/core/user-systems/harness/settings'
-import { isAimed, needsHolders, waitsForPoint } from '@quorate/core/user-systems/harness/test-fault'
+import { checkShape, type JsonShape } from '@quorate/primitives/json-shape'
+import { oneOf, onOrOff, repeatedText, text, wholeNumber } from '@quorate/runner/input/option-types'
+import { readText } from '@quorate/runner/input/text-file'
+import { UsageError } from '@quorate/runner/usage-error'
+import { delayKinds, parseDelayName } from '../harness/delays.ts'
+import { nodeRolesOf } from '../harness/settings.ts'
+import { isAimed, needsHolders, waitsForPoint } from '../harness/test-fault.ts'
 import {
   drawPlan,
   jsonText,
@@ -11,10 +14,7 @@ import {
   type SystemTestPlan,
   type TestSettings,
   workloadNamed,
-} from '@quorate/core/user-systems/index'
-import { oneOf, onOrOff, repeatedText, text, wholeNumber } from '../input/option-types.ts'
-import { readText } from '../input/text-file.ts'
-import { UsageError } from '../usage-error.ts'
+} from '../index.ts'
 import {
   checkFaultsOfRoles,
   checkFaultsOfSystem,

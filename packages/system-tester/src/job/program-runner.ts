@@ -1,33 +1,33 @@
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
+import { similarFile } from '@quorate/runner/similar-file'
+import { UsageError } from '@quorate/runner/usage-error'
+import { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
+import type { NativeCommand } from '../adapters/launch/launch.ts'
+import { asNodeCommand } from '../adapters/launch/node-options.ts'
+import {
+  lockstepProgramOf,
+  type PreparedProgram,
+  systemProgramOf,
+} from '../adapters/lockstep-program.ts'
+import { nativeCommandOf } from '../adapters/native-command.ts'
+import type { CoverageFact } from '../function-coverage/coverage-facts.ts'
+import { CoverageLog } from '../function-coverage/coverage-log.ts'
 import {
   EscapedAdapter,
   type RunListeners,
   runInVirtualTime,
   type SystemTestPlan,
   type TestRun,
-} from '@quorate/core/user-systems/index'
-import { similarFile } from '../similar-file.ts'
-import { UsageError } from '../usage-error.ts'
-import { ProgramBuilds } from '../user-files/program-builds.ts'
-import type { CoverageFact } from './function-coverage/coverage-facts.ts'
-import { CoverageLog } from './function-coverage/coverage-log.ts'
+} from '../index.ts'
+import { confirmedSetupError } from '../setup-errors/confirmation.ts'
+import { hasBegun } from '../setup-errors/evidence.ts'
+import { exitsWithoutInput } from '../setup-errors/exits-without-input.ts'
+import { forgetCreatedFiles } from '../setup-errors/missing-resources.ts'
+import type { LoadedSystem } from '../system-files/system-file.ts'
 import { emptyDirectory, removal } from './node-directory.ts'
 import { runInRealTime } from './real-time.ts'
-import { confirmedSetupError } from './setup-errors/confirmation.ts'
-import { hasBegun } from './setup-errors/evidence.ts'
-import { exitsWithoutInput } from './setup-errors/exits-without-input.ts'
-import { forgetCreatedFiles } from './setup-errors/missing-resources.ts'
-import type { LoadedSystem } from './systems/system-file.ts'
-import type { NativeCommand } from './virtual/launch/launch.ts'
-import { asNodeCommand } from './virtual/launch/node-options.ts'
-import {
-  lockstepProgramOf,
-  type PreparedProgram,
-  systemProgramOf,
-} from './virtual/lockstep-program.ts'
-import { nativeCommandOf } from './virtual/native-command.ts'
 
 export interface RunnerOptions {
   /** The program that is one node, or a system. */

@@ -1,19 +1,19 @@
 import type { ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
-import { plainReason } from '@quorate/core/base/error-text'
+import { plainReason } from '@quorate/primitives/error-text'
+import { deferred } from '@quorate/runner/process/deferred'
+import { UsageError } from '@quorate/runner/usage-error'
+import type { NativeCommand } from '../adapters/launch/launch.ts'
 import {
   type NodeProcess,
   type NodeUnderTest,
   type RunListeners,
   type SystemTestPlan,
   TestRun,
-} from '@quorate/core/user-systems/index'
-import { endOfProcess } from '@quorate/core/user-systems/protocol/lockstep'
-import { deferred } from '../process/deferred.ts'
-import { UsageError } from '../usage-error.ts'
+} from '../index.ts'
+import { endOfProcess } from '../protocol/lockstep.ts'
 import { emptyDirectory, NodeDirectory } from './node-directory.ts'
 import { ProcessGroups } from './process-groups.ts'
-import type { NativeCommand } from './virtual/launch/launch.ts'
 
 export interface RealTimeOptions extends RunListeners {
   /** The parent of the nodes' working directories. */

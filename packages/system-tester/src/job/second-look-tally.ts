@@ -1,7 +1,6 @@
-import { secondsText } from '@quorate/core/base/quantity'
-import { pluralize } from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
-import type { FinalRounds } from '@quorate/core/user-systems/harness/final-rounds'
+import { pluralize, secondsText } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
+import type { FinalRounds } from '../harness/final-rounds.ts'
 
 /** How long the runs of a system have waited before they repeated the final requests. */
 export function secondLookText(runs: readonly FinalRounds[]): string {

@@ -1,12 +1,12 @@
-import { firstViolation, type TestReport, type TestRun } from '@quorate/core/user-systems/index'
-import { hungRequestOf } from '@quorate/core/user-systems/results/hung-requests'
-import { worstVerdict } from '@quorate/core/user-systems/results/report'
+import type { CoverageFact } from '../function-coverage/coverage-facts.ts'
+import { coverageLogOf } from '../function-coverage/coverage-log.ts'
+import { firstViolation, type TestReport, type TestRun } from '../index.ts'
+import { hungRequestOf } from '../results/hung-requests.ts'
+import { worstVerdict } from '../results/report.ts'
 import { crashPointsOfRun, type StruckPoint } from './crash-point-tally.ts'
 import type { ExaminedByProperty } from './examined-totals.ts'
 import { exitsOfRun, type RoleExits } from './exit-tally.ts'
 import { faultsOfRun, type RoleFaults } from './fault-tally.ts'
-import type { CoverageFact } from './function-coverage/coverage-facts.ts'
-import { coverageLogOf } from './function-coverage/coverage-log.ts'
 
 /** What is kept of each seed. A search has too many for their whole reports. */
 export interface SeedResult extends Pick<TestReport, 'seed' | 'verdict' | 'sometimes'> {

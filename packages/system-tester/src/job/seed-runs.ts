@@ -1,4 +1,4 @@
-import type { CheckedRun, SystemTestPlan, TestRun } from '@quorate/core/user-systems/index'
+import type { CheckedRun, SystemTestPlan, TestRun } from '../index.ts'
 import type { SeedResult } from './seed-result.ts'
 
 export interface FinishedRun extends CheckedRun {

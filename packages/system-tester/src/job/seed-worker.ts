@@ -1,13 +1,13 @@
 // A thread of a search. It has a runner of its own, and runs the seeds that it is sent.
 
 import { workerData } from 'node:worker_threads'
-import { EscapedAdapter, type SystemTestPlan, testReportOf } from '@quorate/core/user-systems/index'
-import { answerTasks } from '../process/thread-pool.ts'
-import { UsageError } from '../usage-error.ts'
+import { answerTasks } from '@quorate/runner/process/thread-pool'
+import { UsageError } from '@quorate/runner/usage-error'
+import { EscapedAdapter, type SystemTestPlan, testReportOf } from '../index.ts'
+import { loadSystem } from '../system-files/system-file.ts'
 import { ProgramRunner } from './program-runner.ts'
 import { seedResultOf } from './seed-result.ts'
 import { type FinishedRun, finishSeed, type SeedOutcome } from './seed-runs.ts'
-import { loadSystem } from './systems/system-file.ts'
 import type { TestOptions } from './test-options.ts'
 import { furtherPlansOf, plansOf } from './test-plans.ts'
 

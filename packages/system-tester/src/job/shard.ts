@@ -1,6 +1,6 @@
-import { Random } from '@quorate/core/base/random'
-import { pluralize } from '@quorate/core/experiments'
-import { UsageError } from '../usage-error.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import { Random } from '@quorate/primitives/random'
+import { UsageError } from '@quorate/runner/usage-error'
 
 /** One of the parts into which the seeds of a test are divided. */
 export interface Shard {

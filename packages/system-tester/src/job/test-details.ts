@@ -1,7 +1,7 @@
-import { formatInteger } from '@quorate/core/base/quantity'
-import { statusOf } from '@quorate/core/model/verdict'
-import { propertyFinding } from '@quorate/core/user-systems/history/properties'
-import type { DetailRow, DetailSection } from '../output/details.ts'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { statusOf } from '@quorate/protocol-api/contract/verdict'
+import type { DetailRow, DetailSection } from '@quorate/reports/output/details'
+import { propertyFinding } from '../history/properties.ts'
 import { kindsIn, type RoleFaults, struckFaultWords } from './fault-tally.ts'
 import {
   type Finding,

@@ -1,6 +1,7 @@
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import { type PropertyStatus, statusOf } from '@quorate/core/model/verdict'
-import { propertyFinding } from '@quorate/core/user-systems/history/properties'
+import { type PropertyStatus, statusOf } from '@quorate/protocol-api/contract/verdict'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import type { FunctionCoverage } from '../function-coverage/coverage-facts.ts'
+import { propertyFinding } from '../history/properties.ts'
 import {
   firstViolation,
   type Json,
@@ -8,13 +9,12 @@ import {
   type PlannedRequest,
   type TestReport,
   type TestSettings,
-} from '@quorate/core/user-systems/index'
-import type { NeededModels } from '@quorate/core/user-systems/results/shrink'
+} from '../index.ts'
+import type { NeededModels } from '../results/shrink.ts'
 import type { StruckPoint } from './crash-point-tally.ts'
 import type { ExaminedByProperty } from './examined-totals.ts'
 import type { RoleExits } from './exit-tally.ts'
 import type { RoleFaults } from './fault-tally.ts'
-import type { FunctionCoverage } from './function-coverage/coverage-facts.ts'
 import {
   coverageOf,
   crashPointsOf,

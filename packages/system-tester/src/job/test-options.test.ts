@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { drawPlan, type SystemTestPlan } from '@quorate/core/user-systems/index'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { flagWords } from '@quorate/runner/input/option-table'
 import { describe, expect, test } from 'vitest'
-import { flagWords } from '../input/option-table.ts'
-import { temporaryFolder } from '../testing/temporary-folder.ts'
+import { drawPlan, type SystemTestPlan } from '../index.ts'
 import { planText, readPlan } from './plan-file.ts'
 import {
   optionsReplacedByPlan,

@@ -1,19 +1,10 @@
-import { seedRangeIn } from '@quorate/core/settings/seed-range'
-import { randomFaultsOf } from '@quorate/core/simulator/faults/fault-names'
-import { defaultFaultsOfSystem, fileSystems } from '@quorate/core/user-systems/harness/settings'
-import {
-  type FaultKind,
-  latencyDistributions,
-  type TestSettings,
-  workloads,
-} from '@quorate/core/user-systems/index'
 import {
   type OptionEntry,
   type TableOf,
   tableDefaults,
   tableShapes,
   withoutAliases,
-} from '../input/option-table.ts'
+} from '@quorate/runner/input/option-table'
 import {
   commaSeparated,
   decimal,
@@ -25,11 +16,15 @@ import {
   repeatedText,
   text,
   wholeNumber,
-} from '../input/option-types.ts'
-import { validOptions } from '../input/options.ts'
-import { timeBudget } from '../input/time-budget.ts'
-import { numberOf, secondsAsTime, timeMicros, timeWithin } from '../input/time-options.ts'
-import { UsageError, withUsageErrors } from '../usage-error.ts'
+} from '@quorate/runner/input/option-types'
+import { validOptions } from '@quorate/runner/input/options'
+import { timeBudget } from '@quorate/runner/input/time-budget'
+import { numberOf, secondsAsTime, timeMicros, timeWithin } from '@quorate/runner/input/time-options'
+import { seedRangeIn } from '@quorate/runner/settings/seed-range'
+import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { randomFaultsOf } from '@quorate/simulator/simulation/faults/fault-names'
+import { defaultFaultsOfSystem, fileSystems } from '../harness/settings.ts'
+import { type FaultKind, latencyDistributions, type TestSettings, workloads } from '../index.ts'
 import { faultKindList, faultKindsNamed, faultList } from './fault-list.ts'
 
 /** The flags of `quorate test`, in camel case. Latencies are in milliseconds. */

@@ -1,20 +1,15 @@
-import { element, escaped } from '@quorate/core/diagram/markup'
-import type { TransactionReport } from '@quorate/core/transactions'
-import {
-  type CheckedRun,
-  diagramOfTest,
-  type HistoryEvent,
-  parseTestFault,
-} from '@quorate/core/user-systems/index'
-import { HostNames } from '@quorate/core/user-systems/results/host-names'
-import { lastLines } from '@quorate/core/user-systems/results/log-excerpt'
-import { diagramSection } from '../pictures/diagram-page.ts'
-import { explanationPage } from '../pictures/explanation-page.ts'
-import { type LineChart, lineChart } from '../pictures/line-chart.ts'
-import { figure, figures, type Section, table } from '../pictures/page.ts'
-import { detailSections, summaryPage } from '../pictures/summary-page.ts'
-import { transactionsSections } from '../transactions/transactions-page.ts'
-import { functionText } from './function-coverage/coverage-text.ts'
+import type { TransactionReport } from '@quorate/histories/isolation'
+import { transactionsSections } from '@quorate/histories/transactions/transactions-page'
+import { element, escaped } from '@quorate/reports/diagram/markup'
+import { diagramSection } from '@quorate/reports/pages/diagram-page'
+import { explanationPage } from '@quorate/reports/pages/explanation-page'
+import { type LineChart, lineChart } from '@quorate/reports/pages/line-chart'
+import { figure, figures, type Section, table } from '@quorate/reports/pages/page'
+import { detailSections, summaryPage } from '@quorate/reports/pages/summary-page'
+import { functionText } from '../function-coverage/coverage-text.ts'
+import { type CheckedRun, diagramOfTest, type HistoryEvent, parseTestFault } from '../index.ts'
+import { HostNames } from '../results/host-names.ts'
+import { lastLines } from '../results/log-excerpt.ts'
 import { testDetails } from './test-details.ts'
 import { coverageOf, type Finding, sizeText } from './test-finding.ts'
 import { testSummary } from './test-summary.ts'

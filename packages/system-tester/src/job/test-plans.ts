@@ -1,15 +1,12 @@
-import { allFaults } from '@quorate/core/simulator/faults/fault-names'
-import { deploymentOf } from '@quorate/core/user-systems/harness/role-faults'
-import { withRoomForGivenFaults } from '@quorate/core/user-systems/harness/room-for-faults'
-import { planOfUnservedRun } from '@quorate/core/user-systems/harness/search/faultless-runs'
-import { roundOf } from '@quorate/core/user-systems/harness/search/run-kinds'
-import {
-  drawFurtherPlans,
-  drawSearchPlan,
-  runKindsLeftOut,
-} from '@quorate/core/user-systems/harness/search/search-plan'
-import { withSecondLook } from '@quorate/core/user-systems/harness/second-look'
-import { defaultFaultsOfSystem, hostsOf } from '@quorate/core/user-systems/harness/settings'
+import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { allFaults } from '@quorate/simulator/simulation/faults/fault-names'
+import { deploymentOf } from '../harness/role-faults.ts'
+import { withRoomForGivenFaults } from '../harness/room-for-faults.ts'
+import { planOfUnservedRun } from '../harness/search/faultless-runs.ts'
+import { roundOf } from '../harness/search/run-kinds.ts'
+import { drawFurtherPlans, drawSearchPlan, runKindsLeftOut } from '../harness/search/search-plan.ts'
+import { withSecondLook } from '../harness/second-look.ts'
+import { defaultFaultsOfSystem, hostsOf } from '../harness/settings.ts'
 import {
   drawPlan,
   faultKinds,
@@ -17,11 +14,10 @@ import {
   type TestRun,
   type TestSettings,
   workloadNamed,
-} from '@quorate/core/user-systems/index'
-import { UsageError, withUsageErrors } from '../usage-error.ts'
+} from '../index.ts'
+import type { LoadedSystem } from '../system-files/system-file.ts'
 import { checkGivenFaults, readPlan } from './plan-file.ts'
 import { seedOffset, shardIn } from './shard.ts'
-import type { LoadedSystem } from './systems/system-file.ts'
 import { isSearch, primaryOptions, type TestOptions, withDefaults } from './test-options.ts'
 import { settingsBesidePlan, settingsOf } from './test-settings.ts'
 import { loadWorkload } from './user-workload.ts'

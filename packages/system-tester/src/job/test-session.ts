@@ -1,8 +1,9 @@
-import { secondsText } from '@quorate/core/base/quantity'
-import { pluralize, wallTime } from '@quorate/core/experiments'
-import { addAll } from '@quorate/core/model'
-import { examined } from '@quorate/core/model/verdict'
-import { propertyResult } from '@quorate/core/user-systems/history/properties'
+import { pluralize, secondsText, wallTime } from '@quorate/primitives/quantity'
+import { addAll } from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
+import type { Job } from '@quorate/runner/job'
+import { optionalPart } from '@quorate/runner/process/watchdog/watchdog'
+import { propertyResult } from '../history/properties.ts'
 import {
   type CheckedRun,
   firstViolation,
@@ -12,10 +13,8 @@ import {
   type TestProperty,
   type TestRun,
   testReportOf,
-} from '@quorate/core/user-systems/index'
-import { reportOfStoredPlan, worstVerdict } from '@quorate/core/user-systems/results/report'
-import type { Job } from '../job.ts'
-import { optionalPart } from '../process/watchdog/watchdog.ts'
+} from '../index.ts'
+import { reportOfStoredPlan, worstVerdict } from '../results/report.ts'
 import { confirmAndShrink } from './confirm-and-shrink.ts'
 import { runSeedsInThreads } from './parallel-seeds.ts'
 import type { ProgramRunner } from './program-runner.ts'

@@ -1,8 +1,8 @@
-import type { JsonShape } from '@quorate/core/base/json-shape'
-import { type TestSettings, workloadNamed } from '@quorate/core/user-systems/index'
-import { flagName, type ValueOf } from '../input/option-table.ts'
-import { text, wholeNumber } from '../input/option-types.ts'
-import { UsageError } from '../usage-error.ts'
+import type { JsonShape } from '@quorate/primitives/json-shape'
+import { flagName, type ValueOf } from '@quorate/runner/input/option-table'
+import { text, wholeNumber } from '@quorate/runner/input/option-types'
+import { UsageError } from '@quorate/runner/usage-error'
+import { type TestSettings, workloadNamed } from '../index.ts'
 import { type TestEntry, type TestOptions, testOptions, withDefaults } from './test-options.ts'
 
 const maxClients = 100_000

@@ -1,9 +1,9 @@
 import { lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { renameWithRetrySync } from '@quorate/cluster/runtime/rename'
-import { plainReason } from '@quorate/core/base/error-text'
-import { type HistoryEvent, jsonText, type TestRun } from '@quorate/core/user-systems/index'
-import { UsageError } from '../usage-error.ts'
+import { renameWithRetrySync } from '@quorate/platform/rename'
+import { plainReason } from '@quorate/primitives/error-text'
+import { UsageError } from '@quorate/runner/usage-error'
+import { type HistoryEvent, jsonText, type TestRun } from '../index.ts'
 import type { Shard } from './shard.ts'
 
 /** The folder of one test, `STORE/WORKLOAD/TIME`, as in Maelstrom. It appears whole or not at all. */

@@ -1,8 +1,6 @@
-import { timeSpan } from '@quorate/core/base/quantity'
-import { capitalize, listText } from '@quorate/core/captions/caption-text'
-import { pluralize, wallTime } from '@quorate/core/experiments'
-import { statusOf } from '@quorate/core/model/verdict'
-import { propertyFinding } from '@quorate/core/user-systems/history/properties'
+import { pluralize, timeSpan, wallTime } from '@quorate/primitives/quantity'
+import { statusOf } from '@quorate/protocol-api/contract/verdict'
+import { capitalize, listText } from '@quorate/protocol-api/text/caption-text'
 import {
   type Summary,
   type SummaryGroup,
@@ -11,9 +9,10 @@ import {
   shortList,
   shortPhrases,
   shortText,
-} from '../output/summary.ts'
+} from '@quorate/reports/output/summary'
+import { coverageDoubt, coverageRows } from '../function-coverage/coverage-text.ts'
+import { propertyFinding } from '../history/properties.ts'
 import { kindsIn, type RoleFaults, type StruckKind, struckFaultWords } from './fault-tally.ts'
-import { coverageDoubt, coverageRows } from './function-coverage/coverage-text.ts'
 import {
   coverageOf,
   type Finding,

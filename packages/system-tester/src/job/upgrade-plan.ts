@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, jsonText } from '@quorate/core/user-systems/index'
+import { isObject, type Json, type JsonObject, jsonText } from '../index.ts'
 
 export const planSchema = 'quorate.test-plan/2'
 

@@ -1,30 +1,20 @@
 import { basename, extname } from 'node:path'
-import { checkDeclared, type JsonShape } from '@quorate/core/base/json-shape'
-import { type Random, thrownText } from '@quorate/core/model'
-import { examined } from '@quorate/core/model/verdict'
-import { registerWorkload } from '@quorate/core/user-systems/harness/settings'
-import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
-import { propertyResult } from '@quorate/core/user-systems/history/properties'
-import {
-  isObject,
-  type Json,
-  type JsonObject,
-  jsonText,
-  parseJson,
-} from '@quorate/core/user-systems/index'
+import { checkDeclared, type JsonShape } from '@quorate/primitives/json-shape'
+import { type Random, thrownText } from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
+import { oneLine, UsageError } from '@quorate/runner/usage-error'
+import { isSourceCode } from '@quorate/runner/user-files/file-kinds'
+import { exportsOf } from '@quorate/runner/user-files/user-protocol'
+import { registerWorkload } from '../harness/settings.ts'
+import { isOk, type Operation, operationsOf } from '../history/operations.ts'
+import { propertyResult } from '../history/properties.ts'
+import { isObject, type Json, type JsonObject, jsonText, parseJson } from '../index.ts'
 import type {
   WorkloadOperation,
   WorkloadRequest,
   WorkloadViolation,
-} from '@quorate/core/user-systems/protocol/user-operations'
-import type {
-  Invocation,
-  PropertyResult,
-  Workload,
-} from '@quorate/core/user-systems/protocol/workload'
-import { oneLine, UsageError } from '../usage-error.ts'
-import { isSourceCode } from '../user-files/file-kinds.ts'
-import { exportsOf } from '../user-files/user-protocol.ts'
+} from '../protocol/user-operations.ts'
+import type { Invocation, PropertyResult, Workload } from '../protocol/workload.ts'
 
 export type { WorkloadOperation, WorkloadRequest, WorkloadViolation }
 

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { Micros } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Micros } from '@quorate/protocol-api'
 import type { NodeFiles, ReportedOperation } from './files.ts'
 import type { Incident } from './incidents.ts'
 

@@ -1,7 +1,7 @@
-import type { Random } from '../../base/random.ts'
-import type { OperationEvidence } from '../../explanation/explained-operations.ts'
-import type { Micros } from '../../model/index.ts'
-import type { Examined } from '../../model/verdict.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Micros } from '@quorate/protocol-api'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
+import type { OperationEvidence } from '@quorate/reports/explanation/explained-operations'
 import type { Json, JsonObject } from './json.ts'
 
 /** What a client is asked to do, in Jepsen's terms: a function and its argument. */

@@ -1,4 +1,4 @@
-import { addAll, maxOf } from '../../model/index.ts'
+import { addAll, maxOf } from '@quorate/protocol-api'
 import { risingTokens, uniqueTokens } from '../harness/holders/token-order.ts'
 import { isClient } from '../harness/message.ts'
 import { faultNodes } from '../harness/test-fault.ts'

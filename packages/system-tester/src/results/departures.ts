@@ -1,4 +1,4 @@
-import { pluralize, secondsText, timeSpan } from '../../base/quantity.ts'
+import { pluralize, secondsText, timeSpan } from '@quorate/primitives/quantity'
 import { givenFaults } from '../harness/planned-faults.ts'
 import { maxOutageMicrosOf } from '../harness/role-faults.ts'
 import { formatTestFault, isOutage, parseTestFault } from '../harness/test-fault.ts'

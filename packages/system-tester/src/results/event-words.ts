@@ -1,7 +1,7 @@
-import { listText } from '../../captions/caption-text.ts'
-import { faultEndWords } from '../../experiments/words/run-words.ts'
-import { type NodeRoles, nodeName } from '../../model/roles.ts'
-import { faultText } from '../../simulator/faults/fault-table.ts'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import { listText } from '@quorate/protocol-api/text/caption-text'
+import { faultEndWords } from '@quorate/simulator/experiments/words/run-words'
+import { faultText } from '@quorate/simulator/simulation/faults/fault-table'
 import { faultNodes, isOwnAction, type TestFault } from '../harness/test-fault.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
 

@@ -1,6 +1,6 @@
-import { didYouMean } from '../../base/nearest-name.ts'
-import { examined } from '../../model/verdict.ts'
-import { triggersIn } from '../../simulator/triggers/timing.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import { examined } from '@quorate/protocol-api/contract/verdict'
+import { triggersIn } from '@quorate/simulator/simulation/triggers/timing'
 import { supportFor } from '../harness/facts.ts'
 import { hostsOf, isExtraFaultKind, nodeRolesOf } from '../harness/settings.ts'
 import {

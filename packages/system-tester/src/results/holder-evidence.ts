@@ -1,5 +1,5 @@
-import { positioned, type WordedOperation } from '../../explanation/explained-operations.ts'
-import type { ExplainedOperation } from '../../explanation/explanation.ts'
+import { positioned, type WordedOperation } from '@quorate/reports/explanation/explained-operations'
+import type { ExplainedOperation } from '@quorate/reports/explanation/explanation'
 import type {
   Action,
   HolderViolation,

@@ -1,5 +1,5 @@
-import type { Lane } from '../../diagram/message-diagram.ts'
-import { nodeName } from '../../model/roles.ts'
+import { nodeName } from '@quorate/protocol-api/contract/roles'
+import type { Lane } from '@quorate/reports/diagram/message-diagram'
 import { isClient } from '../harness/message.ts'
 import { numberOf } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'

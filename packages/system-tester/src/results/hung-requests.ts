@@ -1,4 +1,4 @@
-import { timeText } from '../../base/quantity.ts'
+import { timeText } from '@quorate/primitives/quantity'
 import type { TestRun } from '../harness/test-run.ts'
 import { errorCodes } from '../maelstrom/errors.ts'
 

@@ -1,4 +1,4 @@
-import { shortened } from '../../base/shortened-text.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
 import { withoutColours } from '../harness/colours.ts'
 
 const lastLogLines = 12

@@ -1,4 +1,4 @@
-import { truncated } from '../../diagram/value-words.ts'
+import { truncated } from '@quorate/reports/diagram/value-words'
 import { isObject, jsonText, parseJson } from '../protocol/json.ts'
 
 const maxLength = 100

@@ -1,6 +1,6 @@
-import { secondsText } from '../../base/quantity.ts'
-import { microsPerSecond } from '../../model/index.ts'
-import { examined } from '../../model/verdict.ts'
+import { secondsText } from '@quorate/primitives/quantity'
+import { microsPerSecond } from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import {
   type MinorityOutage,
   maxFailoverMicros,

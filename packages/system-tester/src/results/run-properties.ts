@@ -1,5 +1,5 @@
-import { secondsText } from '../../base/quantity.ts'
-import { examined } from '../../model/verdict.ts'
+import { secondsText } from '@quorate/primitives/quantity'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { probingMicrosOf } from '../harness/backoff.ts'
 import { majorityStores } from '../harness/commit-quorums.ts'
 import { oneLeaderPerTerm } from '../harness/facts.ts'

@@ -1,5 +1,5 @@
-import { secondsText } from '../../base/quantity.ts'
-import { type Micros, microsPerSecond } from '../../model/index.ts'
+import { secondsText } from '@quorate/primitives/quantity'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { TestRun } from '../harness/test-run.ts'
 import { isOk, operationsOf } from '../history/operations.ts'
 import { errorCodes } from '../maelstrom/errors.ts'

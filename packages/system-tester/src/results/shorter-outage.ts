@@ -1,4 +1,4 @@
-import type { Micros } from '../../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import { faultsOf, type SystemTestPlan } from '../harness/system-test-plan.ts'
 import { earliestMicros, formatTestFault, isOutage, type TestFault } from '../harness/test-fault.ts'
 

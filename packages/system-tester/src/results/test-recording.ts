@@ -1,9 +1,7 @@
-import { capitalize } from '../../captions/caption-text.ts'
-import { singleRowsOf } from '../../diagram/diagram-rows.ts'
-import { rowWords } from '../../diagram/row-words.ts'
-import type { Micros } from '../../model/index.ts'
-import type { NodeRoles } from '../../model/roles.ts'
-import { beforeViolation } from '../../model/verdict.ts'
+import type { Micros } from '@quorate/protocol-api'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
+import { beforeViolation } from '@quorate/protocol-api/contract/verdict'
+import { capitalize } from '@quorate/protocol-api/text/caption-text'
 import {
   emptyRecording,
   type FaultInterval,
@@ -12,7 +10,9 @@ import {
   type RecordedVerdict,
   type Recording,
   type RecordingStep,
-} from '../../recording/recording.ts'
+} from '@quorate/recording/recording'
+import { singleRowsOf } from '@quorate/reports/diagram/diagram-rows'
+import { rowWords } from '@quorate/reports/diagram/row-words'
 import { isClient } from '../harness/message.ts'
 import { faultNodes, formatTestFault, hasNoDuration } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'

@@ -2,7 +2,7 @@
  * Tells a program that cannot be loaded or started from one that fails its test. Only the second gets a verdict. The
  * decision uses what the harness has recorded, and never a program's log or the wording of an error.
  */
-import type { SystemTestPlan, TestRun } from '@quorate/core/user-systems/index'
+import type { SystemTestPlan, TestRun } from '../index.ts'
 import { hasBegun, type SetupError } from './evidence.ts'
 import { exitError } from './exit-error.ts'
 import { unservedError } from './unserved-errors.ts'

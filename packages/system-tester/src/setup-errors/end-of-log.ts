@@ -1,4 +1,4 @@
-import { lastLines } from '@quorate/core/user-systems/results/log-excerpt'
+import { lastLines } from '../results/log-excerpt.ts'
 import { locationIn, oneLine } from './error-words.ts'
 
 const maxLines = 200

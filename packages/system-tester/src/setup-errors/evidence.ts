@@ -1,5 +1,5 @@
 /** What a run shows about its setup, whether or not a process has exited. */
-import type { TestRun } from '@quorate/core/user-systems/index'
+import type { TestRun } from '../index.ts'
 
 export interface SetupError {
   readonly message: string

@@ -1,10 +1,10 @@
 /** The setup errors that end a process. */
 
-import type { NodeUnderTest } from '@quorate/core/user-systems/harness/node-under-test'
-import type { TestRun } from '@quorate/core/user-systems/index'
-import { withoutFullStop } from '@quorate/core/user-systems/results/event-words'
-import { HostNames } from '@quorate/core/user-systems/results/host-names'
-import { adviceFor } from '../../user-files/load-error.ts'
+import { adviceFor } from '@quorate/runner/user-files/load-error'
+import type { NodeUnderTest } from '../harness/node-under-test.ts'
+import type { TestRun } from '../index.ts'
+import { withoutFullStop } from '../results/event-words.ts'
+import { HostNames } from '../results/host-names.ts'
 import { endOfLog } from './end-of-log.ts'
 import { hasBegun, hasWorked, type SetupError, withoutFaults } from './evidence.ts'
 import {

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ProcessGroups } from '../process-groups.ts'
-import type { NativeCommand } from '../virtual/launch/launch.ts'
+import type { NativeCommand } from '../adapters/launch/launch.ts'
+import { ProcessGroups } from '../job/process-groups.ts'
 
 /** Starts a program in real time, sends it nothing, and tells whether it exits within this time. */
 export async function exitsWithoutInput(

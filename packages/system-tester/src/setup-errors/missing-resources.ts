@@ -1,11 +1,11 @@
 /** What the hosts of a run have looked for, although the test has no such thing. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Logged } from '@quorate/core/user-systems/harness/incident-log'
-import type { TestRun } from '@quorate/core/user-systems/index'
-import type { Incident, MissingResource } from '@quorate/core/user-systems/protocol/incidents'
-import { HostNames } from '@quorate/core/user-systems/results/host-names'
-import { adviceFor } from '../../user-files/load-error.ts'
+import { adviceFor } from '@quorate/runner/user-files/load-error'
+import type { Logged } from '../harness/incident-log.ts'
+import type { TestRun } from '../index.ts'
+import type { Incident, MissingResource } from '../protocol/incidents.ts'
+import { HostNames } from '../results/host-names.ts'
 
 /** One time that a host has looked for something. */
 export type Lookup = Logged<MissingResource>

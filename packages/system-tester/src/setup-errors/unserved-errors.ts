@@ -1,12 +1,13 @@
 /** The setup errors with which a system keeps running, but does not do its work. */
-import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
-import { type TestRun, testReportOf } from '@quorate/core/user-systems/index'
-import { errorCodes } from '@quorate/core/user-systems/maelstrom/errors'
-import { exceptionsIn } from '@quorate/core/user-systems/results/exceptions'
-import { HostNames } from '@quorate/core/user-systems/results/host-names'
-import { eachKindSucceeds } from '@quorate/core/user-systems/results/report'
-import { everyClientIsServed } from '@quorate/core/user-systems/results/run-properties'
-import { adviceFor } from '../../user-files/load-error.ts'
+
+import { adviceFor } from '@quorate/runner/user-files/load-error'
+import { isOk, type Operation, operationsOf } from '../history/operations.ts'
+import { type TestRun, testReportOf } from '../index.ts'
+import { errorCodes } from '../maelstrom/errors.ts'
+import { exceptionsIn } from '../results/exceptions.ts'
+import { HostNames } from '../results/host-names.ts'
+import { eachKindSucceeds } from '../results/report.ts'
+import { everyClientIsServed } from '../results/run-properties.ts'
 import { hasWorked, type SetupError, withoutFaults } from './evidence.ts'
 import {
   isService,

@@ -1,11 +1,11 @@
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { runJob } from '@quorate/runner/job'
 import { expect, test } from 'vitest'
-import { runJob } from '../../job.ts'
-import { temporaryFolder } from '../../testing/temporary-folder.ts'
-import { testProgram as testCommand, test as testProgram } from '../test.ts'
-import { totalRows } from '../test-finding.ts'
-import type { TestOptions } from '../test-options.ts'
+import { testProgram as testCommand, test as testProgram } from '../job/test.ts'
+import { totalRows } from '../job/test-finding.ts'
+import type { TestOptions } from '../job/test-options.ts'
 import { ledgerService } from './testing/ledger-service.ts'
 
 const run = (system: string, options: TestOptions) =>

@@ -1,6 +1,6 @@
-import { Random } from '@quorate/core/base/random'
-import { checkLinearizability } from '@quorate/core/checkers/linearizability'
-import { sequentialModel } from '@quorate/core/checkers/linearizability/sequential-model'
+import { Random } from '@quorate/primitives/random'
+import { checkLinearizability } from '@quorate/properties/linearizability'
+import { sequentialModel } from '@quorate/properties/linearizability/sequential-model'
 import { expect, test } from 'vitest'
 import { findsOrderByDeadlines } from './deadline-order.ts'
 

@@ -2,12 +2,12 @@
 // them early, and learns only minutes of history later whether that was right. This search guesses better: an operation
 // waits until a reply needs it, unless it can be overwritten and no later reply shows its effect.
 
-import type { History } from '@quorate/core/checkers/history'
+import type { History } from '@quorate/properties/history'
 import {
   impossible,
   type SequentialModel,
   type Specification,
-} from '@quorate/core/checkers/linearizability/model'
+} from '@quorate/properties/linearizability/model'
 
 /** A prefix of a linearization. */
 interface Prefix {

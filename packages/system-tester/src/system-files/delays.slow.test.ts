@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { temporaryFolder } from '../../testing/temporary-folder.ts'
-import { test as testProgram } from '../test.ts'
-import type { TestOptions } from '../test-options.ts'
+import { test as testProgram } from '../job/test.ts'
+import type { TestOptions } from '../job/test-options.ts'
 import { loadSystem } from './system-file.ts'
 
 /** A server that hands out 1, 2, 3 and so on. `next` is the body of the async function that gives the next number. */

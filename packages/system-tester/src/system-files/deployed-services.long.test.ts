@@ -1,7 +1,7 @@
 import { join } from 'node:path'
+import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
 import { expect, test } from 'vitest'
-import { redisFound, unlessRedis } from '../../testing/redis-server.ts'
-import { test as testProgram } from '../test.ts'
+import { test as testProgram } from '../job/test.ts'
 
 test.runIf(redisFound).for(['queue', 'tokens', 'leader', 'election'])(
   `the correct %s holds for 30 seeds, whose hashes repeat${unlessRedis}`,

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { redisFound, unlessRedis } from '../../testing/redis-server.ts'
-import { test as testProgram } from '../test.ts'
+import { test as testProgram } from '../job/test.ts'
 
 afterEach(() => void vi.unstubAllEnvs())
 

@@ -1,6 +1,6 @@
-import type { HostContext, Role, SystemDefinition } from '@quorate/core/system'
-import { defaultDeployment } from '@quorate/core/user-systems/harness/role-faults'
-import type { HostDeployment } from '@quorate/core/user-systems/protocol/workload'
+import { defaultDeployment } from '../harness/role-faults.ts'
+import type { HostDeployment } from '../protocol/workload.ts'
+import type { HostContext, Role, SystemDefinition } from '../system/index.ts'
 import { persistenceOf } from './redis-persistence.ts'
 
 /** What the role of a host says about its crashes and restarts. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
-import { test as testProgram } from '../test.ts'
+import { test as testProgram } from '../job/test.ts'
 
 const examples = join(import.meta.dirname, '../../../../../examples/systems')
 

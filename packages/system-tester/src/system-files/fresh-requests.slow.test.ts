@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { test as testProgram } from '../test.ts'
+import { test as testProgram } from '../job/test.ts'
 import { smallService } from './testing/small-service.ts'
 
 const name = 'every type of request works again after the faults'

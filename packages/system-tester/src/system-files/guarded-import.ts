@@ -3,9 +3,8 @@ import { constants } from 'node:fs'
 import { devNull, tmpdir } from 'node:os'
 import { dirname, sep } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { UsageError } from '../../usage-error.ts'
-import { cacheFolderPath } from '../../user-files/cache-folder.ts'
-import { recordImport } from '../function-coverage/harness-coverage.ts'
+import { UsageError } from '@quorate/runner/usage-error'
+import { cacheFolderPath } from '@quorate/runner/user-files/cache-folder'
 import {
   binding,
   isRequest,
@@ -14,9 +13,14 @@ import {
   type Path,
   removeWrappers,
   wrap,
-} from '../virtual/javascript/files/binding.ts'
-import { trackDescriptors } from '../virtual/javascript/files/descriptors.ts'
-import { beforeEachChange, isDevice, realPathOf } from '../virtual/javascript/files/path-changes.ts'
+} from '../adapters/javascript/files/binding.ts'
+import { trackDescriptors } from '../adapters/javascript/files/descriptors.ts'
+import {
+  beforeEachChange,
+  isDevice,
+  realPathOf,
+} from '../adapters/javascript/files/path-changes.ts'
+import { recordImport } from '../function-coverage/harness-coverage.ts'
 
 /** Other code of this process may write meanwhile, so the guard applies only in the context of the import. */
 const guards = new AsyncLocalStorage<(path: string) => void>()

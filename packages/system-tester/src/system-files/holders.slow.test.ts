@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { temporaryFolder } from '../../testing/temporary-folder.ts'
-import { test as testProgram } from '../test.ts'
-import type { TestResult } from '../test-document.ts'
-import type { TestOptions } from '../test-options.ts'
+import { test as testProgram } from '../job/test.ts'
+import type { TestResult } from '../job/test-document.ts'
+import type { TestOptions } from '../job/test-options.ts'
 import type { LeaseCase } from './testing/leases.system.ts'
 
 function run(given: LeaseCase, options: TestOptions = {}): Promise<TestResult> {

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../testing/temporary-folder.ts'
-import { test as testProgram } from '../test.ts'
+import { test as testProgram } from '../job/test.ts'
 
 /** A client pays each job in the background, and pays the third one twice. */
 const source = `import { createServer, get } from 'node:http'

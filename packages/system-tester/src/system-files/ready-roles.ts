@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
-import { siblingModule } from '@quorate/cluster/runtime/sibling-module'
-import type { Host, HostContext, Role, SystemDefinition } from '@quorate/core/system'
+import { siblingModule } from '@quorate/platform/sibling-module'
+import type { Host, HostContext, Role, SystemDefinition } from '../system/index.ts'
 import { persistenceWords } from './redis-persistence.ts'
 
 /** The ports of etcd's own example of a cluster on one machine. A member listens for its peers on the next port. */

@@ -1,4 +1,4 @@
-import type { Role } from '@quorate/core/system'
+import type { Role } from '../system/index.ts'
 
 /** What a Redis keeps, according to its directives. */
 export interface Persistence {

@@ -1,10 +1,10 @@
+import { runJob } from '@quorate/runner/job'
+import { UsageError } from '@quorate/runner/usage-error'
 import { describe, expect, test } from 'vitest'
-import { runJob } from '../../job.ts'
-import { UsageError } from '../../usage-error.ts'
-import { testProgram } from '../test.ts'
-import { testResult } from '../test-document.ts'
-import { type Finding, figureRows, totalRows, warnings } from '../test-finding.ts'
-import type { TestOptions } from '../test-options.ts'
+import { testProgram } from '../job/test.ts'
+import { testResult } from '../job/test-document.ts'
+import { type Finding, figureRows, totalRows, warnings } from '../job/test-finding.ts'
+import type { TestOptions } from '../job/test-options.ts'
 import { smallService } from './testing/small-service.ts'
 
 async function run(system: string, options: TestOptions = {}) {

@@ -1,10 +1,10 @@
 /** Finds the script in the command of a role, which users often copy from a script of their `package.json`. */
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
-import { similarFile } from '../../similar-file.ts'
-import { completedFile, isFile } from '../../user-files/complete-specifier.ts'
-import type { ScriptLaunch } from '../virtual/launch/launch.ts'
-import { asNodeCommand, scriptIndexIn } from '../virtual/launch/node-options.ts'
+import { similarFile } from '@quorate/runner/similar-file'
+import { completedFile, isFile } from '@quorate/runner/user-files/complete-specifier'
+import type { ScriptLaunch } from '../adapters/launch/launch.ts'
+import { asNodeCommand, scriptIndexIn } from '../adapters/launch/node-options.ts'
 
 const assignment = /^\w+=/
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { test as testProgram } from '../test.ts'
-import type { TestOptions } from '../test-options.ts'
+import { test as testProgram } from '../job/test.ts'
+import type { TestOptions } from '../job/test-options.ts'
 import { ledgerService } from './testing/ledger-service.ts'
 
 const run = (system: string, options: TestOptions = {}) =>

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { UsageError } from '@quorate/runner/usage-error'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../testing/temporary-folder.ts'
-import { UsageError } from '../../usage-error.ts'
-import { test as testProgram } from '../test.ts'
-import type { TestOptions } from '../test-options.ts'
+import { test as testProgram } from '../job/test.ts'
+import type { TestOptions } from '../job/test-options.ts'
 import { loadSystem } from './system-file.ts'
 
 /** A valid system, with some of its members replaced. */

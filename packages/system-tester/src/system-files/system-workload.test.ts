@@ -1,6 +1,6 @@
-import type { System } from '@quorate/core/system'
-import type { HistoryEvent, TestSettings } from '@quorate/core/user-systems/index'
 import { expect, test } from 'vitest'
+import type { HistoryEvent, TestSettings } from '../index.ts'
+import type { System } from '../system/index.ts'
 import { systemWorkload } from './system-workload.ts'
 
 const counter: System = {

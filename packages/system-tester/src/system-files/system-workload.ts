@@ -1,31 +1,22 @@
 import { basename } from 'node:path'
-import { secondsText } from '@quorate/core/base/quantity'
-import { CompiledModel } from '@quorate/core/checkers/specification/command-model'
-import { plainValueWords } from '@quorate/core/checkers/specification/request-text'
-import { linearizabilityEvidence } from '@quorate/core/explanation/explained-operations'
-import { examined } from '@quorate/core/model/verdict'
-import { plainKey } from '@quorate/core/plain-data/plain-content'
-import type { SystemDefinition } from '@quorate/core/system'
-import { withoutLateReplies } from '@quorate/core/user-systems/harness/late-replies'
-import { wordedOperation } from '@quorate/core/user-systems/history/operation-words'
-import { isOk, type Operation, operationsOf } from '@quorate/core/user-systems/history/operations'
-import { propertyResult } from '@quorate/core/user-systems/history/properties'
-import {
-  type HistoryEvent,
-  type Json,
-  type JsonObject,
-  parseJson,
-} from '@quorate/core/user-systems/index'
-import { errorCodes, RequestFailed } from '@quorate/core/user-systems/maelstrom/errors'
-import { briefText } from '@quorate/core/user-systems/maelstrom/workloads/replies'
-import { canonicalText } from '@quorate/core/user-systems/protocol/json'
-import type {
-  PropertyResult,
-  SystemHosts,
-  Workload,
-} from '@quorate/core/user-systems/protocol/workload'
-import { withoutFullStop } from '@quorate/core/user-systems/results/event-words'
-import { guardOf, type UserWorkload, workloadOf } from '../user-workload.ts'
+import { secondsText } from '@quorate/primitives/quantity'
+import { CompiledModel } from '@quorate/properties/specification/command-model'
+import { plainValueWords } from '@quorate/properties/specification/request-text'
+import { examined } from '@quorate/protocol-api/contract/verdict'
+import { plainKey } from '@quorate/protocol-api/plain-data/plain-content'
+import { linearizabilityEvidence } from '@quorate/reports/explanation/explained-operations'
+import { withoutLateReplies } from '../harness/late-replies.ts'
+import { wordedOperation } from '../history/operation-words.ts'
+import { isOk, type Operation, operationsOf } from '../history/operations.ts'
+import { propertyResult } from '../history/properties.ts'
+import { type HistoryEvent, type Json, type JsonObject, parseJson } from '../index.ts'
+import { guardOf, type UserWorkload, workloadOf } from '../job/user-workload.ts'
+import { errorCodes, RequestFailed } from '../maelstrom/errors.ts'
+import { briefText } from '../maelstrom/workloads/replies.ts'
+import { canonicalText } from '../protocol/json.ts'
+import type { PropertyResult, SystemHosts, Workload } from '../protocol/workload.ts'
+import { withoutFullStop } from '../results/event-words.ts'
+import type { SystemDefinition } from '../system/index.ts'
 import { findsOrderByDeadlines } from './deadline-order.ts'
 
 /** A step of a user's model is slow, and this many take a few seconds. */

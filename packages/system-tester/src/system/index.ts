@@ -3,8 +3,8 @@
  * the module imports almost nothing, which keeps it quick to load.
  * @module quorate/system
  */
-import type { Random } from '../../base/random.ts'
-import type { Literals, Unchecked } from '../../model/specification.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Literals, Unchecked } from '@quorate/protocol-api/contract/specification'
 import type { FaultKind } from '../harness/settings.ts'
 import type { WorkloadOperation, WorkloadViolation } from '../protocol/user-operations.ts'
 

@@ -1,7 +1,7 @@
-import type { MessageDiagram } from '@quorate/core/diagram'
-import type { Recording } from '@quorate/core/recording'
-import type { Replay } from '../check/check-counterexample.ts'
-import type { Job } from '../job.ts'
+import type { Replay } from '@quorate/check/check-counterexample'
+import type { Recording } from '@quorate/recording'
+import type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
+import type { Job } from '@quorate/runner/job'
 import type { Exercise } from './exercise.ts'
 import type { UnmetExpectation } from './expectations.ts'
 

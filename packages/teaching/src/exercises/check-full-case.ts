@@ -1,7 +1,7 @@
-import { foundCounterexample } from '../check/check-counterexample.ts'
-import { checkWorlds } from '../check/check-stages.ts'
-import { protocolSubject } from '../check/check-subject.ts'
-import { searchChoice } from '../check/search-choice.ts'
+import { foundCounterexample } from '@quorate/check/check-counterexample'
+import { checkWorlds } from '@quorate/check/check-stages'
+import { protocolSubject } from '@quorate/check/check-subject'
+import { searchChoice } from '@quorate/check/search-choice'
 import { type CaseContext, type CaseResult, nothingChecked } from './case-result.ts'
 import type { FullCheckCase } from './exercise.ts'
 

@@ -1,16 +1,16 @@
-import { diagramOfRun } from '@quorate/core/diagram'
-import { advanceTo } from '@quorate/core/diagram/run-effects'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { Recorder, type Recording } from '@quorate/recording'
+import { diagramOfRun } from '@quorate/simulator/diagram/run-diagram'
+import { advanceTo } from '@quorate/simulator/diagram/run-effects'
 import {
   Experiment,
-  formatInteger,
   type Plan,
   planOf,
   type Scenario,
   Shrinking,
   sizeText,
-} from '@quorate/core/experiments'
-import { Recorder, type Recording } from '@quorate/core/recording'
-import { runToEnd } from '../run/run-to-end.ts'
+} from '@quorate/simulator/experiments'
+import { runToEnd } from '@quorate/simulator/run/run-to-end'
 import {
   type CaseContext,
   type CaseFailure,

@@ -1,5 +1,5 @@
-import type { Job } from '../job.ts'
-import { UsageError } from '../usage-error.ts'
+import type { Job } from '@quorate/runner/job'
+import { UsageError } from '@quorate/runner/usage-error'
 import {
   type CaseContext,
   type CaseFailure,

@@ -1,12 +1,12 @@
-import { pluralize } from '@quorate/core/experiments'
-import type { CheckWorld } from '@quorate/core/model'
-import { ImpossibleOpening } from '@quorate/core/model-checker'
-import { foundCounterexample } from '../check/check-counterexample.ts'
-import { checkReport } from '../check/check-report.ts'
-import { type CheckedWorld, protocolSubject } from '../check/check-subject.ts'
-import { searchChoice } from '../check/search-choice.ts'
-import { searchWorld } from '../check/search-world.ts'
-import { UsageError } from '../usage-error.ts'
+import { foundCounterexample } from '@quorate/check/check-counterexample'
+import { checkReport } from '@quorate/check/check-report'
+import { type CheckedWorld, protocolSubject } from '@quorate/check/check-subject'
+import { searchChoice } from '@quorate/check/search-choice'
+import { searchWorld } from '@quorate/check/search-world'
+import { ImpossibleOpening } from '@quorate/model-checker'
+import { pluralize } from '@quorate/primitives/quantity'
+import type { CheckWorld } from '@quorate/protocol-api'
+import { UsageError } from '@quorate/runner/usage-error'
 import {
   type CaseContext,
   type CaseResult,

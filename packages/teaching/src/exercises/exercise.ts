@@ -1,13 +1,13 @@
 import { existsSync, statSync } from 'node:fs'
-import type { ExerciseEvent, ExerciseRule } from '@quorate/core'
-import { displayName } from '@quorate/core'
-import type { Scenario } from '@quorate/core/experiments'
-import type { AnyNode, CheckWorld } from '@quorate/core/model'
-import { protocolNamed } from '@quorate/core/protocols'
-import type { SearchOptions } from '../check/search-choice.ts'
-import { UsageError } from '../usage-error.ts'
-import { fileHint } from '../user-files/file-hint.ts'
-import { exportsOf, loadProtocols } from '../user-files/user-protocol.ts'
+import type { SearchOptions } from '@quorate/check/search-choice'
+import type { AnyNode, CheckWorld } from '@quorate/protocol-api'
+import { protocolNamed } from '@quorate/protocols'
+import { displayName } from '@quorate/protocols/user-protocols/display-name'
+import type { ExerciseEvent, ExerciseRule } from '@quorate/protocols/user-protocols/exercise-rule'
+import { UsageError } from '@quorate/runner/usage-error'
+import { fileHint } from '@quorate/runner/user-files/file-hint'
+import { exportsOf, loadProtocols } from '@quorate/runner/user-files/user-protocol'
+import type { Scenario } from '@quorate/simulator/experiments'
 
 /** What the file `stages.ts` of an exercise exports besides its protocol. */
 export interface Exercise {

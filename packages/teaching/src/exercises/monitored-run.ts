@@ -1,20 +1,20 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { ExerciseStep } from '@quorate/core'
-import type { AnyNode, NodeId } from '@quorate/core/model'
-import { ForgottenPart } from '@quorate/core/model/schema/forgotten'
 import {
   type ExploreOptions,
   type ReplayedStep,
   type Step,
   UnsoundProtocol,
   worldOptions,
-} from '@quorate/core/model-checker'
-import type { ExploredNode } from '@quorate/core/model-checker/node/explored-node'
-import * as events from '@quorate/core/model-checker/node/local-event'
-import type { StepOutcome } from '@quorate/core/model-checker/node/step-outcome'
-import { type SearchSetup, searchSetupOf } from '@quorate/core/model-checker/setup/search-setup'
-import { envelopeView, stepView } from '@quorate/core/model-checker/states/step-view'
-import { variantNamed } from '@quorate/core/protocols'
+} from '@quorate/model-checker'
+import type { ExploredNode } from '@quorate/model-checker/node/explored-node'
+import * as events from '@quorate/model-checker/node/local-event'
+import type { StepOutcome } from '@quorate/model-checker/node/step-outcome'
+import { type SearchSetup, searchSetupOf } from '@quorate/model-checker/setup/search-setup'
+import { envelopeView, stepView } from '@quorate/model-checker/states/step-view'
+import type { AnyNode, NodeId } from '@quorate/protocol-api'
+import { ForgottenPart } from '@quorate/protocol-api/contract/schema/forgotten'
+import { variantNamed } from '@quorate/protocols'
+import type { ExerciseStep } from '@quorate/protocols/user-protocols/exercise-rule'
 import type { Problem } from './case-result.ts'
 import type { Cluster, Exercise } from './exercise.ts'
 import { messageText, unmetExpectation } from './expectations.ts'

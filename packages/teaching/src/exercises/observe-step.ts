@@ -1,9 +1,9 @@
-import type { AnyNode, Output } from '@quorate/core/model'
-import type { ExploredNode } from '@quorate/core/model-checker/node/explored-node'
-import { localEvent, sync } from '@quorate/core/model-checker/node/local-event'
-import { unarmed } from '@quorate/core/model-checker/node/local-state'
-import type { StepOutcome } from '@quorate/core/model-checker/node/step-outcome'
-import type { SearchSetup } from '@quorate/core/model-checker/setup/search-setup'
+import type { ExploredNode } from '@quorate/model-checker/node/explored-node'
+import { localEvent, sync } from '@quorate/model-checker/node/local-event'
+import { unarmed } from '@quorate/model-checker/node/local-state'
+import type { StepOutcome } from '@quorate/model-checker/node/step-outcome'
+import type { SearchSetup } from '@quorate/model-checker/setup/search-setup'
+import type { AnyNode, Output } from '@quorate/protocol-api'
 import type { Observation, TimerEffect } from './expectations.ts'
 
 export interface ObservedStep extends Omit<Observation, 'event' | 'before' | 'after'> {

@@ -1,5 +1,5 @@
-import type { ExerciseEvent } from '@quorate/core'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
+import type { ExerciseEvent } from '@quorate/protocols/user-protocols/exercise-rule'
 import { type MonitoredRun, RunProblem } from './monitored-run.ts'
 
 /** Many times what correct nodes need. */

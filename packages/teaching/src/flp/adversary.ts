@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/identity.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { AsynchronousSystem, Coin, ScheduleEvent } from './asynchronous-system.ts'
 import type { Configuration } from './configuration.ts'
 import { isBivalent } from './initial-configurations.ts'

@@ -1,12 +1,3 @@
-import { utf8Bytes } from '../base/utf8.ts'
-import {
-  type AnyNode,
-  type AnyNodeClass,
-  equalBytes,
-  type NodeId,
-  type Protocol,
-  type Type,
-} from '../model/index.ts'
 import {
   argumentOf,
   deliver,
@@ -15,10 +6,19 @@ import {
   localEvent,
   propose,
   timeout,
-} from '../model-checker/node/local-event.ts'
-import type { StepOutcome } from '../model-checker/node/step-outcome.ts'
-import { type SearchSetup, searchSetupOf } from '../model-checker/setup/search-setup.ts'
-import type { Step } from '../model-checker/world/step.ts'
+} from '@quorate/model-checker/node/local-event'
+import type { StepOutcome } from '@quorate/model-checker/node/step-outcome'
+import { type SearchSetup, searchSetupOf } from '@quorate/model-checker/setup/search-setup'
+import type { Step } from '@quorate/model-checker/world/step'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import {
+  type AnyNode,
+  type AnyNodeClass,
+  equalBytes,
+  type NodeId,
+  type Protocol,
+  type Type,
+} from '@quorate/protocol-api'
 import { Configuration, unarmed } from './configuration.ts'
 
 /**

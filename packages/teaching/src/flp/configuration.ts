@@ -1,4 +1,4 @@
-import type { NodeId } from '../model/identity.ts'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
 
 /** A timer that is not armed. */
 export const unarmed = -1

@@ -1,5 +1,5 @@
-import type { Random } from '../base/random.ts'
-import type { NodeId } from '../model/identity.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import {
   type AsynchronousSystem,
   type Coin,

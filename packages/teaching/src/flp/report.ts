@@ -1,6 +1,6 @@
-import type { Verdict } from '../experiments/report.ts'
-import type { NodeId } from '../model/identity.ts'
-import type { Step } from '../model-checker/world/step.ts'
+import type { Step } from '@quorate/model-checker/world/step'
+import type { NodeId } from '@quorate/protocol-api/contract/identity'
+import type { Verdict } from '@quorate/simulator/experiments/report'
 
 /**
  * How many of the two values can be decided, as far as the look-ahead found; `unknown` if it found

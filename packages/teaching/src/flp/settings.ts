@@ -1,6 +1,6 @@
-import { ScenarioError } from '../experiments/scenario/scenario.ts'
-import type { Protocol } from '../model/index.ts'
-import { type Variant, variantNamed } from '../protocols/catalogue.ts'
+import type { Protocol } from '@quorate/protocol-api'
+import { type Variant, variantNamed } from '@quorate/protocols/catalogue'
+import { ScenarioError } from '@quorate/simulator/experiments/scenario/scenario'
 
 /** The options of a demonstration, as the user gives them. */
 export interface FlpOptions {

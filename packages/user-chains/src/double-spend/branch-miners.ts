@@ -1,4 +1,4 @@
-import type { Random } from '../../model/index.ts'
+import type { Random } from '@quorate/protocol-api'
 import type { MiningPolicy } from '../declaration.ts'
 import { type GroupMember, MinerGroup, nextFindMs } from '../miner-group.ts'
 import { allOf, type Fork, type FoundBlock, Observer, type Received } from './observer.ts'

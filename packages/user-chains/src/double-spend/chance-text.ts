@@ -1,4 +1,4 @@
-import { percentText } from '../../base/quantity.ts'
+import { percentText } from '@quorate/primitives/quantity'
 import type { Chance } from './sampling.ts'
 
 /** Smaller chances are only shown as below this. */

@@ -1,4 +1,4 @@
-import { Random } from '../../model/index.ts'
+import { Random } from '@quorate/protocol-api'
 import { Budget, budgets } from '../budget.ts'
 import { attackerNode, equalMiners, firstHonestNode, steadyMiners } from '../miner-group.ts'
 import { RuleError, type Rules } from '../rules.ts'

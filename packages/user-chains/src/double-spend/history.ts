@@ -1,4 +1,4 @@
-import type { Random } from '../../model/index.ts'
+import type { Random } from '@quorate/protocol-api'
 import { LinkedBlock } from '../block.ts'
 import type { Budget } from '../budget.ts'
 import { equalMiners } from '../miner-group.ts'

@@ -1,5 +1,5 @@
-import { maxOf } from '../../base/long-lists.ts'
-import type { Random } from '../../model/index.ts'
+import { maxOf } from '@quorate/primitives/long-lists'
+import type { Random } from '@quorate/protocol-api'
 import { PolicyError } from '../attacker.ts'
 import type { Budget } from '../budget.ts'
 import type { MiningPolicy } from '../declaration.ts'

@@ -1,4 +1,4 @@
-import type { Random } from '../../model/index.ts'
+import type { Random } from '@quorate/protocol-api'
 import { PolicyError } from '../attacker.ts'
 import type { Budget } from '../budget.ts'
 import { type PolicyChoices, policyParameters } from '../built-in-policies.ts'

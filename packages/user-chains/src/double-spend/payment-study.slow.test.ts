@@ -1,5 +1,5 @@
+import { rosenfeldProbability } from '@quorate/protocols/nakamoto/presentation/reversal-risk'
 import { describe, expect, test } from 'vitest'
-import { rosenfeldProbability } from '../../reproduction/nakamoto/double-spend-formulas.ts'
 import type { Block } from '../block.ts'
 import type { ChainRules } from '../declaration.ts'
 import { RuleError, Rules } from '../rules.ts'

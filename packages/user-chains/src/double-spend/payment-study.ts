@@ -1,7 +1,6 @@
-import { Random } from '../../model/index.ts'
+import { Random } from '@quorate/protocol-api'
 import { Budget, budgets } from '../budget.ts'
 import { timestampLies } from '../false-timestamps.ts'
-import { longTimeWarpsFor, timeWarpFor } from '../incentives/timestamp-patterns.ts'
 import { periodOf, type Settling, settlingOf } from '../pace/settling.ts'
 import type { Rules } from '../rules.ts'
 import { authorsStrategies, distinct, withChoices } from '../strategy.ts'
@@ -16,6 +15,7 @@ import {
 } from './payment-attacks.ts'
 import { runRace } from './race.ts'
 import type { ReversalChances } from './reversal-chances.ts'
+import { longTimeWarpsFor, timeWarpFor } from './timestamp-patterns.ts'
 
 /**
  * The chances that the best attack which was found undoes a payment, under a chain's own rules. The attacker has mined

@@ -1,5 +1,5 @@
-import { pow } from '../../base/exact-math.ts'
-import type { Random } from '../../model/index.ts'
+import { pow } from '@quorate/primitives/exact-math'
+import type { Random } from '@quorate/protocol-api'
 import { actionOf, Race } from '../attacker.ts'
 import type { Budget } from '../budget.ts'
 import type { MiningPolicy } from '../declaration.ts'

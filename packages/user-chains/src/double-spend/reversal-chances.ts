@@ -1,4 +1,4 @@
-import type { Random } from '../../model/index.ts'
+import type { Random } from '@quorate/protocol-api'
 import { Budget } from '../budget.ts'
 import { timestampLies } from '../false-timestamps.ts'
 import type { Strategy } from '../strategy.ts'

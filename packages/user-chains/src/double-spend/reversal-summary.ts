@@ -1,4 +1,4 @@
-import type { ReversalSummary } from '../../model/presentation.ts'
+import type { ReversalSummary } from '@quorate/protocol-api/contract/presentation'
 import type { ChainRules } from '../declaration.ts'
 import { RuleError, type Rules } from '../rules.ts'
 import { chanceText, isMeasured } from './chance-text.ts'

@@ -1,4 +1,4 @@
-import { sqrt } from '../../base/exact-math.ts'
+import { sqrt } from '@quorate/primitives/exact-math'
 
 // Importance sampling. A weak attacker wins too rarely to count its wins, so most races are drawn with better odds
 // for it, and are then weighted by how much more likely that made them. No one choice of odds suits all rules, so

@@ -1,4 +1,4 @@
-import type { Random } from '../../model/index.ts'
+import type { Random } from '@quorate/protocol-api'
 import { equalMiners, firstHonestNode } from '../miner-group.ts'
 import { BranchMiners } from './branch-miners.ts'
 import { allOf, type Fork, type FoundBlock, Observer } from './observer.ts'

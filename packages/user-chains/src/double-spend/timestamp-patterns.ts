@@ -1,4 +1,4 @@
-import type { Random } from '../../model/index.ts'
+import type { Random } from '@quorate/protocol-api'
 import type { PolicyChoices } from '../built-in-policies.ts'
 import { maxPatternLength, patternDigits, timestampLies } from '../false-timestamps.ts'
 import type { Retargets } from '../pace/settling.ts'

@@ -1,5 +1,5 @@
-import { ln } from '../../base/exact-math.ts'
-import type { Random } from '../../model/index.ts'
+import { ln } from '@quorate/primitives/exact-math'
+import type { Random } from '@quorate/protocol-api'
 
 // A block's effort is its number of hashes, divided by their expected number. It is exponentially distributed. These
 // efforts have the same distribution, but far less noise than independent ones.

@@ -1,4 +1,4 @@
-import type { Random } from '../../model/index.ts'
+import type { Random } from '@quorate/protocol-api'
 import { LinkedBlock, noBlocks } from '../block.ts'
 import { type GroupMember, MinerGroup, nextFindMs } from '../miner-group.ts'
 import type { KnownBlocks } from '../rule-arguments.ts'

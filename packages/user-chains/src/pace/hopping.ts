@@ -1,5 +1,5 @@
-import { mean } from '../../base/intervals.ts'
-import type { Random } from '../../model/index.ts'
+import { mean } from '@quorate/primitives/intervals'
+import type { Random } from '@quorate/protocol-api'
 import type { Budget } from '../budget.ts'
 import type { Measured } from '../measured.ts'
 import { equalMiners, type GroupMember, type MinerGroup } from '../miner-group.ts'

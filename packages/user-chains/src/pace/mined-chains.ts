@@ -1,4 +1,4 @@
-import { type AnyNodeClass, type ParameterValues, Random } from '../../model/index.ts'
+import { type AnyNodeClass, type ParameterValues, Random } from '@quorate/protocol-api'
 import type { ChainRules } from '../declaration.ts'
 import { RuleError, Rules } from '../rules.ts'
 import { type SteadyPace, steadyPaceOf } from './steady-pace.ts'

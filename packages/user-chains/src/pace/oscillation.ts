@@ -1,4 +1,4 @@
-import { maxOf } from '../../base/long-lists.ts'
+import { maxOf } from '@quorate/primitives/long-lists'
 
 /** Chance alone gives a correlation of up to about 0.15 in 40,000 blocks. */
 const minCorrelation = 0.3

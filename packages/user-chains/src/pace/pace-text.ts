@@ -1,5 +1,5 @@
-import { formatNumber, timeSpan } from '../../base/quantity.ts'
-import { microsPerMillisecond } from '../../model/index.ts'
+import { formatNumber, timeSpan } from '@quorate/primitives/quantity'
+import { microsPerMillisecond } from '@quorate/protocol-api'
 import type { DifficultyRange, SteadyPace } from './steady-pace.ts'
 
 /** `10.1 s`. */

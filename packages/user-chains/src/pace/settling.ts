@@ -1,4 +1,4 @@
-import { Random } from '../../model/index.ts'
+import { Random } from '@quorate/protocol-api'
 import type { Budget } from '../budget.ts'
 import { steadyMiners } from '../miner-group.ts'
 import type { Rules } from '../rules.ts'

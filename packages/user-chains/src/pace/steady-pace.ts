@@ -1,4 +1,4 @@
-import type { Random } from '../../model/index.ts'
+import type { Random } from '@quorate/protocol-api'
 import { Budget, budgets } from '../budget.ts'
 import { steadyMiners } from '../miner-group.ts'
 import { RuleError, type Rules } from '../rules.ts'

@@ -1,4 +1,4 @@
-import type { Random } from '../../model/index.ts'
+import type { Random } from '@quorate/protocol-api'
 import type { Budget } from '../budget.ts'
 import { equalMiners } from '../miner-group.ts'
 import type { Rules } from '../rules.ts'

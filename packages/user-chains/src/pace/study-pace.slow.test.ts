@@ -1,5 +1,5 @@
+import { Random } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../model/index.ts'
 import type { Block } from '../block.ts'
 import { Budget } from '../budget.ts'
 import type { ChainRules } from '../declaration.ts'

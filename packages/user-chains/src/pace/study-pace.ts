@@ -1,4 +1,4 @@
-import { Random } from '../../model/index.ts'
+import { Random } from '@quorate/protocol-api'
 import { Budget, budgets } from '../budget.ts'
 import type { Rules } from '../rules.ts'
 import { type Hopping, hoppingOf } from './hopping.ts'

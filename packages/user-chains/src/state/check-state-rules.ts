@@ -1,5 +1,5 @@
-import { standardProperties } from '../../checkers/standard-properties.ts'
-import { purityProperty } from '../../model/chain-state.ts'
+import { standardProperties } from '@quorate/properties/standard-properties'
+import { purityProperty } from '@quorate/protocol-api/contract/chain-state'
 import type { StateRules } from '../declaration.ts'
 import { paceProperty } from '../pace/pace-limit.ts'
 import { checkKey, isPlainObject, jsonOf } from './stored-value.ts'

@@ -1,4 +1,4 @@
-import { prototypeThatRefuses } from '../../base/unknown-names.ts'
+import { prototypeThatRefuses } from '@quorate/primitives/unknown-names'
 import type { ChainState } from '../declaration.ts'
 import { checkKey, jsonOf, parsedValue } from './stored-value.ts'
 

@@ -1,7 +1,10 @@
-import { Random } from '../../base/random.ts'
-import { utf8Bytes } from '../../base/utf8.ts'
-import type { ClientContext } from '../../model/index.ts'
-import { storedTransaction, type TextWithNonce } from '../../model/transaction-nonce.ts'
+import { Random } from '@quorate/primitives/random'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import type { ClientContext } from '@quorate/protocol-api'
+import {
+  storedTransaction,
+  type TextWithNonce,
+} from '@quorate/protocol-api/contract/transaction-nonce'
 import type { Rules } from '../rules.ts'
 import { genesisStateOf } from './block-states.ts'
 import { valueAt } from './persistent-map.ts'

@@ -1,5 +1,5 @@
+import { Experiment, planOf, shrink } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { Experiment, planOf, shrink } from '../../experiments/index.ts'
 import type { ChainState, StateRules } from '../declaration.ts'
 import { defineChain } from '../define-chain.ts'
 

@@ -1,5 +1,5 @@
-import { purityProperty } from '../../model/chain-state.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
+import { purityProperty } from '@quorate/protocol-api/contract/chain-state'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import type { StateRules } from '../declaration.ts'
 import { idOf, type NodeBlock, sealedOf } from '../messages.ts'
 import type { Rules } from '../rules.ts'

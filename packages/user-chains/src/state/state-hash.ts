@@ -1,6 +1,6 @@
-import { toHex } from '../../base/hex.ts'
-import { sha256 } from '../../base/sha256.ts'
-import { utf8Bytes } from '../../base/utf8.ts'
+import { toHex } from '@quorate/primitives/hex'
+import { sha256 } from '@quorate/primitives/sha256'
+import { utf8Bytes } from '@quorate/primitives/utf8'
 import { differences, type PersistentMap } from './persistent-map.ts'
 
 // The hash of a state is the sum of its entries' hashes, so it does not depend on the shape of the tree. It detects

@@ -1,9 +1,9 @@
 // A chain's invariants over its state, in the forms that the model checker and the simulator need.
 
-import { prototypeThatRefuses } from '../../base/unknown-names.ts'
-import type { Invariant, Moment, NodeId } from '../../model/index.ts'
-import { ProtocolError, thrownText } from '../../model/protocol-error.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
+import { prototypeThatRefuses } from '@quorate/primitives/unknown-names'
+import type { Invariant, Moment, NodeId } from '@quorate/protocol-api'
+import { ProtocolError, thrownText } from '@quorate/protocol-api/contract/protocol-error'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import type { ReadonlyChainState, StateInvariant } from '../declaration.ts'
 import { genesisBlock, type NodeBlock } from '../messages.ts'
 import { Context } from '../rule-arguments.ts'

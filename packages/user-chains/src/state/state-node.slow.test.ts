@@ -1,8 +1,12 @@
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import type { Outcome } from '@quorate/protocol-api'
+import {
+  type ChainStateAccess,
+  chainStateOf,
+  refusalReasonOf,
+} from '@quorate/protocol-api/contract/chain-state'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
 import { describe, expect, expectTypeOf, test } from 'vitest'
-import { utf8Bytes } from '../../base/utf8.ts'
-import { Experiment, planOf } from '../../experiments/index.ts'
-import { type ChainStateAccess, chainStateOf, refusalReasonOf } from '../../model/chain-state.ts'
-import type { Outcome } from '../../model/index.ts'
 import type { StateRules } from '../declaration.ts'
 import { defineChain } from '../define-chain.ts'
 import { genesisBlock } from '../messages.ts'

@@ -1,4 +1,3 @@
-import { transactionRefusal } from '../../model/chain-state.ts'
 import {
   durable,
   type FieldValues,
@@ -6,9 +5,10 @@ import {
   type RequestId,
   text,
   withFields,
-} from '../../model/index.ts'
-import type { ChainCommand } from '../../protocols/chains/chain-node.ts'
-import { transactionIdOf } from '../../protocols/chains/mempool.ts'
+} from '@quorate/protocol-api'
+import { transactionRefusal } from '@quorate/protocol-api/contract/chain-state'
+import type { ChainCommand } from '@quorate/protocols/chains/chain-node'
+import { transactionIdOf } from '@quorate/protocols/chains/mempool'
 import type { ChainRecord, NodeBlock, SealedBlock } from '../messages.ts'
 import { RuleError } from '../rules.ts'
 import type { RulesNode } from '../rules-node.ts'

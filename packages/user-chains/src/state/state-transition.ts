@@ -1,7 +1,11 @@
-import { shortened } from '../../base/shortened-text.ts'
-import { isUtf8, readUtf8 } from '../../base/utf8.ts'
-import type { NodeId } from '../../model/index.ts'
-import { nonceLabel, splitNonce, withoutNonce } from '../../model/transaction-nonce.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
+import { isUtf8, readUtf8 } from '@quorate/primitives/utf8'
+import type { NodeId } from '@quorate/protocol-api'
+import {
+  nonceLabel,
+  splitNonce,
+  withoutNonce,
+} from '@quorate/protocol-api/contract/transaction-nonce'
 import type { Block } from '../block.ts'
 import type { ApplyContext, StateRules } from '../declaration.ts'
 import { Context } from '../rule-arguments.ts'

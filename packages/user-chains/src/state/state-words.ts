@@ -1,7 +1,7 @@
 // Words for a chain's transactions and state. Users choose their text, so it is quoted and shortened.
 
-import { shortened } from '../../base/shortened-text.ts'
-import { blockText } from '../../checkers/chain/block-text.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
+import { blockText } from '@quorate/properties/chain/block-text'
 import { idOf, type NodeBlock, sealedOf } from '../messages.ts'
 import type { State } from './block-states.ts'
 import { type Difference, entriesFrom } from './persistent-map.ts'

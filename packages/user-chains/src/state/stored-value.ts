@@ -1,4 +1,4 @@
-import { describeValue } from '../../model/schema/mismatch.ts'
+import { describeValue } from '@quorate/protocol-api/contract/schema/mismatch'
 
 // The state holds each value as JSON, so that no rule can change a value that an earlier block's state shares.
 

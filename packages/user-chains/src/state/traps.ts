@@ -1,7 +1,7 @@
 // Shows whether a rule depends on the clock or on random numbers. While a rule is tried, `Date`, `performance.now` and
 // `Math.random` give seeded values. A rule that only logs the time then still gives the same result, and is not blamed.
 
-import { Random } from '../../base/random.ts'
+import { Random } from '@quorate/primitives/random'
 
 /** Each variant of the traps gives other values. This many also show a rule that depends on the day of the week. */
 export const trapVariants = 64

@@ -1,5 +1,5 @@
-import { transactionRefusal } from '../../model/chain-state.ts'
-import { addToMempool, transactionIdOf } from '../../protocols/chains/mempool.ts'
+import { transactionRefusal } from '@quorate/protocol-api/contract/chain-state'
+import { addToMempool, transactionIdOf } from '@quorate/protocols/chains/mempool'
 import type { NodeBlock } from '../messages.ts'
 import type { RuleError } from '../rules.ts'
 import type { RulesNode } from '../rules-node.ts'

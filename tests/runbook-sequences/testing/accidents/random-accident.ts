@@ -1,4 +1,4 @@
-import type { Random } from '@quorate/core'
+import type { Random } from 'quorate'
 import { type AccidentStep, type EmptyStep, majorityOf, type Setup, type Step } from '../steps.ts'
 
 const positionsUpTo = (size: number) => Array.from({ length: size }, (_, position) => position)

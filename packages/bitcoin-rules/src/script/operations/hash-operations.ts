@@ -1,4 +1,4 @@
-import { doubleSha256, sha256 } from '../../../base/sha256.ts'
+import { doubleSha256, sha256 } from '@quorate/primitives/sha256'
 import type { Operation, Operations } from '../execution.ts'
 import { hash160, ripemd160, sha1 } from '../hashes.ts'
 import { op } from '../opcodes.ts'

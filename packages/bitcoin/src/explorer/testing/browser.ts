@@ -1,7 +1,7 @@
+import { launchChromium } from '@quorate/platform/testing/chromium'
 import axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
-import { launchChromium } from '../../../../lab/src/testing/chromium.ts'
 
 /** Runs Chromium for the current suite. @returns a function that opens a page, in a new profile, for the current test */
 export function suiteBrowser(): (url: string) => Promise<Page> {

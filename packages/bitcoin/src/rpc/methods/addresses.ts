@@ -1,5 +1,5 @@
-import { isUnspendable, payToWitnessProgram } from '@quorate/core/bitcoin-rules/script'
-import { equalBytes, toHex } from '@quorate/core/model'
+import { isUnspendable, payToWitnessProgram } from '@quorate/bitcoin-rules/script'
+import { equalBytes, toHex } from '@quorate/protocol-api'
 import { withChecksum } from '../../descriptors/checksum.ts'
 import type { Descriptor } from '../../descriptors/described-script.ts'
 import {

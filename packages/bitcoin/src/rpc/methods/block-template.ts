@@ -5,9 +5,9 @@ import {
   subsidyAt,
   witnessCommitment,
   witnessRootOf,
-} from '@quorate/core/bitcoin-rules'
-import { mempoolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { mempoolScriptFlags, signatureCostOf } from '@quorate/bitcoin-rules/script'
+import { toHex } from '@quorate/protocol-api'
 import { testBlockValidity } from '../../node/block-validation.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { versionAfter } from '../../node/segwit-activation.ts'

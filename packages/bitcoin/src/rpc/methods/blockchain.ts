@@ -4,9 +4,9 @@ import {
   encodeBlock,
   encodeHeader,
   outpointOf,
-} from '@quorate/core/bitcoin-rules'
-import { toHex } from '@quorate/core/model'
-import { type BlockEntry, prefer } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/bitcoin-rules'
+import { toHex } from '@quorate/protocol-api'
+import { type BlockEntry, prefer } from '@quorate/protocols/nakamoto'
 import { branchesOf, statusOf } from '../../node/branches.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { RpcError } from '../../rpc-error.ts'

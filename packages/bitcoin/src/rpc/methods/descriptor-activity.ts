@@ -1,5 +1,5 @@
-import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { Transaction, TransactionOutput } from '@quorate/bitcoin-rules'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { scriptHashOf } from '../../node/script-hash.ts'
 import { RpcError } from '../../rpc-error.ts'

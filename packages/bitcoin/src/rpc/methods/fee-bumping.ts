@@ -1,4 +1,4 @@
-import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
+import type { Transaction, TransactionOutput } from '@quorate/bitcoin-rules'
 import { emptySatisfaction } from '../../keys/spending-conditions.ts'
 import { virtualSize } from '../../policy/fees.ts'
 import { childrenOf } from '../../policy/mempool-graph.ts'

@@ -1,5 +1,5 @@
-import { toHex } from '@quorate/core/model'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import { toHex } from '@quorate/protocol-api'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { Features } from '../../features.ts'
 import { filteredScripts, filterMatches, filterOf, hasFilter } from '../../filters/block-filter.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'

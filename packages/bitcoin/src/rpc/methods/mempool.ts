@@ -3,7 +3,7 @@ import {
   type Transaction,
   transactionSize,
   transactionWeight,
-} from '@quorate/core/bitcoin-rules'
+} from '@quorate/bitcoin-rules'
 import { ephemeralDustOf } from '../../policy/ephemeral-dust.ts'
 import { virtualSize } from '../../policy/fees.ts'
 import type { Entry, Mempool } from '../../policy/mempool.ts'

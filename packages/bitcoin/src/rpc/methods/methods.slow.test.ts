@@ -1,4 +1,4 @@
-import { scaled } from '@quorate/core/testing/scaled'
+import { scaled } from '@quorate/primitives/testing/scaled'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { withChecksum } from '../../descriptors/checksum.ts'

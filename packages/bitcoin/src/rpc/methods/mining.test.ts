@@ -9,9 +9,9 @@ import {
   Transaction,
   type TransactionFields,
   type TransactionOutput,
-} from '@quorate/core/bitcoin-rules'
-import { op } from '@quorate/core/bitcoin-rules/script'
-import { toHex } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { op } from '@quorate/bitcoin-rules/script'
+import { toHex } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
 import { inWitnessScriptHash } from '../../keys/output-scripts.ts'
 import type { Regtest } from '../../regtest.ts'

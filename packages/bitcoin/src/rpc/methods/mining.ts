@@ -5,9 +5,9 @@ import {
   type RuleViolation,
   regtest,
   type Transaction,
-} from '@quorate/core/bitcoin-rules'
-import { toHex } from '@quorate/core/model'
-import { BlockEntry } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/bitcoin-rules'
+import { toHex } from '@quorate/protocol-api'
+import { BlockEntry } from '@quorate/protocols/nakamoto'
 import { descriptorOf, isRanged } from '../../descriptors/descriptor.ts'
 import {
   submitHeader,

@@ -1,5 +1,5 @@
-import { Transaction } from '@quorate/core/bitcoin-rules'
-import { hashType } from '@quorate/core/bitcoin-rules/script'
+import { Transaction } from '@quorate/bitcoin-rules'
+import { hashType } from '@quorate/bitcoin-rules/script'
 import type { DescribedScript } from '../../descriptors/described-script.ts'
 import { scriptKind } from '../../keys/script-kind.ts'
 import {

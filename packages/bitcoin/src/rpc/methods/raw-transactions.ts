@@ -1,4 +1,4 @@
-import { equalBytes } from '@quorate/core/model'
+import { equalBytes } from '@quorate/protocol-api'
 import { inScriptHash, inWitnessScriptHash } from '../../keys/output-scripts.ts'
 import { decodePrivateKey } from '../../keys/private-key.ts'
 import { scriptKind } from '../../keys/script-kind.ts'

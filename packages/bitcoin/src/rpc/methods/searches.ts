@@ -1,4 +1,4 @@
-import { toHex } from '@quorate/core/model'
+import { toHex } from '@quorate/protocol-api'
 import { withChecksum } from '../../descriptors/checksum.ts'
 import type { DescribedScript } from '../../descriptors/described-script.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'

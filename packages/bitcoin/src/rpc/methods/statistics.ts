@@ -5,9 +5,9 @@ import {
   type TransactionOutput,
   transactionSize,
   transactionWeight,
-} from '@quorate/core/bitcoin-rules'
-import { isUnspendable } from '@quorate/core/bitcoin-rules/script'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+} from '@quorate/bitcoin-rules'
+import { isUnspendable } from '@quorate/bitcoin-rules/script'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { sumOf } from '../../policy/fees.ts'
 import { RpcError } from '../../rpc-error.ts'

@@ -1,5 +1,5 @@
-import { encodeTransaction } from '@quorate/core/bitcoin-rules'
-import { toHex } from '@quorate/core/model'
+import { encodeTransaction } from '@quorate/bitcoin-rules'
+import { toHex } from '@quorate/protocol-api'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { RpcError } from '../../rpc-error.ts'
 import { bodyOf, draftOrTransactionFrom, identifier } from '../argument-decoding.ts'

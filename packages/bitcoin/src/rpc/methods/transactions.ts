@@ -1,5 +1,5 @@
-import type { Transaction } from '@quorate/core/bitcoin-rules'
-import { isUnspendable } from '@quorate/core/bitcoin-rules/script'
+import type { Transaction } from '@quorate/bitcoin-rules'
+import { isUnspendable } from '@quorate/bitcoin-rules/script'
 import { hasValidOps } from '../../keys/script-kind.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { testTransaction } from '../../policy/acceptance.ts'

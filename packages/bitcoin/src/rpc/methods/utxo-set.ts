@@ -1,5 +1,5 @@
 import { createCipheriv, createHash, hash } from 'node:crypto'
-import { type Coin, hashOf, identifierAt, type Outpoint } from '@quorate/core/bitcoin-rules'
+import { type Coin, hashOf, identifierAt, type Outpoint } from '@quorate/bitcoin-rules'
 import { sumOf } from '../../policy/fees.ts'
 import { RpcError } from '../../rpc-error.ts'
 import { countedBytes, int32Bytes, int64Bytes } from '../../wire-bytes.ts'

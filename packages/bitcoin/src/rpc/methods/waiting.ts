@@ -1,4 +1,4 @@
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { BlockEntry } from '@quorate/protocols/nakamoto'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { RpcError } from '../../rpc-error.ts'
 import { identifier } from '../argument-decoding.ts'

@@ -1,4 +1,4 @@
-import { toHex } from '@quorate/core/model'
+import { toHex } from '@quorate/protocol-api'
 import { withChecksum } from '../../descriptors/checksum.ts'
 import { exportedTextOf } from '../../descriptors/descriptor.ts'
 import { addressOf } from '../../keys/address.ts'

@@ -1,5 +1,5 @@
-import { maxMoney } from '@quorate/core/bitcoin-rules'
-import { toHex } from '@quorate/core/model'
+import { maxMoney } from '@quorate/bitcoin-rules'
+import { toHex } from '@quorate/protocol-api'
 import { withChecksum } from '../../descriptors/checksum.ts'
 import { exportedTextOf } from '../../descriptors/descriptor.ts'
 import { addressOf } from '../../keys/address.ts'

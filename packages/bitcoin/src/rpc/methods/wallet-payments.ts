@@ -1,4 +1,4 @@
-import { Transaction, type TransactionInput, transactionWeight } from '@quorate/core/bitcoin-rules'
+import { Transaction, type TransactionInput, transactionWeight } from '@quorate/bitcoin-rules'
 import { feeFor, sumOf } from '../../policy/fees.ts'
 import { encodePsbt } from '../../psbt/psbt.ts'
 import { RpcError } from '../../rpc-error.ts'

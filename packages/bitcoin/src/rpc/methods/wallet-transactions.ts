@@ -1,5 +1,5 @@
-import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
-import { forkPoint } from '@quorate/core/protocols/nakamoto'
+import type { Transaction, TransactionOutput } from '@quorate/bitcoin-rules'
+import { forkPoint } from '@quorate/protocols/nakamoto'
 import { sumOf } from '../../policy/fees.ts'
 import { RpcError } from '../../rpc-error.ts'
 import type { Wallet } from '../../wallet/wallet.ts'

@@ -1,6 +1,6 @@
-import { outsideText } from '@quorate/core/testing/outside-data'
+import { outsideText } from '@quorate/primitives/testing/outside-data'
 
-export { ifPresent } from '@quorate/core/testing/outside-data'
+export { ifPresent } from '@quorate/primitives/testing/outside-data'
 
 /** Reads a file of test vectors. Returns undefined if it is missing. */
 export function vectors<Content>(file: string): Content | undefined {

@@ -1,4 +1,4 @@
-import { encodeNumber, op, pushOf } from '@quorate/core/bitcoin-rules/script'
+import { encodeNumber, op, pushOf } from '@quorate/bitcoin-rules/script'
 
 /**
  * Parses Bitcoin Core's script notation: opcode names with or without OP_, numbers, 'text' to push, and raw

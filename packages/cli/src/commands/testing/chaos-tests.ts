@@ -1,5 +1,6 @@
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { quorateJson, temporaryFolder } from '../../testing/command.ts'
+import { quorateJson } from '../../testing/command.ts'
 
 export const chaos = (words: string) =>
   quorateJson('chaos', ...words.split(' '), '--data', temporaryFolder())

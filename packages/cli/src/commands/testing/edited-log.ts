@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect } from 'vitest'
-import { temporaryFolder } from '../../testing/command.ts'
 
 const repository = join(import.meta.dirname, '../../../../..')
 

@@ -1,6 +1,6 @@
-import { checkStage } from '@quorate/engines/exercises/check-stage'
-import type { Exercise } from '@quorate/engines/exercises/exercise'
-import { Job } from '@quorate/engines/job'
+import { Job } from '@quorate/runner/job'
+import { checkStage } from '@quorate/teaching/exercises/check-stage'
+import type { Exercise } from '@quorate/teaching/exercises/exercise'
 
 /** The first of these stages that does not pass, with the rule that it names. */
 export async function firstFailure(exercise: Exercise, first: number, last: number) {

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Exercise, loadExercise, type StageCase } from '@quorate/engines/exercises/exercise'
-import { temporaryFolder } from '../../testing/command.ts'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { type Exercise, loadExercise, type StageCase } from '@quorate/teaching/exercises/exercise'
 import { type ExerciseName, writeExercise } from '../write-exercise.ts'
 import { type Edit, edited } from './edits.ts'
 

@@ -18,7 +18,7 @@ import {
   struct,
   text,
   union,
-} from '@quorate/core'
+} from 'quorate'
 
 const utf8 = (words: string) => new TextEncoder().encode(words)
 const plain = { record: union({}), parameters: {} }

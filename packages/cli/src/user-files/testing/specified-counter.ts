@@ -9,7 +9,7 @@ import {
   type ProtocolDeclaration,
   type RequestId,
   union,
-} from '@quorate/core'
+} from 'quorate'
 
 export type CounterBug =
   | 'none'

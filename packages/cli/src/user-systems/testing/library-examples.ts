@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect } from 'vitest'
-import { quorateJson, temporaryFolder } from '../../testing/command.ts'
+import { quorateJson } from '../../testing/command.ts'
 
 export const examples = join(import.meta.dirname, '../../../../../examples')
 export const has = (tool: string) => spawnSync(tool, ['--help']).error === undefined

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
-import type { TestResult } from '@quorate/engines/user-systems/test-document'
-import { type Result, start, temporaryFolder } from '../../testing/command.ts'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import type { TestResult } from '@quorate/system-tester/job/test-document'
+import { type Result, start } from '../../testing/command.ts'
 
 const examples = join(import.meta.dirname, '../../../../../examples/systems')
 

@@ -1,14 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { SweepPlan, type SweepReport } from '@quorate/core/experiments'
+import { Job } from '@quorate/runner/job'
+import type { Build } from '@quorate/runner/program'
+import { RedisServer } from '@quorate/runner/testing/redis-server'
+import { BullmqEngine } from '@quorate/simulator/sweep/bullmq/bullmq-engine'
+import { runSweep } from '@quorate/simulator/sweep/run-sweep'
+import { SweepResults } from '@quorate/simulator/sweep/sweep-results'
+import { SweepPlan, type SweepReport } from '@quorate/simulator/sweep-rows'
 import { Redis } from 'ioredis'
 import type { TestContext } from 'vitest'
-import { Job } from '../../job.ts'
-import type { Build } from '../../program.ts'
-import { RedisServer } from '../../testing/redis-server.ts'
-import { QueueConsumer } from '../../worker/queue-consumer.ts'
-import { BullmqEngine } from '../bullmq/bullmq-engine.ts'
-import { runSweep } from '../run-sweep.ts'
-import { SweepResults } from '../sweep-results.ts'
+import { QueueConsumer } from '../queue-consumer.ts'
 
 /** A small sweep on a Redis server of its own. Its commands and workers end with the test. */
 export class SweepOverRedis {

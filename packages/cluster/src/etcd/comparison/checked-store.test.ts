@@ -1,3 +1,4 @@
+import { Random } from '@quorate/protocol-api'
 import {
   calls,
   compactionRequest,
@@ -6,8 +7,7 @@ import {
   leaseGrantRequest,
   leaseRevokeRequest,
   putRequest,
-} from '@quorate/core/machines/etcd'
-import { Random } from '@quorate/core/model'
+} from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { ChangedStateError } from '../../host/replay-check.ts'
 import { CheckedStore } from './checked-store.ts'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import type { NodeOptions } from '../../config/node-options.ts'
 import { howToRejoin, howToRestoreAll } from '../../members/remedies.ts'
 import { LogDamageError } from '../../storage/log-format.ts'

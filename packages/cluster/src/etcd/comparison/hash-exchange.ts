@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { EtcdStore } from '@quorate/core/machines/etcd'
-import { comparedState, comparisonMarker } from '@quorate/core/machines/etcd/compared-state'
+import { inSlices } from '@quorate/platform/time-slices'
 import {
   DecodeError,
   decode,
@@ -11,9 +10,10 @@ import {
   struct,
   text,
   union,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
+import type { EtcdStore } from '@quorate/state-machines/etcd'
+import { comparedState, comparisonMarker } from '@quorate/state-machines/etcd/compared-state'
 import { PeerCallError, type PeerCalls } from '../../network/peer-calls.ts'
-import { inSlices } from '../../runtime/time-slices.ts'
 import type { Proposer } from '../proposer.ts'
 import { hashing } from './store-hash.ts'
 import { hasMajority, type Verdict, verdictOf } from './verdict.ts'

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
-import { type EtcdStore, keyValue } from '@quorate/core/machines/etcd'
-import type { Change } from '@quorate/core/machines/etcd/change'
+import { type EtcdStore, keyValue } from '@quorate/state-machines/etcd'
+import type { Change } from '@quorate/state-machines/etcd/change'
 import type { FinalState } from '../../storage/final-state-file.ts'
 
 // Unlike the hash in store-hash.ts, this one is a sum over the current keys, so a write updates it without reading the

@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Raft } from '@quorate/core/protocols/raft/raft'
+import type { Raft } from '@quorate/protocols/raft/raft'
 import { describe, expect, test } from 'vitest'
 import { SalvagedNode } from '../../recovery/salvaged-node.ts'
 import { released } from '../../storage/testing/released-directory.ts'

@@ -1,4 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { NodeId } from '@quorate/protocol-api'
+import { isBuiltOn } from '@quorate/protocols/catalogue'
 import {
   alarmActions,
   alarmRequest,
@@ -6,9 +8,7 @@ import {
   calls,
   type EtcdStore,
   encodeCall,
-} from '@quorate/core/machines/etcd'
-import type { NodeId } from '@quorate/core/model'
-import { isBuiltOn } from '@quorate/core/protocols/catalogue'
+} from '@quorate/state-machines/etcd'
 import type { CorruptionChecks } from '../../config/client-flags.ts'
 import type { ProcessHost } from '../../host/process-host.ts'
 import type { Membership } from '../../members/membership.ts'

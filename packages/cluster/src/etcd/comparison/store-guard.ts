@@ -1,4 +1,4 @@
-import { refusals } from '@quorate/core/machines/etcd'
+import { refusals } from '@quorate/state-machines/etcd'
 import { CallError, failures } from '../../wire/method.ts'
 import { requestTimeoutMs } from '../leader-requests.ts'
 

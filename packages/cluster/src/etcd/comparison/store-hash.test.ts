@@ -1,4 +1,4 @@
-import { encodeCommand } from '@quorate/core/machines'
+import { encodeCommand } from '@quorate/state-machines'
 import {
   accountActions,
   accountChange,
@@ -12,9 +12,9 @@ import {
   leaseGrantRequest,
   memberAttributes,
   putRequest,
-} from '@quorate/core/machines/etcd'
-import { comparedState, comparisonMarker } from '@quorate/core/machines/etcd/compared-state'
-import { withoutPauses } from '@quorate/core/machines/pieces'
+} from '@quorate/state-machines/etcd'
+import { comparedState, comparisonMarker } from '@quorate/state-machines/etcd/compared-state'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { expect, test } from 'vitest'
 import { hashing } from './store-hash.ts'
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
-import type { ComparedState } from '@quorate/core/machines/etcd/compared-state'
+import type { ComparedState } from '@quorate/state-machines/etcd/compared-state'
 
 /** Hashes a store's state, and yields after each small part of it. */
 export function* hashing({ summary, history, leases }: ComparedState): Generator<void, string> {

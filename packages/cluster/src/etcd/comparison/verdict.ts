@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 
 /** What a member learns about its own store from one comparison. */
 export type Verdict =

@@ -13,7 +13,7 @@ import {
   nested,
   permission,
   text,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import {
   authenticateRequest,
   authenticateResponse,

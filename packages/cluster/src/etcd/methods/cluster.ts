@@ -1,4 +1,4 @@
-import { flag, type MemberAttributes, message } from '@quorate/core/machines/etcd'
+import { flag, type MemberAttributes, message } from '@quorate/state-machines/etcd'
 import {
   type Member as ClusterMember,
   type Membership,

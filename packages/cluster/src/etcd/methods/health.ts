@@ -1,4 +1,4 @@
-import { enumeration, message, text } from '@quorate/core/machines/etcd'
+import { enumeration, message, text } from '@quorate/state-machines/etcd'
 import { CallError, codes } from '../../wire/method.ts'
 import { type Handlers, streaming, unary } from '../handler.ts'
 

@@ -15,8 +15,8 @@ import {
   type Transaction,
   transaction,
   transactionResponse,
-} from '@quorate/core/machines/etcd'
-import { encodedAtOnce } from '@quorate/core/machines/etcd/encoding-in-steps'
+} from '@quorate/state-machines/etcd'
+import { encodedAtOnce } from '@quorate/state-machines/etcd/encoding-in-steps'
 import { headerOnly } from '../../wire/etcd-api.ts'
 import { CallError, codes } from '../../wire/method.ts'
 import type { Backend } from '../backend.ts'

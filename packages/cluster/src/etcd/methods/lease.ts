@@ -3,7 +3,7 @@ import {
   leaseGrantRequest,
   leaseGrantResponse,
   leaseRevokeRequest,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import {
   empty,
   headerOnly,

@@ -10,7 +10,7 @@ import {
   message,
   nested,
   rangeOf,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import { headerOnly } from '../../wire/etcd-api.ts'
 import { CallError, codes, type MessageStream } from '../../wire/method.ts'
 import type { Backend } from '../backend.ts'

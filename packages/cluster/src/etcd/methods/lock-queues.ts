@@ -15,7 +15,7 @@ import {
   type Transaction,
   transaction,
   transactionResponse,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import { CallError, codes, failures } from '../../wire/method.ts'
 import type { Backend } from '../backend.ts'
 import type { Call } from '../handler.ts'

@@ -12,7 +12,7 @@ import {
   message,
   refusal,
   text,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import {
   empty,
   etcdClusterVersion,

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs'
-import { bytesOf, EtcdStore } from '@quorate/core/machines/etcd'
+import { bytesOf, EtcdStore } from '@quorate/state-machines/etcd'
 import { expect, test, vi } from 'vitest'
 import { readIdentity } from '../../members/member-identity.ts'
 import { readBackup } from '../../storage/backup-file.ts'

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { byteString, EtcdStore } from '@quorate/core/machines/etcd'
+import { byteString, EtcdStore } from '@quorate/state-machines/etcd'
 import { backupFile } from '../../storage/backup-file.ts'
 import { errorPhrases } from '../../wire/call-error-kind.ts'
 import { etcdClusterVersion, snapshotRequest, snapshotResponse } from '../../wire/etcd-api.ts'

@@ -1,4 +1,4 @@
-import { putRequest } from '@quorate/core/machines/etcd'
+import { putRequest } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { eventually } from './eventually.ts'
 import { base64, http, post } from './http-client.ts'

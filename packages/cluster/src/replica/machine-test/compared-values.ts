@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { summarizing } from '../values/hash.ts'
 
 /** Whether replicas would take two values for the same. */

@@ -1,5 +1,5 @@
-import { decodeAnswer } from '@quorate/core/machines/etcd'
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { decodeAnswer } from '@quorate/state-machines/etcd'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { checkSendable } from '../../client/failures.ts'
 import { runMethod } from '../local-route.ts'
 import { CommandContext, type Stamp } from '../machine/current-command.ts'

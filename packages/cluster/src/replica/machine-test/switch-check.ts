@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import type { Trial } from '../machine/absent-properties.ts'
 import { CommandContext, runAsCommand, type Stamp } from '../machine/current-command.ts'
 import { tryingMigration } from '../machine/migration-trial.ts'

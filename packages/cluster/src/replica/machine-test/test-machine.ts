@@ -1,5 +1,5 @@
-import { Random } from '@quorate/core/model'
-import { minimize } from '@quorate/core/shrinking/delta-debugging'
+import { minimize } from '@quorate/primitives/delta-debugging'
+import { Random } from '@quorate/protocol-api'
 import { BadRequestError } from '../../client/client-errors.ts'
 import { wholeNumber } from '../../client/entries.ts'
 import { printWarning } from '../events.ts'

@@ -1,4 +1,4 @@
-import { encode, natural } from '@quorate/core/model'
+import { encode, natural } from '@quorate/protocol-api'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { PeerCalls } from '../../network/peer-calls.ts'
 import type { ClusterNode } from '../../node/cluster-node.ts'

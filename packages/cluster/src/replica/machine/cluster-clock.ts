@@ -1,4 +1,4 @@
-import { decode, encode, type NodeId, natural } from '@quorate/core/model'
+import { decode, encode, type NodeId, natural } from '@quorate/protocol-api'
 import type { MachineParts } from './machine-parts.ts'
 
 const method = 'machine.clock'

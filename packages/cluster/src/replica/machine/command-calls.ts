@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import type { Channel } from '../../client/channel.ts'
 import { RefusedError, UnknownOutcomeError } from '../../client/client-errors.ts'
 import { runMethod } from '../local-route.ts'

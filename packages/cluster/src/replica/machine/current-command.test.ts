@@ -1,4 +1,4 @@
-import { decodeAnswer } from '@quorate/core/machines/etcd'
+import { decodeAnswer } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { MachineStore } from '../machine-store.ts'
 import { currentCommand, newSeed } from './current-command.ts'

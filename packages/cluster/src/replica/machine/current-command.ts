@@ -1,5 +1,5 @@
-import { Random } from '@quorate/core/model'
-import { secureRandom } from '../../runtime/secure-random.ts'
+import { secureRandom } from '@quorate/platform/secure-random'
+import { Random } from '@quorate/protocol-api'
 
 /**
  * The time and the random numbers that a command may use in place of the clock and `Math.random`. They are the same on

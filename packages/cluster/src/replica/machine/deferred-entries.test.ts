@@ -1,5 +1,5 @@
-import { calls, decodeAnswer, encodeCall, putRequest } from '@quorate/core/machines/etcd'
-import { Random } from '@quorate/core/model'
+import { Random } from '@quorate/protocol-api'
+import { calls, decodeAnswer, encodeCall, putRequest } from '@quorate/state-machines/etcd'
 import { expect, test } from 'vitest'
 import { PendingResult } from '../../etcd/pending-result.ts'
 import { codes } from '../../wire/method.ts'

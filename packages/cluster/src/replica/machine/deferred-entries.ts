@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { encodeAnswer, Refusal } from '@quorate/core/machines/etcd'
+import { sliceMs } from '@quorate/platform/time-slices'
+import { encodeAnswer, Refusal } from '@quorate/state-machines/etcd'
 import { PendingResult } from '../../etcd/pending-result.ts'
-import { sliceMs } from '../../runtime/time-slices.ts'
 import { failures } from '../../wire/method.ts'
 import type { RunningMachine } from './running-machine.ts'
 

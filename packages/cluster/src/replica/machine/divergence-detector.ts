@@ -1,4 +1,4 @@
-import { maxOf } from '@quorate/core/base/long-lists'
+import { maxOf } from '@quorate/primitives/long-lists'
 import type { Report } from '../events.ts'
 import type { StateSummary } from '../values/hash.ts'
 import { type ChangedCode, type CodeReport, describeChanges } from './fingerprints.ts'

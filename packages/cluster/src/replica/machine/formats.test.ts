@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto'
-import { bytes, encode } from '@quorate/core/model'
+import { bytes, encode } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
 import { encodeEntry, mayChangeWholeState, Settings, settingsPieces } from './formats.ts'
 

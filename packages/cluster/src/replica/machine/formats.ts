@@ -1,4 +1,4 @@
-import { bytes as byteString, encode, type Infer, natural, struct } from '@quorate/core/model'
+import { bytes as byteString, encode, type Infer, natural, struct } from '@quorate/protocol-api'
 import { decodeValue, decoding } from '../values/decode.ts'
 import { encodeValue } from '../values/encode.ts'
 import { parseFlat, stringifyFlat } from '../values/flat-json.ts'

@@ -1,4 +1,4 @@
-import { Random } from '@quorate/core/model'
+import { Random } from '@quorate/protocol-api'
 import { CommandContext } from './current-command.ts'
 
 // The leader chooses a migration's time and seed at the switch, so a preview can only guess them. Previews with very

@@ -8,7 +8,7 @@ import {
   natural,
   option,
   struct,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
 import { type MemberView, peersOf } from '../status.ts'
 import type { StateSummary } from '../values/hash.ts'
 import type { DivergenceDetector } from './divergence-detector.ts'

@@ -1,4 +1,4 @@
-import { nearestName } from '@quorate/core/base/nearest-name'
+import { nearestName } from '@quorate/primitives/nearest-name'
 import { summarizing } from '../values/hash.ts'
 import { countingMissingValues } from '../values/missing-values.ts'
 import { forEachInSteps, type Steps } from '../values/steps.ts'

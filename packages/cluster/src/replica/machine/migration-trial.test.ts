@@ -1,5 +1,5 @@
 import { format, inspect } from 'node:util'
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { describe, expect, test } from 'vitest'
 import type { AnyMachine } from '../machine.ts'
 import { CommandContext } from './current-command.ts'

@@ -1,4 +1,4 @@
-import { didYouMean } from '@quorate/core/base/nearest-name'
+import { didYouMean } from '@quorate/primitives/nearest-name'
 import { BadRequestError } from '../../client/client-errors.ts'
 import { decoding } from '../values/decode.ts'
 import type { Steps } from '../values/steps.ts'

@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import type { Steps } from '../values/steps.ts'
 import { CommandContext } from './current-command.ts'
 import {

@@ -1,5 +1,5 @@
-import { maxOf } from '@quorate/core/base/long-lists'
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { maxOf } from '@quorate/primitives/long-lists'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import type { InitialFields } from '../../storage/backup-file.ts'
 import { describeChanges } from './fingerprints.ts'
 import { MachineFile } from './machine-file.ts'

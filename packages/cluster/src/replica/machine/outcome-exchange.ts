@@ -1,4 +1,4 @@
-import { bool, decode, encode, type Infer, natural, option, struct } from '@quorate/core/model'
+import { bool, decode, encode, type Infer, natural, option, struct } from '@quorate/protocol-api'
 import { peersOf } from '../status.ts'
 import type { DivergenceDetector } from './divergence-detector.ts'
 import type { MachineParts } from './machine-parts.ts'

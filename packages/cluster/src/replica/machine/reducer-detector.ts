@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { decodeValue } from '../values/decode.ts'
 import { summarizing } from '../values/hash.ts'
 import { copyOf } from '../values/read-only.ts'

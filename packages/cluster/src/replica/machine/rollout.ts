@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { checkShape } from '@quorate/core/base/json-shape'
-import type { NodeId } from '@quorate/core/model'
+import { checkShape } from '@quorate/primitives/json-shape'
+import type { NodeId } from '@quorate/protocol-api'
 import { type MemberView, peersOf } from '../status.ts'
 import type { Code } from './fingerprints.ts'
 import { type Capabilities, capabilitiesShape } from './machine-file.ts'

@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { expect, test } from 'vitest'
 import { encodeEntry } from './formats.ts'
 import { RunningMachine } from './running-machine.ts'

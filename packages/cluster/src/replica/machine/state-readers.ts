@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { withoutPauses } from '@quorate/core/machines/pieces'
-import { sliceMs } from '../../runtime/time-slices.ts'
+import { sliceMs } from '@quorate/platform/time-slices'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 
 /** A computation that reads the whole state, in steps. */
 export class StateReader<T> {

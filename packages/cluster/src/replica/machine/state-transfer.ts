@@ -1,4 +1,4 @@
-import { joinPieces } from '@quorate/core/machines/pieces'
+import { joinPieces } from '@quorate/state-machines/pieces'
 import { decoding } from '../values/decode.ts'
 import type { Steps } from '../values/steps.ts'
 import type { SavedMachine, TransferEntry } from './formats.ts'

@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import type { Report } from '../events.ts'
 import { decodeValue } from '../values/decode.ts'
 import { type StateSummary, summarizing } from '../values/hash.ts'

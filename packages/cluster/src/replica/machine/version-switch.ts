@@ -1,4 +1,4 @@
-import { decode, encode, natural, option, text } from '@quorate/core/model'
+import { decode, encode, natural, option, text } from '@quorate/protocol-api'
 import { sanitizePeerText } from '../../network/peer-text.ts'
 import { type MemberView, membersOf } from '../status.ts'
 import type { ClusterClock } from './cluster-clock.ts'

@@ -1,5 +1,5 @@
 import { inspect, types } from 'node:util'
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { BadRequestError } from '../../client/client-errors.ts'
 import type { AnyMachine, OldCommand } from '../machine.ts'
 import { copying } from '../values/decode.ts'

@@ -1,4 +1,4 @@
-import { maxOf } from '@quorate/core/base/long-lists'
+import { maxOf } from '@quorate/primitives/long-lists'
 import type { StateSummary } from '../values/hash.ts'
 import { type ChangedCode, type CodeReport, unvouchedAmong } from './fingerprints.ts'
 

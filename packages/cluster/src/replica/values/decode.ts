@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { DecodeError, Reader } from '@quorate/core/model'
+import { DecodeError, Reader } from '@quorate/protocol-api'
 import { encoding, locks, tags } from './encode.ts'
 import { type Kind, kindIndexes, kinds } from './parts.ts'
 import { bytesPerStep, copyingBytes, itemsPerStep, type Steps } from './steps.ts'

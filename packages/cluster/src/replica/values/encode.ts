@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { KeyNumbering } from './key-numbering.ts'
 import { Numbering } from './numbering.ts'
 import { ObjectNumbering } from './object-numbering.ts'

@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { parse, stringify } from 'devalue'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { parse } from 'devalue'
 import { Numbering } from './numbering.ts'
 import { partsOf } from './parts.ts'

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
 import { decodeValue } from './decode.ts'

@@ -1,4 +1,4 @@
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { describe, expect, test, vi } from 'vitest'
 import { encodeValue } from './encode.ts'
 import { stringifyFlat } from './flat-json.ts'

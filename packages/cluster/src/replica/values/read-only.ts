@@ -1,5 +1,5 @@
 import { isDeepStrictEqual, types } from 'node:util'
-import { withoutPauses } from '@quorate/core/machines/pieces'
+import { withoutPauses } from '@quorate/state-machines/pieces'
 import { BadRequestError } from '../../client/client-errors.ts'
 import { copying } from './decode.ts'
 import { type Kind, partsOf } from './parts.ts'

@@ -1,4 +1,4 @@
-import { type Event, eventTypes, type Field, type KeyValue } from '@quorate/core/machines/etcd'
+import { type Event, eventTypes, type Field, type KeyValue } from '@quorate/state-machines/etcd'
 import {
   type WatchCreateRequest,
   type WatchResponse,

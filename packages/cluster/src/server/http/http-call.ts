@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
-import { refusals } from '@quorate/core/machines/etcd'
+import { refusals } from '@quorate/state-machines/etcd'
 import {
   CallError,
   type Caller,

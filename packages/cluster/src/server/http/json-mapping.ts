@@ -4,7 +4,7 @@ import {
   type Message,
   nearestSafe,
   ProtobufReader,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import { CallError, codes } from '../../wire/method.ts'
 
 // The JSON mapping of protobuf messages, as in etcd's gateway: bytes in base64, numbers as strings,

@@ -14,7 +14,7 @@ import {
   rangeResponse,
   transaction,
   transactionResponse,
-} from '@quorate/core/machines/etcd'
+} from '@quorate/state-machines/etcd'
 import type { UnaryMethod } from '../../wire/method.ts'
 import { methodAt, type OptionalService } from '../optional-service.ts'
 import { serveEvents } from './event-stream.ts'

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { type KeyValue, prefixEnd } from '@quorate/core/machines/etcd'
+import { type KeyValue, prefixEnd } from '@quorate/state-machines/etcd'
 import { type HttpCall, HttpError } from './http-call.ts'
 
 // The REST API's encoding of keys, options and entries.

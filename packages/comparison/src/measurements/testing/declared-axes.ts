@@ -1,5 +1,5 @@
+import { catalogue } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'
-import { catalogue } from '../../protocols/catalogue.ts'
 import { compared } from '../comparison.ts'
 import { defaultComparison } from '../comparison-settings.ts'
 

@@ -1,8 +1,8 @@
-import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import type { Scenario } from '../../experiments/scenario/scenario.ts'
-import type { Checker, Micros } from '../../model/index.ts'
-import type { Gasper } from '../../protocols/gasper/gasper.ts'
+import type { Checker, Micros } from '@quorate/protocol-api'
+import type { Gasper } from '@quorate/protocols/gasper/gasper'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
+import type { Scenario } from '@quorate/simulator/experiments/scenario/scenario'
 import { computedRow, type Reproduction, type Row } from '../reproduction.ts'
 
 const edgington = 'Edgington, Upgrading Ethereum'

@@ -1,8 +1,8 @@
-import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import { type Checker, type Micros, minOf, type RequestId } from '../../model/index.ts'
-import type { MysticetiRecord } from '../../protocols/mysticeti/mysticeti.messages.ts'
-import { noCosts } from '../../simulator/node/costs.ts'
+import { type Checker, type Micros, minOf, type RequestId } from '@quorate/protocol-api'
+import type { MysticetiRecord } from '@quorate/protocols/mysticeti/mysticeti.messages'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
+import { noCosts } from '@quorate/simulator/simulation/node/costs'
 import type { Reproduction, Row } from '../reproduction.ts'
 
 /** The latency of every message. Nothing else takes time, which is how papers count delays. */

@@ -1,10 +1,10 @@
-import { sqrt } from '../../base/exact-math.ts'
-import { percentText } from '../../base/quantity.ts'
-import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import { rosenfeldProbability } from '../../protocols/nakamoto/presentation/reversal-risk.ts'
-import type { PrivateChain } from '../../protocols/praos/checks/praos.attacks.ts'
-import { settlementErrorAfter } from '../../protocols/praos/settlement.ts'
+import { sqrt } from '@quorate/primitives/exact-math'
+import { percentText } from '@quorate/primitives/quantity'
+import { rosenfeldProbability } from '@quorate/protocols/nakamoto/presentation/reversal-risk'
+import type { PrivateChain } from '@quorate/protocols/praos/checks/praos.attacks'
+import { settlementErrorAfter } from '@quorate/protocols/praos/settlement'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
 import {
   computedRow,
   type Effort,

@@ -1,9 +1,9 @@
-import { decisionCostOf } from '../../comparison/decision-cost.ts'
-import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import { type Micros, microsPerMillisecond } from '../../model/index.ts'
-import type { Replica } from '../../protocols/simplex/replica/replica.ts'
-import { noCosts } from '../../simulator/node/costs.ts'
+import { type Micros, microsPerMillisecond } from '@quorate/protocol-api'
+import type { Replica } from '@quorate/protocols/simplex/replica/replica'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
+import { noCosts } from '@quorate/simulator/simulation/node/costs'
+import { decisionCostOf } from '../../measurements/decision-cost.ts'
 import { computedRow, type Reproduction, type Row } from '../reproduction.ts'
 
 /** δ: the latency of every message. Nothing else takes time in these runs. */

@@ -1,8 +1,8 @@
-import { pow, sqrt } from '../../base/exact-math.ts'
-import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import type { Scenario } from '../../experiments/scenario/scenario.ts'
-import type { Snowball } from '../../protocols/snow/snowball.ts'
+import { pow, sqrt } from '@quorate/primitives/exact-math'
+import type { Snowball } from '@quorate/protocols/snow/snowball'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
+import type { Scenario } from '@quorate/simulator/experiments/scenario/scenario'
 import { type Effort, measuredRow, type Reproduction, type Row } from '../reproduction.ts'
 
 /** With equal latencies, all nodes poll in step, as in the papers' rounds. */

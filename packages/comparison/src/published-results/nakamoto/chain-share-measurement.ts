@@ -1,13 +1,13 @@
-import { sqrt } from '../../base/exact-math.ts'
-import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import { sqrt } from '@quorate/primitives/exact-math'
 import {
   modelOf,
   policyKey,
-} from '../../protocols/nakamoto/checks/attacks/optimal-selfish-mining.ts'
-import type { SelfishMiningPolicy } from '../../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
-import type { NakamotoParameters } from '../../protocols/nakamoto/nakamoto.parameters.ts'
-import type { Nakamoto } from '../../protocols/nakamoto/nakamoto.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+} from '@quorate/protocols/nakamoto/checks/attacks/optimal-selfish-mining'
+import type { SelfishMiningPolicy } from '@quorate/protocols/nakamoto/checks/attacks/selfish-mining-policy'
+import type { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
+import type { NakamotoParameters } from '@quorate/protocols/nakamoto/nakamoto.parameters'
+import type { Simulator } from '@quorate/simulator/simulation/simulator'
 import type { Effort } from '../reproduction.ts'
 import { miningSimulator } from './mining-simulator.ts'
 

@@ -1,9 +1,9 @@
-import { exp, pow } from '../../base/exact-math.ts'
+import { exp, pow } from '@quorate/primitives/exact-math'
 
 export {
   confirmationsNeeded,
   rosenfeldProbability,
-} from '../../protocols/nakamoto/presentation/reversal-risk.ts'
+} from '@quorate/protocols/nakamoto/presentation/reversal-risk'
 
 /**
  * Nakamoto's probability that a double spend succeeds (2008, section 11). While the honest chain grows

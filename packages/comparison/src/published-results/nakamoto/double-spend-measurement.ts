@@ -1,6 +1,6 @@
-import { ln, pow, sqrt } from '../../base/exact-math.ts'
-import type { DoubleSpend } from '../../protocols/nakamoto/checks/attacks/double-spend.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+import { ln, pow, sqrt } from '@quorate/primitives/exact-math'
+import type { DoubleSpend } from '@quorate/protocols/nakamoto/checks/attacks/double-spend'
+import type { Simulator } from '@quorate/simulator/simulation/simulator'
 import { miningSimulator } from './mining-simulator.ts'
 
 /** Rosenfeld's attacker is one block ahead when it sends the payment. */

@@ -1,6 +1,7 @@
+import { rosenfeldProbability } from '@quorate/protocols/nakamoto/presentation/reversal-risk'
 import { expect, test } from 'vitest'
 import { doubleSpend } from './double-spend.ts'
-import { nakamotoProbability, rosenfeldProbability } from './double-spend-formulas.ts'
+import { nakamotoProbability } from './double-spend-formulas.ts'
 import { measureDoubleSpend } from './double-spend-measurement.ts'
 
 test('the simulation agrees with Rosenfeld, and not with Nakamoto, if attacks rarely succeed', () => {

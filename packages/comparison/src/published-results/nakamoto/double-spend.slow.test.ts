@@ -1,9 +1,9 @@
-import { describe, expect, test } from 'vitest'
 import {
   confirmationsNeeded,
-  nakamotoProbability,
   rosenfeldProbability,
-} from './double-spend-formulas.ts'
+} from '@quorate/protocols/nakamoto/presentation/reversal-risk'
+import { describe, expect, test } from 'vitest'
+import { nakamotoProbability } from './double-spend-formulas.ts'
 import { measureDoubleSpend } from './double-spend-measurement.ts'
 
 describe('the formulas', () => {

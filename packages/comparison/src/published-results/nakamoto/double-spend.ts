@@ -1,5 +1,9 @@
-import { percentText } from '../../base/quantity.ts'
-import { addAll } from '../../model/index.ts'
+import { percentText } from '@quorate/primitives/quantity'
+import { addAll } from '@quorate/protocol-api'
+import {
+  confirmationsNeeded,
+  rosenfeldProbability,
+} from '@quorate/protocols/nakamoto/presentation/reversal-risk'
 import {
   computedRow,
   type Effort,
@@ -7,11 +11,7 @@ import {
   type Reproduction,
   type Row,
 } from '../reproduction.ts'
-import {
-  confirmationsNeeded,
-  nakamotoProbability,
-  rosenfeldProbability,
-} from './double-spend-formulas.ts'
+import { nakamotoProbability } from './double-spend-formulas.ts'
 import { type DoubleSpendMeasurement, measureDoubleSpend } from './double-spend-measurement.ts'
 
 /** Nakamoto 2008, section 11: the two tables of P for q = 0.1 (z from 0) and q = 0.3 (z = 5, 10, ...). */

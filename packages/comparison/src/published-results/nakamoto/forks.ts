@@ -1,7 +1,7 @@
-import { pow } from '../../base/exact-math.ts'
-import { percentText } from '../../base/quantity.ts'
-import { addAll } from '../../model/index.ts'
-import { bitcoin } from '../../simulator/network/profiles.ts'
+import { pow } from '@quorate/primitives/exact-math'
+import { percentText } from '@quorate/primitives/quantity'
+import { addAll } from '@quorate/protocol-api'
+import { bitcoin } from '@quorate/simulator/simulation/network/profiles'
 import { computedRow, measuredRow, type Reproduction, type Row } from '../reproduction.ts'
 import { averagePropagation, type PropagationAverage } from './propagation-average.ts'
 

@@ -1,6 +1,6 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { bitcoin } from '@quorate/simulator/simulation/network/profiles'
 import { describe, expect, test } from 'vitest'
-import { bitcoin } from '../../simulator/network/profiles.ts'
-import { longUnless } from '../../testing/long-tier.ts'
 import { chainGrowth } from './backbone.ts'
 import { measureChainShare } from './chain-share-measurement.ts'
 import { forkProbability } from './forks.ts'

@@ -1,11 +1,11 @@
-import { KeyValueStore } from '../../machines/key-value-store.ts'
-import { parameterValues } from '../../model/index.ts'
-import { nakamoto } from '../../protocols/nakamoto/nakamoto.protocol.ts'
-import { Nakamoto } from '../../protocols/nakamoto/nakamoto.ts'
-import type { NetworkProfile } from '../../simulator/network/profile.ts'
-import { noCosts } from '../../simulator/node/costs.ts'
-import { instantDisk } from '../../simulator/node/disk.ts'
-import { Simulator } from '../../simulator/simulator.ts'
+import { parameterValues } from '@quorate/protocol-api'
+import { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
+import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.protocol'
+import type { NetworkProfile } from '@quorate/simulator/simulation/network/profile'
+import { noCosts } from '@quorate/simulator/simulation/node/costs'
+import { instantDisk } from '@quorate/simulator/simulation/node/disk'
+import { Simulator } from '@quorate/simulator/simulation/simulator'
+import { KeyValueStore } from '@quorate/state-machines/key-value-store'
 
 /** Bitcoin's regtest: its difficulty never changes, so the hash power is all that decides. */
 const constantDifficulty = 1

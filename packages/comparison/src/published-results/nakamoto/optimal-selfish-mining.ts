@@ -1,4 +1,4 @@
-import { optimalSelfishMining as optimum } from '../../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
+import { optimalSelfishMining as optimum } from '@quorate/protocols/nakamoto/checks/attacks/selfish-mining-policy'
 import {
   computedRow,
   type Effort,

@@ -1,5 +1,5 @@
-import { sqrt } from '../../base/exact-math.ts'
-import type { NetworkProfile } from '../../simulator/network/profile.ts'
+import { sqrt } from '@quorate/primitives/exact-math'
+import type { NetworkProfile } from '@quorate/simulator/simulation/network/profile'
 import { measurePropagation, type PropagationMeasurement } from './propagation-measurement.ts'
 
 export interface PropagationConfig {

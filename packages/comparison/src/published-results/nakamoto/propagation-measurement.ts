@@ -1,5 +1,5 @@
-import { type Micros, microsPerSecond, type NodeId, type Output } from '../../model/index.ts'
-import type { Nakamoto } from '../../protocols/nakamoto/nakamoto.ts'
+import { type Micros, microsPerSecond, type NodeId, type Output } from '@quorate/protocol-api'
+import type { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
 import { type MiningConfig, miningSimulator } from './mining-simulator.ts'
 
 interface Found {

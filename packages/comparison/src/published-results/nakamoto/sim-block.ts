@@ -1,6 +1,6 @@
-import { sqrt } from '../../base/exact-math.ts'
-import { percentText } from '../../base/quantity.ts'
-import { bitcoin } from '../../simulator/network/profiles.ts'
+import { sqrt } from '@quorate/primitives/exact-math'
+import { percentText } from '@quorate/primitives/quantity'
+import { bitcoin } from '@quorate/simulator/simulation/network/profiles'
 import { measuredRow, type Reproduction, type Row } from '../reproduction.ts'
 import { averagePropagation, type PropagationAverage } from './propagation-average.ts'
 

@@ -1,5 +1,5 @@
-import bitcoinData from '../../../data/network/bitcoin-2019.json' with { type: 'json' }
-import { bitcoin } from '../../simulator/network/profiles.ts'
+import bitcoinData from '@quorate/simulator/data/network/bitcoin-2019.json' with { type: 'json' }
+import { bitcoin } from '@quorate/simulator/simulation/network/profiles'
 import type { Reproduction, Row } from '../reproduction.ts'
 import { averagePropagation } from './propagation-average.ts'
 

@@ -1,4 +1,4 @@
-import { ln } from '../../base/exact-math.ts'
+import { ln } from '@quorate/primitives/exact-math'
 
 /**
  * The exponent k of y ≈ c·nᵏ, by a least-squares fit on a log-log scale.

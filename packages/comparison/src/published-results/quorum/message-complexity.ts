@@ -1,7 +1,7 @@
-import { decisionCostOf } from '../../comparison/decision-cost.ts'
-import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import { addAll } from '../../model/index.ts'
+import { addAll } from '@quorate/protocol-api'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
+import { decisionCostOf } from '../../measurements/decision-cost.ts'
 import type { Effort, Reproduction, Row } from '../reproduction.ts'
 import { exponentOf } from './exponent.ts'
 

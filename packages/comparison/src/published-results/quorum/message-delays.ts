@@ -1,4 +1,4 @@
-import { decisionCostOf } from '../../comparison/decision-cost.ts'
+import { decisionCostOf } from '../../measurements/decision-cost.ts'
 import type { Reproduction } from '../reproduction.ts'
 
 /**

@@ -1,8 +1,8 @@
-import { percentText } from '../../base/quantity.ts'
-import { Random } from '../../base/random.ts'
-import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import type { Micros } from '../../model/index.ts'
+import { percentText } from '@quorate/primitives/quantity'
+import { Random } from '@quorate/primitives/random'
+import type { Micros } from '@quorate/protocol-api'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
 import type { Reproduction, Row } from '../reproduction.ts'
 
 /**

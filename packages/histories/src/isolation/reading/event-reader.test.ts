@@ -1,6 +1,6 @@
+import { HistoryError } from '@quorate/properties/history'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { HistoryError } from '../../history.ts'
 import { EventReader } from './event-reader.ts'
 
 function read(text: string, pieceLength = text.length) {

@@ -1,4 +1,4 @@
-import { isEventTime } from '../../linearizability/recorded/field-names.ts'
+import { isEventTime } from '../../readers/field-names.ts'
 import type { ScannedText } from './scanned-text.ts'
 
 /** The fields of an event that the checker reads, before they are validated. */

@@ -1,4 +1,4 @@
-import { minimize } from '../../../shrinking/delta-debugging.ts'
+import { minimize } from '@quorate/primitives/delta-debugging'
 import { outcomes } from '../storage/transaction-table.ts'
 import type { Question } from './execution-graph.ts'
 import { type RefutedCase, searchExecution } from './execution-search.ts'

@@ -1,4 +1,4 @@
-import { addAll } from '../../../base/long-lists.ts'
+import { addAll } from '@quorate/primitives/long-lists'
 import type { TransactionTable } from '../storage/transaction-table.ts'
 
 /**

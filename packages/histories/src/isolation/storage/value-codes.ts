@@ -1,4 +1,4 @@
-import { HistoryError } from '../../history.ts'
+import { HistoryError } from '@quorate/properties/history'
 import type { Scalar } from '../report.ts'
 
 /** The code of `null`. */

@@ -1,4 +1,4 @@
-import { Random } from '../../../base/random.ts'
+import { Random } from '@quorate/primitives/random'
 import type { TransactionEvent } from '../event-recorder.ts'
 import type { TransactionModel } from '../report.ts'
 

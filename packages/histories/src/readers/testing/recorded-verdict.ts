@@ -1,7 +1,7 @@
-import { checkLinearizability } from '../linearizability.ts'
-import { type ObjectOptions, objectHistory } from '../recorded/modelled-history.ts'
-import { guessedObject, type ObjectKind } from '../recorded/object-functions.ts'
-import { guessedFormat, readHistory } from '../recorded/read-history.ts'
+import { checkLinearizability } from '@quorate/properties/linearizability/linearizability'
+import { type ObjectOptions, objectHistory } from '../modelled-history.ts'
+import { guessedObject, type ObjectKind } from '../object-functions.ts'
+import { guessedFormat, readHistory } from '../read-history.ts'
 
 /** Parses and checks the text of a history, as the command does. */
 export function verdict(text: string, kind?: ObjectKind, options?: ObjectOptions): string {

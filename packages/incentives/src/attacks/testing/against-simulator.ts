@@ -1,10 +1,10 @@
+import { mean } from '@quorate/primitives/intervals'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
+import type { PolicyChoices } from '@quorate/user-chains/built-in-policies'
+import type { ChainRules } from '@quorate/user-chains/declaration'
+import { defineChain } from '@quorate/user-chains/define-chain'
+import { difference } from '@quorate/user-chains/measured'
 import { expect, test } from 'vitest'
-import { mean } from '../../../base/intervals.ts'
-import { Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
-import type { PolicyChoices } from '../../built-in-policies.ts'
-import type { ChainRules } from '../../declaration.ts'
-import { defineChain } from '../../define-chain.ts'
-import { difference } from '../../measured.ts'
 import { shareOf, studyOf } from './study.ts'
 
 const fastAttacker = {

@@ -1,4 +1,4 @@
-import { rosenfeldProbability } from '@quorate/core/protocols/nakamoto'
+import { rosenfeldProbability } from '@quorate/protocols/nakamoto'
 import { expect, test } from 'vitest'
 import { reportOf } from '../../worker/whole-run.ts'
 import { played } from '../testing/played.ts'

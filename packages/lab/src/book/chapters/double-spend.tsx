@@ -1,5 +1,5 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { rosenfeldProbability } from '@quorate/core/protocols/nakamoto/presentation/reversal-risk'
+import { percentText } from '@quorate/primitives/quantity'
+import { rosenfeldProbability } from '@quorate/protocols/nakamoto/presentation/reversal-risk'
 import { useState } from 'preact/hooks'
 import { Plot } from '../../ui/plot.tsx'
 import { Controls, Narration, Slider } from '../controls.tsx'

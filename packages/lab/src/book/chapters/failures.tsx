@@ -1,5 +1,5 @@
-import { durationText } from '@quorate/core/base/quantity'
-import type { Recording } from '@quorate/core/recording'
+import { durationText } from '@quorate/primitives/quantity'
+import type { Recording } from '@quorate/recording'
 import { useState } from 'preact/hooks'
 import { Plot } from '../../ui/plot.tsx'
 import { Choice, Controls, Narration, Slider } from '../controls.tsx'

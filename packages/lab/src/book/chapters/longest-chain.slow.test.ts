@@ -1,4 +1,4 @@
-import { mainnet } from '@quorate/core/bitcoin-rules'
+import { mainnet } from '@quorate/bitcoin-rules'
 import { expect, test } from 'vitest'
 import { chainAt } from '../../families/chain/chain-at.ts'
 import { reportOf } from '../../worker/whole-run.ts'

@@ -1,5 +1,5 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { mainnet, retarget, workOf } from '@quorate/core/bitcoin-rules'
+import { mainnet, retarget, workOf } from '@quorate/bitcoin-rules'
+import { percentText } from '@quorate/primitives/quantity'
 import { useState } from 'preact/hooks'
 import { Plot } from '../../ui/plot.tsx'
 import { Controls, Narration, Slider } from '../controls.tsx'

@@ -1,4 +1,4 @@
-import { type DesignAxes, designAxes } from '@quorate/core/model'
+import { type DesignAxes, designAxes } from '@quorate/protocol-api'
 import { useEffect, useState } from 'preact/hooks'
 import { errorText } from '../../error-text.ts'
 import type { MapEntry } from '../../map/map-entry.ts'

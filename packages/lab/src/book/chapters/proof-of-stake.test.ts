@@ -1,4 +1,4 @@
-import { planOf } from '@quorate/core/experiments'
+import { planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { positionsAt } from '../../families/slots/slots-at.ts'
 import { type Moment, momentsOf } from '../testing/moment.ts'

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { BlockHeader, mainnet, workOf } from '@quorate/core/bitcoin-rules'
+import { BlockHeader, mainnet, workOf } from '@quorate/bitcoin-rules'
 import { expect, test } from 'vitest'
 import { headerOf, isMined, mine } from './pictures/mining.ts'
 import {

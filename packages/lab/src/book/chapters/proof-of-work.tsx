@@ -1,5 +1,5 @@
-import { BlockHeader, mainnet, nullIdentifier } from '@quorate/core/bitcoin-rules'
-import { sha256, toHex } from '@quorate/core/model'
+import { BlockHeader, mainnet, nullIdentifier } from '@quorate/bitcoin-rules'
+import { sha256, toHex } from '@quorate/protocol-api'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { Button, Choice, Controls, Narration } from '../controls.tsx'

@@ -1,4 +1,4 @@
-import { planOf } from '@quorate/core/experiments'
+import { planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { roundsUpTo } from '../games/dag/dag-game.ts'
 import { played } from '../testing/played.ts'

@@ -1,5 +1,5 @@
-import { percentText } from '@quorate/core/base/quantity'
-import type { RunReport } from '@quorate/core/experiments'
+import { percentText } from '@quorate/primitives/quantity'
+import type { RunReport } from '@quorate/simulator/experiments'
 import { useState } from 'preact/hooks'
 import { Controls, Narration, Slider } from '../controls.tsx'
 import { useSimulation } from '../use-simulation.ts'

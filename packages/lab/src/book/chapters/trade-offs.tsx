@@ -1,4 +1,4 @@
-import type { RunReport } from '@quorate/core/experiments'
+import type { RunReport } from '@quorate/simulator/experiments'
 import { useState } from 'preact/hooks'
 import { Controls, Narration, Slider } from '../controls.tsx'
 import type { RunFigure } from '../figure.ts'

@@ -1,4 +1,4 @@
-import { Random } from '@quorate/core/base/random'
+import { Random } from '@quorate/primitives/random'
 import {
   type AnyNode,
   type AnyNodeClass,
@@ -14,13 +14,13 @@ import {
   type StateMachine,
   type Type,
   type Violation,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
 import type {
   ScriptedEnvironment,
   ScriptedHost,
-} from '@quorate/core/simulator/scripted/scripted-host'
-import { ScriptedNodes } from '@quorate/core/simulator/scripted/scripted-nodes'
-import { IdealSignatures } from '@quorate/core/simulator/signatures'
+} from '@quorate/simulator/simulation/scripted/scripted-host'
+import { ScriptedNodes } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { errorText } from '../../error-text.ts'
 
 export type ClusterHost<Node, Message> = ScriptedHost<Node, Message, unknown, string>

@@ -1,6 +1,6 @@
 /** A few lines of a protocol's source. */
 export interface Excerpt {
-  /** Relative to `packages/core/src/protocols`. */
+  /** Relative to `packages/protocols/src`. */
   readonly file: string
   readonly lines: readonly string[]
 }

@@ -1,4 +1,4 @@
-import type { AnyNode, AnyNodeClass, Mutant } from '@quorate/core/model'
+import type { AnyNode, AnyNodeClass, Mutant } from '@quorate/protocol-api'
 
 /** A subclass of the correct class with the methods that the named planted bugs override. Other names are ignored. */
 export function withPlantedBugs<Node extends AnyNode>(

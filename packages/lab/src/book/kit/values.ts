@@ -1,4 +1,4 @@
-import { decode, encode, text } from '@quorate/core/model'
+import { decode, encode, text } from '@quorate/protocol-api'
 
 /** The two values that the book's nodes disagree about. Each is also a `Tone`. */
 export type Value = 'A' | 'B'

@@ -1,7 +1,7 @@
 // What the introduction says about each scene must hold on every path through it, not only on the intended one.
 
-import { Random } from '@quorate/core/base/random'
-import { scaled } from '@quorate/core/testing/scaled'
+import { Random } from '@quorate/primitives/random'
+import { scaled } from '@quorate/primitives/testing/scaled'
 import { expect, test } from 'vitest'
 import { chosenValue } from '../games/paxos/flp.ts'
 import { decisionOf } from '../games/paxos/paxos-nodes.ts'

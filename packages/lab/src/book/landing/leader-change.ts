@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { committedWithout1 } from '../games/raft/raft-games.ts'
 import { upToDateRule } from '../games/raft/raft-rules.ts'
 import { parseMove, RaftServers, writeIn } from '../games/raft/raft-servers.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { parseMove, type RaftServers } from '../games/raft/raft-servers.ts'
 import { gameFigure, type PictureProps } from '../kit/game-figure.tsx'
 import { Area, Box, Canvas, Label, Line, NodeCircle, Pill } from '../kit/shapes.tsx'

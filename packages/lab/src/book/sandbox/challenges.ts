@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { type Value, values } from '../kit/values.ts'
 import { otherPayment, payees } from '../landing/payees.ts'
 import {

@@ -1,4 +1,4 @@
-import { listText } from '@quorate/core/captions/caption-text'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 import { values } from '../kit/values.ts'
 import { protocolTitles, samsNode, stranger } from './network/actions.ts'
 import {

@@ -1,4 +1,4 @@
-import { Random } from '@quorate/core/base/random'
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
 import { fragmentOf, maxActions, type Run, readFragment } from './link.ts'
 import { protocolNames } from './network/actions.ts'

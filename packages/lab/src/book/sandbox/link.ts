@@ -4,8 +4,8 @@
  * with PBFT.
  */
 
-import { toHex } from '@quorate/core/base/hex'
-import { sha256 } from '@quorate/core/base/sha256'
+import { toHex } from '@quorate/primitives/hex'
+import { sha256 } from '@quorate/primitives/sha256'
 import { challenges } from './challenges.ts'
 import { runPrefix } from './link-prefix.ts'
 import { type Action, allActions, type ProtocolName, protocolNames } from './network/actions.ts'

@@ -1,5 +1,5 @@
-import { pluralize } from '@quorate/core/base/quantity'
-import { type Micros, microsPerSecond, type NodeId } from '@quorate/core/model'
+import { pluralize } from '@quorate/primitives/quantity'
+import { type Micros, microsPerSecond, type NodeId } from '@quorate/protocol-api'
 import type { Value } from '../kit/values.ts'
 import { payees } from '../landing/payees.ts'
 import { samsNode, stranger } from './network/actions.ts'

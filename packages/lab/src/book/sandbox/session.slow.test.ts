@@ -1,4 +1,4 @@
-import { Random } from '@quorate/core/base/random'
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
 import { challenges } from './challenges.ts'
 import { fragmentOf, maxActions } from './link.ts'

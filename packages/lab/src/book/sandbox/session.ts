@@ -1,5 +1,5 @@
-import { addAll, maxOf } from '@quorate/core/base/long-lists'
-import { pluralize } from '@quorate/core/base/quantity'
+import { addAll, maxOf } from '@quorate/primitives/long-lists'
+import { pluralize } from '@quorate/primitives/quantity'
 import { type Challenge, challenges, type Hint } from './challenges.ts'
 import { differenceOf } from './difference.ts'
 import { fragmentOf, maxActions, type Run, readFragment } from './link.ts'

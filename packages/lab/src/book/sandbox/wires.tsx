@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { NodeCircle } from '../kit/shapes.tsx'
 import { samsNode, sides, stranger } from './network/actions.ts'
 import type { Snapshot } from './network/snapshot.ts'

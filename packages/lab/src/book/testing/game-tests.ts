@@ -1,5 +1,5 @@
-import { Random } from '@quorate/core/base/random'
-import { scaled } from '@quorate/core/testing/scaled'
+import { Random } from '@quorate/primitives/random'
+import { scaled } from '@quorate/primitives/testing/scaled'
 import { expect, test } from 'vitest'
 import type { Game } from '../kit/game.ts'
 import { Playthrough } from '../kit/playthrough.ts'

@@ -1,4 +1,4 @@
-import type { Random } from '@quorate/core/base/random'
+import type { Random } from '@quorate/primitives/random'
 import { expect } from 'vitest'
 import type { Game } from '../kit/game.ts'
 import { Playthrough } from '../kit/playthrough.ts'

@@ -1,5 +1,5 @@
-import type { Micros, NodeId } from '@quorate/core/model'
-import type { RecordedBallot } from '@quorate/core/recording'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import type { RecordedBallot } from '@quorate/recording'
 
 /** The state of a ballot at one time. */
 export interface BallotAt extends Omit<RecordedBallot, 'promised' | 'accepted'> {

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { type FamilyProps, latestAt } from '../playback.ts'
 import { quorumText } from '../quorum-text.ts'
 import '../family.css'

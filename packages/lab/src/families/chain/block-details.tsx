@@ -1,5 +1,5 @@
-import { durationText } from '@quorate/core/base/quantity'
-import type { BlockContents } from '@quorate/core/model/presentation'
+import { durationText } from '@quorate/primitives/quantity'
+import type { BlockContents } from '@quorate/protocol-api/contract/presentation'
 import { seconds } from '../../ui/time-text.ts'
 import type { BlockAt } from './chain-at.ts'
 

@@ -1,5 +1,5 @@
 import { useComputed, useSignal } from '@preact/signals'
-import { pluralize } from '@quorate/core/base/quantity'
+import { pluralize } from '@quorate/primitives/quantity'
 import { useRef } from 'preact/hooks'
 import { useSize } from '../../ui/use-size.ts'
 import type { FamilyProps } from '../playback.ts'

@@ -1,7 +1,7 @@
 import { useComputed } from '@preact/signals'
 import type { FamilyProps } from '../playback.ts'
 import './chain.css'
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText } from '@quorate/primitives/quantity'
 import { chainAt, type Work } from './chain-at.ts'
 
 /** The hash power of the miners, by the block that each builds on. */

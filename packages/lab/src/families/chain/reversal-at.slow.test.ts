@@ -1,5 +1,6 @@
-import { type ChainDeclaration, defineChain } from '@quorate/core'
-import type { RecordedChain } from '@quorate/core/recording'
+import type { RecordedChain } from '@quorate/recording'
+import { type ChainDeclaration } from '@quorate/user-chains/declaration'
+import { defineChain } from '@quorate/user-chains/define-chain'
 import { expect, test } from 'vitest'
 import { recordRun } from '../testing/record-run.ts'
 import { type ChainAt, chainAt } from './chain-at.ts'

@@ -1,4 +1,4 @@
-import { nodesText } from '@quorate/core/captions/caption-text'
+import { nodesText } from '@quorate/protocol-api/text/caption-text'
 import type { BlockAt } from './chain-at.ts'
 
 /** The state of a user's chain at each node's head, and after the chosen block. */

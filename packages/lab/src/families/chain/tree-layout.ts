@@ -1,4 +1,4 @@
-import { maxOf, minOf } from '@quorate/core/base/long-lists'
+import { maxOf, minOf } from '@quorate/primitives/long-lists'
 import type { BlockAt, ChainAt } from './chain-at.ts'
 
 /** The sizes of a drawing, in pixels. */

@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { useRef } from 'preact/hooks'
 import { useRoving } from '../../ui/use-roving.ts'
 import { useSize } from '../../ui/use-size.ts'

@@ -1,4 +1,4 @@
-import type { PictureItems } from '@quorate/core/model'
+import type { PictureItems } from '@quorate/protocol-api'
 
 export type DagBlock = Extract<PictureItems['dag'], { kind: 'block' }>
 export type DagSlot = Extract<PictureItems['dag'], { kind: 'slot' }>

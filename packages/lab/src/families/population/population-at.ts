@@ -1,5 +1,5 @@
-import type { Choice, Micros, NodeId, Opinion, Sample } from '@quorate/core/model'
-import type { Recording } from '@quorate/core/recording'
+import type { Choice, Micros, NodeId, Opinion, Sample } from '@quorate/protocol-api'
+import type { Recording } from '@quorate/recording'
 import { indexAt } from '../../ui/recording-at.ts'
 import { isCorrectAt } from '../playback.ts'
 

@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { type FamilyProps, isByzantineAt } from '../playback.ts'
 import '../family.css'
 import './relayed-orders.css'

@@ -1,4 +1,4 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText } from '@quorate/primitives/quantity'
 import type { EpochAt } from './epochs-at.ts'
 
 export const epochWidth = 66

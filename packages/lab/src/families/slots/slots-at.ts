@@ -1,5 +1,5 @@
-import type { Micros, NodeId, SlotsBlock, SlotsPosition } from '@quorate/core/model'
-import type { Recording } from '@quorate/core/recording'
+import type { Micros, NodeId, SlotsBlock, SlotsPosition } from '@quorate/protocol-api'
+import type { Recording } from '@quorate/recording'
 import type { Tone } from '../../ui/period-tone.ts'
 import { tonesOfHeads } from '../head-tones.ts'
 import { itemsAt } from '../picture-at.ts'

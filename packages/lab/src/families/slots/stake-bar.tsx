@@ -1,6 +1,6 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import '../chain/chain.css'
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText } from '@quorate/primitives/quantity'
 import { type FamilyProps, isByzantineAt } from '../playback.ts'
 import { blockNameOf, headTonesAt, positionsAt } from './slots-at.ts'
 

@@ -1,5 +1,5 @@
-import { planOf, type Scenario } from '@quorate/core/experiments'
-import { Recorder, type Recording } from '@quorate/core/recording'
+import { Recorder, type Recording } from '@quorate/recording'
+import { planOf, type Scenario } from '@quorate/simulator/experiments'
 
 /** Records a whole run. */
 export function recordRun(scenario: Scenario): Recording {

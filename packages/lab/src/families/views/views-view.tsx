@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals'
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { useRef } from 'preact/hooks'
 import { toneOf } from '../../ui/period-tone.ts'
 import { useSize } from '../../ui/use-size.ts'

@@ -1,5 +1,5 @@
 import { useComputed, useSignal } from '@preact/signals'
-import type { NodeId, VotesSummary, VotingPhase } from '@quorate/core/model'
+import type { NodeId, VotesSummary, VotingPhase } from '@quorate/protocol-api'
 import { useMemo } from 'preact/hooks'
 import { type FamilyProps, latestAt } from '../playback.ts'
 import { quorumText } from '../quorum-text.ts'

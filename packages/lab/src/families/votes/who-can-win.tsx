@@ -1,5 +1,5 @@
 import { useComputed } from '@preact/signals'
-import type { NodeId, VotesSummary } from '@quorate/core/model'
+import type { NodeId, VotesSummary } from '@quorate/protocol-api'
 import { type FamilyProps, latestAt } from '../playback.ts'
 import './votes.css'
 import { saidBy, saidIn, VotesIndex } from './votes-index.ts'

@@ -1,5 +1,5 @@
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import { explanationHtml, explanationStyle } from '@quorate/core/explanation/explanation-html'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
+import { explanationHtml, explanationStyle } from '@quorate/reports/explanation/explanation-html'
 
 /** What the lab adds to the style of the HTML report. */
 const labStyle = `

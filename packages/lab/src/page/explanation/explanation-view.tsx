@@ -1,4 +1,4 @@
-import type { Explanation } from '@quorate/core/explanation/explanation'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Player } from '../../state/player.ts'
 import { useRoving } from '../../ui/use-roving.ts'

@@ -2,7 +2,7 @@ import type {
   ClientMessage,
   FieldRecording,
   RecordedField,
-} from '@quorate/core/recording/field-recording'
+} from '@quorate/recording/field-recording'
 import { expect, test } from 'vitest'
 import { clientsAt, usedFields, valueAt } from './fields-at.ts'
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { useState } from 'preact/hooks'
 import type { Line, Point, RingGeometry } from './ring-geometry.ts'
 

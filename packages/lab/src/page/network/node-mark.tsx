@@ -1,4 +1,4 @@
-import type { RecordedNodeState } from '@quorate/core/recording'
+import type { RecordedNodeState } from '@quorate/recording'
 import { toneOf } from '../../ui/period-tone.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { maxOf, minOf, type NodeId } from '@quorate/core/model'
+import { maxOf, minOf, type NodeId } from '@quorate/protocol-api'
 
 export interface Point {
   readonly x: number

@@ -1,14 +1,14 @@
-import { percentText, secondsText } from '@quorate/core/base/quantity'
 import {
   byteCount,
-  type ChainReport,
   formatInteger,
   formatNumber,
+  percentText,
   pluralize,
-  type RunReport,
+  secondsText,
   timeSpan,
-} from '@quorate/core/experiments'
-import { maxOf } from '@quorate/core/model'
+} from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
+import { type ChainReport, type RunReport } from '@quorate/simulator/experiments'
 
 export interface Figure {
   readonly value: string

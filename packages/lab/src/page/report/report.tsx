@@ -1,13 +1,8 @@
-import { percentText } from '@quorate/core/base/quantity'
-import {
-  formatInteger,
-  type PropertyReport,
-  type RunReport,
-  timeSpan,
-} from '@quorate/core/experiments'
-import { outcomeOf } from '@quorate/core/experiments/verdict/verdict'
-import { maxOf } from '@quorate/core/model'
-import type { LatencyRange } from '@quorate/core/simulator'
+import { formatInteger, percentText, timeSpan } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
+import { type PropertyReport, type RunReport } from '@quorate/simulator/experiments'
+import { outcomeOf } from '@quorate/simulator/experiments/verdict/verdict'
+import type { LatencyRange } from '@quorate/simulator/simulation'
 import { exampleCoin, withCoinFile } from '../../example-coin.ts'
 import { listedProtocol } from '../../state/catalogue.ts'
 import type { Run } from '../../state/run.ts'

@@ -1,4 +1,4 @@
-import type { RecordedProtocol } from '@quorate/core/recording'
+import type { RecordedProtocol } from '@quorate/recording'
 import { exampleCoin } from '../../example-coin.ts'
 import { type SettingText, settingsOf } from '../../setting-texts.ts'
 

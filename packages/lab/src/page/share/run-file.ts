@@ -1,6 +1,6 @@
-import type { Explanation } from '@quorate/core/explanation/explanation'
-import type { Micros } from '@quorate/core/model'
-import type { Outcome, Outline } from '@quorate/core/recording'
+import type { Micros } from '@quorate/protocol-api'
+import type { Outcome, Outline } from '@quorate/recording'
+import type { Explanation } from '@quorate/reports/explanation/explanation'
 import type { CompressedWindow } from '../../worker/compressed-window.ts'
 
 /** A whole run as data. It needs no simulator, so it also works for a user's protocol or a counterexample. */

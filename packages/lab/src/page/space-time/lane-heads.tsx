@@ -1,4 +1,4 @@
-import { fitted } from '@quorate/core/base/shortened-text'
+import { fitted } from '@quorate/primitives/shortened-text'
 import type { Player } from '../../state/player.ts'
 import { NodeMark } from '../network/node-mark.tsx'
 import type { Lanes } from './lanes.ts'

@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { FaultInterval, Recording } from '@quorate/core/recording'
+import type { NodeId } from '@quorate/protocol-api'
+import type { FaultInterval, Recording } from '@quorate/recording'
 
 /** The positions of the diagram's lanes, in pixels from its left edge. */
 export interface Lanes {

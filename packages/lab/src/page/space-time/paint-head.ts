@@ -1,4 +1,4 @@
-import type { MessageSummary } from '@quorate/core/model'
+import type { MessageSummary } from '@quorate/protocol-api'
 
 /** Paints an arrowhead with its tip at the origin. Its shape shows the kind of message. */
 export function paintHead(

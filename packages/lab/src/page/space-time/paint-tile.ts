@@ -1,10 +1,10 @@
-import type { Micros, NodeId } from '@quorate/core/model'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 import type {
   RecordedMark,
   RecordedMessage,
   RecordedNodeState,
   Recording,
-} from '@quorate/core/recording'
+} from '@quorate/recording'
 import { toneOf } from '../../ui/period-tone.ts'
 import { indexAt, lastIndexWhere } from '../../ui/recording-at.ts'
 import { causalPast } from './causal-past.ts'

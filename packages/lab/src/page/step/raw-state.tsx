@@ -1,4 +1,4 @@
-import type { RecordedChange } from '@quorate/core/recording'
+import type { RecordedChange } from '@quorate/recording'
 
 /** The fields that a step changed, under their names in the protocol's source. */
 export default function RawState({ changes }: { readonly changes: readonly RecordedChange[] }) {

@@ -1,4 +1,4 @@
-import type { Micros } from '@quorate/core/model'
+import type { Micros } from '@quorate/protocol-api'
 import type { FaultInjector } from '../../state/fault-injector.ts'
 
 // The nodes and times in this file are those of `homeScene`. `first-visit.slow.test.ts` holds the texts against the run.

@@ -3,8 +3,8 @@ import {
   encodeCommand,
   type KeyValueCommand,
   type KeyValueResult,
-} from '../../../machines/key-value-command.ts'
-import { KeyValueStore } from '../../../machines/key-value-store.ts'
+} from '@quorate/state-machines/key-value-command'
+import { KeyValueStore } from '@quorate/state-machines/key-value-store'
 import type { History, Operation } from '../../history.ts'
 import type { KeyValueAction, KeyValueOutcome } from '../key-value-model.ts'
 import type { RegisterCommand, RegisterResult } from '../register-model.ts'

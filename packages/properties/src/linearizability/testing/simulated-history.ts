@@ -1,5 +1,5 @@
-import type { Random } from '../../../base/random.ts'
-import type { KeyValueCommand, KeyValueResult } from '../../../machines/key-value-command.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { KeyValueCommand, KeyValueResult } from '@quorate/state-machines/key-value-command'
 import type { History, Operation } from '../../history.ts'
 import { StoreObject } from './brute-force.ts'
 

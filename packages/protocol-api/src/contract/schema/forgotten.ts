@@ -1,4 +1,4 @@
-import { isMap, isSet } from '../../base/realms.ts'
+import { isMap, isSet } from '@quorate/primitives/realms'
 import type { FieldOperations } from './fields.ts'
 import { checkMatches } from './mismatch.ts'
 import { Reader } from './reader.ts'

@@ -1,4 +1,4 @@
-export { equalBytes } from '../../base/equal-bytes.ts'
+export { equalBytes } from '@quorate/primitives/equal-bytes'
 export { ascendingNodes, byNode, map, nodeSet, perNode, set } from './collections.ts'
 export {
   type Kinds,

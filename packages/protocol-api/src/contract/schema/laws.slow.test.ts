@@ -1,3 +1,4 @@
+import { equalBytes } from '@quorate/primitives/equal-bytes'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
@@ -6,7 +7,6 @@ import {
   DecodeError,
   decode,
   encode,
-  equalBytes,
   list,
   natural,
   nodeId,

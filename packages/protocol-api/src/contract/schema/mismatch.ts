@@ -1,4 +1,4 @@
-import { shortened } from '../../base/shortened-text.ts'
+import { shortened } from '@quorate/primitives/shortened-text'
 import type { Type } from './type.ts'
 import { Writer } from './writer.ts'
 

@@ -1,4 +1,4 @@
-import { readUtf8 } from '../../base/utf8.ts'
+import { readUtf8 } from '@quorate/primitives/utf8'
 import { DecodeError } from './decode-error.ts'
 
 /** Reads untrusted bytes. Every length is checked against the remaining input before anything is allocated. */

@@ -1,5 +1,5 @@
-import { equalBytes } from '../../base/equal-bytes.ts'
-import { toHex } from '../../base/hex.ts'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
+import { toHex } from '@quorate/primitives/hex'
 import { DecodeError } from './decode-error.ts'
 import { mix, mixBytes, mixNumber, mixText } from './hash.ts'
 import { unchanged } from './rename.ts'

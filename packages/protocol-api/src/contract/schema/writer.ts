@@ -1,4 +1,4 @@
-import { utf8Length, writeUtf8 } from '../../base/utf8.ts'
+import { utf8Length, writeUtf8 } from '@quorate/primitives/utf8'
 
 /** Writes bytes into a growing buffer. */
 export class Writer {

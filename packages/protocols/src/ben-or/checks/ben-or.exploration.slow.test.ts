@@ -1,13 +1,10 @@
-import { describe, expect, test } from 'vitest'
 import {
   shortestCounterexample,
   stepsToHopeless,
   type WorldCounts,
-} from '../../../model-checker/testing/small-worlds.ts'
-import {
-  testShortestCounterexamples,
-  testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
+} from '@quorate/model-checker/testing/small-worlds'
+import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
+import { describe, expect, test } from 'vitest'
 import { benOr } from '../ben-or.protocol.ts'
 import { byzantineBenOr } from '../ben-or-byzantine.protocol.ts'
 

@@ -1,5 +1,5 @@
-import { Unanimity } from '../../../checkers/unanimity.ts'
-import type { Checker, CheckerContext, Goal, Invariant, NodeId } from '../../../model/index.ts'
+import { Unanimity } from '@quorate/properties/unanimity'
+import type { Checker, CheckerContext, Goal, Invariant, NodeId } from '@quorate/protocol-api'
 import type { BenOr, BenOrCommand } from '../ben-or.ts'
 import { DecidedValueIsLocked } from './decided-value-is-locked.ts'
 import { OneValuePerRound } from './one-value-per-round.ts'

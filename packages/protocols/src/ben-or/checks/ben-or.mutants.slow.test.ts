@@ -1,6 +1,6 @@
+import type { Mutant } from '@quorate/protocol-api'
+import { hunt } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { hunt } from '../../../experiments/index.ts'
-import type { Mutant } from '../../../model/index.ts'
 import { benOr } from '../ben-or.protocol.ts'
 import { byzantineBenOr } from '../ben-or-byzantine.protocol.ts'
 

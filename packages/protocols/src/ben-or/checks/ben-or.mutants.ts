@@ -1,4 +1,4 @@
-import type { CheckWorld, Mutant, NodeId } from '../../../model/index.ts'
+import type { CheckWorld, Mutant, NodeId } from '@quorate/protocol-api'
 import { BenOr, type BenOrMessage, type Bit, type Tally } from '../ben-or.ts'
 import { bits, coin } from './ben-or.worlds.ts'
 

@@ -1,5 +1,5 @@
-import type { Random } from '../../../base/random.ts'
-import type { SettledSettings } from '../../../model/protocol.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { SettledSettings } from '@quorate/protocol-api/contract/protocol'
 
 /**
  * Swarm settings for one chaos run: mostly asynchronous. Even numbers of nodes

@@ -1,4 +1,4 @@
-import type { CheckWorld, WorldCommand } from '../../../model/index.ts'
+import type { CheckWorld, WorldCommand } from '@quorate/protocol-api'
 
 /** Node 0 is asked to propose the first bit, node 1 the second, and so on. */
 export function bits(values: string): WorldCommand[] {

@@ -1,4 +1,4 @@
-import type { Attack } from '../../../model/index.ts'
+import type { Attack } from '@quorate/protocol-api'
 import { type BenOrMessage, type Bit, countOf } from '../ben-or.ts'
 import { ByzantineBenOr } from '../byzantine-ben-or.ts'
 

@@ -1,4 +1,4 @@
-import type { Mutant, NodeId } from '../../../model/index.ts'
+import type { Mutant, NodeId } from '@quorate/protocol-api'
 import type { BenOrMessage, Tally } from '../ben-or.ts'
 import { ByzantineBenOr } from '../byzantine-ben-or.ts'
 import { bits, coin } from './ben-or.worlds.ts'

@@ -1,4 +1,4 @@
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { BenOr, Bit } from '../ben-or.ts'
 
 /** Once a node has decided at the end of a round, every node goes into the next rounds with that value. */

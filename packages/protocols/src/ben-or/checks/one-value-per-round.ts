@@ -1,4 +1,4 @@
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { BenOr, Bit } from '../ben-or.ts'
 
 /** In each round at most one value is proposed, since no two values are both reported by more than half. */

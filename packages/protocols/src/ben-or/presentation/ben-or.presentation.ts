@@ -1,4 +1,3 @@
-import { numberInWords } from '../../../captions/caption-text.ts'
 import {
   type Caption,
   type FaultState,
@@ -8,7 +7,8 @@ import {
   type NodeSummary,
   type Presentation,
   type VotesSummary,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import { numberInWords } from '@quorate/protocol-api/text/caption-text'
 import { type BenOr, type BenOrMessage, bits, countOf, type Tally } from '../ben-or.ts'
 
 /** Shared by the paper's two protocols, which differ only in their thresholds. */

@@ -1,10 +1,7 @@
+import { explore, worldOptions } from '@quorate/model-checker'
+import type { WorldCounts } from '@quorate/model-checker/testing/small-worlds'
+import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe, expect, test } from 'vitest'
-import { explore, worldOptions } from '../../../model-checker/index.ts'
-import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
-import {
-  testShortestCounterexamples,
-  testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
 import { byzantineGenerals } from '../byzantine-generals.protocol.ts'
 import { signedGenerals } from '../signed-generals.protocol.ts'
 import { oralWorlds } from './generals.worlds.ts'

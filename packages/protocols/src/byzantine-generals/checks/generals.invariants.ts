@@ -1,4 +1,4 @@
-import type { Invariant, NodeId } from '../../../model/index.ts'
+import type { Invariant, NodeId } from '@quorate/protocol-api'
 import { commander, type Generals } from '../byzantine-generals.ts'
 
 /** The interactive consistency conditions (§1), as invariants over the loyal generals. */

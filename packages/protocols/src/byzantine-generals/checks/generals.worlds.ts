@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /** The random draws that a traitor makes before each message. */
 const anything = [0, 0.5] as const

@@ -1,5 +1,5 @@
-import { readUtf8 } from '../../../base/utf8.ts'
-import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
+import { readUtf8 } from '@quorate/primitives/utf8'
+import { BoundedTimeouts } from '@quorate/properties/bounded-timeouts'
 import {
   type Checker,
   type CheckerContext,
@@ -8,7 +8,7 @@ import {
   type NodeId,
   type Output,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import { commander, type Generals } from '../byzantine-generals.ts'
 
 interface Obeyed {

@@ -1,4 +1,4 @@
-import type { Attack, NodeId } from '../../../model/index.ts'
+import type { Attack, NodeId } from '@quorate/protocol-api'
 import {
   type GeneralsMessage,
   nextRelays,

@@ -1,4 +1,4 @@
-import type { Micros, Mutant, NodeId } from '../../../model/index.ts'
+import type { Micros, Mutant, NodeId } from '@quorate/protocol-api'
 import { commander, OralGenerals, type Order, type RelayPath } from '../byzantine-generals.ts'
 import { fiveGenerals } from './generals.worlds.ts'
 

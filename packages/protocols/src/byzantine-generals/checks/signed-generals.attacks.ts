@@ -6,7 +6,7 @@ import {
   type NodeId,
   struct,
   withFields,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import {
   commander,
   type GeneralsMessage,

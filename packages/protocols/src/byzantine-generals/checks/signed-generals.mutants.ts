@@ -1,4 +1,4 @@
-import type { Micros, Mutant } from '../../../model/index.ts'
+import type { Micros, Mutant } from '@quorate/protocol-api'
 import { type Link, leadsTo, type Order, SignedGenerals, signers } from '../byzantine-generals.ts'
 import { conspiracy, forger } from './generals.worlds.ts'
 

@@ -1,5 +1,5 @@
-import { capitalize, nodesText, numberInWords } from '../../../captions/caption-text.ts'
-import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
+import type { Caption, FaultState, NodeId } from '@quorate/protocol-api'
+import { capitalize, nodesText, numberInWords } from '@quorate/protocol-api/text/caption-text'
 import { commander, type Generals } from '../byzantine-generals.ts'
 
 type Lieutenant = readonly [id: NodeId, node: Generals]

@@ -3,7 +3,7 @@ import type {
   NodeSummary,
   Presentation,
   RelayedOrderSummary,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import {
   commander,
   type Generals,

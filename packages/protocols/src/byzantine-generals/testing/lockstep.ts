@@ -1,11 +1,11 @@
-import { Random } from '../../../base/random.ts'
-import type { Host, NodeId, Outcome, RequestId } from '../../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import type { Host, NodeId, Outcome, RequestId } from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
 import {
   type ScriptedEnvironment,
   ScriptedHost,
-} from '../../../simulator/scripted/scripted-host.ts'
-import type { MessageInFlight } from '../../../simulator/scripted/scripted-nodes.ts'
-import { IdealSignatures } from '../../../simulator/signatures.ts'
+} from '@quorate/simulator/simulation/scripted/scripted-host'
+import type { MessageInFlight } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import {
   type Generals,
   GeneralsMessage,

@@ -1,6 +1,6 @@
-import { campaignScenario } from '../../experiments/campaign.ts'
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import type { DefinedProtocol } from '../../model/index.ts'
+import type { DefinedProtocol } from '@quorate/protocol-api'
+import { campaignScenario } from '@quorate/simulator/experiments/campaign'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
 import type { ProtocolUnderTest } from './protocol-under-test.ts'
 
 /** A protocol of the catalogue, in the chaos runs of its campaign. */

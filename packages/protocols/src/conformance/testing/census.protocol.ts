@@ -1,5 +1,3 @@
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import { completeProtocol } from '../../model/complete-protocol.ts'
 import {
   type AnyNodeClass,
   type DefinedProtocol,
@@ -13,7 +11,9 @@ import {
   perNode,
   text,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
 import type { ProtocolUnderTest } from './protocol-under-test.ts'
 
 const CensusMessage = union({ count: { counted: list(natural), remark: text } })

@@ -6,7 +6,7 @@ import type {
   Outcome,
   Output,
   RequestId,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** A capability that a test of the suite needs. A host declares which ones it lacks, and why. */
 type Ability =

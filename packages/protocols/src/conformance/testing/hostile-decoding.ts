@@ -1,7 +1,7 @@
-import { toHex } from '../../base/hex.ts'
-import type { Random } from '../../base/random.ts'
-import { DecodeError, decode, encode, equalBytes, type Type } from '../../model/index.ts'
-import { withoutStackTraces } from '../../testing/without-stack-traces.ts'
+import { toHex } from '@quorate/primitives/hex'
+import type { Random } from '@quorate/primitives/random'
+import { withoutStackTraces } from '@quorate/primitives/testing/without-stack-traces'
+import { DecodeError, decode, encode, equalBytes, type Type } from '@quorate/protocol-api'
 
 /** Thrown if a decoder throws anything other than a DecodeError, or accepts a non-canonical encoding. */
 class HostileBytesError extends Error {

@@ -1,6 +1,4 @@
-import { Random } from '../../base/random.ts'
-import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '../../model/index.ts'
-import { ExploredNode } from '../../model-checker/node/explored-node.ts'
+import { ExploredNode } from '@quorate/model-checker/node/explored-node'
 import {
   deliver,
   kindOf,
@@ -10,10 +8,12 @@ import {
   propose,
   restart,
   sync,
-} from '../../model-checker/node/local-event.ts'
-import { SharedWorld } from '../../model-checker/node/shared-world.ts'
-import type { StepOutcome } from '../../model-checker/node/step-outcome.ts'
-import { CommandList } from '../../model-checker/world/command-list.ts'
+} from '@quorate/model-checker/node/local-event'
+import { SharedWorld } from '@quorate/model-checker/node/shared-world'
+import type { StepOutcome } from '@quorate/model-checker/node/step-outcome'
+import { CommandList } from '@quorate/model-checker/world/command-list'
+import { Random } from '@quorate/primitives/random'
+import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '@quorate/protocol-api'
 import type { HostConfig, HostListener, HostUnderTest, SystemUnderTest } from './host-under-test.ts'
 
 /** A scheduled action, which is taken if it is still enabled then. */

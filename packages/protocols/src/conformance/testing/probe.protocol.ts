@@ -1,6 +1,5 @@
-import { toHex } from '../../base/hex.ts'
-import { doubleSha256 } from '../../base/sha256.ts'
-import { completeProtocol } from '../../model/complete-protocol.ts'
+import { toHex } from '@quorate/primitives/hex'
+import { doubleSha256 } from '@quorate/primitives/sha256'
 import {
   type AnyNodeClass,
   bigNatural,
@@ -21,8 +20,9 @@ import {
   struct,
   text,
   union,
-} from '../../model/index.ts'
-import { encode } from '../../model/schema/index.ts'
+} from '@quorate/protocol-api'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
+import { encode } from '@quorate/protocol-api/contract/schema'
 
 const timerName = oneOf('first', 'second')
 export type ProbeTimer = Infer<typeof timerName>

@@ -1,6 +1,6 @@
-import { planOf } from '../../experiments/plan/plan-of.ts'
-import { propertiesKnown } from '../../experiments/verdict/properties.ts'
-import { decode, encode, parameterValues, type Type } from '../../model/index.ts'
+import { decode, encode, parameterValues, type Type } from '@quorate/protocol-api'
+import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
+import { propertiesKnown } from '@quorate/simulator/experiments/verdict/properties'
 import type { ProtocolTest, ProtocolUnderTest } from './protocol-under-test.ts'
 import { mustEqual, mustHold } from './trial.ts'
 

@@ -1,5 +1,4 @@
-import { Random } from '../../base/random.ts'
-import { Experiment } from '../../experiments/experiment.ts'
+import { Random } from '@quorate/primitives/random'
 import {
   type AnyNodeClass,
   decode,
@@ -11,8 +10,9 @@ import {
   type UnionType,
   type Violation,
   Writer,
-} from '../../model/index.ts'
-import type { Passing } from '../../simulator/network/transmission.ts'
+} from '@quorate/protocol-api'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import type { Passing } from '@quorate/simulator/simulation/network/transmission'
 import { decodeHostile, HostileBytes, simplestOf } from './hostile-decoding.ts'
 import type { Effort, ProtocolTest, SharedRuns } from './protocol-under-test.ts'
 import { type ProtocolUnderTest, watchRun, withSharedRuns } from './protocol-under-test.ts'

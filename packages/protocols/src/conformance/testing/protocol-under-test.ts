@@ -1,5 +1,4 @@
-import { Experiment } from '../../experiments/experiment.ts'
-import type { Plan } from '../../experiments/plan/plan.ts'
+import { memoized } from '@quorate/primitives/testing/memoized'
 import {
   type AnyNode,
   type AnyNodeClass,
@@ -12,9 +11,10 @@ import {
   type RequestId,
   type Type,
   type Violation,
-} from '../../model/index.ts'
-import type { Passing } from '../../simulator/network/transmission.ts'
-import { memoized } from '../../testing/memoized.ts'
+} from '@quorate/protocol-api'
+import { Experiment } from '@quorate/simulator/experiments/experiment'
+import type { Plan } from '@quorate/simulator/experiments/plan/plan'
+import type { Passing } from '@quorate/simulator/simulation/network/transmission'
 
 /** A protocol, and chaos runs of it. */
 export interface ProtocolUnderTest {

@@ -6,7 +6,7 @@ import {
   type NodeId,
   type Outcome,
   type RequestId,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { HostConfig, HostUnderTest, SystemUnderTest } from './host-under-test.ts'
 import { type Observation, Probe, type ProbeAction, Report } from './probe.protocol.ts'
 

@@ -6,7 +6,7 @@ import {
   type NodeId,
   type Output,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Dls } from '../dls.ts'
 
 interface Decided {

@@ -1,4 +1,4 @@
-import { utf8Length, writeUtf8 } from '../../../base/utf8.ts'
+import { utf8Length, writeUtf8 } from '@quorate/primitives/utf8'
 import {
   type Attack,
   addAll,
@@ -6,7 +6,7 @@ import {
   list,
   type NodeId,
   withFields,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import { Claim, claimText } from '../distributed-clock.ts'
 import {
   type AcceptableList,

@@ -1,5 +1,5 @@
-import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
-import { Unanimity } from '../../../checkers/unanimity.ts'
+import { BoundedTimeouts } from '@quorate/properties/bounded-timeouts'
+import { Unanimity } from '@quorate/properties/unanimity'
 import {
   type Checker,
   type CheckerContext,
@@ -7,7 +7,7 @@ import {
   type Goal,
   type Invariant,
   type NodeId,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Dls, DlsCommand } from '../dls.ts'
 import { DecidedValueIsLocked } from './decided-value-is-locked.ts'
 import { LocksAreProven, locksAreProven } from './locks-are-proven.ts'

@@ -1,4 +1,4 @@
-import { equalBytes, type Micros, type Mutant } from '../../../model/index.ts'
+import { equalBytes, type Micros, type Mutant } from '@quorate/protocol-api'
 import { type Announcement, Dls, type Lock, type Value } from '../dls.ts'
 import { falseDecisions, twoPhases } from './dls.worlds.ts'
 

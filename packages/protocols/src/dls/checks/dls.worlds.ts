@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /** Worlds for the model checker. Rounds may end at any time, so any message may be too late. */
 export const dlsWorlds: readonly CheckWorld[] = [

@@ -5,7 +5,7 @@ import {
   type Moment,
   type NodeId,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Dls, DlsRecord, Lock } from '../dls.ts'
 
 const property = 'locks are proven'

@@ -1,6 +1,6 @@
-import { numberInWords, reachableFrom } from '../../../captions/caption-text.ts'
-import { plainValueText } from '../../../checkers/value-text.ts'
-import { type Caption, type FaultState, maxOf, type NodeId } from '../../../model/index.ts'
+import { plainValueText } from '@quorate/properties/value-text'
+import { type Caption, type FaultState, maxOf, type NodeId } from '@quorate/protocol-api'
+import { numberInWords, reachableFrom } from '@quorate/protocol-api/text/caption-text'
 import type { Dls } from '../dls.ts'
 import { coordinatorOf, phaseOf, stepOf } from '../phase.ts'
 

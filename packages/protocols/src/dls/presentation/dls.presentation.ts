@@ -1,11 +1,11 @@
-import { plainValueText } from '../../../checkers/value-text.ts'
+import { plainValueText } from '@quorate/properties/value-text'
 import {
   equalBytes,
   type MessageSummary,
   type NodeSummary,
   type Presentation,
   type VotesSummary,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { AcceptableList, Dls, DlsMessage } from '../dls.ts'
 import { stepOf } from '../phase.ts'
 import { dlsCaption } from './dls.caption.ts'

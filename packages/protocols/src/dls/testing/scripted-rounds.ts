@@ -1,7 +1,10 @@
-import { Random } from '../../../base/random.ts'
-import type { NodeId, Output } from '../../../model/index.ts'
-import { type MessageInFlight, ScriptedNodes } from '../../../simulator/scripted/scripted-nodes.ts'
-import { IdealSignatures } from '../../../simulator/signatures.ts'
+import { Random } from '@quorate/primitives/random'
+import type { NodeId, Output } from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import {
+  type MessageInFlight,
+  ScriptedNodes,
+} from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { defaultDlsParameters } from '../dls.parameters.ts'
 import { Dls, DlsMessage, type DlsRecord, type Value } from '../dls.ts'
 

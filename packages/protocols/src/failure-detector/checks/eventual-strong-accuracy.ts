@@ -1,5 +1,5 @@
-import { secondsText } from '../../../base/quantity.ts'
-import type { Micros, Moment, NodeId } from '../../../model/index.ts'
+import { secondsText } from '@quorate/primitives/quantity'
+import type { Micros, Moment, NodeId } from '@quorate/protocol-api'
 import type { DetectorParameters, FailureDetector } from '../failure-detector.ts'
 import { SuspicionWatcher } from './suspicion-watcher.ts'
 import { graceMicros, suspectedSince } from './suspicions.ts'

@@ -1,11 +1,11 @@
-import { describe, expect, test } from 'vitest'
 import {
   livenessWith,
   shortestCounterexample,
   stepsToHopeless,
   type WorldCounts,
-} from '../../../model-checker/testing/small-worlds.ts'
-import { testWorlds } from '../../../model-checker/testing/world-tests.ts'
+} from '@quorate/model-checker/testing/small-worlds'
+import { testWorlds } from '@quorate/model-checker/testing/world-tests'
+import { describe, expect, test } from 'vitest'
 import { failureDetector } from '../failure-detector.protocol.ts'
 import { perfectFailureDetector } from '../perfect-failure-detector.protocol.ts'
 

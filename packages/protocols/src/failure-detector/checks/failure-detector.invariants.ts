@@ -1,4 +1,4 @@
-import type { Goal, Invariant } from '../../../model/index.ts'
+import type { Goal, Invariant } from '@quorate/protocol-api'
 import type { FailureDetector } from '../failure-detector.ts'
 
 export const detectorInvariants: readonly Invariant<FailureDetector>[] = [

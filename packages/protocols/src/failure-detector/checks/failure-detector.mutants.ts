@@ -1,4 +1,4 @@
-import type { Mutant, NodeId } from '../../../model/index.ts'
+import type { Mutant, NodeId } from '@quorate/protocol-api'
 import { type DetectorMessage, FailureDetector } from '../failure-detector.ts'
 
 class TimeoutNeverGrows extends FailureDetector {

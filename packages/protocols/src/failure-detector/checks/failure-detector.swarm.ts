@@ -1,4 +1,4 @@
-import type { Random } from '../../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 
 /**
  * Swarm settings for one chaos run. In many runs the initial timeout is too short and has to grow. Enough

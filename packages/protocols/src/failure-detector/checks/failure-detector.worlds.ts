@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /** Timeouts of a few ticks, so that a process may be silent for long enough within a few steps. */
 const short = { heartbeatTicks: 2, timeoutTicks: 3 } as const

@@ -1,4 +1,4 @@
-import type { Mutant, NodeId } from '../../../model/index.ts'
+import type { Mutant, NodeId } from '@quorate/protocol-api'
 import type { DetectorMessage } from '../failure-detector.ts'
 import { PerfectFailureDetector } from '../perfect-failure-detector.ts'
 

@@ -1,4 +1,4 @@
-import type { Moment, NodeId } from '../../../model/index.ts'
+import type { Moment, NodeId } from '@quorate/protocol-api'
 import type { FailureDetector } from '../failure-detector.ts'
 import { SuspicionWatcher } from './suspicion-watcher.ts'
 

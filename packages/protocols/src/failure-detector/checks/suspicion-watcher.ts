@@ -1,4 +1,4 @@
-import type { Checker, CheckerContext, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Checker, CheckerContext, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { FailureDetector } from '../failure-detector.ts'
 import { Suspicions } from './suspicions.ts'
 

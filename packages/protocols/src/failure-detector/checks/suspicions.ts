@@ -1,4 +1,4 @@
-import { type Micros, type Moment, microsPerSecond, type NodeId } from '../../../model/index.ts'
+import { type Micros, type Moment, microsPerSecond, type NodeId } from '@quorate/protocol-api'
 import { type DetectorParameters, type FailureDetector, tickMicros } from '../failure-detector.ts'
 
 /** One process's suspicions of another, as seen by an observer. */

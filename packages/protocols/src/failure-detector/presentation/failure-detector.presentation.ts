@@ -1,4 +1,3 @@
-import { capitalize, nodesText } from '../../../captions/caption-text.ts'
 import type {
   Caption,
   FaultState,
@@ -6,7 +5,8 @@ import type {
   NodeId,
   NodeSummary,
   Presentation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import { capitalize, nodesText } from '@quorate/protocol-api/text/caption-text'
 import type { FailureDetector } from '../failure-detector.ts'
 
 export const detectorPresentation: Presentation<FailureDetector> = {

@@ -1,5 +1,5 @@
-import { type Coalition, coalitionOf } from '../../../model/coalition.ts'
-import type { NodeId } from '../../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
+import { type Coalition, coalitionOf } from '@quorate/protocol-api/contract/coalition'
 import { maxEffectiveBalance, processSlots } from '../beacon-state.ts'
 import type { Attestation, Block, GasperMessage, Root, ValidatorIndex } from '../gasper.messages.ts'
 import { Gasper } from '../gasper.ts'

@@ -1,5 +1,5 @@
 /** Two attacks that keep the correct nodes evenly divided between two branches, so that neither is justified. */
-import { type NodeId, text, withFields } from '../../../model/index.ts'
+import { type NodeId, text, withFields } from '@quorate/protocol-api'
 import { epochAt } from '../beacon-state.ts'
 import type { Attestation, GasperMessage, Root, ValidatorIndex } from '../gasper.messages.ts'
 import { signBlock } from '../signatures.ts'

@@ -1,9 +1,9 @@
 /** The properties that are judged from the signed blocks and votes, above all those of Casper FFG. */
 
-import { percentText } from '../../../base/quantity.ts'
-import { blockText } from '../../../checkers/chain/block-text.ts'
-import type { Checker, CheckerContext, Moment, NodeId, Violation } from '../../../model/index.ts'
-import { examined } from '../../../model/verdict.ts'
+import { percentText } from '@quorate/primitives/quantity'
+import { blockText } from '@quorate/properties/chain/block-text'
+import type { Checker, CheckerContext, Moment, NodeId, Violation } from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { maxEffectiveBalance } from '../beacon-state.ts'
 import { type Attestation, Block, type Checkpoint, type GasperRecord } from '../gasper.messages.ts'
 import type { Gasper } from '../gasper.ts'

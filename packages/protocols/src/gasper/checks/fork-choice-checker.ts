@@ -1,5 +1,5 @@
-import { blockText } from '../../../checkers/chain/block-text.ts'
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import { blockText } from '@quorate/properties/chain/block-text'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { Attestation, GasperRecord, Root } from '../gasper.messages.ts'
 import type { BlockEntry } from '../gasper.state.ts'
 import type { Gasper } from '../gasper.ts'

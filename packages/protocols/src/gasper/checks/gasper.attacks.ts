@@ -1,4 +1,4 @@
-import type { Attack } from '../../../model/index.ts'
+import type { Attack } from '@quorate/protocol-api'
 import { epochAt, stateTransition, unrealizedCheckpoints } from '../beacon-state.ts'
 import type {
   Block,

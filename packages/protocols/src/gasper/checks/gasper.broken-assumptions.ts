@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 /** Scenarios just outside the assumptions: less than a third is Byzantine, stakes are fixed, the network is timely. */
 export const gasperBrokenAssumptions: readonly BrokenAssumption[] = [

@@ -1,5 +1,5 @@
+import { testInsertionOrder, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { testInsertionOrder, testWorlds } from '../../../model-checker/testing/world-tests.ts'
 import { gasper } from '../gasper.protocol.ts'
 
 describe('Gasper, every interleaving', () => {

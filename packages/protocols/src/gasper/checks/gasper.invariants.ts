@@ -1,4 +1,4 @@
-import type { Checker, CheckerContext, Invariant } from '../../../model/index.ts'
+import type { Checker, CheckerContext, Invariant } from '@quorate/protocol-api'
 import type { Gasper } from '../gasper.ts'
 import {
   BlocksAreAuthentic,

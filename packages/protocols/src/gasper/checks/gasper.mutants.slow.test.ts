@@ -1,6 +1,6 @@
+import { campaignScenario, Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
+import { huntFromKnownSeed } from '@quorate/simulator/experiments/testing/known-seeds'
 import { describe, expect, test } from 'vitest'
-import { campaignScenario, Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
-import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import { gasper } from '../gasper.protocol.ts'
 import type { Gasper } from '../gasper.ts'
 

@@ -1,4 +1,4 @@
-import type { Mutant } from '../../../model/index.ts'
+import type { Mutant } from '@quorate/protocol-api'
 import type { Attestation, Checkpoint, Root } from '../gasper.messages.ts'
 import type { BlockEntry } from '../gasper.state.ts'
 import { Gasper } from '../gasper.ts'

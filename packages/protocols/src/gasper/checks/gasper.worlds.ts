@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /** With one slot per epoch every validator attests in every slot, and epoch 1 is final when slot 5 begins. */
 function lockstep(validators: number) {

@@ -1,4 +1,4 @@
-import type { SlotsPosition } from '../../../model/pictures/slots.ts'
+import type { SlotsPosition } from '@quorate/protocol-api/contract/pictures/slots'
 import {
   type BeaconState,
   epochAt,

@@ -1,4 +1,4 @@
-import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
+import type { Caption, FaultState, NodeId } from '@quorate/protocol-api'
 import { isInInactivityLeak } from '../beacon-state.ts'
 import type { Gasper } from '../gasper.ts'
 

@@ -1,6 +1,6 @@
+import type { SlotsItem } from '@quorate/protocol-api/contract/pictures/slots'
+import type { Scenario } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import type { Scenario } from '../../../experiments/index.ts'
-import type { SlotsItem } from '../../../model/pictures/slots.ts'
 import { CaptionedRun } from '../../testing/captioned-run.ts'
 import type { Gasper } from '../gasper.ts'
 import { gasperPresentation } from './gasper.presentation.ts'

@@ -1,5 +1,5 @@
-import type { MessageSummary, NodeSummary, Presentation } from '../../../model/index.ts'
-import type { SlotsBlock, SlotsItem } from '../../../model/pictures/slots.ts'
+import type { MessageSummary, NodeSummary, Presentation } from '@quorate/protocol-api'
+import type { SlotsBlock, SlotsItem } from '@quorate/protocol-api/contract/pictures/slots'
 import { isActive, maxEffectiveBalance, totalActiveBalance } from '../beacon-state.ts'
 import type { Checkpoint, GasperMessage, Root } from '../gasper.messages.ts'
 import type { Gasper } from '../gasper.ts'

@@ -1,4 +1,4 @@
-import { parameterValues } from '../../../model/index.ts'
+import { parameterValues } from '@quorate/protocol-api'
 import { epochAt, genesisState, processSlots } from '../beacon-state.ts'
 import { ForkChoice } from '../fork-choice.ts'
 import { Attestation, Block, type BlockContent, Checkpoint, type Root } from '../gasper.messages.ts'

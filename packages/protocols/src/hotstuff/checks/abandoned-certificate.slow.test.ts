@@ -1,7 +1,7 @@
+import { DeepSearch, worldOptions } from '@quorate/model-checker'
+import { replayViolation } from '@quorate/model-checker/counterexample/counterexample-replay'
+import type { CheckWorld } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { CheckWorld } from '../../../model/index.ts'
-import { replayViolation } from '../../../model-checker/counterexample/counterexample-replay.ts'
-import { DeepSearch, worldOptions } from '../../../model-checker/index.ts'
 import { variantNamed } from '../../catalogue.ts'
 import { HotStuff } from '../hotstuff.ts'
 

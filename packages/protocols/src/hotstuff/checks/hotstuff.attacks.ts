@@ -1,4 +1,3 @@
-import { Request } from '../../../machines/signed-request.ts'
 import {
   type Attack,
   type AttackerHost,
@@ -8,7 +7,8 @@ import {
   type NodeId,
   option,
   withFields,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 import { CheckpointContent } from '../../bft-log/execution.ts'
 import { oldestPending } from '../../bft-log/requests.ts'
 import {

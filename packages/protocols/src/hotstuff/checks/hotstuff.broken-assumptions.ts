@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 /** Scenarios just outside the assumptions: n > 3f, signatures and partial synchrony. */
 export const hotStuffBrokenAssumptions: readonly BrokenAssumption[] = [

@@ -1,5 +1,5 @@
+import type { Checker, Invariant, NodeId } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import type { Checker, Invariant, NodeId } from '../../../model/index.ts'
 import { Certificate } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'
 import { ScriptedCluster } from '../testing/scripted-cluster.ts'

@@ -1,6 +1,6 @@
-import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
-import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
-import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
+import { BoundedTimeouts } from '@quorate/properties/bounded-timeouts'
+import { LeaderRotation, leaderRotation, type Turns } from '@quorate/properties/leader-rotation'
+import { SnapshotsAgree } from '@quorate/properties/snapshots-agree'
 import {
   type Checker,
   type CheckerContext,
@@ -8,7 +8,7 @@ import {
   type Goal,
   type Invariant,
   type NodeId,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Block, Certificate, HotStuffRecord } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'
 import { CertificateUniqueness } from './certificate-uniqueness.ts'

@@ -1,5 +1,5 @@
-import type { Request } from '../../../machines/signed-request.ts'
-import type { Micros, Mutant, NodeId } from '../../../model/index.ts'
+import type { Micros, Mutant, NodeId } from '@quorate/protocol-api'
+import type { Request } from '@quorate/state-machines/signed-request'
 import { maximumFaulty } from '../../bft-log/quorum.ts'
 import type { Block, Certificate } from '../hotstuff.messages.ts'
 import { HotStuff } from '../hotstuff.ts'

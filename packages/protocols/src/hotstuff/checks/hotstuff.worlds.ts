@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /** The nodes' initial messages have arrived; votes count once their positions are durable. */
 const started = { opening: 'settled', positions: 'counted' } as const

@@ -1,4 +1,4 @@
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { Certificate } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'
 

@@ -1,11 +1,11 @@
+import { type Caption, type FaultState, maxOf, type NodeId } from '@quorate/protocol-api'
 import {
   capitalize,
   hashName,
   nodesText,
   numberInWords,
   reachableFrom,
-} from '../../../captions/caption-text.ts'
-import { type Caption, type FaultState, maxOf, type NodeId } from '../../../model/index.ts'
+} from '@quorate/protocol-api/text/caption-text'
 import type { HotStuff } from '../hotstuff.ts'
 
 type Replica = readonly [id: NodeId, node: HotStuff]

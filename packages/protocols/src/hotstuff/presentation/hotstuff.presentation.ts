@@ -1,5 +1,5 @@
-import { batchCell } from '../../../machines/command-cell.ts'
-import type { LogSummary, NodeSummary, Presentation } from '../../../model/index.ts'
+import type { LogSummary, NodeSummary, Presentation } from '@quorate/protocol-api'
+import { batchCell } from '@quorate/state-machines/command-cell'
 import type { Block } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'
 import { hotStuffCaption } from './hotstuff.caption.ts'

@@ -1,6 +1,6 @@
-import { hashName } from '../../../captions/caption-text.ts'
-import { batchCell } from '../../../machines/command-cell.ts'
-import { equalBytes, type NodeId, type VotesSummary } from '../../../model/index.ts'
+import { equalBytes, type NodeId, type VotesSummary } from '@quorate/protocol-api'
+import { hashName } from '@quorate/protocol-api/text/caption-text'
+import { batchCell } from '@quorate/state-machines/command-cell'
 import type { Block } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'
 

@@ -1,4 +1,4 @@
-import { Random } from '../../../base/random.ts'
+import { Random } from '@quorate/primitives/random'
 import {
   clientSigner,
   decode,
@@ -9,15 +9,18 @@ import {
   type RequestId,
   signedRequest,
   text,
-} from '../../../model/index.ts'
-import type { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
-import { type MessageInFlight, ScriptedNodes } from '../../../simulator/scripted/scripted-nodes.ts'
-import { IdealSignatures } from '../../../simulator/signatures.ts'
+} from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import type { ScriptedHost } from '@quorate/simulator/simulation/scripted/scripted-host'
+import {
+  type MessageInFlight,
+  ScriptedNodes,
+} from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { HotStuffMessage, type HotStuffRecord } from '../hotstuff.messages.ts'
 import { hotStuffParameters } from '../hotstuff.parameters.ts'
 import { HotStuff } from '../hotstuff.ts'
 
-export { among } from '../../../simulator/scripted/scripted-nodes.ts'
+export { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 
 type HotStuffTimer = (typeof HotStuff.schema.timers)[number]
 export type InFlight = MessageInFlight<HotStuffMessage>

@@ -1,4 +1,4 @@
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { Relation, VectorClocks, VectorRecord } from '../vector-clocks.ts'
 import { happenedBefore, type ObservedEvent, type ObservedHistory } from './observed-history.ts'
 

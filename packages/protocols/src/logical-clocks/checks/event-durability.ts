@@ -1,4 +1,4 @@
-import type { AnyNode, Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { AnyNode, Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { EventRecord, ObservedHistory } from './observed-history.ts'
 
 /**

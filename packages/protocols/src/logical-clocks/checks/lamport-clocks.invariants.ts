@@ -1,4 +1,4 @@
-import type { Checker, CheckerContext, Invariant } from '../../../model/index.ts'
+import type { Checker, CheckerContext, Invariant } from '@quorate/protocol-api'
 import type { LamportClocks } from '../lamport-clocks.ts'
 import { ClockCondition } from './clock-condition.ts'
 import { EventDurability } from './event-durability.ts'

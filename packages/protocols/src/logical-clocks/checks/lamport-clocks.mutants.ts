@@ -1,4 +1,4 @@
-import type { Mutant, NodeId } from '../../../model/index.ts'
+import type { Mutant, NodeId } from '@quorate/protocol-api'
 import { LamportClocks, type LamportMessage, type StampedEvent } from '../lamport-clocks.ts'
 
 class IgnoresSendersClock extends LamportClocks {

@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 /** Scenarios just outside the model of both clocks: a crash undoes an event that others know of. */
 export const logicalClocksBrokenAssumptions: readonly BrokenAssumption[] = [

@@ -1,4 +1,4 @@
-import type { Random } from '../../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 
 /** Swarm settings for one chaos run: few or many processes, busy or idle, sending often or rarely. */
 export function logicalClocksSwarmSettings(random: Random): {

@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /**
  * Every interleaving of a few steps of two processes. A step makes two random draws: whether it sends (a low

@@ -1,4 +1,4 @@
-import type { Moment, NodeId } from '../../../model/index.ts'
+import type { Moment, NodeId } from '@quorate/protocol-api'
 
 /** The record of an event, for either kind of clock. */
 export type EventRecord<Stamp> = { readonly stamp: Stamp } & (

@@ -1,4 +1,4 @@
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import { stampText } from './clock-condition.ts'
 import type { ObservedEvent, ObservedHistory } from './observed-history.ts'
 

@@ -1,9 +1,6 @@
+import type { WorldCounts } from '@quorate/model-checker/testing/small-worlds'
+import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
-import {
-  testShortestCounterexamples,
-  testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
 import { vectorClocks } from '../vector-clocks.protocol.ts'
 
 const counts = [

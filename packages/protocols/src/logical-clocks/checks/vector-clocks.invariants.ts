@@ -1,4 +1,4 @@
-import type { Checker, CheckerContext, Invariant } from '../../../model/index.ts'
+import type { Checker, CheckerContext, Invariant } from '@quorate/protocol-api'
 import { type VectorClocks, vectorLess } from '../vector-clocks.ts'
 import { CausalRelation } from './causal-relation.ts'
 import { ClockCondition } from './clock-condition.ts'

@@ -1,4 +1,4 @@
-import type { Mutant, NodeId } from '../../../model/index.ts'
+import type { Mutant, NodeId } from '@quorate/protocol-api'
 import { type Relation, VectorClocks, type VectorMessage } from '../vector-clocks.ts'
 
 class IgnoresSendersClock extends VectorClocks {

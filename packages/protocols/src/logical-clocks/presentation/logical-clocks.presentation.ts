@@ -1,4 +1,4 @@
-import type { AnyNode, Caption, FaultState, NodeId, Presentation } from '../../../model/index.ts'
+import type { AnyNode, Caption, FaultState, NodeId, Presentation } from '@quorate/protocol-api'
 import type { LamportClocks, LamportMessage } from '../lamport-clocks.ts'
 import type { VectorClocks, VectorMessage } from '../vector-clocks.ts'
 

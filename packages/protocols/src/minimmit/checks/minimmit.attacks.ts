@@ -1,4 +1,4 @@
-import type { Attack } from '../../../model/index.ts'
+import type { Attack } from '@quorate/protocol-api'
 import { conflictingBlock, replicaAttacks } from '../../simplex/checks/replica.attacks.ts'
 import type { Block } from '../../simplex/replica/messages.ts'
 import type { Replica } from '../../simplex/replica/replica.ts'

@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 /** Scenarios just outside the assumption n ≥ 5f + 1. */
 export const minimmitBrokenAssumptions: readonly BrokenAssumption[] = [

@@ -1,4 +1,4 @@
-import type { Mutant } from '../../../model/index.ts'
+import type { Mutant } from '@quorate/protocol-api'
 import type { Block } from '../../simplex/replica/messages.ts'
 import type { Replica } from '../../simplex/replica/replica.ts'
 import { Minimmit } from '../minimmit.ts'

@@ -1,4 +1,4 @@
-import type { CheckWorld, OpeningEvent } from '../../../model/index.ts'
+import type { CheckWorld, OpeningEvent } from '@quorate/protocol-api'
 import { crashOfOneOfTwo, oneRequest, twinRequests } from '../../simplex/checks/simplex.worlds.ts'
 
 /** All have voted. Node 0 has five votes and commits, and all other messages are lost. */

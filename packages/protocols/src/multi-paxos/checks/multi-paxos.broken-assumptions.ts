@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 /** Scenarios just outside the assumptions of Multi-Paxos. */
 export const multiPaxosBrokenAssumptions: readonly BrokenAssumption[] = [

@@ -1,10 +1,10 @@
-import { describe, expect, test } from 'vitest'
-import { propertyBrokenBy, type WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import { propertyBrokenBy, type WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
+} from '@quorate/model-checker/testing/world-tests'
+import { describe, expect, test } from 'vitest'
 import { multiPaxos } from '../multi-paxos.protocol.ts'
 
 const counts = [

@@ -1,6 +1,6 @@
-import { type Acceptances, ChosenOnDisk } from '../../../checkers/chosen-on-disk.ts'
-import { logsAreCompacted, replicatedStateAgrees } from '../../../checkers/replicated-state.ts'
-import { TimelyElection } from '../../../checkers/timely-election.ts'
+import { type Acceptances, ChosenOnDisk } from '@quorate/properties/chosen-on-disk'
+import { logsAreCompacted, replicatedStateAgrees } from '@quorate/properties/replicated-state'
+import { TimelyElection } from '@quorate/properties/timely-election'
 import {
   type Checker,
   type CheckerContext,
@@ -9,7 +9,7 @@ import {
   maxOf,
   type NodeId,
   type ParameterValues,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { multiPaxosParameters } from '../multi-paxos.parameters.ts'
 import { type MultiPaxos, type MultiPaxosRecord, PValue, Value } from '../multi-paxos.ts'
 import { OneValuePerBallot } from './one-value-per-ballot.ts'

@@ -1,4 +1,4 @@
-import type { Trigger } from '../../../model/index.ts'
+import type { Trigger } from '@quorate/protocol-api'
 import type { MultiPaxos } from '../multi-paxos.ts'
 
 export const multiPaxosTriggers: readonly Trigger<MultiPaxos>[] = [

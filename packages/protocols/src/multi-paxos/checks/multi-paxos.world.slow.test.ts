@@ -1,12 +1,12 @@
-import { describe, expect, test } from 'vitest'
+import { scaled } from '@quorate/primitives/testing/scaled'
 import {
   campaignScenario,
   Experiment,
   hunt,
   planOf,
   type Scenario,
-} from '../../../experiments/index.ts'
-import { scaled } from '../../../testing/scaled.ts'
+} from '@quorate/simulator/experiments'
+import { describe, expect, test } from 'vitest'
 import { multiPaxosMutants } from './multi-paxos.mutants.ts'
 
 function run(scenario: Scenario): Experiment {

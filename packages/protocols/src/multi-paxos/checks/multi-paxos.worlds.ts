@@ -1,4 +1,4 @@
-import type { CheckWorld, OpeningEvent } from '../../../model/index.ts'
+import type { CheckWorld, OpeningEvent } from '@quorate/protocol-api'
 
 const one = { nodes: 3, commands: [{ write: 'a' }] } as const
 /** These nodes never campaign. */

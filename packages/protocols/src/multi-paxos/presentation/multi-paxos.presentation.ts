@@ -1,10 +1,3 @@
-import {
-  capitalize,
-  nodesText,
-  numberInWords,
-  reachableFrom,
-} from '../../../captions/caption-text.ts'
-import { commandCell } from '../../../machines/command-cell.ts'
 import type {
   Caption,
   FaultState,
@@ -14,7 +7,14 @@ import type {
   NodeId,
   NodeSummary,
   Presentation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import {
+  capitalize,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '@quorate/protocol-api/text/caption-text'
+import { commandCell } from '@quorate/state-machines/command-cell'
 import type { MultiPaxos, MultiPaxosMessage } from '../multi-paxos.ts'
 
 export const multiPaxosPresentation: Presentation<MultiPaxos> = { summary, log, message, caption }

@@ -1,5 +1,5 @@
-import { decode, encode, type NodeId, text } from '../../../model/index.ts'
-import { among, type MessageInFlight } from '../../../simulator/scripted/scripted-nodes.ts'
+import { decode, encode, type NodeId, text } from '@quorate/protocol-api'
+import { among, type MessageInFlight } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { Script, type ScriptOptions } from '../../paxos/testing/script.ts'
 import { multiPaxos } from '../multi-paxos.protocol.ts'
 import type { Message, MultiPaxos, MultiPaxosMessage } from '../multi-paxos.ts'

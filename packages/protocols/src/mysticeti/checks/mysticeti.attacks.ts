@@ -1,5 +1,5 @@
-import { Request } from '../../../machines/signed-request.ts'
-import type { Attack, AttackerHost, NodeId } from '../../../model/index.ts'
+import type { Attack, AttackerHost, NodeId } from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 import { blocksOf, countAuthors } from '../dag.ts'
 import type { Block, Reference } from '../mysticeti.messages.ts'
 import { Mysticeti } from '../mysticeti.ts'

@@ -1,5 +1,5 @@
+import { testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { testWorlds } from '../../../model-checker/testing/world-tests.ts'
 import { mysticeti } from '../mysticeti.protocol.ts'
 
 describe('Mysticeti, every interleaving', () => {

@@ -1,9 +1,8 @@
-import { hashName } from '../../../captions/caption-text.ts'
-import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
-import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
-import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
-import { ReplicasCatchUp } from '../../../checkers/replicas-catch-up.ts'
-import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
+import { BoundedTimeouts } from '@quorate/properties/bounded-timeouts'
+import { isByzantineQuorum } from '@quorate/properties/byzantine-quorum'
+import { LeaderRotation, leaderRotation, type Turns } from '@quorate/properties/leader-rotation'
+import { ReplicasCatchUp } from '@quorate/properties/replicas-catch-up'
+import { SnapshotsAgree } from '@quorate/properties/snapshots-agree'
 import {
   type Checker,
   type CheckerContext,
@@ -14,7 +13,8 @@ import {
   maxOf,
   type NodeId,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import { hashName } from '@quorate/protocol-api/text/caption-text'
 import type { Block, MysticetiRecord } from '../mysticeti.messages.ts'
 import type { Mysticeti } from '../mysticeti.ts'
 

@@ -1,7 +1,7 @@
+import { longUnless } from '@quorate/primitives/testing/long-tier'
+import { Experiment, planOf } from '@quorate/simulator/experiments'
+import { huntFromKnownSeed } from '@quorate/simulator/experiments/testing/known-seeds'
 import { expect, test } from 'vitest'
-import { Experiment, planOf } from '../../../experiments/index.ts'
-import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
-import { longUnless } from '../../../testing/long-tier.ts'
 import type { Mysticeti } from '../mysticeti.ts'
 import { mysticetiMutants, roundJumpingAttack } from './mysticeti.mutants.ts'
 

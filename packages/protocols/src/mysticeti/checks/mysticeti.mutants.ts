@@ -1,4 +1,4 @@
-import type { Mutant } from '../../../model/index.ts'
+import type { Mutant } from '@quorate/protocol-api'
 import type { CommitRule } from '../commit-rule.ts'
 import { historyOf } from '../dag.ts'
 import type { Block } from '../mysticeti.messages.ts'

@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /** The nodes' initial fetches have arrived; a node's own block counts once its position is durable. */
 const started = { opening: 'settled', positions: 'counted' } as const

@@ -1,10 +1,10 @@
+import type { Caption, FaultState, NodeId } from '@quorate/protocol-api'
 import {
   capitalize,
   nodesText,
   numberInWords,
   reachableFrom,
-} from '../../../captions/caption-text.ts'
-import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
+} from '@quorate/protocol-api/text/caption-text'
 import { blocksOf } from '../dag.ts'
 import type { Mysticeti } from '../mysticeti.ts'
 

@@ -1,4 +1,4 @@
-import type { DagBlock, DagItem, DagSlot } from '../../../model/pictures/dag.ts'
+import type { DagBlock, DagItem, DagSlot } from '@quorate/protocol-api/contract/pictures/dag'
 import type { CommitRule, SlotStatus } from '../commit-rule.ts'
 import { blocksOf } from '../dag.ts'
 import type { Block, Reference } from '../mysticeti.messages.ts'

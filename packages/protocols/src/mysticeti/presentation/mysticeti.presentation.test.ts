@@ -1,5 +1,5 @@
+import type { Scenario } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import type { Scenario } from '../../../experiments/index.ts'
 import { CaptionedRun } from '../../testing/captioned-run.ts'
 import { roundJumpingAttack } from '../checks/mysticeti.mutants.ts'
 

@@ -1,5 +1,5 @@
-import { batchCell } from '../../../machines/command-cell.ts'
-import type { MessageSummary, NodeSummary, Presentation } from '../../../model/index.ts'
+import type { MessageSummary, NodeSummary, Presentation } from '@quorate/protocol-api'
+import { batchCell } from '@quorate/state-machines/command-cell'
 import { blockBy } from '../dag.ts'
 import type { MysticetiMessage } from '../mysticeti.messages.ts'
 import type { Mysticeti } from '../mysticeti.ts'

@@ -1,4 +1,4 @@
-import type { NodeId, Random } from '../../../model/index.ts'
+import type { NodeId, Random } from '@quorate/protocol-api'
 import { blocksOf, type Dag, historyOf, insertSorted, referenceTo } from '../dag.ts'
 import { Block } from '../mysticeti.messages.ts'
 

@@ -1,4 +1,3 @@
-import { Request } from '../../../machines/signed-request.ts'
 import {
   clientSigner,
   decode,
@@ -8,9 +7,10 @@ import {
   Random,
   signedRequest,
   text,
-} from '../../../model/index.ts'
-import { ScriptedNodes } from '../../../simulator/scripted/scripted-nodes.ts'
-import { IdealSignatures } from '../../../simulator/signatures.ts'
+} from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import { ScriptedNodes } from '@quorate/simulator/simulation/scripted/scripted-nodes'
+import { Request } from '@quorate/state-machines/signed-request'
 import { referenceTo } from '../dag.ts'
 import {
   type Block,

@@ -1,7 +1,7 @@
-import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
-import type { Transaction } from '../../../bitcoin-rules/transaction.ts'
-import type { Outpoint } from '../../../bitcoin-rules/transaction-fields.ts'
-import { blockText } from '../../../checkers/chain/block-text.ts'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import type { Transaction } from '@quorate/bitcoin-rules/transaction'
+import type { Outpoint } from '@quorate/bitcoin-rules/transaction-fields'
+import { blockText } from '@quorate/properties/chain/block-text'
 import {
   type Checker,
   decode,
@@ -10,8 +10,8 @@ import {
   type Outcome,
   type RequestId,
   type Violation,
-} from '../../../model/index.ts'
-import { examined } from '../../../model/verdict.ts'
+} from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { type NakamotoRecord, Receipt } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { requestKey } from '../wallet.ts'

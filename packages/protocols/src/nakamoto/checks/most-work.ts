@@ -1,5 +1,5 @@
-import { blockText } from '../../../checkers/chain/block-text.ts'
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import { blockText } from '@quorate/properties/chain/block-text'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { NakamotoRecord } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import type { AuditedBlock, ChainAuditor } from './chain-auditor.ts'

@@ -1,4 +1,4 @@
-import type { Attack } from '../../../model/index.ts'
+import type { Attack } from '@quorate/protocol-api'
 import type { Nakamoto } from '../nakamoto.ts'
 import { BlockWithholding } from './attacks/block-withholding.ts'
 import { DoubleSpend } from './attacks/double-spend.ts'

@@ -1,5 +1,5 @@
+import { Experiment, planOf, type RunReport, type Scenario } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf, type RunReport, type Scenario } from '../../../experiments/index.ts'
 import { nakamotoAttacks } from './nakamoto.attacks.ts'
 import { nakamotoBrokenAssumptions } from './nakamoto.broken-assumptions.ts'
 

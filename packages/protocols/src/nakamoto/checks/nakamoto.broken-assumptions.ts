@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 /** Constant difficulty and no finality, so that only the shares of hash power matter. */
 const onlyShares = { chain: 1, targetSpacingSeconds: 10, confirmations: 10_000 } as const

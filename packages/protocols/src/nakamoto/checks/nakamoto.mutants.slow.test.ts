@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
-import { scaled } from '../../../testing/scaled.ts'
 import { Nakamoto } from '../nakamoto.ts'
 import { forgeBranch, forgePayment } from '../testing/forged-blocks.ts'
 import { ScriptedNetwork } from '../testing/scripted-network.ts'

@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /** Worlds for the model checker: any miner finds a block at any time, and announcements arrive in any order. */
 export const nakamotoWorlds: readonly CheckWorld[] = [

@@ -1,4 +1,4 @@
-import type { FastPathHost, NodeId } from '../../../model/index.ts'
+import type { FastPathHost, NodeId } from '@quorate/protocol-api'
 import type { BlockEntry } from '../block-index.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { isExpecting, peerOf } from '../peer-state.ts'

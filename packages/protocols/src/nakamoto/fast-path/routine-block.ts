@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond, type NodeId } from '../../../model/index.ts'
+import { type Micros, microsPerSecond, type NodeId } from '@quorate/protocol-api'
 import type { BlockEntry } from '../block-index.ts'
 import { maxTipAgeSpacings, restOfBlock } from '../block-relay.ts'
 import { checkHeader } from '../header-tree.ts'

@@ -1,5 +1,5 @@
-import { capitalize, numberInWords } from '../../../captions/caption-text.ts'
-import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
+import type { Caption, FaultState, NodeId } from '@quorate/protocol-api'
+import { capitalize, numberInWords } from '@quorate/protocol-api/text/caption-text'
 import { type BlockEntry, forkPoint } from '../block-index.ts'
 import { SecretBranch } from '../checks/attacks/secret-branch.ts'
 import type { Nakamoto } from '../nakamoto.ts'

@@ -1,5 +1,5 @@
-import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
-import type { MessageSummary } from '../../../model/index.ts'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import type { MessageSummary } from '@quorate/protocol-api'
 import type { NakamotoMessage } from '../nakamoto.messages.ts'
 
 /** Summarises a message between miners. */

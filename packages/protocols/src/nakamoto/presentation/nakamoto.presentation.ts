@@ -1,4 +1,4 @@
-import type { ChainSummary, NodeSummary, Presentation } from '../../../model/index.ts'
+import type { ChainSummary, NodeSummary, Presentation } from '@quorate/protocol-api'
 import { SecretBranch } from '../checks/attacks/secret-branch.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { nakamotoCaption } from './nakamoto.caption.ts'

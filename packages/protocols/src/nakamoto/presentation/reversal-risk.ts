@@ -1,4 +1,4 @@
-import { pow } from '../../../base/exact-math.ts'
+import { pow } from '@quorate/primitives/exact-math'
 
 /** Terms of the decreasing series that are a smaller fraction of the sum than this are ignored. */
 const negligible = 1e-18

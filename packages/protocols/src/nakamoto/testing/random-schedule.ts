@@ -1,5 +1,5 @@
-import { Random } from '../../../base/random.ts'
-import type { NodeId } from '../../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Nakamoto } from '../nakamoto.ts'
 import { type NetworkOptions, ScriptedNetwork } from './scripted-network.ts'
 

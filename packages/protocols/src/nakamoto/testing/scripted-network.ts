@@ -1,9 +1,9 @@
-import { toHex } from '../../../base/hex.ts'
-import { Random } from '../../../base/random.ts'
-import { doubleSha256 } from '../../../base/sha256.ts'
-import type { Block } from '../../../bitcoin-rules/block.ts'
-import { BlockHeader } from '../../../bitcoin-rules/header.ts'
-import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
+import type { Block } from '@quorate/bitcoin-rules/block'
+import { BlockHeader } from '@quorate/bitcoin-rules/header'
+import type { Identifier } from '@quorate/bitcoin-rules/identifier'
+import { toHex } from '@quorate/primitives/hex'
+import { Random } from '@quorate/primitives/random'
+import { doubleSha256 } from '@quorate/primitives/sha256'
 import {
   type Micros,
   type NodeId,
@@ -11,10 +11,13 @@ import {
   type Output,
   parameterValues,
   type RequestId,
-} from '../../../model/index.ts'
-import { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
-import { type MessageInFlight, ScriptedNodes } from '../../../simulator/scripted/scripted-nodes.ts'
-import { IdealSignatures } from '../../../simulator/signatures.ts'
+} from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import { ScriptedHost } from '@quorate/simulator/simulation/scripted/scripted-host'
+import {
+  type MessageInFlight,
+  ScriptedNodes,
+} from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { type NakamotoCommand, NakamotoMessage, type NakamotoRecord } from '../nakamoto.messages.ts'
 import { type NakamotoParameters, nakamotoParameters } from '../nakamoto.parameters.ts'
 import { Nakamoto } from '../nakamoto.ts'

@@ -4,7 +4,7 @@ import {
   type Moment,
   type NodeId,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Paxos, PaxosRecord } from '../paxos.ts'
 
 /**

@@ -1,10 +1,10 @@
-import { describe } from 'vitest'
-import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import type { WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
+} from '@quorate/model-checker/testing/world-tests'
+import { describe } from 'vitest'
 import { paxos } from '../paxos.protocol.ts'
 
 const counts = [

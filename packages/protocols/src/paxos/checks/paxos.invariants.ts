@@ -1,4 +1,4 @@
-import { type Acceptances, ChosenOnDisk } from '../../../checkers/chosen-on-disk.ts'
+import { type Acceptances, ChosenOnDisk } from '@quorate/properties/chosen-on-disk'
 import {
   type Checker,
   type CheckerContext,
@@ -6,7 +6,7 @@ import {
   type Goal,
   type Invariant,
   type NodeId,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Paxos, PaxosRecord, Proposal } from '../paxos.ts'
 import { AcceptancesAreDurable } from './acceptance-kept.ts'
 import { OneValuePerBallot } from './one-value-per-ballot.ts'

@@ -1,4 +1,4 @@
-import type { CheckWorld, Mutant } from '../../../model/index.ts'
+import type { CheckWorld, Mutant } from '@quorate/protocol-api'
 import { Paxos, type PaxosMessage, type Proposal } from '../paxos.ts'
 
 class ForgetsItsPromise extends Paxos {

@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 const one = { nodes: 3, commands: [{ propose: 'a', node: 0 }] } as const
 const two = {

@@ -1,10 +1,4 @@
-import {
-  capitalize,
-  nodesText,
-  numberInWords,
-  reachableFrom,
-} from '../../../captions/caption-text.ts'
-import { plainValueText } from '../../../checkers/value-text.ts'
+import { plainValueText } from '@quorate/properties/value-text'
 import type {
   BallotSummary,
   Caption,
@@ -13,7 +7,13 @@ import type {
   NodeId,
   NodeSummary,
   Presentation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import {
+  capitalize,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '@quorate/protocol-api/text/caption-text'
 import type { Paxos, PaxosMessage } from '../paxos.ts'
 
 export const paxosPresentation: Presentation<Paxos> = { summary, message, ballot, caption }

@@ -5,9 +5,9 @@ import {
   type Outcome,
   parameterValues,
   type Type,
-} from '../../../model/index.ts'
-import type { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
-import { ScriptedNodes } from '../../../simulator/scripted/scripted-nodes.ts'
+} from '@quorate/protocol-api'
+import type { ScriptedHost } from '@quorate/simulator/simulation/scripted/scripted-host'
+import { ScriptedNodes } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 
 export interface ScriptOptions<N extends AnyNode> {
   readonly node: AnyNodeClass<N>

@@ -5,7 +5,7 @@ import {
   type Moment,
   type NodeId,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { PbftRecord } from '../pbft.messages.ts'
 import type { Pbft } from '../pbft.ts'
 

@@ -1,5 +1,5 @@
+import type { Moment } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { Moment } from '../../../model/index.ts'
 import { PrePrepare, PreparedCertificate, ViewChange } from '../pbft.messages.ts'
 import type { Pbft } from '../pbft.ts'
 import { CertificatesHaveQuorum } from './certificates-have-quorum.ts'

@@ -7,7 +7,7 @@ import {
   option,
   struct,
   withFields,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import { CheckpointContent, type Message, nullDigest, StableCertificate } from '../pbft.messages.ts'
 import { Pbft } from '../pbft.ts'
 import { digestOfParts, partDigests } from '../state-transfer.ts'

@@ -1,12 +1,12 @@
-import { DeferredChecker } from '../../../checkers/deferred-checker.ts'
+import { DeferredChecker } from '@quorate/properties/deferred-checker'
 import {
   type Checker,
   equalBytes,
   type Invariant,
   type Moment,
   type NodeId,
-} from '../../../model/index.ts'
-import { examined } from '../../../model/verdict.ts'
+} from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { type NewView, nullDigest, type PbftRecord, type PrePrepare } from '../pbft.messages.ts'
 import type { Pbft } from '../pbft.ts'
 

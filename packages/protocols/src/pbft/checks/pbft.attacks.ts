@@ -1,5 +1,5 @@
-import { Request } from '../../../machines/signed-request.ts'
-import type { Attack, AttackerHost, NodeId, RequestId } from '../../../model/index.ts'
+import type { Attack, AttackerHost, NodeId, RequestId } from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 import {
   Batch,
   type Message,

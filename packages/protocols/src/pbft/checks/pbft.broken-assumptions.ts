@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 /** Scenarios just outside PBFT's assumptions. */
 export const pbftBrokenAssumptions: readonly BrokenAssumption[] = [

@@ -1,6 +1,6 @@
+import { exploreWorld } from '@quorate/model-checker/testing/small-worlds'
+import { testShortestCounterexamples } from '@quorate/model-checker/testing/world-tests'
 import { describe, expect, test } from 'vitest'
-import { exploreWorld } from '../../../model-checker/testing/small-worlds.ts'
-import { testShortestCounterexamples } from '../../../model-checker/testing/world-tests.ts'
 import { pbft } from '../pbft.protocol.ts'
 import { equivocatingBackup, equivocatingPrimary } from './pbft.worlds.ts'
 

@@ -1,11 +1,11 @@
-import { describe, expect, test } from 'vitest'
-import { explore, worldOptions } from '../../../model-checker/index.ts'
-import { propertyBrokenBy, type WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import { explore, worldOptions } from '@quorate/model-checker'
+import { propertyBrokenBy, type WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
+} from '@quorate/model-checker/testing/world-tests'
+import { describe, expect, test } from 'vitest'
 import { pbft } from '../pbft.protocol.ts'
 import { pastDenied, twoHaveExecuted } from './pbft.worlds.ts'
 

@@ -1,16 +1,16 @@
-import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
-import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
-import { ReplicasCatchUp } from '../../../checkers/replicas-catch-up.ts'
-import { replicatedStateAgrees } from '../../../checkers/replicated-state.ts'
-import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
-import { micros } from '../../../model/identity.ts'
+import { BoundedTimeouts } from '@quorate/properties/bounded-timeouts'
+import { LeaderRotation, leaderRotation, type Turns } from '@quorate/properties/leader-rotation'
+import { ReplicasCatchUp } from '@quorate/properties/replicas-catch-up'
+import { replicatedStateAgrees } from '@quorate/properties/replicated-state'
+import { SnapshotsAgree } from '@quorate/properties/snapshots-agree'
 import {
   type Checker,
   type CheckerContext,
   equalBytes,
   type Goal,
   type Invariant,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
 import type { PbftRecord } from '../pbft.messages.ts'
 import type { Pbft } from '../pbft.ts'
 import { quietTicks } from '../status.ts'

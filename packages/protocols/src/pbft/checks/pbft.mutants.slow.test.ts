@@ -1,5 +1,5 @@
+import { huntFromKnownSeed } from '@quorate/simulator/experiments/testing/known-seeds'
 import { expect, test } from 'vitest'
-import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
 import { Pbft } from '../pbft.ts'
 import { pbftMutants } from './pbft.mutants.ts'
 

@@ -1,5 +1,5 @@
-import { micros } from '../../../model/identity.ts'
-import type { LogPosition, Micros, Mutant, RequestId } from '../../../model/index.ts'
+import type { LogPosition, Micros, Mutant, RequestId } from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
 import type { PbftRecord, PrePrepare, PreparedCertificate } from '../pbft.messages.ts'
 import { Pbft } from '../pbft.ts'
 import {

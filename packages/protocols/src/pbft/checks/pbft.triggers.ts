@@ -1,4 +1,4 @@
-import type { Trigger } from '../../../model/index.ts'
+import type { Trigger } from '@quorate/protocol-api'
 import type { Pbft } from '../pbft.ts'
 
 export const pbftTriggers: readonly Trigger<Pbft>[] = [

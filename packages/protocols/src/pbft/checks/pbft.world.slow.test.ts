@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { campaignScenario, Experiment, hunt, planOf } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { campaignScenario, Experiment, hunt, planOf } from '../../../experiments/index.ts'
-import { scaled } from '../../../testing/scaled.ts'
 import { powerCuts } from './pbft.mutants.ts'
 
 /** Random settings, faults and attacks from a seed, after which the faults end. */

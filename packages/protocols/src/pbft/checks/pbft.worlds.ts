@@ -1,4 +1,4 @@
-import type { CheckWorld, NodeId, OpeningEvent } from '../../../model/index.ts'
+import type { CheckWorld, NodeId, OpeningEvent } from '@quorate/protocol-api'
 
 const two = {
   nodes: 2,

@@ -1,5 +1,5 @@
-import { DeferredChecker } from '../../../checkers/deferred-checker.ts'
-import type { Checker, CheckerContext, Invariant, Moment, NodeId } from '../../../model/index.ts'
+import { DeferredChecker } from '@quorate/properties/deferred-checker'
+import type { Checker, CheckerContext, Invariant, Moment, NodeId } from '@quorate/protocol-api'
 import type { PbftRecord } from '../pbft.messages.ts'
 import type { Pbft } from '../pbft.ts'
 

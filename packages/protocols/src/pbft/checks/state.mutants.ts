@@ -1,7 +1,7 @@
-import { runAgain } from '../../../machines/session.mutants.ts'
-import type { Execution } from '../../../machines/session.ts'
-import type { Request } from '../../../machines/signed-request.ts'
-import { decode, encode, type Mutant } from '../../../model/index.ts'
+import { decode, encode, type Mutant } from '@quorate/protocol-api'
+import type { Execution } from '@quorate/state-machines/session'
+import { runAgain } from '@quorate/state-machines/session.mutants'
+import type { Request } from '@quorate/state-machines/signed-request'
 import { CheckpointContent } from '../pbft.messages.ts'
 import { Pbft } from '../pbft.ts'
 

@@ -1,4 +1,4 @@
-import { list, type NodeId, option, withFields } from '../../../model/index.ts'
+import { list, type NodeId, option, withFields } from '@quorate/protocol-api'
 import type { NewViewContent } from '../new-view-content.ts'
 import {
   type Message,

@@ -1,12 +1,12 @@
+import type { Caption, FaultState, NodeId } from '@quorate/protocol-api'
+import { maxOf } from '@quorate/protocol-api'
 import {
   capitalize,
   hashName,
   nodesText,
   numberInWords,
   reachableFrom,
-} from '../../../captions/caption-text.ts'
-import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
-import { maxOf } from '../../../model/index.ts'
+} from '@quorate/protocol-api/text/caption-text'
 import type { Pbft } from '../pbft.ts'
 
 type Replica = readonly [id: NodeId, node: Pbft]

@@ -1,5 +1,5 @@
-import { batchCell } from '../../../machines/command-cell.ts'
-import type { MessageSummary } from '../../../model/index.ts'
+import type { MessageSummary } from '@quorate/protocol-api'
+import { batchCell } from '@quorate/state-machines/command-cell'
 import type { PbftMessage } from '../pbft.messages.ts'
 
 /** Summarises a PBFT message. */

@@ -1,4 +1,5 @@
-import { Random } from '../../../base/random.ts'
+import { CommandList } from '@quorate/model-checker/world/command-list'
+import { Random } from '@quorate/primitives/random'
 import {
   bytes,
   type Checker,
@@ -13,20 +14,19 @@ import {
   signedRequest,
   text,
   type Violation,
-} from '../../../model/index.ts'
-import { CommandList } from '../../../model-checker/world/command-list.ts'
-import type { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
+} from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import type { ScriptedHost } from '@quorate/simulator/simulation/scripted/scripted-host'
 import {
   among,
   type MessageInFlight,
   ScriptedNodes,
-} from '../../../simulator/scripted/scripted-nodes.ts'
-import { IdealSignatures } from '../../../simulator/signatures.ts'
+} from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { PbftMessage, type PbftRecord } from '../pbft.messages.ts'
 import { pbftParameters } from '../pbft.parameters.ts'
 import { Pbft } from '../pbft.ts'
 
-export { among } from '../../../simulator/scripted/scripted-nodes.ts'
+export { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 
 type PbftTimer = (typeof Pbft.schema.timers)[number]
 type InFlight = MessageInFlight<PbftMessage>

@@ -1,5 +1,5 @@
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
 import { praos } from '../praos.protocol.ts'
 import type { GrindsNonce } from './praos.attacks.ts'
 

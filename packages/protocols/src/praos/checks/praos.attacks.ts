@@ -9,7 +9,7 @@ import {
   text,
   toHex,
   withFields,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import { Block, genesis, type PraosMessage, ValidBlock } from '../praos.messages.ts'
 import { Praos } from '../praos.ts'
 

@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 const splitsForGood = { verdict: 'violated', property: 'finalised blocks agree' }
 

@@ -1,9 +1,9 @@
-import { describe } from 'vitest'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
+} from '@quorate/model-checker/testing/world-tests'
+import { describe } from 'vitest'
 import { praos } from '../praos.protocol.ts'
 
 describe('Ouroboros Praos, every interleaving', () => {

@@ -1,7 +1,7 @@
-import { exp, ln } from '../../../base/exact-math.ts'
-import { utf8Bytes } from '../../../base/utf8.ts'
-import { blockText } from '../../../checkers/chain/block-text.ts'
-import { StakeChainQuality } from '../../../checkers/chain/stake-chain-quality.ts'
+import { exp, ln } from '@quorate/primitives/exact-math'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import { blockText } from '@quorate/properties/chain/block-text'
+import { StakeChainQuality } from '@quorate/properties/chain/stake-chain-quality'
 import {
   type Checker,
   type CheckerContext,
@@ -15,7 +15,7 @@ import {
   stakeShare,
   stakesOf,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import { idOf, type ValidBlock } from '../praos.messages.ts'
 import { slotMicrosOf } from '../praos.parameters.ts'
 import type { Praos } from '../praos.ts'

@@ -1,5 +1,5 @@
+import { checkHunt } from '@quorate/simulator/experiments/testing/check-hunt'
 import { test } from 'vitest'
-import { checkHunt } from '../../../experiments/testing/check-hunt.ts'
 import { praosMutants } from './praos.mutants.ts'
 
 test.each(praosMutants.map(({ name }) => name))('chaos finds %s', (name) => {

@@ -1,4 +1,4 @@
-import type { Mutant } from '../../../model/index.ts'
+import type { Mutant } from '@quorate/protocol-api'
 import type { Block } from '../praos.messages.ts'
 import { Praos } from '../praos.ts'
 

@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /** Each of three nodes has a timer in each slot. */
 const slots = (count: number) => ({ timing: 'lockstep', bounds: { timeouts: 3 * count } }) as const

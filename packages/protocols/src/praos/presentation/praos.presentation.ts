@@ -1,4 +1,3 @@
-import { nodesText, numberInWords } from '../../../captions/caption-text.ts'
 import type {
   Caption,
   FaultState,
@@ -6,8 +5,9 @@ import type {
   NodeId,
   NodeSummary,
   Presentation,
-} from '../../../model/index.ts'
-import type { SlotsItem } from '../../../model/pictures/slots.ts'
+} from '@quorate/protocol-api'
+import type { SlotsItem } from '@quorate/protocol-api/contract/pictures/slots'
+import { nodesText, numberInWords } from '@quorate/protocol-api/text/caption-text'
 import { isOnChain } from '../../chains/active-chain.ts'
 import { PrivateChain } from '../checks/praos.attacks.ts'
 import type { Block, PraosMessage } from '../praos.messages.ts'

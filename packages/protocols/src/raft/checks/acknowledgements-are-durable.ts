@@ -1,5 +1,5 @@
-import type { Holders } from '../../../checkers/holders.ts'
-import type { Checker, CheckerContext, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Holders } from '@quorate/properties/holders'
+import type { Checker, CheckerContext, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { Raft } from '../raft.ts'
 
 /**

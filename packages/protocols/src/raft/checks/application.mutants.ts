@@ -1,6 +1,6 @@
-import { runAgain } from '../../../machines/session.mutants.ts'
-import type { Execution, Session } from '../../../machines/session.ts'
-import type { Mutant, RequestId } from '../../../model/index.ts'
+import type { Mutant, RequestId } from '@quorate/protocol-api'
+import type { Execution, Session } from '@quorate/state-machines/session'
+import { runAgain } from '@quorate/state-machines/session.mutants'
 import { Snapshot } from '../raft.messages.ts'
 import { Raft } from '../raft.ts'
 

@@ -1,4 +1,4 @@
-import type { Invariant, NodeId } from '../../../model/index.ts'
+import type { Invariant, NodeId } from '@quorate/protocol-api'
 import { Configuration } from '../raft.messages.ts'
 import type { Raft } from '../raft.ts'
 

@@ -1,5 +1,5 @@
-import { DeferredChecker } from '../../../checkers/deferred-checker.ts'
-import type { Checker, Moment, NodeId } from '../../../model/index.ts'
+import { DeferredChecker } from '@quorate/properties/deferred-checker'
+import type { Checker, Moment, NodeId } from '@quorate/protocol-api'
 import type { Raft } from '../raft.ts'
 import { electableLogs } from './configuration-invariants.ts'
 

@@ -1,4 +1,4 @@
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { Raft } from '../raft.ts'
 
 /** Election safety: at most one leader can be elected in a given term (dissertation, figure 3.2). */

@@ -1,4 +1,4 @@
-import type { Micros, Mutant, NodeId } from '../../../model/index.ts'
+import type { Micros, Mutant, NodeId } from '@quorate/protocol-api'
 import type { Message } from '../raft.messages.ts'
 import { Raft } from '../raft.ts'
 import { longerLog } from './leader-change.worlds.ts'

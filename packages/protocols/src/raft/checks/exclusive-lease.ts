@@ -1,5 +1,5 @@
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
-import { examined } from '../../../model/verdict.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import type { Raft } from '../raft.ts'
 
 const noTerm = -1

@@ -1,4 +1,4 @@
-import type { CheckWorld, OpeningEvent } from '../../../model/index.ts'
+import type { CheckWorld, OpeningEvent } from '@quorate/protocol-api'
 import { elected, electedLate, exchanges } from './raft.openings.ts'
 
 const three = { nodes: 3, commands: [] } as const

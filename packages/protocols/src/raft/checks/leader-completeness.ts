@@ -1,5 +1,5 @@
-import { FirstSeen } from '../../../checkers/first-seen.ts'
-import type { Checker, Moment, NodeId, Output, Violation } from '../../../model/index.ts'
+import { FirstSeen } from '@quorate/properties/first-seen'
+import type { Checker, Moment, NodeId, Output, Violation } from '@quorate/protocol-api'
 import type { Raft } from '../raft.ts'
 
 // The columns stored per committed entry: its term, and the term in which it was committed.

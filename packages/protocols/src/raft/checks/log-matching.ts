@@ -1,11 +1,5 @@
-import { FirstSeen } from '../../../checkers/first-seen.ts'
-import {
-  type Checker,
-  type Moment,
-  mix,
-  type NodeId,
-  type Violation,
-} from '../../../model/index.ts'
+import { FirstSeen } from '@quorate/properties/first-seen'
+import { type Checker, type Moment, mix, type NodeId, type Violation } from '@quorate/protocol-api'
 import { Entry, type RaftRecord } from '../raft.messages.ts'
 import type { Raft } from '../raft.ts'
 

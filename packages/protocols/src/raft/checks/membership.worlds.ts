@@ -1,4 +1,4 @@
-import type { CheckWorld, NodeId } from '../../../model/index.ts'
+import type { CheckWorld, NodeId } from '@quorate/protocol-api'
 import { firstLeader, successor } from './raft.openings.ts'
 
 /** Submits a membership change to a server. */

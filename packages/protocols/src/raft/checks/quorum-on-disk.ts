@@ -1,4 +1,4 @@
-import type { Holders } from '../../../checkers/holders.ts'
+import type { Holders } from '@quorate/properties/holders'
 import type {
   Checker,
   CheckerContext,
@@ -6,7 +6,7 @@ import type {
   NodeId,
   Output,
   Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Configuration, Entry, RaftRecord } from '../raft.messages.ts'
 import type { Raft } from '../raft.ts'
 

@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 /** Scenarios just outside Raft's assumptions. */
 export const raftBrokenAssumptions: readonly BrokenAssumption[] = [

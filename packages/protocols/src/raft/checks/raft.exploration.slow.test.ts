@@ -1,19 +1,19 @@
-import { describe, expect, test } from 'vitest'
 import {
-  type CheckWorld,
   checkLiveness,
   describeStep,
   Exploration,
   explore,
   worldOptions,
-} from '../../../model-checker/index.ts'
-import { naiveModelCheck } from '../../../model-checker/testing/naive-model-checker.ts'
-import { propertyBrokenBy, type WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+} from '@quorate/model-checker'
+import { naiveModelCheck } from '@quorate/model-checker/testing/naive-model-checker'
+import { propertyBrokenBy, type WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
+} from '@quorate/model-checker/testing/world-tests'
+import { type CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { describe, expect, test } from 'vitest'
 import { raft } from '../raft.protocol.ts'
 import { Raft } from '../raft.ts'
 import { membershipWorlds } from './membership.worlds.ts'

@@ -1,12 +1,12 @@
+import { StateMachineSafety } from '@quorate/properties/state-machine-safety'
+import type { Checker, Mutant, Violation } from '@quorate/protocol-api'
+import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import { StateMachineSafety } from '../../../checkers/state-machine-safety.ts'
-import type { Checker, Mutant, Violation } from '../../../model/index.ts'
 import { Raft } from '../raft.ts'
 import { figure37Parameters, partA, partB, partC, partD } from '../testing/figure-3-7.ts'
 import { JournalLinearizability } from '../testing/journal-linearizability.ts'
 import { RandomSchedule } from '../testing/random-schedule.ts'
 import {
-  among,
   type ClusterOptions,
   checkersWithoutClocks,
   ScriptedCluster,

@@ -1,4 +1,4 @@
-import type { Mutant } from '../../../model/index.ts'
+import type { Mutant } from '@quorate/protocol-api'
 import type { Raft } from '../raft.ts'
 import { raftApplicationMutants } from './application.mutants.ts'
 import { raftElectionMutants } from './election.mutants.ts'

@@ -1,4 +1,4 @@
-import type { NodeId, OpeningEvent } from '../../../model/index.ts'
+import type { NodeId, OpeningEvent } from '@quorate/protocol-api'
 
 /** `times` round trips between two servers: a message from `one`, and the reply from `other`. */
 export function exchanges(one: NodeId, other: NodeId, times: number): OpeningEvent[] {

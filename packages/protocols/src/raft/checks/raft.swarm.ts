@@ -1,5 +1,5 @@
-import type { Random } from '../../../base/random.ts'
-import type { SettledSettings } from '../../../model/protocol.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { SettledSettings } from '@quorate/protocol-api/contract/protocol'
 
 /**
  * Swarm settings for one chaos run. Timeouts are short relative to the network's delays, so that a run of a

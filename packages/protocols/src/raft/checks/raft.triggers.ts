@@ -1,4 +1,4 @@
-import type { Trigger } from '../../../model/index.ts'
+import type { Trigger } from '@quorate/protocol-api'
 import type { Raft } from '../raft.ts'
 
 export const raftTriggers: readonly Trigger<Raft>[] = [

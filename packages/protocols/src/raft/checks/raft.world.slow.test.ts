@@ -1,7 +1,7 @@
+import { memoized } from '@quorate/primitives/testing/memoized'
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { campaignScenario, Experiment, planOf } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
-import { memoized } from '../../../testing/memoized.ts'
-import { scaled } from '../../../testing/scaled.ts'
 
 /** Random settings, faults and membership changes from a seed, after which the faults end. */
 const chaos = memoized((seed: number, passing: string = 'reference') => {

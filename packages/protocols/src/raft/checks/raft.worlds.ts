@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 import { conflictingLogs, figure37, leaderAgain, longerLog } from './leader-change.worlds.ts'
 import { membershipWorlds } from './membership.worlds.ts'
 import { elected, firstLeader } from './raft.openings.ts'

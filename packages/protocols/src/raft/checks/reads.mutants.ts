@@ -1,4 +1,4 @@
-import type { Mutant, NodeId } from '../../../model/index.ts'
+import type { Mutant, NodeId } from '@quorate/protocol-api'
 import type { Message } from '../raft.messages.ts'
 import { Raft } from '../raft.ts'
 

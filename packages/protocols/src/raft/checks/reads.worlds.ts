@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 import { exchanges, firstLeader, successor } from './raft.openings.ts'
 
 /** The worst case that the default of `clockDriftPpm` allows: the leader's clock is slow, the others are fast. */

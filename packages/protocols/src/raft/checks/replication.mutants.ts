@@ -1,4 +1,4 @@
-import type { CheckWorld, Mutant, NodeId } from '../../../model/index.ts'
+import type { CheckWorld, Mutant, NodeId } from '@quorate/protocol-api'
 import type { Entry, Message } from '../raft.messages.ts'
 import { Raft } from '../raft.ts'
 import { conflictingLogs, figure37, leaderAgain, longerLog } from './leader-change.worlds.ts'

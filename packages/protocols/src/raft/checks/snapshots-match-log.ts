@@ -1,6 +1,6 @@
-import { DeferredChecker } from '../../../checkers/deferred-checker.ts'
-import type { Checker, CheckerContext, Moment, NodeId, Output } from '../../../model/index.ts'
-import { examined } from '../../../model/verdict.ts'
+import { DeferredChecker } from '@quorate/properties/deferred-checker'
+import type { Checker, CheckerContext, Moment, NodeId, Output } from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { Configuration, type RaftRecord, type Snapshot } from '../raft.messages.ts'
 import { membersText } from './configuration-invariants.ts'
 

@@ -1,4 +1,4 @@
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { Raft } from '../raft.ts'
 
 /** A node's term, its vote, and as a candidate the number of its votes, when it was last seen. */

@@ -1,11 +1,11 @@
+import type { Caption, FaultState, NodeId } from '@quorate/protocol-api'
 import {
   capitalize,
   listText,
   nodesText,
   numberInWords,
   reachableFrom,
-} from '../../../captions/caption-text.ts'
-import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
+} from '@quorate/protocol-api/text/caption-text'
 import { isQuorum, majorityOf } from '../quorum.ts'
 import type { Raft } from '../raft.ts'
 

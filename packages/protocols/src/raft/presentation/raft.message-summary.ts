@@ -1,4 +1,4 @@
-import type { MessageSummary } from '../../../model/index.ts'
+import type { MessageSummary } from '@quorate/protocol-api'
 import type { RaftMessage } from '../raft.messages.ts'
 
 /** Summarises a Raft message. */

@@ -1,11 +1,5 @@
-import { commandCell } from '../../../machines/command-cell.ts'
-import type {
-  LogCell,
-  LogSummary,
-  NodeId,
-  NodeSummary,
-  Presentation,
-} from '../../../model/index.ts'
+import type { LogCell, LogSummary, NodeId, NodeSummary, Presentation } from '@quorate/protocol-api'
+import { commandCell } from '@quorate/state-machines/command-cell'
 import { majorityOf } from '../quorum.ts'
 import type { Raft } from '../raft.ts'
 import { raftCaption } from './raft.caption.ts'

@@ -7,7 +7,7 @@ import {
   type RequestId,
   text,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 
 /**
  * Checks linearizability for a journal, whose replies give its number of writes. An operation that begins after

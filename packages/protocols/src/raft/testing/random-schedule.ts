@@ -1,14 +1,14 @@
-import { Random } from '../../../base/random.ts'
-import { ExactlyOnce } from '../../../checkers/exactly-once.ts'
-import { PrefixOrder } from '../../../checkers/prefix-order.ts'
-import { StateMachineSafety } from '../../../checkers/state-machine-safety.ts'
+import { Random } from '@quorate/primitives/random'
+import { ExactlyOnce } from '@quorate/properties/exactly-once'
+import { PrefixOrder } from '@quorate/properties/prefix-order'
+import { StateMachineSafety } from '@quorate/properties/state-machine-safety'
 import {
   type Checker,
   type NodeId,
   parameterValues,
   type RequestId,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import { raftParameters } from '../raft.parameters.ts'
 import type { Raft } from '../raft.ts'
 import { JournalLinearizability } from './journal-linearizability.ts'

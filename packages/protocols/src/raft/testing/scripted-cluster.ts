@@ -1,4 +1,4 @@
-import { Random } from '../../../base/random.ts'
+import { Random } from '@quorate/primitives/random'
 import {
   type Checker,
   type CheckerContext,
@@ -13,19 +13,19 @@ import {
   type RequestId,
   text,
   type Violation,
-} from '../../../model/index.ts'
-import type { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
+} from '@quorate/protocol-api'
+import type { ScriptedHost } from '@quorate/simulator/simulation/scripted/scripted-host'
 import {
   among,
   type MessageInFlight,
   ScriptedNodes,
-} from '../../../simulator/scripted/scripted-nodes.ts'
+} from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { raftCheckers } from '../checks/raft.checkers.ts'
 import { type RaftCommand, RaftMessage, type RaftRecord } from '../raft.messages.ts'
 import { raftParameters } from '../raft.parameters.ts'
 import { Raft } from '../raft.ts'
 
-export { among } from '../../../simulator/scripted/scripted-nodes.ts'
+export { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 
 export type RaftTimer = (typeof Raft.schema.timers)[number]
 

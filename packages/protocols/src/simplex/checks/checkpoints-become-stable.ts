@@ -5,7 +5,7 @@ import type {
   Moment,
   NodeId,
   Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { ReplicaRecord } from '../replica/messages.ts'
 import type { Replica } from '../replica/replica.ts'
 

@@ -1,11 +1,5 @@
-import { Request } from '../../../machines/signed-request.ts'
-import {
-  type AnyNodeClass,
-  type Attack,
-  decode,
-  encode,
-  type NodeId,
-} from '../../../model/index.ts'
+import { type AnyNodeClass, type Attack, decode, encode, type NodeId } from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 import { Checkpoint } from '../../bft-log/checkpoints.ts'
 import { CheckpointContent } from '../../bft-log/execution.ts'
 import { oldestPending } from '../../bft-log/requests.ts'

@@ -1,7 +1,7 @@
-import { BoundedTimeouts } from '../../../checkers/bounded-timeouts.ts'
-import { LeaderRotation, leaderRotation, type Turns } from '../../../checkers/leader-rotation.ts'
-import { ReplicasCatchUp } from '../../../checkers/replicas-catch-up.ts'
-import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
+import { BoundedTimeouts } from '@quorate/properties/bounded-timeouts'
+import { LeaderRotation, leaderRotation, type Turns } from '@quorate/properties/leader-rotation'
+import { ReplicasCatchUp } from '@quorate/properties/replicas-catch-up'
+import { SnapshotsAgree } from '@quorate/properties/snapshots-agree'
 import {
   type Checker,
   type CheckerContext,
@@ -9,7 +9,7 @@ import {
   microsPerMillisecond,
   microsPerSecond,
   type Protocol,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Certificate, ReplicaRecord, Statement } from '../replica/messages.ts'
 import type { Replica } from '../replica/replica.ts'
 import { CheckpointsBecomeStable } from './checkpoints-become-stable.ts'

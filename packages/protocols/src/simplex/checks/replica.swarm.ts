@@ -1,4 +1,4 @@
-import type { Protocol } from '../../../model/index.ts'
+import type { Protocol } from '@quorate/protocol-api'
 
 /**
  * Swarm settings for one chaos run. In some runs Δ is short for the network, so that many views time out.

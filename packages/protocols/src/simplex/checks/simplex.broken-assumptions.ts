@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 /** Scenarios just outside the assumptions: n > 3f and partial synchrony. */
 export const simplexBrokenAssumptions: readonly BrokenAssumption[] = [

@@ -1,8 +1,5 @@
+import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import {
-  testShortestCounterexamples,
-  testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
 import { simplex } from '../simplex.protocol.ts'
 
 describe('Simplex, every interleaving', () => {

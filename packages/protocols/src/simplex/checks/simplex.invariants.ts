@@ -1,5 +1,5 @@
-import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
-import { equalBytes } from '../../../model/index.ts'
+import { isByzantineQuorum } from '@quorate/properties/byzantine-quorum'
+import { equalBytes } from '@quorate/protocol-api'
 import { replicaChecks } from './replica.invariants.ts'
 
 export const simplexChecks = replicaChecks({

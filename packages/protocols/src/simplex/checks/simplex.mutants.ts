@@ -1,4 +1,4 @@
-import type { LogPosition, Mutant } from '../../../model/index.ts'
+import type { LogPosition, Mutant } from '@quorate/protocol-api'
 import type { Block, BlockRef, Certificate, Statement } from '../replica/messages.ts'
 import type { Replica } from '../replica/replica.ts'
 import { Simplex } from '../simplex.ts'

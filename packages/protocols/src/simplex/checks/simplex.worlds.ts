@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 /** The leader of view 1 gets a request, after the nodes' initial messages have arrived. */
 export const oneRequest = { commands: [{ write: 'a', node: 1 }], opening: 'settled' } as const

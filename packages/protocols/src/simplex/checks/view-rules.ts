@@ -5,7 +5,7 @@ import {
   type Moment,
   type NodeId,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Certificate, ReplicaRecord, Statement } from '../replica/messages.ts'
 import type { Replica } from '../replica/replica.ts'
 

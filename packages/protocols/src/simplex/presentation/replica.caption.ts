@@ -1,10 +1,10 @@
+import { type Caption, type FaultState, maxOf, type NodeId, toHex } from '@quorate/protocol-api'
 import {
   capitalize,
   nodesText,
   numberInWords,
   reachableFrom,
-} from '../../../captions/caption-text.ts'
-import { type Caption, type FaultState, maxOf, type NodeId, toHex } from '../../../model/index.ts'
+} from '@quorate/protocol-api/text/caption-text'
 import type { Replica } from '../replica/replica.ts'
 
 /**

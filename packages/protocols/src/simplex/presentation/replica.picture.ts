@@ -1,6 +1,6 @@
-import { batchCell } from '../../../machines/command-cell.ts'
-import { equalBytes, type NodeId } from '../../../model/index.ts'
-import type { ViewsItem, ViewTally } from '../../../model/pictures/views.ts'
+import { equalBytes, type NodeId } from '@quorate/protocol-api'
+import type { ViewsItem, ViewTally } from '@quorate/protocol-api/contract/pictures/views'
+import { batchCell } from '@quorate/state-machines/command-cell'
 import { type Block, dummy, type Statement } from '../replica/messages.ts'
 import type { Replica } from '../replica/replica.ts'
 

@@ -1,5 +1,5 @@
-import { batchCell } from '../../../machines/command-cell.ts'
-import type { LogSummary, MessageSummary, NodeSummary, Presentation } from '../../../model/index.ts'
+import type { LogSummary, MessageSummary, NodeSummary, Presentation } from '@quorate/protocol-api'
+import { batchCell } from '@quorate/state-machines/command-cell'
 import { type Block, dummy, type ReplicaMessage } from '../replica/messages.ts'
 import type { Replica } from '../replica/replica.ts'
 import { replicaCaption } from './replica.caption.ts'

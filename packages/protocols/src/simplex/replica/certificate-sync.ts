@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { oldestPending, remember } from '../../bft-log/requests.ts'
 import type { Certificate, Message } from './messages.ts'
 import type { Replica } from './replica.ts'

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../../model/index.ts'
+import type { Protocol } from '@quorate/protocol-api'
 import { defaultDelta } from './parameters.ts'
 import type { Replica } from './replica.ts'
 

@@ -1,4 +1,4 @@
-import { decode, encode, equalBytes, type NodeId } from '../../../model/index.ts'
+import { decode, encode, equalBytes, type NodeId } from '@quorate/protocol-api'
 import { type Checkpoint, installCheckpoint, takeCheckpoint } from '../../bft-log/checkpoints.ts'
 import { executeBatch } from '../../bft-log/execution.ts'
 import { type Block, BlockRef, type Message } from './messages.ts'

@@ -1,4 +1,3 @@
-import { Request } from '../../../machines/signed-request.ts'
 import {
   bytes,
   type Infer,
@@ -8,7 +7,8 @@ import {
   shared,
   struct,
   union,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 import { checkpointMessages, checkpointRecords } from '../../bft-log/checkpoints.ts'
 import { Signatures } from '../../bft-log/signatures.ts'
 

@@ -1,4 +1,4 @@
-import { maxOf } from '../../../model/index.ts'
+import { maxOf } from '@quorate/protocol-api'
 import { restoreState } from '../../bft-log/execution.ts'
 import { remember } from '../../bft-log/requests.ts'
 import { executedAt, executeFinalised } from './execution.ts'

@@ -1,5 +1,5 @@
+import { Request } from '@quorate/state-machines/signed-request'
 import { describe, expect, test } from 'vitest'
-import { Request } from '../../../machines/signed-request.ts'
 import { Simplex } from '../simplex.ts'
 import { ScriptedReplicas, skip } from '../testing/scripted-replicas.ts'
 import { Block, Certificate, genesis } from './messages.ts'

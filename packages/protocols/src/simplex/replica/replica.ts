@@ -1,4 +1,3 @@
-import { Request } from '../../../machines/signed-request.ts'
 import {
   encode,
   equalBytes,
@@ -8,7 +7,8 @@ import {
   type NodeId,
   type RequestId,
   type Signature,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 import { type Checkpoint, isStable, onCheckpointVote } from '../../bft-log/checkpoints.ts'
 import type { LogCommand } from '../../bft-log/log-node.ts'
 import { admit, isPendingOrSigned, oldestPending, remember } from '../../bft-log/requests.ts'

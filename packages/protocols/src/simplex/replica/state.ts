@@ -10,7 +10,7 @@ import {
   perNode,
   struct,
   type Type,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import { checkpointState } from '../../bft-log/checkpoints.ts'
 import { logState } from '../../bft-log/log-node.ts'
 import { Block, BlockRef, Certificate, genesis, Statement } from './messages.ts'

@@ -1,4 +1,4 @@
-import { decode, encode, equalBytes, machine } from '../../../model/index.ts'
+import { decode, encode, equalBytes, machine } from '@quorate/protocol-api'
 import { LogCommand } from '../../bft-log/log-node.ts'
 import {
   Block,

@@ -1,7 +1,7 @@
+import type { Protocol } from '@quorate/protocol-api'
+import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
+import { huntFromKnownSeed } from '@quorate/simulator/experiments/testing/known-seeds'
 import { describe, expect, test } from 'vitest'
-import { Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
-import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
-import type { Protocol } from '../../../model/index.ts'
 import type { Replica } from '../replica/replica.ts'
 
 /** `held`, or the property that did not hold. */

@@ -1,5 +1,4 @@
-import { Random } from '../../../base/random.ts'
-import { Request } from '../../../machines/signed-request.ts'
+import { Random } from '@quorate/primitives/random'
 import {
   clientSigner,
   decode,
@@ -8,10 +7,14 @@ import {
   parameterValues,
   signedRequest,
   text,
-} from '../../../model/index.ts'
-import type { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
-import { type MessageInFlight, ScriptedNodes } from '../../../simulator/scripted/scripted-nodes.ts'
-import { IdealSignatures } from '../../../simulator/signatures.ts'
+} from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import type { ScriptedHost } from '@quorate/simulator/simulation/scripted/scripted-host'
+import {
+  type MessageInFlight,
+  ScriptedNodes,
+} from '@quorate/simulator/simulation/scripted/scripted-nodes'
+import { Request } from '@quorate/state-machines/signed-request'
 import {
   type Block,
   type BlockRef,

@@ -1,11 +1,4 @@
-import type {
-  AnyNode,
-  Checker,
-  Invariant,
-  Moment,
-  NodeId,
-  Violation,
-} from '../../../model/index.ts'
+import type { AnyNode, Checker, Invariant, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { Poll, PollingNode } from '../polls.ts'
 
 type Polling = AnyNode & PollingNode

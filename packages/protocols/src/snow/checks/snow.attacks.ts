@@ -1,4 +1,4 @@
-import { type Attack, coalitionOf, type NodeId, stakesOf } from '../../../model/index.ts'
+import { type Attack, coalitionOf, type NodeId, stakesOf } from '@quorate/protocol-api'
 import { Snowball, type SnowballMessage } from '../snowball.ts'
 import { Block, type Message } from '../snowman.messages.ts'
 import { Snowman } from '../snowman.ts'

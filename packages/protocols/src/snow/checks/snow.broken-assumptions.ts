@@ -1,4 +1,4 @@
-import type { BrokenAssumption } from '../../../model/index.ts'
+import type { BrokenAssumption } from '@quorate/protocol-api'
 
 const smallSamples = { k: 3, alphaPreference: 2, alphaConfidence: 2, beta: 2 }
 

@@ -1,11 +1,11 @@
-import { describe, expect, test } from 'vitest'
-import type { CheckWorld } from '../../../model/index.ts'
-import { explore, worldOptions } from '../../../model-checker/index.ts'
+import { explore, worldOptions } from '@quorate/model-checker'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../../model-checker/testing/world-tests.ts'
+} from '@quorate/model-checker/testing/world-tests'
+import type { CheckWorld } from '@quorate/protocol-api'
+import { describe, expect, test } from 'vitest'
 import { snowball } from '../snowball.protocol.ts'
 import { snowman } from '../snowman.protocol.ts'
 import { snowballWorlds } from './snow.worlds.ts'

@@ -1,6 +1,6 @@
+import { campaignVariants } from '@quorate/simulator/experiments/campaign'
+import { checkHunt } from '@quorate/simulator/experiments/testing/check-hunt'
 import { test } from 'vitest'
-import { campaignVariants } from '../../../experiments/campaign.ts'
-import { checkHunt } from '../../../experiments/testing/check-hunt.ts'
 
 const bugs = campaignVariants().filter(({ variant }) => /^snow(ball|man)\+/.test(variant))
 

@@ -1,4 +1,4 @@
-import type { Mutant } from '../../../model/index.ts'
+import type { Mutant } from '@quorate/protocol-api'
 import type { Poll } from '../polls.ts'
 import { Snowball } from '../snowball.ts'
 import { Snowman } from '../snowman.ts'

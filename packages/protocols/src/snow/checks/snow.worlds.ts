@@ -1,4 +1,4 @@
-import type { CheckWorld } from '../../../model/index.ts'
+import type { CheckWorld } from '@quorate/protocol-api'
 
 // Samples this small prove nothing about the rate of disagreement, but they explore the bookkeeping of polls.
 

@@ -1,5 +1,5 @@
-import { decisionChecker } from '../../../checkers/specification/decision-monitors.ts'
-import type { Checker, CheckerContext, Invariant } from '../../../model/index.ts'
+import { decisionChecker } from '@quorate/properties/specification/decision-monitors'
+import type { Checker, CheckerContext, Invariant } from '@quorate/protocol-api'
 import type { Poll } from '../polls.ts'
 import { rules } from '../snow.parameters.ts'
 import type { Snowball } from '../snowball.ts'

@@ -1,5 +1,5 @@
-import { blockText } from '../../../checkers/chain/block-text.ts'
-import type { Checker, Invariant, Moment, NodeId, Violation } from '../../../model/index.ts'
+import { blockText } from '@quorate/properties/chain/block-text'
+import type { Checker, Invariant, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { Poll } from '../polls.ts'
 import { maxClockOffsetMicros } from '../snow.parameters.ts'
 import { confidenceOf } from '../snowflake-tree.ts'

@@ -1,4 +1,8 @@
-import type { Choice, Opinion, PopulationItem } from '../../../model/pictures/population.ts'
+import type {
+  Choice,
+  Opinion,
+  PopulationItem,
+} from '@quorate/protocol-api/contract/pictures/population'
 import type { PollingNode } from '../polls.ts'
 
 /** @param choiceOf undefined for an answer that counted for nothing */

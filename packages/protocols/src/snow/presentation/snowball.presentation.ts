@@ -1,11 +1,5 @@
-import type {
-  Caption,
-  FaultState,
-  NodeId,
-  NodeSummary,
-  Presentation,
-} from '../../../model/index.ts'
-import type { Choice } from '../../../model/pictures/population.ts'
+import type { Caption, FaultState, NodeId, NodeSummary, Presentation } from '@quorate/protocol-api'
+import type { Choice } from '@quorate/protocol-api/contract/pictures/population'
 import { rules } from '../snow.parameters.ts'
 import type { Snowball, SnowballMessage } from '../snowball.ts'
 import { populationItems } from './population.ts'

@@ -5,8 +5,8 @@ import type {
   NodeId,
   NodeSummary,
   Presentation,
-} from '../../../model/index.ts'
-import type { Choice, PopulationItem } from '../../../model/pictures/population.ts'
+} from '@quorate/protocol-api'
+import type { Choice, PopulationItem } from '@quorate/protocol-api/contract/pictures/population'
 import { confidenceOf } from '../snowflake-tree.ts'
 import type { SnowmanMessage } from '../snowman.messages.ts'
 import type { Snowman } from '../snowman.ts'

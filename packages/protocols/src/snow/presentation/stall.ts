@@ -1,6 +1,6 @@
-import { exp, ln } from '../../../base/exact-math.ts'
-import { percentText } from '../../../base/quantity.ts'
-import { type Caption, type FaultState, stakesOf } from '../../../model/index.ts'
+import { exp, ln } from '@quorate/primitives/exact-math'
+import { percentText } from '@quorate/primitives/quantity'
+import { type Caption, type FaultState, stakesOf } from '@quorate/protocol-api'
 import type { PollingNode } from '../polls.ts'
 
 /** A node counts as stalled if a decision takes this many times the polls that it needs at best. */

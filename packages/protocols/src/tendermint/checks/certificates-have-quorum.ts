@@ -1,5 +1,5 @@
-import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
-import type { Checker, Invariant, Moment, NodeId, Violation } from '../../../model/index.ts'
+import { isByzantineQuorum } from '@quorate/properties/byzantine-quorum'
+import type { Checker, Invariant, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import type { Certificate, TendermintRecord } from '../tendermint.messages.ts'
 import type { Tendermint } from '../tendermint.ts'
 

@@ -1,4 +1,4 @@
-import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Checker, Moment, NodeId, Violation } from '@quorate/protocol-api'
 import { sameId } from '../ledger.ts'
 import type { TendermintRecord } from '../tendermint.messages.ts'
 import type { Tendermint } from '../tendermint.ts'

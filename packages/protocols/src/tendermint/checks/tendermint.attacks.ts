@@ -1,4 +1,3 @@
-import { Request } from '../../../machines/signed-request.ts'
 import {
   type Attack,
   type AttackerHost,
@@ -7,7 +6,8 @@ import {
   list,
   type NodeId,
   withFields,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 import { signedProposal, signedVote } from '../signed-content.ts'
 import {
   Block,

@@ -1,5 +1,5 @@
+import { testShortestCounterexamples } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { testShortestCounterexamples } from '../../../model-checker/testing/world-tests.ts'
 import { tendermint } from '../tendermint.protocol.ts'
 
 describe('a planted bug of Tendermint is found by a shortest counterexample, in a large search', () => {

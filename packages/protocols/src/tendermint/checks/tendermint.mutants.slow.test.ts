@@ -1,7 +1,7 @@
+import { memoized } from '@quorate/primitives/testing/memoized'
+import { campaignScenario, Experiment, planOf } from '@quorate/simulator/experiments'
+import { huntFromKnownSeed } from '@quorate/simulator/experiments/testing/known-seeds'
 import { describe, expect, test } from 'vitest'
-import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
-import { huntFromKnownSeed } from '../../../experiments/testing/known-seeds.ts'
-import { memoized } from '../../../testing/memoized.ts'
 import { Tendermint } from '../tendermint.ts'
 import { tendermintMutants } from './tendermint.mutants.ts'
 

@@ -1,5 +1,5 @@
-import { micros } from '../../../model/identity.ts'
-import type { Micros, Mutant } from '../../../model/index.ts'
+import type { Micros, Mutant } from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
 import { sameId } from '../ledger.ts'
 import type { Commit, TendermintRecord, Vote } from '../tendermint.messages.ts'
 import type { Round, Tally } from '../tendermint.state.ts'

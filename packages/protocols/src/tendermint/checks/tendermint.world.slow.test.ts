@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { campaignScenario, Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { campaignScenario, Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
-import { scaled } from '../../../testing/scaled.ts'
 
 function runOf(scenario: Scenario) {
   return new Experiment(planOf(scenario), { verifyFold: true }).complete().report(0)

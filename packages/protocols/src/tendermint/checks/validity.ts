@@ -6,7 +6,7 @@ import {
   type Output,
   type RequestId,
   type Violation,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { TendermintCommand } from '../tendermint.messages.ts'
 import type { Tendermint } from '../tendermint.ts'
 

@@ -1,11 +1,11 @@
+import { type Caption, type FaultState, maxOf, type NodeId } from '@quorate/protocol-api'
 import {
   capitalize,
   hashName,
   nodesText,
   numberInWords,
   reachableFrom,
-} from '../../../captions/caption-text.ts'
-import { type Caption, type FaultState, maxOf, type NodeId } from '../../../model/index.ts'
+} from '@quorate/protocol-api/text/caption-text'
 import type { Tendermint } from '../tendermint.ts'
 
 type Validator = readonly [id: NodeId, node: Tendermint]

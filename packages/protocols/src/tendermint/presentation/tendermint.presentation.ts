@@ -1,5 +1,5 @@
-import { batchCell } from '../../../machines/command-cell.ts'
-import type { LogSummary, NodeSummary, Presentation } from '../../../model/index.ts'
+import type { LogSummary, NodeSummary, Presentation } from '@quorate/protocol-api'
+import { batchCell } from '@quorate/state-machines/command-cell'
 import { Round } from '../tendermint.state.ts'
 import type { Tendermint } from '../tendermint.ts'
 import { tendermintCaption } from './tendermint.caption.ts'

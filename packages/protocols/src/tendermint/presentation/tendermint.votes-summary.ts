@@ -1,6 +1,6 @@
-import { hashName } from '../../../captions/caption-text.ts'
-import { batchCell } from '../../../machines/command-cell.ts'
-import type { NodeId, ValueMeaning, VotesSummary } from '../../../model/index.ts'
+import type { NodeId, ValueMeaning, VotesSummary } from '@quorate/protocol-api'
+import { hashName } from '@quorate/protocol-api/text/caption-text'
+import { batchCell } from '@quorate/state-machines/command-cell'
 import { Round, type VoteSet } from '../tendermint.state.ts'
 import type { Tendermint } from '../tendermint.ts'
 

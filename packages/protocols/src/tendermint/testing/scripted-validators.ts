@@ -1,5 +1,4 @@
-import { Random } from '../../../base/random.ts'
-import { Request } from '../../../machines/signed-request.ts'
+import { Random } from '@quorate/primitives/random'
 import {
   type Checker,
   clientSigner,
@@ -12,14 +11,15 @@ import {
   sha256,
   signedRequest,
   text,
-} from '../../../model/index.ts'
-import type { ScriptedHost } from '../../../simulator/scripted/scripted-host.ts'
+} from '@quorate/protocol-api'
+import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import type { ScriptedHost } from '@quorate/simulator/simulation/scripted/scripted-host'
 import {
   among as amongNodes,
   type MessageInFlight,
   ScriptedNodes,
-} from '../../../simulator/scripted/scripted-nodes.ts'
-import { IdealSignatures } from '../../../simulator/signatures.ts'
+} from '@quorate/simulator/simulation/scripted/scripted-nodes'
+import { Request } from '@quorate/state-machines/signed-request'
 import { signedProposal, signedVote } from '../signed-content.ts'
 import {
   Block,

@@ -7,7 +7,7 @@ import {
   type RequestId,
   requestId,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 const Message = union({ ask: { value: bytes }, chosen: { value: bytes } })
 const Command = union({ propose: { value: bytes } })

@@ -1,4 +1,4 @@
-import { type Infer, machine, natural, union } from '../../model/index.ts'
+import { type Infer, machine, natural, union } from '@quorate/protocol-api'
 import { defineProtocol, type ProtocolDeclaration } from '../define-protocol.ts'
 
 const Message = union({ seen: { least: natural } })

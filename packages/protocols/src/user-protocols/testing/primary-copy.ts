@@ -7,7 +7,7 @@ import {
   type RequestId,
   requestId,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 const Message = union({
   copy: { index: natural, request: requestId, body: bytes },

@@ -7,7 +7,7 @@ import {
   type RequestId,
   requestId,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { defineProtocol, type ProtocolDeclaration } from '../define-protocol.ts'
 
 const Command = union({ take: {}, giveBack: { ticket: natural } })

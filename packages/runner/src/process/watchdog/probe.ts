@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path'
 import { getHeapStatistics } from 'node:v8'
-import { removeTraps } from '@quorate/core/user-chains/state/traps'
+import { removeTraps } from '@quorate/user-chains/state/traps'
 import { jobCode } from '../../job-code.ts'
 import { type CodeStopped, codeStopped, type StopCause, type StopLocation } from './code-stopped.ts'
 import { keepCoverage, keepsCoverage } from './coverage-keeper.ts'

@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { type Files, folderWith } from '@quorate/platform/testing/folder-with'
 import { describe, expect, test } from 'vitest'
-import { type Files, folderWith } from '../../testing/folder-with.ts'
 import type { BuildRequest } from '../build.ts'
 import { compile } from './compile.ts'
 import { changedInput, Inputs } from './inputs.ts'

@@ -1,9 +1,10 @@
+import { type ExploreOptions, explore, replay } from '@quorate/model-checker'
+import { diagramOfPath } from '@quorate/model-checker/diagram/path-diagram'
+import { atMostOneElected, type Vote, VotesTwice } from '@quorate/model-checker/testing/vote'
+import { variantNamed } from '@quorate/protocols/catalogue'
+import { type MessageDiagram } from '@quorate/reports/diagram/message-diagram'
 import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
-import { type ExploreOptions, explore, replay } from '../../model-checker/index.ts'
-import { atMostOneElected, type Vote, VotesTwice } from '../../model-checker/testing/vote.ts'
-import { variantNamed } from '../../protocols/catalogue.ts'
-import { diagramOfRun, type MessageDiagram } from '../index.ts'
-import { diagramOfPath } from '../path-diagram.ts'
+import { diagramOfRun } from '../run-diagram.ts'
 
 const election = { nodes: 3, invariants: [atMostOneElected] } as const
 

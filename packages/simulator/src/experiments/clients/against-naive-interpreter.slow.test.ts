@@ -1,7 +1,7 @@
-import fc from 'fast-check'
-import { expect, test } from 'vitest'
-import { toHex } from '../../base/hex.ts'
-import { MonitorChecker } from '../../checkers/specification/monitor-checker.ts'
+import type { Observation } from '@quorate/model-checker/world/history'
+import { SpecificationHistory } from '@quorate/model-checker/world/specification-history'
+import { toHex } from '@quorate/primitives/hex'
+import { MonitorChecker } from '@quorate/properties/specification/monitor-checker'
 import {
   bytes,
   encode,
@@ -10,11 +10,11 @@ import {
   natural,
   type Protocol,
   union,
-} from '../../model/index.ts'
-import type { Observation } from '../../model-checker/world/history.ts'
-import { SpecificationHistory } from '../../model-checker/world/specification-history.ts'
-import { CommandWorkload } from '../../simulator/workload/commands.ts'
-import { defineProtocol } from '../../user-protocols/define-protocol.ts'
+} from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { CommandWorkload } from '../../simulation/workload/commands.ts'
 import {
   initialStateOf,
   interpret,

@@ -1,9 +1,9 @@
-import { formatInteger } from '../../base/quantity.ts'
-import type { ExactlyOnce } from '../../checkers/exactly-once.ts'
-import type { CompiledModel } from '../../checkers/specification/command-model.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
-import { formatDuration } from '../../simulator/faults/units.ts'
-import { CommandWorkload } from '../../simulator/workload/commands.ts'
+import { formatInteger } from '@quorate/primitives/quantity'
+import type { ExactlyOnce } from '@quorate/properties/exactly-once'
+import type { CompiledModel } from '@quorate/properties/specification/command-model'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
+import { formatDuration } from '@quorate/protocol-api/text/units'
+import { CommandWorkload } from '../../simulation/workload/commands.ts'
 import type { PropertyReport } from '../report.ts'
 import {
   type ClientObservations,

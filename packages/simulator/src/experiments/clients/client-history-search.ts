@@ -1,21 +1,21 @@
-import { formatInteger, pluralize } from '../../base/quantity.ts'
-import type { ExactlyOnce } from '../../checkers/exactly-once.ts'
-import type { History, Operation } from '../../checkers/history.ts'
+import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import type { ExactlyOnce } from '@quorate/properties/exactly-once'
+import type { History, Operation } from '@quorate/properties/history'
 import {
   type KeyValueAction,
   type KeyValueOutcome,
   keyValueModel,
-} from '../../checkers/linearizability/key-value-model.ts'
+} from '@quorate/properties/linearizability/key-value-model'
 import {
   type LinearizabilityVerdict,
   linearizabilityCheck,
-} from '../../checkers/linearizability/linearizability.ts'
-import { unexplainedByLog } from '../../checkers/linearizability/log-order.ts'
-import { stepsPerSlice } from '../../checkers/linearizability/search.ts'
-import { answerText, commandText } from '../../checkers/operation-text.ts'
-import type { NodeId } from '../../model/index.ts'
-import { formatDuration } from '../../simulator/faults/units.ts'
-import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
+} from '@quorate/properties/linearizability/linearizability'
+import { unexplainedByLog } from '@quorate/properties/linearizability/log-order'
+import { stepsPerSlice } from '@quorate/properties/linearizability/search'
+import { answerText, commandText } from '@quorate/properties/operation-text'
+import type { NodeId } from '@quorate/protocol-api'
+import { formatDuration } from '@quorate/protocol-api/text/units'
+import type { KeyValueWorkload } from '../../simulation/workload/key-value.ts'
 import type { PropertyReport } from '../report.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
 

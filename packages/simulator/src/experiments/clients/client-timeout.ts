@@ -1,5 +1,5 @@
-import type { Micros } from '../../model/index.ts'
-import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
+import type { Micros } from '@quorate/protocol-api'
+import { defaultDelayBound } from '../../simulation/network/synchrony.ts'
 import type { Plan } from '../plan/plan.ts'
 
 /**

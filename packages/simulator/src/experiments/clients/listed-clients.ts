@@ -1,6 +1,4 @@
-import { HistoryRecorder } from '../../checkers/history.ts'
-import type { KeyValueCommand, KeyValueResult } from '../../machines/key-value-command.ts'
-import { encodeCommand } from '../../machines/key-value-command.ts'
+import { HistoryRecorder } from '@quorate/properties/history'
 import {
   type ClientRule,
   clientSigner,
@@ -9,12 +7,14 @@ import {
   type RequestForms,
   type RequestId,
   signedRequest,
-} from '../../model/index.ts'
-import type { Simulator, Workload } from '../../simulator/simulator.ts'
-import type { Step } from '../../simulator/steps/step.ts'
-import { Answers } from '../../simulator/workload/answers.ts'
-import { crashFaultClients } from '../../simulator/workload/key-value.ts'
-import { MatchingAnswers, resultOf } from '../../simulator/workload/matching-answers.ts'
+} from '@quorate/protocol-api'
+import type { KeyValueCommand, KeyValueResult } from '@quorate/state-machines/key-value-command'
+import { encodeCommand } from '@quorate/state-machines/key-value-command'
+import type { Simulator, Workload } from '../../simulation/simulator.ts'
+import type { Step } from '../../simulation/steps/step.ts'
+import { Answers } from '../../simulation/workload/answers.ts'
+import { crashFaultClients } from '../../simulation/workload/key-value.ts'
+import { MatchingAnswers, resultOf } from '../../simulation/workload/matching-answers.ts'
 import { commandOf, type ParsedRequest, parseRequest } from '../scenario/request-text.ts'
 
 type Ask = Extract<Step, { readonly kind: 'ask' }>

@@ -1,11 +1,11 @@
-import { describe, expect, test } from 'vitest'
 import {
   type OfficeDeclaration,
   SoldOutOffice,
   type TicketOffice,
   ticketOffice,
   ticketSessions,
-} from '../../user-protocols/testing/ticket-office.ts'
+} from '@quorate/protocols/user-protocols/testing/ticket-office'
+import { describe, expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import { formatListedCommand } from '../scenario/command-spec.ts'

@@ -1,11 +1,11 @@
-import { describe, expect, test } from 'vitest'
-import type { GoalView } from '../../model/index.ts'
+import type { GoalView } from '@quorate/protocol-api'
 import {
   type OfficeDeclaration,
   type TicketOffice,
   ticketOffice,
   ticketSessions,
-} from '../../user-protocols/testing/ticket-office.ts'
+} from '@quorate/protocols/user-protocols/testing/ticket-office'
+import { describe, expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'

@@ -1,6 +1,6 @@
+import type { Raft } from '@quorate/protocols/raft/raft'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Raft } from '../../protocols/raft/raft.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import { formatScriptedRequest } from '../scenario/request-spec.ts'

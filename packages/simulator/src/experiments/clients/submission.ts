@@ -1,5 +1,5 @@
-import { nodesText } from '../../captions/caption-text.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import { nodesText } from '@quorate/protocol-api/text/caption-text'
 import { submitCommand } from '../scenario/submit-command.ts'
 
 /** A transaction that a scenario gives to one node, and what has become of it. */

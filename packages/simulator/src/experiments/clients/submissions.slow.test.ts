@@ -1,5 +1,5 @@
+import { defineChain } from '@quorate/user-chains/define-chain'
 import { expect, test } from 'vitest'
-import { defineChain } from '../../user-chains/define-chain.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'

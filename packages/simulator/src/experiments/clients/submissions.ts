@@ -1,7 +1,7 @@
-import { utf8Bytes } from '../../base/utf8.ts'
-import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
-import { blockNamedBy } from '../../checkers/chain/reported-chain.ts'
-import { chainStateOf, refusalReasonOf } from '../../model/chain-state.ts'
+import { equalBytes } from '@quorate/primitives/equal-bytes'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import type { Chains } from '@quorate/properties/chain/finalised-blocks'
+import { blockNamedBy } from '@quorate/properties/chain/reported-chain'
 import type {
   AnyNode,
   Checker,
@@ -11,10 +11,14 @@ import type {
   Outcome,
   Output,
   RequestId,
-} from '../../model/index.ts'
-import { equalBytes } from '../../model/schema/index.ts'
-import { splitNonce, storedTransaction, type TextWithNonce } from '../../model/transaction-nonce.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+} from '@quorate/protocol-api'
+import { chainStateOf, refusalReasonOf } from '@quorate/protocol-api/contract/chain-state'
+import {
+  splitNonce,
+  storedTransaction,
+  type TextWithNonce,
+} from '@quorate/protocol-api/contract/transaction-nonce'
+import type { Simulator } from '../../simulation/simulator.ts'
 import type { Plan } from '../plan/plan.ts'
 import { isSubmission } from '../scenario/request-spec.ts'
 import type { Submission, SubmissionEvent, SubmissionStatus } from './submission.ts'

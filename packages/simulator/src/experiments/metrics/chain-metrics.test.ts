@@ -1,5 +1,5 @@
+import type { Output } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import type { Output } from '../../model/index.ts'
 import { ChainMetrics } from './chain-metrics.ts'
 
 const mined = (block: string, height: number): Output => ({ kind: 'mined', block, height })

@@ -1,7 +1,7 @@
-import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
-import type { Micros, NodeId, Output } from '../../model/index.ts'
-import { microsPerSecond } from '../../model/index.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+import type { Chains } from '@quorate/properties/chain/finalised-blocks'
+import type { Micros, NodeId, Output } from '@quorate/protocol-api'
+import { microsPerSecond } from '@quorate/protocol-api'
+import type { Simulator } from '../../simulation/simulator.ts'
 import type { ChainReport, ForkReport } from '../report.ts'
 
 /** The maximum number of forks in a report. */

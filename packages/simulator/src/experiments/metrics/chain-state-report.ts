@@ -1,6 +1,6 @@
-import { type ChainStateAccess, chainStateOf } from '../../model/chain-state.ts'
-import { maxOf } from '../../model/index.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+import { maxOf } from '@quorate/protocol-api'
+import { type ChainStateAccess, chainStateOf } from '@quorate/protocol-api/contract/chain-state'
+import type { Simulator } from '../../simulation/simulator.ts'
 import type { Clients } from '../clients/clients.ts'
 import type { ChainReport, ChainStateReport } from '../report.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { LatencyHistogram } from '../../simulator/latency-histogram.ts'
+import { LatencyHistogram } from '../../simulation/latency-histogram.ts'
 import { withWaiting } from './client-latency.ts'
 
 test('an outstanding operation counts once it exceeds p99, and finished ones are unchanged', () => {

@@ -1,5 +1,5 @@
-import type { Micros } from '../../model/index.ts'
-import { LatencyHistogram } from '../../simulator/latency-histogram.ts'
+import type { Micros } from '@quorate/protocol-api'
+import { LatencyHistogram } from '../../simulation/latency-histogram.ts'
 import type { RunReport } from '../report.ts'
 
 /**

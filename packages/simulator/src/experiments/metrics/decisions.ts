@@ -1,5 +1,5 @@
-import { plainValueText } from '../../checkers/value-text.ts'
-import type { NodeId } from '../../model/index.ts'
+import { plainValueText } from '@quorate/properties/value-text'
+import type { NodeId } from '@quorate/protocol-api'
 import type { DecidedReport } from '../report.ts'
 
 /** The decisions of the nodes in a run. A node counts once, even if it decides again after a crash. */

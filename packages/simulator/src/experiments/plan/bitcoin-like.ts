@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import type { Protocol } from '@quorate/protocol-api'
 
 /**
  * Whether a chain runs as Bitcoin does: by gossip on a sparse graph, and without CPU costs. Validators with

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import type { Protocol } from '@quorate/protocol-api'
 
 /**
  * Whether the protocol's clients are protected from a lying node. In a log, a lying node can make up requests unless

@@ -1,5 +1,4 @@
-import { declaresCommands, hasOwnCommands } from '../../checkers/specification/own-commands.ts'
-import { channelFaultsOf } from '../../model/channels.ts'
+import { declaresCommands, hasOwnCommands } from '@quorate/properties/specification/own-commands'
 import {
   type Awaited,
   type Micros,
@@ -8,28 +7,32 @@ import {
   type ParameterValues,
   type Protocol,
   parameterValues,
-} from '../../model/index.ts'
-import { checkStakes } from '../../model/stake.ts'
-import { isBuiltOn, variantNamed } from '../../protocols/catalogue.ts'
-import type { ByzantineStrategy } from '../../simulator/adversary.ts'
-import { maxDurationMicros, parseDuration } from '../../simulator/faults/units.ts'
-import { delayPatterns } from '../../simulator/network/extreme-delays.ts'
-import type { NetworkProfile } from '../../simulator/network/profiles.ts'
+} from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { checkStakes } from '@quorate/protocol-api/contract/stake'
+import { blockIntervalOf } from '@quorate/protocol-api/system-model/block-interval'
+import {
+  hasExactClocksByDefault,
+  looseClocks,
+} from '@quorate/protocol-api/system-model/default-clocks'
+import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
+import { maxDurationMicros, parseDuration } from '@quorate/protocol-api/text/units'
+import { isBuiltOn, variantNamed } from '@quorate/protocols/catalogue'
+import type { ByzantineStrategy } from '../../simulation/adversary.ts'
+import { delayPatterns } from '../../simulation/network/extreme-delays.ts'
+import type { NetworkProfile } from '../../simulation/network/profiles.ts'
 import {
   defaultDelayBound,
   delayPatternOf,
   type Synchrony,
-} from '../../simulator/network/synchrony.ts'
-import type { Passing } from '../../simulator/network/transmission.ts'
-import { defaultCosts, noCosts } from '../../simulator/node/costs.ts'
-import { type DiskModel, defaultDisk, instantDisk } from '../../simulator/node/disk.ts'
-import { parseRequestSize } from '../../simulator/sizes.ts'
-import type { Step } from '../../simulator/steps/step.ts'
-import { formatStep, parseStep } from '../../simulator/steps/step-spec.ts'
-import { parseCommandName } from '../../simulator/workload/command-names.ts'
-import { blockIntervalOf } from '../../system-model/block-interval.ts'
-import { hasExactClocksByDefault, looseClocks } from '../../system-model/default-clocks.ts'
-import { hasDelayBound } from '../../system-model/delay-bound.ts'
+} from '../../simulation/network/synchrony.ts'
+import type { Passing } from '../../simulation/network/transmission.ts'
+import { defaultCosts, noCosts } from '../../simulation/node/costs.ts'
+import { type DiskModel, defaultDisk, instantDisk } from '../../simulation/node/disk.ts'
+import { parseRequestSize } from '../../simulation/sizes.ts'
+import type { Step } from '../../simulation/steps/step.ts'
+import { formatStep, parseStep } from '../../simulation/steps/step-spec.ts'
+import { parseCommandName } from '../../simulation/workload/command-names.ts'
 import { clientsOf } from '../clients/clients.ts'
 import { checkFaults, parseByzantine } from '../scenario/byzantine-spec.ts'
 import { parseListedCommand } from '../scenario/command-spec.ts'

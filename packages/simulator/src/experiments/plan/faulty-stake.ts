@@ -1,6 +1,6 @@
-import { percentText } from '../../base/quantity.ts'
-import { type NodeId, stakeShare } from '../../model/index.ts'
-import { faultyStakeBound } from '../../system-model/assumptions.ts'
+import { percentText } from '@quorate/primitives/quantity'
+import { type NodeId, stakeShare } from '@quorate/protocol-api'
+import { faultyStakeBound } from '@quorate/protocol-api/system-model/assumptions'
 import type { Plan } from './plan.ts'
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { meanLatency } from '../../simulator/network/latency.ts'
+import { meanLatency } from '../../simulation/network/latency.ts'
 import { Experiment } from '../experiment.ts'
 import { wholeNetworkOf } from './plan-network.ts'
 import { planOf } from './plan-of.ts'

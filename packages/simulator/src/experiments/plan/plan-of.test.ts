@@ -1,5 +1,5 @@
+import { catalogue } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'
-import { catalogue } from '../../protocols/catalogue.ts'
 import { Experiment } from '../experiment.ts'
 import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario.ts'
 import { progressBoundOf } from './derived-settings.ts'

@@ -6,17 +6,17 @@ import type {
   NodeId,
   ParameterValues,
   Protocol,
-} from '../../model/index.ts'
-import type { ByzantineStrategy } from '../../simulator/adversary.ts'
-import type { Fault } from '../../simulator/faults/fault.ts'
-import type { NetworkProfile } from '../../simulator/network/profiles.ts'
-import type { Synchrony } from '../../simulator/network/synchrony.ts'
-import type { Passing } from '../../simulator/network/transmission.ts'
-import type { Costs } from '../../simulator/node/costs.ts'
-import type { DiskModel } from '../../simulator/node/disk.ts'
-import type { Step } from '../../simulator/steps/step.ts'
-import type { KeyValueSettings } from '../../simulator/workload/key-value-settings.ts'
-import type { ListedCommand } from '../../simulator/workload/listed-commands.ts'
+} from '@quorate/protocol-api'
+import type { ByzantineStrategy } from '../../simulation/adversary.ts'
+import type { Fault } from '../../simulation/faults/fault.ts'
+import type { NetworkProfile } from '../../simulation/network/profiles.ts'
+import type { Synchrony } from '../../simulation/network/synchrony.ts'
+import type { Passing } from '../../simulation/network/transmission.ts'
+import type { Costs } from '../../simulation/node/costs.ts'
+import type { DiskModel } from '../../simulation/node/disk.ts'
+import type { Step } from '../../simulation/steps/step.ts'
+import type { KeyValueSettings } from '../../simulation/workload/key-value-settings.ts'
+import type { ListedCommand } from '../../simulation/workload/listed-commands.ts'
 import type { ScriptedRequest } from '../scenario/request-spec.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 

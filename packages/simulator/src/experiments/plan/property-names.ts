@@ -1,4 +1,4 @@
-import { didYouMean } from '../../base/nearest-name.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
 import { ScenarioError } from '../scenario/scenario.ts'
 import { propertiesKnown } from '../verdict/properties.ts'
 import type { Plan } from './plan.ts'

@@ -1,7 +1,7 @@
-import { channelFaultsOf } from '../../model/channels.ts'
-import { kindsWithin } from '../../simulator/faults/chaos.ts'
-import { randomFaultKinds } from '../../simulator/faults/fault-names.ts'
-import { nodesThat } from '../../system-model/node-faults.ts'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { nodesThat } from '@quorate/protocol-api/system-model/node-faults'
+import { kindsWithin } from '../../simulation/faults/chaos.ts'
+import { randomFaultKinds } from '../../simulation/faults/fault-names.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { Plan } from './plan.ts'
 

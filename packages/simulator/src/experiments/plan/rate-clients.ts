@@ -1,6 +1,6 @@
-import { type Micros, microsPerSecond } from '../../model/index.ts'
-import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import { defaultKeyValueSettings } from '../../simulator/workload/key-value-settings.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
+import { defaultDelayBound } from '../../simulation/network/synchrony.ts'
+import { defaultKeyValueSettings } from '../../simulation/workload/key-value-settings.ts'
 import type { Plan } from './plan.ts'
 
 /** A client has one request outstanding. With this many clients for each request under way, few requests find their client busy. */

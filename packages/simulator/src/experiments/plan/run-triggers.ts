@@ -1,11 +1,11 @@
-import type { Protocol } from '../../model/index.ts'
-import { triggersIn } from '../../simulator/triggers/timing.ts'
+import type { Protocol } from '@quorate/protocol-api'
+import { triggersIn } from '../../simulation/triggers/timing.ts'
 import {
   namedTriggersOf,
   schemaTriggersOf,
   type TriggerDescription,
-} from '../../simulator/triggers/trigger-list.ts'
-import { TriggerWatcher } from '../../simulator/triggers/trigger-watcher.ts'
+} from '../../simulation/triggers/trigger-list.ts'
+import { TriggerWatcher } from '../../simulation/triggers/trigger-watcher.ts'
 import { storeTriggers } from '../store/store.triggers.ts'
 import type { Plan } from './plan.ts'
 

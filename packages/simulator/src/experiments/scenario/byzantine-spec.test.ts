@@ -1,5 +1,5 @@
+import { raft } from '@quorate/protocols/raft/raft.protocol'
 import { expect, test } from 'vitest'
-import { raft } from '../../protocols/raft/raft.protocol.ts'
 import { checkFaults, parseByzantine } from './byzantine-spec.ts'
 import { formatStrategy } from './format-strategy.ts'
 

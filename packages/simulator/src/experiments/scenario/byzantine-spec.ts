@@ -1,11 +1,11 @@
-import { didYouMean } from '../../base/nearest-name.ts'
-import type { NodeId, Protocol } from '../../model/index.ts'
-import type { NodeRoles } from '../../model/roles.ts'
-import type { ByzantineStrategy } from '../../simulator/adversary.ts'
-import { nodesNamed } from '../../simulator/faults/target-names.ts'
-import { parseDuration, shareIn } from '../../simulator/faults/units.ts'
-import { exceededRole } from '../../system-model/node-faults.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import type { NodeId, Protocol } from '@quorate/protocol-api'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
+import { exceededRole } from '@quorate/protocol-api/system-model/node-faults'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { parseDuration, shareIn } from '@quorate/protocol-api/text/units'
+import type { ByzantineStrategy } from '../../simulation/adversary.ts'
+import { nodesNamed } from '../../simulation/faults/target-names.ts'
 
 const defaultDelayMicros = 500_000
 const defaultPeriodMicros = 500_000

@@ -1,7 +1,7 @@
-import type { Protocol } from '../../model/index.ts'
-import { formatDuration, parseDuration } from '../../simulator/faults/units.ts'
-import { formatCommandName, parseCommandName } from '../../simulator/workload/command-names.ts'
-import type { ListedCommand } from '../../simulator/workload/listed-commands.ts'
+import type { Protocol } from '@quorate/protocol-api'
+import { formatDuration, parseDuration } from '@quorate/protocol-api/text/units'
+import { formatCommandName, parseCommandName } from '../../simulation/workload/command-names.ts'
+import type { ListedCommand } from '../../simulation/workload/listed-commands.ts'
 
 /** The protocol, nodes and clients that listed commands may refer to. */
 interface CommandTargets {

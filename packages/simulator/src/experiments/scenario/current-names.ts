@@ -1,5 +1,5 @@
-import { displayName } from '../../names/display-name.ts'
-import { variantNamed } from '../../protocols/catalogue.ts'
+import { variantNamed } from '@quorate/protocols/catalogue'
+import { displayName } from '@quorate/protocols/user-protocols/display-name'
 import { type Scenario, within } from './scenario.ts'
 
 /**

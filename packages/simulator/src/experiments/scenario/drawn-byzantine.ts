@@ -1,8 +1,8 @@
-import { Random } from '../../base/random.ts'
-import { type Attack, type NodeId, type Protocol, stakeShare } from '../../model/index.ts'
-import type { ByzantineStrategy } from '../../simulator/adversary.ts'
-import { faultyStakeBound } from '../../system-model/assumptions.ts'
-import { toleratedAmong } from '../../system-model/node-faults.ts'
+import { Random } from '@quorate/primitives/random'
+import { type Attack, type NodeId, type Protocol, stakeShare } from '@quorate/protocol-api'
+import { faultyStakeBound } from '@quorate/protocol-api/system-model/assumptions'
+import { toleratedAmong } from '@quorate/protocol-api/system-model/node-faults'
+import type { ByzantineStrategy } from '../../simulation/adversary.ts'
 import { clientsTolerateLies } from '../plan/clients-tolerate-lies.ts'
 
 /**

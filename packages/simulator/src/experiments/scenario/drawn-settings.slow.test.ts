@@ -1,5 +1,5 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
 import { describe, expect, test } from 'vitest'
-import { scaled } from '../../testing/scaled.ts'
 import { campaignVariants } from '../campaign.ts'
 import { faultsEndOf } from '../plan/derived-settings.ts'
 import { planOf } from '../plan/plan-of.ts'

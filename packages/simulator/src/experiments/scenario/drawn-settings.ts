@@ -1,8 +1,8 @@
-import { Random } from '../../base/random.ts'
-import type { SettledSettings } from '../../model/protocol.ts'
-import { isBuiltOn, variantNamed } from '../../protocols/catalogue.ts'
-import { parseDuration } from '../../simulator/faults/units.ts'
-import { parseNetwork } from '../../simulator/network/network-file.ts'
+import { Random } from '@quorate/primitives/random'
+import type { SettledSettings } from '@quorate/protocol-api/contract/protocol'
+import { parseDuration } from '@quorate/protocol-api/text/units'
+import { isBuiltOn, variantNamed } from '@quorate/protocols/catalogue'
+import { parseNetwork } from '../../simulation/network/network-file.ts'
 import {
   bitcoin,
   lan,
@@ -10,8 +10,8 @@ import {
   profileNamed,
   wan,
   zones,
-} from '../../simulator/network/profiles.ts'
-import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
+} from '../../simulation/network/profiles.ts'
+import { defaultDelayBound } from '../../simulation/network/synchrony.ts'
 import { isBitcoinLike } from '../plan/bitcoin-like.ts'
 import type { Plan } from '../plan/plan.ts'
 import { hasReads } from '../plan/plan.ts'

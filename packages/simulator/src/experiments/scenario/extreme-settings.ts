@@ -1,10 +1,13 @@
-import { hasOnlyOwnCommands } from '../../checkers/specification/own-commands.ts'
-import { extendsBuiltIn } from '../../model/built-in-parts.ts'
-import { channelFaultsOf } from '../../model/channels.ts'
-import type { Protocol, Random } from '../../model/index.ts'
-import { formatDuration } from '../../simulator/faults/units.ts'
-import { drawExtremeDrifts, extremeClockErrors } from '../../system-model/clock-errors.ts'
-import { isDerived } from '../../system-model/derived-members.ts'
+import { hasOnlyOwnCommands } from '@quorate/properties/specification/own-commands'
+import type { Protocol, Random } from '@quorate/protocol-api'
+import { extendsBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import {
+  drawExtremeDrifts,
+  extremeClockErrors,
+} from '@quorate/protocol-api/system-model/clock-errors'
+import { isDerived } from '@quorate/protocol-api/system-model/derived-members'
+import { formatDuration } from '@quorate/protocol-api/text/units'
 import type { Scenario } from './scenario.ts'
 
 // The declaration does not say how long a lease is, so these durations cover leases of up to about a minute.

@@ -1,5 +1,5 @@
-import { utf8Length, writeUtf8 } from '../../base/utf8.ts'
-import { sha256, toHex } from '../../model/index.ts'
+import { utf8Length, writeUtf8 } from '@quorate/primitives/utf8'
+import { sha256, toHex } from '@quorate/protocol-api'
 
 /** A hash of plain data, as 16 hexadecimal digits. It does not depend on the order of fields. */
 export function fingerprint(data: unknown): string {

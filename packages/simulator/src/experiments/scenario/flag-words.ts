@@ -1,5 +1,5 @@
-import { settingTexts } from '../../settings/setting-text.ts'
-import { nameOf, settingFields } from '../../settings/settings.ts'
+import { settingTexts } from '@quorate/runner/settings/setting-text'
+import { nameOf, settingFields } from '@quorate/runner/settings/settings'
 import { sourceOf } from './network-source.ts'
 import type { Scenario } from './scenario.ts'
 

@@ -1,5 +1,5 @@
-import type { ByzantineStrategy } from '../../simulator/adversary.ts'
-import { formatDuration, formatShare } from '../../simulator/faults/units.ts'
+import { formatDuration, formatShare } from '@quorate/protocol-api/text/units'
+import type { ByzantineStrategy } from '../../simulation/adversary.ts'
 
 /** Formats a strategy as it is written after `NODE=`. */
 export function formatStrategy(strategy: ByzantineStrategy): string {

@@ -1,4 +1,4 @@
-import { visibleText } from '../../base/visible-text.ts'
+import { visibleText } from '@quorate/primitives/visible-text'
 
 const paths = new WeakMap<object, string>()
 

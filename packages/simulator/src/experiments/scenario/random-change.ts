@@ -1,4 +1,4 @@
-import type { Membership, NodeId, Random } from '../../model/index.ts'
+import type { Membership, NodeId, Random } from '@quorate/protocol-api'
 
 /**
  * Draws the next configuration, as the text of a request. Most changes add or remove one voter, as

@@ -1,15 +1,15 @@
-import type { Protocol } from '../../model/index.ts'
-import { minNonce, type TextWithNonce } from '../../model/transaction-nonce.ts'
-import { wholeNumberIn } from '../../settings/setting-text.ts'
-import type { Target } from '../../simulator/faults/fault.ts'
-import { formatTarget, parseNodes, parseTarget } from '../../simulator/faults/target-spec.ts'
+import type { Protocol } from '@quorate/protocol-api'
+import { minNonce, type TextWithNonce } from '@quorate/protocol-api/contract/transaction-nonce'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { wholeNumberIn } from '@quorate/runner/settings/setting-text'
+import type { Target } from '../../simulation/faults/fault.ts'
+import { formatTarget, parseNodes, parseTarget } from '../../simulation/faults/target-spec.ts'
 import {
   formatTiming,
   parseTiming,
   type Timing,
   triggersIn,
-} from '../../simulator/triggers/timing.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+} from '../../simulation/triggers/timing.ts'
 import { commandOf, type ParsedRequest, parseRequest } from './request-text.ts'
 import { submitCommandParts } from './submit-command.ts'
 

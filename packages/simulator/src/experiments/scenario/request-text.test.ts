@@ -1,7 +1,7 @@
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import { variantNamed } from '@quorate/protocols/catalogue'
+import { encodeCommand, type KeyValueCommand } from '@quorate/state-machines/key-value-command'
 import { expect, test } from 'vitest'
-import { utf8Bytes } from '../../base/utf8.ts'
-import { encodeCommand, type KeyValueCommand } from '../../machines/key-value-command.ts'
-import { variantNamed } from '../../protocols/catalogue.ts'
 import { commandOf, parseRequest, RememberedForms } from './request-text.ts'
 
 const { protocol: raft } = variantNamed('raft')

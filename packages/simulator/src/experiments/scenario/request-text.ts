@@ -1,10 +1,10 @@
-import { readUtf8, utf8Bytes } from '../../base/utf8.ts'
+import { readUtf8, utf8Bytes } from '@quorate/primitives/utf8'
+import type { NodeId, RequestForms, Signature } from '@quorate/protocol-api'
 import {
   decodeCommand,
   encodeCommand,
   type KeyValueCommand,
-} from '../../machines/key-value-command.ts'
-import type { NodeId, RequestForms, Signature } from '../../model/index.ts'
+} from '@quorate/state-machines/key-value-command'
 
 /** A client request, before it is turned into a protocol's command. */
 export type ParsedRequest =

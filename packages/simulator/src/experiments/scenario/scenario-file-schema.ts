@@ -1,4 +1,4 @@
-import { comparisonOnlyShapes } from '../../settings/comparison-only.ts'
+import { comparisonOnlyShapes } from '@quorate/runner/settings/comparison-only'
 import { scenarioSchema } from './scenario.ts'
 
 const { required: _, properties, ...rest } = scenarioSchema

@@ -1,7 +1,7 @@
 // The command of a scripted request that submits a transaction: `submit TEXT`, or `submit#NONCE TEXT`. The nonce precedes
 // the text, so that every text can be written as it is.
 
-import type { TextWithNonce } from '../../model/transaction-nonce.ts'
+import type { TextWithNonce } from '@quorate/protocol-api/contract/transaction-nonce'
 
 /** The parts of the command as they were typed. Undefined for any other command. */
 export function submitCommandParts(

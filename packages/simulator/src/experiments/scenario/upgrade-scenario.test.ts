@@ -1,5 +1,5 @@
+import { floodSet } from '@quorate/protocols/user-protocols/testing/flood-set'
 import { expect, test } from 'vitest'
-import { floodSet } from '../../user-protocols/testing/flood-set.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import { shrink } from '../shrinking/shrinking.ts'

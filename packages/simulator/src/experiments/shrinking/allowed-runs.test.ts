@@ -1,6 +1,6 @@
+import { machine, natural, union } from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
 import { expect, test } from 'vitest'
-import { machine, natural, union } from '../../model/index.ts'
-import { defineProtocol } from '../../user-protocols/define-protocol.ts'
 import { shrink } from './shrinking.ts'
 
 /** Without `fixed`, it fails at its first timeout. With `fixed`, another bug makes it fail at its third. */

@@ -1,4 +1,4 @@
-import type { ListedCommand } from '../../simulator/workload/listed-commands.ts'
+import type { ListedCommand } from '../../simulation/workload/listed-commands.ts'
 import { formatListedCommand } from '../scenario/command-spec.ts'
 import {
   type Candidate,

@@ -1,9 +1,13 @@
-import { chainStateOf, isStateProperty, refusalReasonOf } from '../../model/chain-state.ts'
-import type { Checker, RequestId } from '../../model/index.ts'
-import { splitNonce } from '../../model/transaction-nonce.ts'
-import type { ChainCommand } from '../../protocols/chains/chain-node.ts'
-import { formatDuration } from '../../simulator/faults/units.ts'
-import { textOf } from '../../user-chains/state/state-transition.ts'
+import type { Checker, RequestId } from '@quorate/protocol-api'
+import {
+  chainStateOf,
+  isStateProperty,
+  refusalReasonOf,
+} from '@quorate/protocol-api/contract/chain-state'
+import { splitNonce } from '@quorate/protocol-api/contract/transaction-nonce'
+import { formatDuration } from '@quorate/protocol-api/text/units'
+import type { ChainCommand } from '@quorate/protocols/chains/chain-node'
+import { textOf } from '@quorate/user-chains/state/state-transition'
 import { Experiment } from '../experiment.ts'
 import { submitCommand } from '../scenario/submit-command.ts'
 import { edited, type FailingRun, type Reductions, type Search } from './reduction.ts'

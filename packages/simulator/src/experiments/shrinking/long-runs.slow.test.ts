@@ -1,4 +1,3 @@
-import { expect, test } from 'vitest'
 import {
   bool,
   bytes,
@@ -8,9 +7,10 @@ import {
   natural,
   type RequestId,
   union,
-} from '../../model/index.ts'
-import { defineProtocol } from '../../user-protocols/define-protocol.ts'
-import { registerProtocol } from '../../user-protocols/registry.ts'
+} from '@quorate/protocol-api'
+import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
+import { registerProtocol } from '@quorate/protocols/user-protocols/registry'
+import { expect, test } from 'vitest'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type Shrunk, shrink } from './shrinking.ts'
 

@@ -1,10 +1,10 @@
-import { describe, expect, test } from 'vitest'
 import {
   type OfficeDeclaration,
   SoldOutOffice,
   ticketOffice,
   ticketSessions,
-} from '../../user-protocols/testing/ticket-office.ts'
+} from '@quorate/protocols/user-protocols/testing/ticket-office'
+import { describe, expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'

@@ -1,4 +1,4 @@
-import { pluralize } from '../../base/quantity.ts'
+import { pluralize } from '@quorate/primitives/quantity'
 import type { Experiment } from '../experiment.ts'
 
 /** The size of a run. */

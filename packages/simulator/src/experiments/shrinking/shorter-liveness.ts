@@ -1,5 +1,5 @@
-import { goalsOf } from '../../checkers/specification/goals.ts'
-import { formatDuration } from '../../simulator/faults/units.ts'
+import { goalsOf } from '@quorate/properties/specification/goals'
+import { formatDuration } from '@quorate/protocol-api/text/units'
 import type { Experiment } from '../experiment.ts'
 import { faultsEndOf, progressBoundOf } from '../plan/derived-settings.ts'
 import type { Scenario } from '../scenario/scenario.ts'

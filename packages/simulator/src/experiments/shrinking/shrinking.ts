@@ -1,6 +1,10 @@
-import { refuseRemovedMembers } from '../../base/removed-members.ts'
-import { ProtocolError, protocolErrorText, thrownLocationOf } from '../../model/protocol-error.ts'
-import { userProtocolNamed } from '../../user-protocols/registry.ts'
+import { refuseRemovedMembers } from '@quorate/primitives/removed-members'
+import {
+  ProtocolError,
+  protocolErrorText,
+  thrownLocationOf,
+} from '@quorate/protocol-api/contract/protocol-error'
+import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
 import { Experiment } from '../experiment.ts'
 import { statedScenario } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'

@@ -1,6 +1,7 @@
+import { textDiagram } from '@quorate/reports/diagram/text-diagram'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { diagramOfRun, textDiagram } from '../../diagram/index.ts'
+import { diagramOfRun } from '../../diagram/run-diagram.ts'
 import { campaignScenario, campaignVariants } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'

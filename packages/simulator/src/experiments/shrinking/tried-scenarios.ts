@@ -1,4 +1,4 @@
-import { mix, mixText } from '../../model/schema/hash.ts'
+import { mix, mixText } from '@quorate/protocol-api/contract/schema/hash'
 import type { Scenario } from '../scenario/scenario.ts'
 
 /**

@@ -1,9 +1,9 @@
-import { type Answer, decodeAnswer } from '../../machines/etcd/answer.ts'
-import { calls, encodeCall } from '../../machines/etcd/calls.ts'
-import { putRequest } from '../../machines/etcd/messages.ts'
-import type { Micros, RequestId } from '../../model/index.ts'
-import { sessionExpired } from '../../model/output.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+import type { Micros, RequestId } from '@quorate/protocol-api'
+import { sessionExpired } from '@quorate/protocol-api/contract/output'
+import { type Answer, decodeAnswer } from '@quorate/state-machines/etcd/answer'
+import { calls, encodeCall } from '@quorate/state-machines/etcd/calls'
+import { putRequest } from '@quorate/state-machines/etcd/messages'
+import type { Simulator } from '../../simulation/simulator.ts'
 import { type Script, ScriptClient } from './script.ts'
 
 /** Revoking lease 0 changes nothing. */

@@ -1,4 +1,4 @@
-import type { Random } from '../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import type {
   Compare,
   DeleteRequest,
@@ -6,7 +6,7 @@ import type {
   PutRequest,
   RangeRequest,
   Transaction,
-} from '../../machines/etcd/messages.ts'
+} from '@quorate/state-machines/etcd/messages'
 
 /** A client's view of the store, which it uses to generate requests that are likely to matter. */
 export interface ClientKnowledge {

@@ -1,8 +1,8 @@
-import { FirstElection } from '../../members/first-election.ts'
-import { KnownMembers } from '../../members/known-members.ts'
-import type { MemberIdentity } from '../../members/member-identity.ts'
-import { UnanimousStart } from '../../members/unanimous-start.ts'
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
+import { FirstElection } from '@quorate/protocols/members/first-election'
+import { KnownMembers } from '@quorate/protocols/members/known-members'
+import type { MemberIdentity } from '@quorate/protocols/members/member-identity'
+import { UnanimousStart } from '@quorate/protocols/members/unanimous-start'
 import type { MemberChecks } from './member-process.ts'
 
 /** The checks of a workload with emptied members, correct or with a planted bug; undefined for other workloads. */

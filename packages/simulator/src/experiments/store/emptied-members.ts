@@ -1,15 +1,19 @@
-import type { Eviction } from '../../members/known-members.ts'
-import { directoryIdOf, type MemberIdentity, withDirectory } from '../../members/member-identity.ts'
-import { micros } from '../../model/identity.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
-import { isBuiltOn } from '../../protocols/catalogue.ts'
-import type { Raft } from '../../protocols/raft/raft.ts'
-import { noEvent } from '../../simulator/causes.ts'
-import { resetConnections } from '../../simulator/in-flight/lost-in-flight.ts'
-import { Disk } from '../../simulator/node/disk.ts'
-import type { SimulatedNode } from '../../simulator/node/simulated-node.ts'
-import { Observers } from '../../simulator/observers.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import { micros } from '@quorate/protocol-api/contract/identity'
+import { isBuiltOn } from '@quorate/protocols/catalogue'
+import type { Eviction } from '@quorate/protocols/members/known-members'
+import {
+  directoryIdOf,
+  type MemberIdentity,
+  withDirectory,
+} from '@quorate/protocols/members/member-identity'
+import type { Raft } from '@quorate/protocols/raft/raft'
+import { noEvent } from '../../simulation/causes.ts'
+import { resetConnections } from '../../simulation/in-flight/lost-in-flight.ts'
+import { Disk } from '../../simulation/node/disk.ts'
+import type { SimulatedNode } from '../../simulation/node/simulated-node.ts'
+import { Observers } from '../../simulation/observers.ts'
+import type { Simulator } from '../../simulation/simulator.ts'
 import { faultyShare } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
 import {

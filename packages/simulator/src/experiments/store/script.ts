@@ -1,6 +1,6 @@
-import { type Answer, decodeAnswer } from '../../machines/etcd/answer.ts'
-import type { Micros, NodeId, Outcome, RequestId } from '../../model/index.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+import type { Micros, NodeId, Outcome, RequestId } from '@quorate/protocol-api'
+import { type Answer, decodeAnswer } from '@quorate/state-machines/etcd/answer'
+import type { Simulator } from '../../simulation/simulator.ts'
 
 /** A script waits for a timeout, or for the reply to a request if that comes sooner. */
 export interface Wait {

@@ -1,8 +1,9 @@
-import type { Random } from '../../base/random.ts'
-import type { Hearing } from '../../checkers/store/store-checker.ts'
-import type { StoreCheckers } from '../../checkers/store/store-checkers.ts'
-import type { Answer } from '../../machines/etcd/answer.ts'
-import { calls, encodeCall } from '../../machines/etcd/calls.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Hearing } from '@quorate/properties/store/store-checker'
+import type { StoreCheckers } from '@quorate/properties/store/store-checkers'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import type { Answer } from '@quorate/state-machines/etcd/answer'
+import { calls, encodeCall } from '@quorate/state-machines/etcd/calls'
 import {
   type Compare,
   compactionRequest,
@@ -18,10 +19,9 @@ import {
   rangeRequest,
   rangeResponse,
   transaction,
-} from '../../machines/etcd/messages.ts'
-import type { WatchCursor } from '../../machines/etcd/watch.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+} from '@quorate/state-machines/etcd/messages'
+import type { WatchCursor } from '@quorate/state-machines/etcd/watch'
+import type { Simulator } from '../../simulation/simulator.ts'
 import { DrawnCalls } from './drawn-calls.ts'
 import type { Script, ScriptClient } from './script.ts'
 import type { FireStoreTrigger } from './store.triggers.ts'

@@ -1,5 +1,5 @@
+import { type StoreBug, storeBugs } from '@quorate/runner/settings/store-bugs'
 import { expect, test } from 'vitest'
-import { type StoreBug, storeBugs } from '../../settings/store-bugs.ts'
 import { campaignRun } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'

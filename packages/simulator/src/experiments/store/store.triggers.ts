@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 
 /** The triggers of the workload `store`. In each, `it` is the node that served the client. */
 export const storeTriggers = {

@@ -1,5 +1,5 @@
+import { variantNamed } from '@quorate/protocols/catalogue'
 import { expect } from 'vitest'
-import { variantNamed } from '../../protocols/catalogue.ts'
 import { campaignRun } from '../campaign.ts'
 import { huntFromKnownSeed } from './known-seeds.ts'
 

@@ -1,4 +1,4 @@
-import { mix } from '../../model/index.ts'
+import { mix } from '@quorate/protocol-api'
 
 /**
  * The checksum of a trace file, computed piece by piece. It equals `mixBytes(0, content)` of the

@@ -1,6 +1,6 @@
-import type { AnyNodeClass } from '../../model/index.ts'
-import { variantNamed } from '../../protocols/catalogue.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+import type { AnyNodeClass } from '@quorate/protocol-api'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { variantNamed } from '@quorate/protocols/catalogue'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 

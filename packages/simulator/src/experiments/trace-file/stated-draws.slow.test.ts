@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
+import { catalogue } from '@quorate/protocols'
 import { expect, test } from 'vitest'
-import { catalogue } from '../../protocols/index.ts'
-import { scaled } from '../../testing/scaled.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import { campaignScenario } from '../scenario/drawn-settings.ts'

@@ -1,10 +1,10 @@
-import { encode, text, Writer } from '../../model/index.ts'
+import { encode, text, Writer } from '@quorate/protocol-api'
 import {
   readTraceEvent,
   type Trace,
   type TraceEvent,
   traceEventBytes,
-} from '../../simulator/trace.ts'
+} from '../../simulation/trace.ts'
 import { statedScenario } from '../plan/derived-settings.ts'
 import { planOf } from '../plan/plan-of.ts'
 import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario.ts'

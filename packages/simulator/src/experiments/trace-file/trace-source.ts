@@ -1,5 +1,5 @@
-import { readUtf8 } from '../../base/utf8.ts'
-import { Reader } from '../../model/index.ts'
+import { readUtf8 } from '@quorate/primitives/utf8'
+import { Reader } from '@quorate/protocol-api'
 
 /** The source of a trace file's bytes: memory, or a file that is read on demand. */
 export interface TraceSource {

@@ -1,11 +1,6 @@
-import { percentText, pluralize, timeSpan } from '../../base/quantity.ts'
-import { channelFaultsOf } from '../../model/channels.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
-import type { Fault, FaultAction, MessageAction } from '../../simulator/faults/fault.ts'
-import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
-import { formatFault } from '../../simulator/faults/fault-spec.ts'
-import { definitionOf } from '../../simulator/faults/fault-table.ts'
-import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
+import { percentText, pluralize, timeSpan } from '@quorate/primitives/quantity'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
 import {
   assumptions,
   brokenByCrash,
@@ -14,9 +9,18 @@ import {
   brokenByJump,
   brokenByRestart,
   stakeAssumption,
-} from '../../system-model/assumptions.ts'
-import { hasDelayBound } from '../../system-model/delay-bound.ts'
-import { assumptionBrokenBy, crashModelsOf, exceededRole } from '../../system-model/node-faults.ts'
+} from '@quorate/protocol-api/system-model/assumptions'
+import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
+import {
+  assumptionBrokenBy,
+  crashModelsOf,
+  exceededRole,
+} from '@quorate/protocol-api/system-model/node-faults'
+import type { Fault, FaultAction, MessageAction } from '../../simulation/faults/fault.ts'
+import type { InjectedFault } from '../../simulation/faults/fault-driver.ts'
+import { formatFault } from '../../simulation/faults/fault-spec.ts'
+import { definitionOf } from '../../simulation/faults/fault-table.ts'
+import { defaultDelayBound } from '../../simulation/network/synchrony.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
 import { formatStrategy } from '../scenario/format-strategy.ts'

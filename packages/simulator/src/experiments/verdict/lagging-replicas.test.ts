@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Simulator } from '../../simulator/simulator.ts'
+import type { Simulator } from '../../simulation/simulator.ts'
 import { LaggingReplicas } from './lagging-replicas.ts'
 
 interface Follower {

@@ -1,7 +1,7 @@
-import { compared } from '../../checkers/compared.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
-import type { Examined } from '../../model/verdict.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
+import { compared } from '@quorate/properties/compared'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
+import type { Simulator } from '../../simulation/simulator.ts'
 
 /**
  * A longer pause between two entries counts as only this long. A follower may learn of a commit only with the next

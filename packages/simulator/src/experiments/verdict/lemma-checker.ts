@@ -1,5 +1,5 @@
-import { checkerObservations } from '../../model/checker.ts'
-import type { Checker, Violation } from '../../model/index.ts'
+import type { Checker, Violation } from '@quorate/protocol-api'
+import { checkerObservations } from '@quorate/protocol-api/contract/checker'
 import type { Plan } from '../plan/plan.ts'
 import { brokenAssumptionsOf } from './broken-assumptions.ts'
 

@@ -1,8 +1,8 @@
-import type { FaultDriver } from '../../simulator/faults/fault-driver.ts'
-import { formatDuration } from '../../simulator/faults/units.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
-import type { Step } from '../../simulator/steps/step.ts'
-import { exceededRole } from '../../system-model/node-faults.ts'
+import { exceededRole } from '@quorate/protocol-api/system-model/node-faults'
+import { formatDuration } from '@quorate/protocol-api/text/units'
+import type { FaultDriver } from '../../simulation/faults/fault-driver.ts'
+import type { Simulator } from '../../simulation/simulator.ts'
+import type { Step } from '../../simulation/steps/step.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
 

@@ -1,7 +1,7 @@
-import { definitionOf } from '../../simulator/faults/fault-table.ts'
-import { isInitialFault } from '../../simulator/faults/initial-faults.ts'
-import { Simulator } from '../../simulator/simulator.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { definitionOf } from '../../simulation/faults/fault-table.ts'
+import { isInitialFault } from '../../simulation/faults/initial-faults.ts'
+import { Simulator } from '../../simulation/simulator.ts'
 import type { Plan } from '../plan/plan.ts'
 import { simulatorOptionsOf } from '../plan/simulator-options.ts'
 

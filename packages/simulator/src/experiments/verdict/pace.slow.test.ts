@@ -1,7 +1,7 @@
+import type { ChainDeclaration } from '@quorate/user-chains/declaration'
+import { defineChain } from '@quorate/user-chains/define-chain'
+import { retargeting } from '@quorate/user-chains/testing/retargeting'
 import { describe, expect, test } from 'vitest'
-import type { ChainDeclaration } from '../../user-chains/declaration.ts'
-import { defineChain } from '../../user-chains/define-chain.ts'
-import { retargeting } from '../../user-chains/testing/retargeting.ts'
 import { Experiment, planOf, type Scenario } from '../index.ts'
 
 type Settings = Omit<Scenario, 'protocol'>

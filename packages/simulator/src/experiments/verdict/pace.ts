@@ -1,4 +1,4 @@
-import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
+import type { Chains } from '@quorate/properties/chain/finalised-blocks'
 import {
   type AnyNode,
   type Checker,
@@ -8,14 +8,14 @@ import {
   type NodeId,
   type Output,
   type Violation,
-} from '../../model/index.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
-import { formatDuration, maxDurationMicros } from '../../simulator/faults/units.ts'
-import { type MinedChain, minedChains } from '../../user-chains/pace/mined-chains.ts'
-import { lostPace, paceProperty, paceWindowBlocks } from '../../user-chains/pace/pace-limit.ts'
-import { difficultyText, intervalText, steadyFlawText } from '../../user-chains/pace/pace-text.ts'
-import { type SteadyPace, timeToShowMs } from '../../user-chains/pace/steady-pace.ts'
-import type { RulesNode } from '../../user-chains/rules-node.ts'
+} from '@quorate/protocol-api'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
+import { formatDuration, maxDurationMicros } from '@quorate/protocol-api/text/units'
+import { type MinedChain, minedChains } from '@quorate/user-chains/pace/mined-chains'
+import { lostPace, paceProperty, paceWindowBlocks } from '@quorate/user-chains/pace/pace-limit'
+import { difficultyText, intervalText, steadyFlawText } from '@quorate/user-chains/pace/pace-text'
+import { type SteadyPace, timeToShowMs } from '@quorate/user-chains/pace/steady-pace'
+import type { RulesNode } from '@quorate/user-chains/rules-node'
 import type { Plan } from '../plan/plan.ts'
 import { replayCommand } from '../scenario/replay-command.ts'
 import type { Scenario } from '../scenario/scenario.ts'

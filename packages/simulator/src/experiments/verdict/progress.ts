@@ -1,9 +1,9 @@
-import { timeSpan } from '../../base/quantity.ts'
-import type { LastRequest } from '../../checkers/waits.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
-import { type NodeRoles, nodeName } from '../../model/roles.ts'
-import type { Examined } from '../../model/verdict.ts'
-import { formatDuration } from '../../simulator/faults/units.ts'
+import { timeSpan } from '@quorate/primitives/quantity'
+import type { LastRequest } from '@quorate/properties/waits'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import type { Examined } from '@quorate/protocol-api/contract/verdict'
+import { formatDuration } from '@quorate/protocol-api/text/units'
 import type { PropertyReport } from '../report.ts'
 
 /** The disruption that must end before progress is required, as messages name it. */

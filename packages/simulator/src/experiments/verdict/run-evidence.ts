@@ -1,11 +1,15 @@
-import { type Evidence, type SometimesCondition, witnesses } from '../../model/evidence.ts'
-import type { AnyNode, Checker, Moment, NodeId, Output } from '../../model/index.ts'
-import { ConflictingMessages } from '../../simulator/conflicting-messages.ts'
-import { SeenChannelFaults } from '../../simulator/network/seen-channel-faults.ts'
-import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
-import { hasDelayBound } from '../../system-model/delay-bound.ts'
-import { InvariantChecker } from '../../user-protocols/invariant-checker.ts'
+import type { AnyNode, Checker, Moment, NodeId, Output } from '@quorate/protocol-api'
+import {
+  type Evidence,
+  type SometimesCondition,
+  witnesses,
+} from '@quorate/protocol-api/contract/evidence'
+import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
+import { InvariantChecker } from '@quorate/protocols/user-protocols/invariant-checker'
+import { ConflictingMessages } from '../../simulation/conflicting-messages.ts'
+import { SeenChannelFaults } from '../../simulation/network/seen-channel-faults.ts'
+import { defaultDelayBound } from '../../simulation/network/synchrony.ts'
+import type { Simulator } from '../../simulation/simulator.ts'
 import type { Plan } from '../plan/plan.ts'
 
 /** Finds out which automatic witnesses and which `sometimes` conditions a run reaches. */

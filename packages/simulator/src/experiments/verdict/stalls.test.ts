@@ -1,5 +1,5 @@
+import { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
 import { expect, test } from 'vitest'
-import { Nakamoto } from '../../protocols/nakamoto/nakamoto.ts'
 import { Experiment, planOf, type Scenario } from '../index.ts'
 import { outcomeOf } from './verdict.ts'
 

@@ -1,16 +1,22 @@
-import { nodesText } from '../../captions/caption-text.ts'
-import type { Chains } from '../../checkers/chain/finalised-blocks.ts'
-import { compared } from '../../checkers/compared.ts'
-import type { PropertyName } from '../../checkers/standard-properties.ts'
-import { mayGrowOnDemand } from '../../checkers/standard-properties.ts'
-import type { LastRequest, Waits } from '../../checkers/waits.ts'
-import { type Micros, microsPerSecond, minOf, type NodeId, type Output } from '../../model/index.ts'
-import { type NodeRoles, nodeName } from '../../model/roles.ts'
-import { examined } from '../../model/verdict.ts'
-import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import type { Simulator } from '../../simulator/simulator.ts'
-import { blockIntervalOf } from '../../system-model/block-interval.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+import type { Chains } from '@quorate/properties/chain/finalised-blocks'
+import { compared } from '@quorate/properties/compared'
+import type { PropertyName } from '@quorate/properties/standard-properties'
+import { mayGrowOnDemand } from '@quorate/properties/standard-properties'
+import type { LastRequest, Waits } from '@quorate/properties/waits'
+import {
+  type Micros,
+  microsPerSecond,
+  minOf,
+  type NodeId,
+  type Output,
+} from '@quorate/protocol-api'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import { examined } from '@quorate/protocol-api/contract/verdict'
+import { blockIntervalOf } from '@quorate/protocol-api/system-model/block-interval'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { nodesText } from '@quorate/protocol-api/text/caption-text'
+import { defaultDelayBound } from '../../simulation/network/synchrony.ts'
+import type { Simulator } from '../../simulation/simulator.ts'
 import type { Clients } from '../clients/clients.ts'
 import type { Decisions } from '../metrics/decisions.ts'
 import type { Plan } from '../plan/plan.ts'

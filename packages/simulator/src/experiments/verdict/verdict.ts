@@ -1,8 +1,14 @@
-import { formatInteger } from '../../base/quantity.ts'
-import { ifUnexercised, standardPropertiesOf } from '../../checkers/standard-properties.ts'
-import type { Checker, Micros, Protocol, Violation } from '../../model/index.ts'
-import { doubt, type Finding, type Judgement, judge, statusOf } from '../../model/verdict.ts'
-import { formatDuration, formatShare } from '../../simulator/faults/units.ts'
+import { formatInteger } from '@quorate/primitives/quantity'
+import { ifUnexercised, standardPropertiesOf } from '@quorate/properties/standard-properties'
+import type { Checker, Micros, Protocol, Violation } from '@quorate/protocol-api'
+import {
+  doubt,
+  type Finding,
+  type Judgement,
+  judge,
+  statusOf,
+} from '@quorate/protocol-api/contract/verdict'
+import { formatDuration, formatShare } from '@quorate/protocol-api/text/units'
 import type { Plan } from '../plan/plan.ts'
 import type { PropertyReport, Verdict } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'

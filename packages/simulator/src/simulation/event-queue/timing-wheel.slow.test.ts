@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import type { ScheduledEvent } from './scheduled-event.ts'
 import { type Timer, TimingWheel } from './timing-wheel.ts'
 

@@ -1,4 +1,4 @@
-import type { AnyNode, FastPath, NodeId } from '../../model/index.ts'
+import type { AnyNode, FastPath, NodeId } from '@quorate/protocol-api'
 import { noLink } from '../network/connections.ts'
 import type { Packet } from '../network/packets.ts'
 import type { SimulatedNode } from '../node/simulated-node.ts'

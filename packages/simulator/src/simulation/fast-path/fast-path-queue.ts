@@ -1,4 +1,4 @@
-import type { AnyNode, FastPath, Micros, NodeId } from '../../model/index.ts'
+import type { AnyNode, FastPath, Micros, NodeId } from '@quorate/protocol-api'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import { ScheduledEvent } from '../event-queue/scheduled-event.ts'
 import type { PlanOnLinks } from '../network/calm-links.ts'

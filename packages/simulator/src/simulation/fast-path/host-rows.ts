@@ -1,5 +1,5 @@
-import { nextInRow, type Random, type RandomState } from '../../base/random.ts'
-import type { FastPathHost, Micros, NodeId, Output, Type } from '../../model/index.ts'
+import { nextInRow, type Random, type RandomState } from '@quorate/primitives/random'
+import type { FastPathHost, Micros, NodeId, Output, Type } from '@quorate/protocol-api'
 import type { Timer } from '../event-queue/timing-wheel.ts'
 import type { Clock } from '../node/clock.ts'
 import { type Disk, syncMicrosOf } from '../node/disk.ts'

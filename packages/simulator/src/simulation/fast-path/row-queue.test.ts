@@ -1,5 +1,5 @@
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import { noRow, RowQueue } from './row-queue.ts'
 
 const nameAt = 2

@@ -1,5 +1,6 @@
-import { didYouMean } from '../../base/nearest-name.ts'
-import type { NodeId } from '../../model/index.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import type { NodeId } from '@quorate/protocol-api'
+import { formatShare, parseFactor, parseShare } from '@quorate/protocol-api/text/units'
 import { formatMessageName, type MessageName, parseMessageName } from '../in-flight/message-name.ts'
 import { largestDriftPpm } from '../node/clock.ts'
 import type { Side, Target } from './fault.ts'
@@ -11,7 +12,6 @@ import {
   parseTargetWithRegions,
   type TargetNames,
 } from './target-spec.ts'
-import { formatShare, parseFactor, parseShare } from './units.ts'
 
 export interface ArgumentNames extends TargetNames {
   /** The protocol's message kinds (default: any). */

@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
+import { atLeastOnce } from '@quorate/protocol-api/contract/channels'
 import { expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
-import { atLeastOnce } from '../../model/channels.ts'
 import { type ChaosLimits, drawChaos } from './chaos.ts'
 import { formatFault, parseFault } from './fault-spec.ts'
 

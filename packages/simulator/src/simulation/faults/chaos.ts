@@ -1,7 +1,7 @@
-import type { Random } from '../../base/random.ts'
-import { channelFaultsOf } from '../../model/channels.ts'
-import type { Micros, NodeId, Protocol } from '../../model/index.ts'
-import { hasDelayBound } from '../../system-model/delay-bound.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Micros, NodeId, Protocol } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
+import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
 import type { Fault, FaultAction, Target } from './fault.ts'
 
 /** The limits of a chaos run, derived from the protocol's declaration. */

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../base/nearest-name.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
 
 /** What injects faults, each with the words that name it in a message. */
 const injectors = {

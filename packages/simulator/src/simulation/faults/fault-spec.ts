@@ -1,11 +1,11 @@
-import { didYouMean } from '../../base/nearest-name.ts'
-import type { NodeRoles } from '../../model/roles.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
+import { formatDuration, parseDuration } from '@quorate/protocol-api/text/units'
 import { formatTiming, parseTiming, triggersIn } from '../triggers/timing.ts'
 import type { Fault, FaultAction } from './fault.ts'
 import { injectorsOf, randomFaultNames } from './fault-names.ts'
 import { definitionOf, faultTable, isMomentary } from './fault-table.ts'
 import type { NodeRegions } from './region-targets.ts'
-import { formatDuration, parseDuration } from './units.ts'
 
 /**
  * Parses a fault as written on the command line and in scenarios: a kind, its arguments, `@` and a time, `+`

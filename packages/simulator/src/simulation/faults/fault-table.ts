@@ -1,7 +1,13 @@
-import { percentText, timeSpan } from '../../base/quantity.ts'
-import { listText } from '../../captions/caption-text.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
-import { type NodeRoles, nodeName } from '../../model/roles.ts'
+import { percentText, timeSpan } from '@quorate/primitives/quantity'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
+import { listText } from '@quorate/protocol-api/text/caption-text'
+import {
+  formatDuration,
+  formatShare,
+  parseDuration,
+  parseSignedDuration,
+} from '@quorate/protocol-api/text/units'
 import { dropSent, resetConnections } from '../in-flight/lost-in-flight.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { CutId } from '../network/link.ts'
@@ -23,7 +29,6 @@ import {
 } from './argument-spec.ts'
 import type { Fault, FaultAction } from './fault.ts'
 import { formatSide, parseNodes } from './target-spec.ts'
-import { formatDuration, formatShare, parseDuration, parseSignedDuration } from './units.ts'
 
 /** What a fault that takes effect at once can ask of the driver. */
 export interface FaultControls {

@@ -1,4 +1,4 @@
-import type { NodeRoles } from '../../model/roles.ts'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
 import type { Fault, Target } from './fault.ts'
 import { definitionOf, isNetworkFault } from './fault-table.ts'
 

@@ -1,4 +1,4 @@
-import type { NodeRoles } from '../../model/roles.ts'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
 import type { Fault } from './fault.ts'
 import type { InjectedFault } from './fault-driver.ts'
 import { definitionOf, faultText } from './fault-table.ts'

@@ -1,4 +1,4 @@
-import type { AnyNode, NodeId } from '../../model/index.ts'
+import type { AnyNode, NodeId } from '@quorate/protocol-api'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { Packet } from '../network/packets.ts'
 import type { Simulator } from '../simulator.ts'

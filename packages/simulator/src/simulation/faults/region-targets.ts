@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { findRegion, regionList, similarRegion } from '../network/region-name.ts'
 
 /** Where the nodes of a run are, for the faults that name a region. */

@@ -1,6 +1,6 @@
+import { stores } from '@quorate/protocols/testing/stores'
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from '../../experiments/index.ts'
-import { stores } from '../../testing/stores.ts'
 import { formatFault } from './fault-spec.ts'
 
 const planWith = (...faults: string[]) => planOf({ protocol: stores.name, faults, for: '1s' })

@@ -1,5 +1,5 @@
-import { listText } from '../../captions/caption-text.ts'
-import { membersOf, type NodeId } from '../../model/index.ts'
+import { membersOf, type NodeId } from '@quorate/protocol-api'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 
 /** The declared role with this name. Settings arrive in lower case, but roles may have capitals. */
 export function roleNamed(text: string, roles: readonly string[]): string | undefined {

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/random.ts'
-import { type Membership, membersOf, type NodeId } from '../../model/index.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+import type { Random } from '@quorate/primitives/random'
+import { type Membership, membersOf, type NodeId } from '@quorate/protocol-api'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import type { Simulator } from '../simulator.ts'
 import type { MemberGroup, Side, Target } from './fault.ts'
 

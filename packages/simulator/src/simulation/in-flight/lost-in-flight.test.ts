@@ -1,5 +1,5 @@
+import type { Channels } from '@quorate/protocol-api/contract/channels'
 import { expect, test } from 'vitest'
-import type { Channels } from '../../model/channels.ts'
 import { FaultDriver } from '../faults/fault-driver.ts'
 import { parseFault } from '../faults/fault-spec.ts'
 import { script } from '../testing/script.protocol.ts'

@@ -1,5 +1,5 @@
-import { channelFaultsOf } from '../../model/channels.ts'
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
+import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { ScheduledEvent } from '../event-queue/scheduled-event.ts'
 import type { Packet } from '../network/packets.ts'

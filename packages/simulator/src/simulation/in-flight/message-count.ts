@@ -1,4 +1,4 @@
-import type { Micros, NodeId } from '../../model/index.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 
 const maxNodes = 2 ** 16
 const maxKinds = 256

@@ -1,5 +1,5 @@
-import type { Micros, NodeId } from '../../model/index.ts'
-import { formatDuration, parseDuration } from '../faults/units.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import { formatDuration, parseDuration } from '@quorate/protocol-api/text/units'
 
 /**
  * Identifies a message within its run: the `nth` of its kind, counted from 1, that the step at that time sent

@@ -1,10 +1,10 @@
+import { encode, type NodeId, type Type, toHex } from '@quorate/protocol-api'
+import { partsOf } from '@quorate/protocol-api/lies/parts'
+import { type PbftMessage, Statement } from '@quorate/protocols/pbft/pbft.messages'
 import { expect, test } from 'vitest'
 import { Experiment } from '../../experiments/experiment.ts'
 import { planOf } from '../../experiments/plan/plan-of.ts'
 import type { Scenario } from '../../experiments/scenario/scenario.ts'
-import { encode, type NodeId, type Type, toHex } from '../../model/index.ts'
-import { type PbftMessage, Statement } from '../../protocols/pbft/pbft.messages.ts'
-import { partsOf } from './parts.ts'
 
 /** A short run of PBFT with every message that it sends. Node 3 is a backup. */
 function runWith(strategy: string, settings: Partial<Scenario> = {}) {

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import { sha256 } from '../../base/sha256.ts'
+import type { Random } from '@quorate/primitives/random'
+import { sha256 } from '@quorate/primitives/sha256'
 import {
   type AnyNode,
   DecodeError,
@@ -8,14 +8,14 @@ import {
   type Micros,
   type NodeId,
   type Type,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
+import type { Lie } from '@quorate/protocol-api/lies/changes'
+import { echoOf, type LyingSender, lieAbout } from '@quorate/protocol-api/lies/lie'
+import { rehearse } from '@quorate/protocol-api/lies/rehearsal'
 import type { Adversary, Lies } from '../adversary.ts'
 import type { Packet } from '../network/packets.ts'
 import type { SimulatorForNodes } from '../node/simulator-for-nodes.ts'
-import type { Lie } from './changes.ts'
-import { echoOf, type LyingSender, lieAbout } from './lie.ts'
 import { RecentParts } from './recent-parts.ts'
-import { rehearse } from './rehearsal.ts'
 
 /** The part of a `Simulator` that lying nodes use. */
 interface SimulatorForLyingNodes

@@ -1,5 +1,5 @@
-import type { Type } from '../../model/index.ts'
-import { type Part, partsOf } from './parts.ts'
+import type { Type } from '@quorate/protocol-api'
+import { type Part, partsOf } from '@quorate/protocol-api/lies/parts'
 
 /** Frequent kinds would crowd out the others, so each kind keeps this many values. */
 const valuesPerKind = 4

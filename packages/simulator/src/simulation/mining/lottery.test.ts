@@ -1,7 +1,7 @@
+import { toHex } from '@quorate/primitives/hex'
+import { Random } from '@quorate/primitives/random'
+import { doubleSha256 } from '@quorate/primitives/sha256'
 import { describe, expect, test } from 'vitest'
-import { toHex } from '../../base/hex.ts'
-import { Random } from '../../base/random.ts'
-import { doubleSha256 } from '../../base/sha256.ts'
 import { Lottery } from './lottery.ts'
 
 /** In these tests a difficulty is the number of hashes itself. */

@@ -1,6 +1,6 @@
-import { toHex } from '../../base/hex.ts'
-import type { Random } from '../../base/random.ts'
-import { doubleSha256 } from '../../base/sha256.ts'
+import { toHex } from '@quorate/primitives/hex'
+import type { Random } from '@quorate/primitives/random'
+import { doubleSha256 } from '@quorate/primitives/sha256'
 
 /** The offset of the nonce in an 80-byte block header. */
 const nonceOffset = 76

@@ -1,4 +1,4 @@
-import type { Micros, NodeId } from '../../model/index.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { ScheduledEvent } from '../event-queue/scheduled-event.ts'
 import type { TimingWheel } from '../event-queue/timing-wheel.ts'

@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 import type { Connections } from './connections.ts'
 import type { LatencyTable } from './latency.ts'
 import type { Links } from './link.ts'

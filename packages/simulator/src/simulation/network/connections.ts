@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 
 /** The link number of two endpoints that are not neighbours. */
 export const noLink = -1

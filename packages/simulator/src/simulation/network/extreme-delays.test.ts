@@ -1,5 +1,5 @@
+import type { Channels } from '@quorate/protocol-api/contract/channels'
 import { expect, test } from 'vitest'
-import type { Channels } from '../../model/channels.ts'
 import { script } from '../testing/script.protocol.ts'
 import { ScriptSimulation, send, setTimer } from '../testing/script-simulation.ts'
 import type { DelayPattern } from './extreme-delays.ts'

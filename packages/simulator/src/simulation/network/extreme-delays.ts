@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { Micros } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Micros } from '@quorate/protocol-api'
 
 /**
  * Which messages of a synchronous network take the whole of Δ: none, all, some that are drawn one by one, or all on

@@ -1,6 +1,6 @@
-import { exp } from '../../base/exact-math.ts'
-import type { Random } from '../../base/random.ts'
-import type { Micros } from '../../model/index.ts'
+import { exp } from '@quorate/primitives/exact-math'
+import type { Random } from '@quorate/primitives/random'
+import type { Micros } from '@quorate/protocol-api'
 import { roundedExp } from './rounded-exp.ts'
 
 /**

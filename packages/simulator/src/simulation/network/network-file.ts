@@ -1,5 +1,5 @@
-import { didYouMean } from '../../base/nearest-name.ts'
-import { fitted } from '../../base/shortened-text.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import { fitted } from '@quorate/primitives/shortened-text'
 import { halved, measuredLatencies } from './latency.ts'
 import type { NetworkProfile, Placement, Topology } from './profile.ts'
 

@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import type { LatencyModel } from './latency.ts'
 import { Network } from './network.ts'
 import type { NetworkProfile } from './profile.ts'

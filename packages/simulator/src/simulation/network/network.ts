@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { Micros } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Micros } from '@quorate/protocol-api'
 import { type PlanOnLinks, planOnCalmLinks } from './calm-links.ts'
 import type { Connections } from './connections.ts'
 import { ExtremeDelays } from './extreme-delays.ts'

@@ -1,4 +1,4 @@
-import type { AnyNodeClass, Measured } from '../../model/index.ts'
+import type { AnyNodeClass, Measured } from '@quorate/protocol-api'
 import { noEvent } from '../causes.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { SchemaSamples } from '../schema-samples.ts'

@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import { drawnByShare, peerGraph } from './peer-graph.ts'
 
 /** Many links, or so few that the graph falls apart. */

@@ -1,4 +1,4 @@
-import type { Random } from '../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 
 /**
  * Builds a peer-to-peer graph as SimBlock does. Each node in turn opens its outbound links to random nodes

@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import { noLink } from './connections.ts'
 import { peerGraph } from './peer-graph.ts'
 import { PeerLinks } from './peer-links.ts'

@@ -1,4 +1,4 @@
-import type { Random } from '../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import { drawnByShare } from './peer-graph.ts'
 import type { NetworkProfile } from './profile.ts'
 

@@ -1,5 +1,5 @@
+import { Random } from '@quorate/primitives/random'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import { meanLatency } from './latency.ts'
 import { Network } from './network.ts'
 import type { NetworkProfile } from './profile.ts'

@@ -1,7 +1,7 @@
+import { didYouMean } from '@quorate/primitives/nearest-name'
 import bitcoinData from '../../../data/network/bitcoin-2019.json' with { type: 'json' }
 import wanData from '../../../data/network/wan-ten-cities-2024.json' with { type: 'json' }
 import zonesData from '../../../data/network/zones-2024.json' with { type: 'json' }
-import { didYouMean } from '../../base/nearest-name.ts'
 import { halved, measuredLatencies } from './latency.ts'
 import type { NetworkProfile } from './profile.ts'
 

@@ -1,4 +1,4 @@
-import { didYouMean } from '../../base/nearest-name.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
 import { networkProfiles } from './profiles.ts'
 
 const maxRegionsShown = 12

@@ -1,6 +1,6 @@
+import { exp, ln } from '@quorate/primitives/exact-math'
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
-import { exp, ln } from '../../base/exact-math.ts'
-import { Random } from '../../base/random.ts'
 import { roundedExp } from './rounded-exp.ts'
 
 test('it agrees with the plain formula, also halfway between two integers', () => {

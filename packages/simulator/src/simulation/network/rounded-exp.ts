@@ -1,4 +1,4 @@
-import { exp } from '../../base/exact-math.ts'
+import { exp } from '@quorate/primitives/exact-math'
 
 const stepsPerUnit = 64
 const tableEnd = 8

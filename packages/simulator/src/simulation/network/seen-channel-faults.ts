@@ -1,5 +1,5 @@
-import type { Micros, NodeId } from '../../model/index.ts'
-import type { DeclaredFault } from '../../system-model/declared-faults.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import type { DeclaredFault } from '@quorate/protocol-api/system-model/declared-faults'
 
 /** Finds out what the network does to the messages between nodes. A calm network does none of it, and is not watched. */
 export class SeenChannelFaults {

@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import { Network } from './network.ts'
 import type { NetworkProfile } from './profile.ts'
 import { lan, networkProfiles, wan } from './profiles.ts'

@@ -8,7 +8,7 @@ import {
   type Reply,
   type RequestId,
   type Type,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { Adversary } from '../adversary.ts'
 import type { Causes } from '../causes.ts'
 import type { ConflictingMessages } from '../conflicting-messages.ts'

@@ -1,4 +1,3 @@
-import { checkMessage, checkOutput, checkReply } from '../../model/host-calls.ts'
 import type {
   LogPosition,
   Micros,
@@ -7,8 +6,9 @@ import type {
   Output,
   RequestId,
   Type,
-} from '../../model/index.ts'
-import { checkMatches } from '../../model/schema/mismatch.ts'
+} from '@quorate/protocol-api'
+import { checkMessage, checkOutput, checkReply } from '@quorate/protocol-api/contract/host-calls'
+import { checkMatches } from '@quorate/protocol-api/contract/schema/mismatch'
 import { SimulatedNode } from './simulated-node.ts'
 
 /** A node whose timers fire this often at one instant is assumed to be in an endless loop. */

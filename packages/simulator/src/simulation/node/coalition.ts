@@ -1,6 +1,6 @@
-import type { Coalition } from '../../model/coalition.ts'
-import { checkDelay, checkReceiver } from '../../model/host-calls.ts'
-import type { AnyNode, NodeId } from '../../model/index.ts'
+import type { AnyNode, NodeId } from '@quorate/protocol-api'
+import type { Coalition } from '@quorate/protocol-api/contract/coalition'
+import { checkDelay, checkReceiver } from '@quorate/protocol-api/contract/host-calls'
 import type { SimulatorForNodes } from './simulator-for-nodes.ts'
 
 /** The coalition as one of its members uses it. */

@@ -1,4 +1,4 @@
-import type { Micros, NodeId } from '../../model/index.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { Packet } from '../network/packets.ts'
 import type { Request } from '../network/transmission.ts'

@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import { Disk, defaultDisk, instantDisk } from './disk.ts'
 
 const diskOf = (seed: number): Disk => new Disk(defaultDisk, new Random(seed))

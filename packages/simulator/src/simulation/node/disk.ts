@@ -1,5 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import type { LogPosition, Micros } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { LogPosition, Micros } from '@quorate/protocol-api'
 
 /** The speed of a disk, and its behaviour on power failure. */
 export interface DiskModel {

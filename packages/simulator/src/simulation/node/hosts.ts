@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { type Adversary, classOf } from '../adversary.ts'
 import type { Observers } from '../observers.ts'
 import type { Streams } from '../streams.ts'

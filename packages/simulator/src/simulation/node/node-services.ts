@@ -1,6 +1,5 @@
-import type { Random } from '../../base/random.ts'
-import { sha256 } from '../../base/sha256.ts'
-import { checkDelay } from '../../model/host-calls.ts'
+import type { Random } from '@quorate/primitives/random'
+import { sha256 } from '@quorate/primitives/sha256'
 import type {
   AnyNode,
   AnyNodeClass,
@@ -11,10 +10,11 @@ import type {
   NodeId,
   Signature,
   VerifiableLottery,
-} from '../../model/index.ts'
-import { ProtocolError } from '../../model/protocol-error.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
-import { idealExpiringKeys, idealLottery } from '../ideal-keys.ts'
+} from '@quorate/protocol-api'
+import { checkDelay } from '@quorate/protocol-api/contract/host-calls'
+import { ProtocolError } from '@quorate/protocol-api/contract/protocol-error'
+import { idealExpiringKeys, idealLottery } from '@quorate/protocol-api/ideal-crypto/ideal-keys'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import type { Observers } from '../observers.ts'
 import type { Clock } from './clock.ts'
 import { coalitionFor } from './coalition.ts'

@@ -1,4 +1,4 @@
-import type { LogPosition, Micros, NodeId, Outcome, RequestId } from '../../model/index.ts'
+import type { LogPosition, Micros, NodeId, Outcome, RequestId } from '@quorate/protocol-api'
 import { Fifo } from './fifo.ts'
 
 /** A message or a reply that waits until the records persisted before it are durable. */

@@ -4,7 +4,7 @@ import type {
   Host,
   LogPosition,
   ParameterValues,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import type { SimulatorOptions } from '../simulator-options.ts'
 import type { Disk } from './disk.ts'
 

@@ -1,4 +1,3 @@
-import { checkReceiver } from '../../model/host-calls.ts'
 import type {
   AnyNode,
   AnyNodeClass,
@@ -11,9 +10,10 @@ import type {
   RequestId,
   StateMachine,
   Type,
-} from '../../model/index.ts'
-import { ForgottenPart, mixNumber } from '../../model/index.ts'
-import { ProtocolError, thrownText } from '../../model/protocol-error.ts'
+} from '@quorate/protocol-api'
+import { ForgottenPart, mixNumber } from '@quorate/protocol-api'
+import { checkReceiver } from '@quorate/protocol-api/contract/host-calls'
+import { ProtocolError, thrownText } from '@quorate/protocol-api/contract/protocol-error'
 import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { HostParts } from '../fast-path/host-rows.ts'
 import type { Packet } from '../network/packets.ts'

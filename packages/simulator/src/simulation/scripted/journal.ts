@@ -1,4 +1,4 @@
-import { decode, encode, list, type StateMachine, text } from '../../model/index.ts'
+import { decode, encode, list, type StateMachine, text } from '@quorate/protocol-api'
 
 const lines = list(text)
 

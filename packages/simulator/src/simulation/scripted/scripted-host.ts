@@ -10,8 +10,8 @@ import {
   type Signature,
   type StateMachine,
   sha256,
-} from '../../model/index.ts'
-import type { IdealSignatures } from '../signatures.ts'
+} from '@quorate/protocol-api'
+import type { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
 import { Journal } from './journal.ts'
 
 /** The environment of scripted hosts: the services that they call, and the observer of their nodes. */

@@ -10,7 +10,7 @@ import {
   type RequestId,
   type StateMachine,
   type Type,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 import { type ScriptedEnvironment, ScriptedHost } from './scripted-host.ts'
 
 /** A message in flight. */

@@ -1,4 +1,4 @@
-import type { NodeId, RequestId } from '../../model/index.ts'
+import type { NodeId, RequestId } from '@quorate/protocol-api'
 
 /** A message, or a reply to a client, as it left its sender. */
 export interface JournalMessage {

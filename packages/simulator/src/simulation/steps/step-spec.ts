@@ -1,4 +1,4 @@
-import { formatDuration, parseDuration } from '../faults/units.ts'
+import { formatDuration, parseDuration } from '@quorate/protocol-api/text/units'
 import type { Step } from './step.ts'
 
 /** The syntax of each kind of step, for help and error messages. */

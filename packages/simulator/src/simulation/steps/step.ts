@@ -1,4 +1,4 @@
-import type { Micros, NodeId } from '../../model/index.ts'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 
 /** The send time and the latency of a message, request or reply. */
 interface Travels {

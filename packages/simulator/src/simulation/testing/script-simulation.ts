@@ -1,4 +1,4 @@
-import type { Checker, Reply, StateMachine } from '../../model/index.ts'
+import type { Checker, Reply, StateMachine } from '@quorate/protocol-api'
 import type { LatencyModel } from '../network/latency.ts'
 import type { NetworkProfile } from '../network/profile.ts'
 import { noCosts } from '../node/costs.ts'

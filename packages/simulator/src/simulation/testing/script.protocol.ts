@@ -10,7 +10,7 @@ import {
   type RequestId,
   text,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 /** The actions of a scripted node. Each calls one method of its host, or deliberately breaks a rule. */
 const Action = union({

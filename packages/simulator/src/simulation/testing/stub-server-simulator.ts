@@ -1,4 +1,4 @@
-import { KeyValueStore } from '../../machines/key-value-store.ts'
+import { KeyValueStore } from '@quorate/state-machines/key-value-store'
 import { noCosts } from '../node/costs.ts'
 import { instantDisk } from '../node/disk.ts'
 import { Simulator, type SimulatorOptions, type Workload } from '../simulator.ts'

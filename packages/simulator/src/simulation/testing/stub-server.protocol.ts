@@ -9,7 +9,7 @@ import {
   type RequestId,
   struct,
   union,
-} from '../../model/index.ts'
+} from '@quorate/protocol-api'
 
 const StubCommand = union({
   read: { body: bytes, lease: natural },

@@ -1,6 +1,6 @@
-import { didYouMean } from '../../base/nearest-name.ts'
-import type { Micros } from '../../model/index.ts'
-import { formatDuration, parseDuration } from '../faults/units.ts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import type { Micros } from '@quorate/protocol-api'
+import { formatDuration, parseDuration } from '@quorate/protocol-api/text/units'
 
 const repeatPrefix = 'every:'
 const sameNodePrefix = 'it:'

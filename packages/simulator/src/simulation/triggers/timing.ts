@@ -1,5 +1,5 @@
-import type { Micros } from '../../model/index.ts'
-import { formatDuration, parseDuration } from '../faults/units.ts'
+import type { Micros } from '@quorate/protocol-api'
+import { formatDuration, parseDuration } from '@quorate/protocol-api/text/units'
 import { formatChain, parseChain, type TriggerChain } from './chain-spec.ts'
 
 /** When a fault is injected or a request is sent: at a fixed time, or at the end of a chain. */

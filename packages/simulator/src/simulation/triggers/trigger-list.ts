@@ -1,4 +1,4 @@
-import type { Protocol, Trigger } from '../../model/index.ts'
+import type { Protocol, Trigger } from '@quorate/protocol-api'
 
 /** A trigger as help and error messages show it. */
 export type TriggerDescription = Pick<Trigger, 'name' | 'what'>

@@ -1,4 +1,4 @@
-import type { AnyNode, Checker, NodeId, Output, Protocol, Trigger } from '../../model/index.ts'
+import type { AnyNode, Checker, NodeId, Output, Protocol, Trigger } from '@quorate/protocol-api'
 import type { Simulator } from '../simulator.ts'
 import type { TriggerChain } from './chain-spec.ts'
 import { receivedTrigger, stateTriggersOf, wroteTrigger } from './trigger-list.ts'

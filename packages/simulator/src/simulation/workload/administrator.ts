@@ -1,4 +1,4 @@
-import type { Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
+import type { Micros, NodeId, Reply, RequestForms } from '@quorate/protocol-api'
 import type { Simulator, Workload } from '../simulator.ts'
 
 /** The number of attempts before the administrator gives up on a change. */

@@ -1,5 +1,5 @@
-import { NumberRows } from '../../checkers/number-rows.ts'
-import type { Micros, NodeId } from '../../model/index.ts'
+import { NumberRows } from '@quorate/properties/number-rows'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 
 /** The reply to the operation that this client invoked at this time. A client has one operation at a time. */
 export interface Answer {

@@ -1,4 +1,4 @@
-import type { NodeId, Reply } from '../../model/index.ts'
+import type { NodeId, Reply } from '@quorate/protocol-api'
 import type { Simulator, Workload } from '../simulator.ts'
 
 /** Combines several workloads in one simulator. Each has a range of consecutive clients. */

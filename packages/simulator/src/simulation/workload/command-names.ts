@@ -1,6 +1,6 @@
-import { Random } from '../../base/random.ts'
-import { kindOfCommand, OwnCommands } from '../../checkers/specification/own-commands.ts'
-import type { ClientContext, Protocol, Type } from '../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import { kindOfCommand, OwnCommands } from '@quorate/properties/specification/own-commands'
+import type { ClientContext, Protocol, Type } from '@quorate/protocol-api'
 
 /**
  * Names one of a protocol's own commands by its kind, and by the seed from which the client draws its fields.

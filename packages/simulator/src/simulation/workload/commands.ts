@@ -1,10 +1,13 @@
-import { toHex } from '../../base/hex.ts'
-import type { Random } from '../../base/random.ts'
-import { HistoryRecorder } from '../../checkers/history.ts'
-import { type CompiledModel, compiledModelOf } from '../../checkers/specification/command-model.ts'
-import { kindOfCommand, OwnCommands } from '../../checkers/specification/own-commands.ts'
-import { plainValueWords } from '../../checkers/specification/request-text.ts'
-import { type LastRequest, Waits } from '../../checkers/waits.ts'
+import { toHex } from '@quorate/primitives/hex'
+import type { Random } from '@quorate/primitives/random'
+import { HistoryRecorder } from '@quorate/properties/history'
+import {
+  type CompiledModel,
+  compiledModelOf,
+} from '@quorate/properties/specification/command-model'
+import { kindOfCommand, OwnCommands } from '@quorate/properties/specification/own-commands'
+import { plainValueWords } from '@quorate/properties/specification/request-text'
+import { type LastRequest, Waits } from '@quorate/properties/waits'
 import type {
   ClientContext,
   Micros,
@@ -13,8 +16,8 @@ import type {
   Protocol,
   Reply,
   RequestId,
-} from '../../model/index.ts'
-import { rolesOfNodes } from '../../system-model/role-assignment.ts'
+} from '@quorate/protocol-api'
+import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import type { Simulator, Workload } from '../simulator.ts'
 import { Answers } from './answers.ts'
 import { type CommandName, CommandNames, type Situation } from './command-names.ts'

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/random.ts'
-import { encodeCommand, type KeyValueCommand } from '../../machines/key-value-command.ts'
-import { fieldSize, numberSize } from '../../machines/key-value-encoding.ts'
+import type { Random } from '@quorate/primitives/random'
+import { encodeCommand, type KeyValueCommand } from '@quorate/state-machines/key-value-command'
+import { fieldSize, numberSize } from '@quorate/state-machines/key-value-encoding'
 import type { KeyValueSettings } from './key-value-settings.ts'
 import { Zipf } from './zipf.ts'
 

@@ -1,15 +1,10 @@
-import { HistoryRecorder } from '../../checkers/history.ts'
+import { HistoryRecorder } from '@quorate/properties/history'
 import {
   LinearizationPoints,
   type OpenOperation,
-} from '../../checkers/linearizability/linearization-points.ts'
-import { commandText } from '../../checkers/operation-text.ts'
-import { type LastRequest, Waits } from '../../checkers/waits.ts'
-import {
-  encodeCommand,
-  type KeyValueCommand,
-  type KeyValueResult,
-} from '../../machines/key-value-command.ts'
+} from '@quorate/properties/linearizability/linearization-points'
+import { commandText } from '@quorate/properties/operation-text'
+import { type LastRequest, Waits } from '@quorate/properties/waits'
 import {
   type ClientRule,
   clientSigner,
@@ -21,8 +16,13 @@ import {
   type RequestId,
   type Signature,
   signedRequest,
-} from '../../model/index.ts'
-import { sessionExpired } from '../../model/output.ts'
+} from '@quorate/protocol-api'
+import { sessionExpired } from '@quorate/protocol-api/contract/output'
+import {
+  encodeCommand,
+  type KeyValueCommand,
+  type KeyValueResult,
+} from '@quorate/state-machines/key-value-command'
 import type { Simulator, Workload } from '../simulator.ts'
 import { Answers } from './answers.ts'
 import { DrawnCommands, type Encoded, sessionConfirmation } from './drawn-commands.ts'

@@ -1,5 +1,5 @@
-import { Random } from '../../base/random.ts'
-import type { Micros, NodeId, Protocol } from '../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import type { Micros, NodeId, Protocol } from '@quorate/protocol-api'
 import type { Simulator } from '../simulator.ts'
 import type { CommandName } from './command-names.ts'
 import {

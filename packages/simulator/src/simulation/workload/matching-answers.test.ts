@@ -1,5 +1,5 @@
+import type { Outcome } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import type { Outcome } from '../../model/index.ts'
 import { MatchingAnswers } from './matching-answers.ts'
 
 const done = (...result: number[]): Outcome => ({ kind: 'done', result: Uint8Array.from(result) })

@@ -1,11 +1,11 @@
+import type { NodeId, Outcome } from '@quorate/protocol-api'
+import { toHex } from '@quorate/protocol-api'
 import {
   decodeResult,
   type KeyValueCommand,
   type KeyValueResult,
-} from '../../machines/key-value-command.ts'
-import { KeyValueFormatError } from '../../machines/key-value-encoding.ts'
-import type { NodeId, Outcome } from '../../model/index.ts'
-import { toHex } from '../../model/index.ts'
+} from '@quorate/state-machines/key-value-command'
+import { KeyValueFormatError } from '@quorate/state-machines/key-value-encoding'
 
 /**
  * Collects the replies to one request until enough of them match. Among f + 1 matching replies, at least one

@@ -1,4 +1,4 @@
-import type { Micros, NodeId, Reply, RequestForms, RequestId } from '../../model/index.ts'
+import type { Micros, NodeId, Reply, RequestForms, RequestId } from '@quorate/protocol-api'
 import type { Simulator, Workload } from '../simulator.ts'
 
 export interface PaymentSettings {

@@ -1,6 +1,6 @@
-import type { Random } from '../../base/random.ts'
-import { utf8Bytes } from '../../base/utf8.ts'
-import type { Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import type { Micros, NodeId, Reply, RequestForms } from '@quorate/protocol-api'
 import type { Simulator, Workload } from '../simulator.ts'
 
 export interface ProposalSettings {

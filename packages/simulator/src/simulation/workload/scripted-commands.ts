@@ -1,4 +1,4 @@
-import type { Micros, NodeId, Outcome, Reply } from '../../model/index.ts'
+import type { Micros, NodeId, Outcome, Reply } from '@quorate/protocol-api'
 import { leaderOf } from '../faults/target-nodes.ts'
 import type { Simulator, Workload } from '../simulator.ts'
 

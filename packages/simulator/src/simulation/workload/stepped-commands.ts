@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import type { Protocol } from '@quorate/protocol-api'
 import type { Simulator } from '../simulator.ts'
 import type { Step } from '../steps/step.ts'
 import { parseCommandName } from './command-names.ts'

@@ -1,6 +1,5 @@
-import { utf8Bytes } from '../../base/utf8.ts'
-import { Waits } from '../../checkers/waits.ts'
-import { refusalReasonOf } from '../../model/chain-state.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import { Waits } from '@quorate/properties/waits'
 import type {
   Awaited,
   ClientContext,
@@ -8,9 +7,13 @@ import type {
   NodeId,
   Reply,
   RequestForms,
-} from '../../model/index.ts'
-import { storedTransaction, type TextWithNonce } from '../../model/transaction-nonce.ts'
-import { type Examined, examined } from '../../model/verdict.ts'
+} from '@quorate/protocol-api'
+import { refusalReasonOf } from '@quorate/protocol-api/contract/chain-state'
+import {
+  storedTransaction,
+  type TextWithNonce,
+} from '@quorate/protocol-api/contract/transaction-nonce'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import type { Simulator, Workload } from '../simulator.ts'
 import { DrawnTransactions } from './drawn-transactions.ts'
 

@@ -1,5 +1,5 @@
+import { Random } from '@quorate/primitives/random'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../base/random.ts'
 import { Zipf } from './zipf.ts'
 
 function counts(n: number, exponent: number, draws: number): number[] {

@@ -1,5 +1,5 @@
-import { pow } from '../../base/exact-math.ts'
-import type { Random } from '../../base/random.ts'
+import { pow } from '@quorate/primitives/exact-math'
+import type { Random } from '@quorate/primitives/random'
 
 /** The Zipf distribution over 0 to n − 1: index i has the weight 1 / (i + 1)^exponent, so a few keys are hot. */
 export class Zipf {

@@ -1,16 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import {
-  pluralize,
-  type Scenario,
-  ScenarioError,
-  type SweepPlan,
-  scenarioName,
-} from '@quorate/core/experiments'
-import { addAll } from '@quorate/core/model'
+import { pluralize } from '@quorate/primitives/quantity'
+import { addAll } from '@quorate/protocol-api'
+import type { Job as QuorateJob } from '@quorate/runner/job'
+import type { Build } from '@quorate/runner/program'
+import { hasStalled, heartbeatMs, idleMs, JobQueue } from '@quorate/runner/queue/job-queue'
 import type { Job } from 'bullmq'
-import type { Job as QuorateJob } from '../../job.ts'
-import type { Build } from '../../program.ts'
-import { hasStalled, heartbeatMs, idleMs, JobQueue } from '../../queue/job-queue.ts'
+import { type Scenario, ScenarioError } from '../../experiments/index.ts'
+import { type SweepPlan, scenarioName } from '../../sweep-rows/index.ts'
 import type { Engine, ResultSink } from '../engine.ts'
 import { checkBelongs } from '../results-file.ts'
 import { type Result, resultFrom, type Task } from '../task.ts'

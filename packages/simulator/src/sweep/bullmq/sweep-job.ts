@@ -1,5 +1,5 @@
-import { ScenarioError } from '@quorate/core/experiments'
 import { type Job, UnrecoverableError } from 'bullmq'
+import { ScenarioError } from '../../experiments/index.ts'
 import type { Task } from '../task.ts'
 import { batchFrom, jobName, tasksOf } from './sweep-queue.ts'
 

@@ -1,11 +1,10 @@
 import {
   type Scenario,
   ScenarioError,
-  type SweepPlan,
   scenarioFrom,
-  scenarioName,
   withDrawnSettings,
-} from '@quorate/core/experiments'
+} from '../../experiments/index.ts'
+import { type SweepPlan, scenarioName } from '../../sweep-rows/index.ts'
 import { type Task, taskOf } from '../task.ts'
 
 /** The most runs that a job may have. */

@@ -12,7 +12,7 @@
 // CORPUS_NODE is the path of another Node.js to use.
 
 import { readdirSync } from 'node:fs'
-import { longUnless } from '@quorate/core/testing/long-tier'
+import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { afterAll, describe, expect, test } from 'vitest'
 import {
   type CaseGroup,

@@ -1,4 +1,4 @@
-import type { WorkKind } from '@quorate/core/user-systems/protocol/lockstep'
+import type { WorkKind } from '../../protocol/lockstep.ts'
 import type { NodeSettings } from '../lockstep/adapter.ts'
 import { SeededRandom } from '../lockstep/seeded-random.ts'
 import type { HarnessLink } from './harness-link.ts'

@@ -1,5 +1,5 @@
-import { openedSocket } from '@quorate/core/user-systems/protocol/lockstep'
-import { realSpawnSync } from '../../../user-files/real-spawn.ts'
+import { realSpawnSync } from '@quorate/runner/user-files/real-spawn'
+import { openedSocket } from '../../protocol/lockstep.ts'
 import { callSite, type HarnessLink } from './harness-link.ts'
 import { whenLoaded } from './module-loading.ts'
 import { define } from './wrapping.ts'

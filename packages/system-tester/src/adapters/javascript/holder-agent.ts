@@ -1,6 +1,6 @@
-import type { Leader } from '@quorate/core/system'
-import type { HolderReport } from '@quorate/core/user-systems/protocol/holder-reports'
-import { type HolderAgent, holderAgentKey } from '@quorate/core/user-systems/system/holders'
+import type { HolderReport } from '../../protocol/holder-reports.ts'
+import { type HolderAgent, holderAgentKey } from '../../system/holders.ts'
+import type { Leader } from '../../system/index.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
 

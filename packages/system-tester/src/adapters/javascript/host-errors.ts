@@ -1,7 +1,7 @@
 // Turns the errors of a program into data. What the program logs, and in which words, decides nothing.
 
-import type { HostError } from '@quorate/core/user-systems/protocol/incidents'
-import type { CompileErrorKind } from '../../../user-files/build.ts'
+import type { CompileErrorKind } from '@quorate/runner/user-files/build'
+import type { HostError } from '../../protocol/incidents.ts'
 import { locationIn, oneLine } from '../../setup-errors/error-words.ts'
 import { topName } from './files/top-name.ts'
 import type { HarnessLink } from './harness-link.ts'

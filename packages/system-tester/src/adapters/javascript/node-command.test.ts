@@ -1,7 +1,7 @@
 import { join } from 'node:path'
+import { type Files, folderWith } from '@quorate/platform/testing/folder-with'
+import { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
 import { expect, onTestFinished, test } from 'vitest'
-import { type Files, folderWith } from '../../../testing/folder-with.ts'
-import { ProgramBuilds } from '../../../user-files/program-builds.ts'
 import { nodeCommandOf } from './node-command.ts'
 
 /** The command for the first file. */

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../../testing/temporary-folder.ts'
 import { runOnTwoHosts } from './sockets/testing/two-hosts.ts'
 
 test.each([

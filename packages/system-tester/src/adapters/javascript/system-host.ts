@@ -1,12 +1,12 @@
-import type { SystemClient, SystemDefinition } from '@quorate/core/system'
+import { defaultExportOf } from '@quorate/runner/user-files/default-export'
 import {
   type HostOrder,
   maxStartMicros,
   type StartReply,
   type StartRequest,
-} from '@quorate/core/user-systems/protocol/lockstep'
-import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
-import { defaultExportOf } from '../../../user-files/default-export.ts'
+} from '../../protocol/lockstep.ts'
+import type { SocketEvent } from '../../protocol/sockets.ts'
+import type { SystemClient, SystemDefinition } from '../../system/index.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'
 import { installHolderAgent } from './holder-agent.ts'

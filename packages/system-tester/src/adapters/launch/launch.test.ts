@@ -1,5 +1,5 @@
+import { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
 import { expect, test } from 'vitest'
-import { ProgramBuilds } from '../../../user-files/program-builds.ts'
 import { nativeCommandOf } from '../native-command.ts'
 import { commandFor, neverAborted } from '../testing/scripted-node.ts'
 import { launchOf } from './launch.ts'

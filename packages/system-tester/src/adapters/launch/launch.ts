@@ -9,8 +9,8 @@ import {
   statSync,
 } from 'node:fs'
 import { basename, delimiter, extname, join, resolve } from 'node:path'
-import { UsageError } from '../../../usage-error.ts'
-import { isSourceCode } from '../../../user-files/file-kinds.ts'
+import { UsageError } from '@quorate/runner/usage-error'
+import { isSourceCode } from '@quorate/runner/user-files/file-kinds'
 import { asNodeCommand, nodeOptionWithValue } from './node-options.ts'
 
 /** The user's `--bin`, as an absolute path, with its arguments and the parent of the nodes' working directories. */

@@ -1,7 +1,7 @@
-import type { HostContext } from '@quorate/core/system'
-import type { LockstepProgram } from '@quorate/core/user-systems/index'
-import type { WorkDelays } from '@quorate/core/user-systems/protocol/lockstep'
 import type { CoverageFact } from '../../function-coverage/coverage-facts.ts'
+import type { LockstepProgram } from '../../index.ts'
+import type { WorkDelays } from '../../protocol/lockstep.ts'
+import type { HostContext } from '../../system/index.ts'
 
 /** A program that is ready to start nodes in virtual time. */
 export interface Adapter {

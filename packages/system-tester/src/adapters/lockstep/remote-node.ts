@@ -1,13 +1,8 @@
-import { secondsText } from '@quorate/core/base/quantity'
-import type {
-  LockstepNode,
-  LockstepProgram,
-  StepInput,
-  StepOutput,
-} from '@quorate/core/user-systems/index'
-import type { ReportedOperation } from '@quorate/core/user-systems/protocol/files'
-import type { Incident } from '@quorate/core/user-systems/protocol/incidents'
-import { NodeDirectory } from '../../node-directory.ts'
+import { secondsText } from '@quorate/primitives/quantity'
+import type { LockstepNode, LockstepProgram, StepInput, StepOutput } from '../../index.ts'
+import { NodeDirectory } from '../../job/node-directory.ts'
+import type { ReportedOperation } from '../../protocol/files.ts'
+import type { Incident } from '../../protocol/incidents.ts'
 import { locationIn } from '../../setup-errors/error-words.ts'
 import type { AdapterSettings, NodeSettings } from './adapter.ts'
 import { StepClock } from './step-clock.ts'

@@ -1,7 +1,7 @@
 // What the harness and an adapter send each other, one item per line. Most steps carry one short message each way,
 // and wrapping it in JSON would cost more than the program's own work.
 
-import type { StepInput } from '@quorate/core/user-systems/index'
+import type { StepInput } from '../../index.ts'
 import type { StepReport } from './step-report.ts'
 
 /** Stands for a line break in a report. */

@@ -1,5 +1,5 @@
-import { isValidSave, persistenceOf } from '../../systems/redis-persistence.ts'
-import type { RedisHost } from '../../systems/system-file.ts'
+import { isValidSave, persistenceOf } from '../../system-files/redis-persistence.ts'
+import type { RedisHost } from '../../system-files/system-file.ts'
 import { directiveRefusal, isRestricted } from './refusals.ts'
 
 const defaults = {

@@ -4,10 +4,10 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
 import { describe, expect, test } from 'vitest'
-import { redisFound, unlessRedis } from '../../../testing/redis-server.ts'
-import { temporaryFolder } from '../../../testing/temporary-folder.ts'
-import { test as testProgram } from '../../test.ts'
+import { test as testProgram } from '../../job/test.ts'
 import { type Contents, type Group, groups, resultOf } from './testing/persistence-cases.ts'
 import { faultsOf } from './testing/persistence-system.ts'
 import { RealServer } from './testing/real-server.ts'

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
+import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { redisFound, unlessRedis } from '../../../testing/redis-server.ts'
 import { ScriptedServer } from './testing/scripted-server.ts'
 
 const hasRedis = redisFound && process.platform === 'linux'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { ProcessGroups } from '../../process-groups.ts'
-import type { LoadedSystem, RedisHost } from '../../systems/system-file.ts'
+import { ProcessGroups } from '../../job/process-groups.ts'
+import type { LoadedSystem, RedisHost } from '../../system-files/system-file.ts'
 import type { NativeCommand } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Random } from '@quorate/core/base/random'
-import type { LoadedData, OwnDisk } from '@quorate/core/user-systems/protocol/lockstep'
-import type { Persistence } from '../../systems/redis-persistence.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { LoadedData, OwnDisk } from '../../protocol/lockstep.ts'
+import type { Persistence } from '../../system-files/redis-persistence.ts'
 
 /** The share of power losses that keep nothing unsynced, which is the case that most bugs need. */
 const loseAllShare = 0.4

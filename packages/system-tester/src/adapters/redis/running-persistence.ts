@@ -1,6 +1,10 @@
-import type { Role } from '@quorate/core/system'
-import type { HostOrder } from '@quorate/core/user-systems/protocol/lockstep'
-import { directiveIn, persistenceOf, turnsSnapshotsOff } from '../../systems/redis-persistence.ts'
+import type { HostOrder } from '../../protocol/lockstep.ts'
+import type { Role } from '../../system/index.ts'
+import {
+  directiveIn,
+  persistenceOf,
+  turnsSnapshotsOff,
+} from '../../system-files/redis-persistence.ts'
 
 /** What `persistence.c` can be told. */
 type LibraryOrder = HostOrder | 'add-save-point' | `set-save-points ${string}`

@@ -1,4 +1,4 @@
-import type { SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
+import type { SocketEvent } from '../../protocol/sockets.ts'
 import { addressOf, localhost } from '../javascript/sockets/addresses.ts'
 
 /** It separates the events of one step. */

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { test as testProgram } from '../../test.ts'
+import { test as testProgram } from '../../job/test.ts'
 import { commandFor } from '../testing/scripted-node.ts'
 
 const hasRust = spawnSync('rustc', ['--version']).status === 0 && process.platform === 'linux'

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { LockstepProgram, StepOutput } from '@quorate/core/user-systems/index'
-import type { ReportedOperation } from '@quorate/core/user-systems/protocol/files'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { onTestFinished } from 'vitest'
-import { temporaryFolder } from '../../../testing/temporary-folder.ts'
+import type { LockstepProgram, StepOutput } from '../../index.ts'
+import type { ReportedOperation } from '../../protocol/files.ts'
 import { lockstepProgramOf } from '../lockstep-program.ts'
 
 /** 1 January 2030. */

@@ -1,5 +1,5 @@
 import { StringDecoder } from 'node:string_decoder'
-import type { StepInput } from '@quorate/core/user-systems/index'
+import type { StepInput } from '../../index.ts'
 
 /** The words at the start of the memory. */
 const word = { commands: 0, hasStep: 1, lineLength: 2, reportLength: 3, isHarnessTurn: 4 }

@@ -1,5 +1,5 @@
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
-import type { StepInput } from '@quorate/core/user-systems/index'
+import type { StepInput } from '../../index.ts'
 import type { NodeSettings } from '../lockstep/adapter.ts'
 import { isLastOfStep, Reporter, type StepReport } from '../lockstep/step-report.ts'
 import { encodeReport } from '../lockstep/wire-format.ts'

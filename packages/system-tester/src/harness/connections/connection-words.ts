@@ -1,4 +1,4 @@
-import { pluralize } from '../../../base/quantity.ts'
+import { pluralize } from '@quorate/primitives/quantity'
 import type { SocketEvent } from '../../protocol/sockets.ts'
 import { Http2Words } from './http2-words.ts'
 import { RedisWords } from './redis-words.ts'

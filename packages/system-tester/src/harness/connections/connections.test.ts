@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
+import type { FaultAction } from '@quorate/simulator/simulation/faults/fault'
 import { describe, expect, test } from 'vitest'
-import { Random } from '../../../base/random.ts'
-import type { FaultAction } from '../../../simulator/faults/fault.ts'
 import type { SocketCall, SocketEvent } from '../../protocol/sockets.ts'
 import { DelaySchedule, type Delays } from '../delays.ts'
 import type { TestSettings } from '../settings.ts'

@@ -1,4 +1,4 @@
-import { addAll } from '../../../base/long-lists.ts'
+import { addAll } from '@quorate/primitives/long-lists'
 import { integerOf } from './http2-frames.ts'
 import { textOf } from './segment-words.ts'
 

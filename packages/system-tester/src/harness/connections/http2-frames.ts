@@ -1,4 +1,4 @@
-import { flags, frameTypes } from '../../../base/http2/frame-types.ts'
+import { flags, frameTypes } from '@quorate/primitives/http2/frame-types'
 import { copyOf, type Side, type Span } from './segment-words.ts'
 
 // The frames of HTTP/2 (RFC 9113, sections 4 and 6). A string holds one byte in each character.

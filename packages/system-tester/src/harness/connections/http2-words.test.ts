@@ -1,6 +1,6 @@
+import { flags, frameTypes } from '@quorate/primitives/http2/frame-types'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { flags, frameTypes } from '../../../base/http2/frame-types.ts'
 import { anyPartLengths, damaged, type Write, wordsOfWrites } from './testing/conversation.ts'
 
 const uint32 = (value: number) =>

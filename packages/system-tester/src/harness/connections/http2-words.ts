@@ -1,5 +1,5 @@
-import { flags, frameTypes } from '../../../base/http2/frame-types.ts'
-import { HeaderDecoder, HpackError } from '../../../base/http2/header-decoder.ts'
+import { flags, frameTypes } from '@quorate/primitives/http2/frame-types'
+import { HeaderDecoder, HpackError } from '@quorate/primitives/http2/header-decoder'
 import { grpcMessageDetail, grpcStatusDetail, grpcStatusName } from './grpc-words.ts'
 import { carriesHeaders, contentOf, type Frame, FrameReader, integerOf } from './http2-frames.ts'
 import {

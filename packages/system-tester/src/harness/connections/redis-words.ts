@@ -1,6 +1,6 @@
 // Redis's protocol, in the versions RESP2 and RESP3. A string holds one byte in each character.
 
-import { pluralize } from '../../../base/quantity.ts'
+import { pluralize } from '@quorate/primitives/quantity'
 import {
   copyOf,
   overlapping,

@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { SocketEvent } from '../../protocol/sockets.ts'
 import type { LostBecause } from '../test-trace.ts'
 import type { Timeline, Timer } from '../timeline.ts'

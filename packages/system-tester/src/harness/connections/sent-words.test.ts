@@ -1,5 +1,5 @@
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
-import { Random } from '../../../base/random.ts'
 import { ConnectionWords } from './connection-words.ts'
 import type { Side } from './segment-words.ts'
 

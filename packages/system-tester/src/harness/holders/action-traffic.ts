@@ -1,4 +1,4 @@
-import type { Micros } from '../../../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import type { Moment } from './holder-records.ts'
 
 /** A host needs a moment to handle a reply, and the replies to its other traffic, such as renewals, may come meanwhile. */

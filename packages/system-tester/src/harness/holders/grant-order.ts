@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { ReportedHolder } from './holder-records.ts'
 import type { Stalls } from './stalls.ts'
 

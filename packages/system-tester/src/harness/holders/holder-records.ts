@@ -1,5 +1,5 @@
-import { timeText } from '../../../base/quantity.ts'
-import type { Micros } from '../../../model/index.ts'
+import { timeText } from '@quorate/primitives/quantity'
+import type { Micros } from '@quorate/protocol-api'
 
 /** A point in a run. */
 export interface Moment {

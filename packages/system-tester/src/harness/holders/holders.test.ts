@@ -1,5 +1,5 @@
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
-import { Random } from '../../../base/random.ts'
 import { parseTestFault } from '../test-fault.ts'
 import { TestTrace } from '../test-trace.ts'
 import { Timeline } from '../timeline.ts'

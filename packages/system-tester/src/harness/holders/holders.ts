@@ -1,4 +1,4 @@
-import { type Micros, maxOf, microsPerSecond } from '../../../model/index.ts'
+import { type Micros, maxOf, microsPerSecond } from '@quorate/protocol-api'
 import type { HolderReport } from '../../protocol/holder-reports.ts'
 import type { Leases } from '../../protocol/workload.ts'
 import type { Message } from '../message.ts'

@@ -1,5 +1,5 @@
-import { timeSpan } from '../../../base/quantity.ts'
-import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import { timeSpan } from '@quorate/primitives/quantity'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { NodeUnderTest } from '../node-under-test.ts'
 import type { Timeline, Timer } from '../timeline.ts'
 import {

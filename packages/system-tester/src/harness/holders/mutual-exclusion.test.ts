@@ -1,5 +1,5 @@
+import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
-import { Random } from '../../../base/random.ts'
 import type { Action, Moment, ReportedHolder } from './holder-records.ts'
 import { MutualExclusion, oneHolder } from './mutual-exclusion.ts'
 

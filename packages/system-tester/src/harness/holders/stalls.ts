@@ -1,4 +1,4 @@
-import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import { numberOf } from '../settings.ts'
 import { hasNoDuration, type TestFault } from '../test-fault.ts'
 import type { TestTrace } from '../test-trace.ts'

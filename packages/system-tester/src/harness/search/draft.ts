@@ -1,5 +1,5 @@
-import type { Random } from '../../../base/random.ts'
-import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { TestSettings } from '../settings.ts'
 import type { SystemTestPlan } from '../system-test-plan.ts'
 import type { TestFault } from '../test-fault.ts'

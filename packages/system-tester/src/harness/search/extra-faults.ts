@@ -1,6 +1,6 @@
-import type { Random } from '../../../base/random.ts'
-import { addAll, type Micros, type NodeId } from '../../../model/index.ts'
-import type { Target } from '../../../simulator/faults/fault.ts'
+import type { Random } from '@quorate/primitives/random'
+import { addAll, type Micros, type NodeId } from '@quorate/protocol-api'
+import type { Target } from '@quorate/simulator/simulation/faults/fault'
 import {
   between,
   extraFault,

@@ -1,4 +1,4 @@
-import { microsPerSecond } from '../../../model/index.ts'
+import { microsPerSecond } from '@quorate/protocol-api'
 import { type Leases, maxLeaseMicros } from '../../protocol/workload.ts'
 import { limitMicrosOf, workloadNamed } from '../settings.ts'
 import { type SystemTestPlan, withoutFaults } from '../system-test-plan.ts'

@@ -1,4 +1,4 @@
-import { microsPerSecond } from '../../../model/index.ts'
+import { microsPerSecond } from '@quorate/protocol-api'
 import type { StartStep } from '../crash-points.ts'
 import { between, nodeFault, targetOf } from '../planned-faults.ts'
 import { crashKindsOf, hostsInRoleOf, hostsToCrash } from '../role-faults.ts'

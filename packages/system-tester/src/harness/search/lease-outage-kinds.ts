@@ -1,5 +1,5 @@
-import type { Random } from '../../../base/random.ts'
-import type { Target } from '../../../simulator/faults/fault.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Target } from '@quorate/simulator/simulation/faults/fault'
 import { servicesOf } from '../../protocol/workload.ts'
 import { holder, nodeFault, targetOf } from '../planned-faults.ts'
 import { crashKindsOf, hostsToCrash, mayRestart } from '../role-faults.ts'

@@ -1,5 +1,5 @@
-import type { Random } from '../../../base/random.ts'
-import { type Micros, microsPerSecond } from '../../../model/index.ts'
+import type { Random } from '@quorate/primitives/random'
+import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import { type Leases, maxLeaseMicros } from '../../protocol/workload.ts'
 import { between } from '../planned-faults.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'

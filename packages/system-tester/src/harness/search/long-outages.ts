@@ -1,5 +1,5 @@
-import { Random } from '../../../base/random.ts'
-import { type Micros, microsPerSecond, minOf } from '../../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import { type Micros, microsPerSecond, minOf } from '@quorate/protocol-api'
 import { servicesOf } from '../../protocol/workload.ts'
 import { minLongOutageMicros } from '../minority-outages.ts'
 import {

@@ -1,6 +1,6 @@
-import { Random } from '../../../base/random.ts'
-import type { Micros, NodeId } from '../../../model/index.ts'
-import type { FaultAction, Target } from '../../../simulator/faults/fault.ts'
+import { Random } from '@quorate/primitives/random'
+import type { Micros, NodeId } from '@quorate/protocol-api'
+import type { FaultAction, Target } from '@quorate/simulator/simulation/faults/fault'
 import {
   between,
   instantMicros,

@@ -1,4 +1,4 @@
-import type { Random } from '../../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import type { PlannedRequest } from '../system-test-plan.ts'
 
 // A race may have a window of a millisecond or less, which requests that are 100 ms apart rarely hit.

@@ -1,5 +1,5 @@
-import { Random } from '../../../base/random.ts'
-import { microsPerSecond } from '../../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import { microsPerSecond } from '@quorate/protocol-api'
 import { plannedFaults } from '../planned-faults.ts'
 import { latencyDistributions, maxRequests, type TestSettings, workloadNamed } from '../settings.ts'
 import { drawPlan, type SystemTestPlan } from '../system-test-plan.ts'

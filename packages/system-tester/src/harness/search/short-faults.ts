@@ -1,4 +1,4 @@
-import type { Micros } from '../../../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import { between, nodeFault, targetOf, timingOf } from '../planned-faults.ts'
 import { drawShutdowns, maxShutdownGapMs } from '../planned-shutdowns.ts'
 import { crashKindsOf, hostsByRole, restartableHosts } from '../role-faults.ts'

@@ -1,4 +1,4 @@
-import type { Micros } from '../../../model/index.ts'
+import type { Micros } from '@quorate/protocol-api'
 import type { JsonObject } from '../../protocol/json.ts'
 import type { LockstepProgram } from '../../protocol/lockstep.ts'
 import { testReportOf } from '../../results/report.ts'

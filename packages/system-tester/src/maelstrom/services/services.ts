@@ -1,4 +1,4 @@
-import type { Random } from '../../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import type { Json } from '../../protocol/json.ts'
 import type { Service } from '../../protocol/workload.ts'
 import { effectOf, errorReply, keyValueService } from './key-value-service.ts'

@@ -1,5 +1,5 @@
-import { pluralize } from '../../../base/quantity.ts'
-import { examined } from '../../../model/verdict.ts'
+import { pluralize } from '@quorate/primitives/quantity'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
 import { missingFinalRead, propertyResult, type Violation } from '../../history/properties.ts'
 import type { HistoryEvent, Invocation, Workload, WorkloadResult } from '../../protocol/workload.ts'

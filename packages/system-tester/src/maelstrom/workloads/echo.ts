@@ -1,4 +1,4 @@
-import { examined } from '../../../model/verdict.ts'
+import { examined } from '@quorate/protocol-api/contract/verdict'
 import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
 import { propertyResult, type Violation } from '../../history/properties.ts'
 import { canonicalText } from '../../protocol/json.ts'

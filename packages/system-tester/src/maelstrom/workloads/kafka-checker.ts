@@ -1,4 +1,4 @@
-import { type Examined, examined } from '../../../model/verdict.ts'
+import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
 import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
 import { propertyResult, type Violation } from '../../history/properties.ts'
 import type { Json } from '../../protocol/json.ts'

@@ -1,16 +1,16 @@
-import type { Random } from '../../../base/random.ts'
-import type { Operation as TimedOperation } from '../../../checkers/history.ts'
-import { judgeHistory } from '../../../checkers/linearizability/history-verdict.ts'
-import { checkLinearizability } from '../../../checkers/linearizability/linearizability.ts'
-import type { PossibleStates } from '../../../checkers/linearizability/possible-states.ts'
+import type { Random } from '@quorate/primitives/random'
+import type { Operation as TimedOperation } from '@quorate/properties/history'
+import { judgeHistory } from '@quorate/properties/linearizability/history-verdict'
+import { checkLinearizability } from '@quorate/properties/linearizability/linearizability'
+import type { PossibleStates } from '@quorate/properties/linearizability/possible-states'
 import {
   type RegisterCommand,
   type RegisterResult,
   registerModel,
-} from '../../../checkers/linearizability/register-model.ts'
-import type { ShortestViolation } from '../../../checkers/linearizability/shortest-violation.ts'
-import { linearizabilityEvidence } from '../../../explanation/explained-operations.ts'
-import { maxOf } from '../../../model/index.ts'
+} from '@quorate/properties/linearizability/register-model'
+import type { ShortestViolation } from '@quorate/properties/linearizability/shortest-violation'
+import { maxOf } from '@quorate/protocol-api'
+import { linearizabilityEvidence } from '@quorate/reports/explanation/explained-operations'
 import { type OperationWords, wordedOperation } from '../../history/operation-words.ts'
 import { type Operation, operationsOf } from '../../history/operations.ts'
 import { propertyResult, type Violation } from '../../history/properties.ts'

@@ -1,5 +1,5 @@
-import { fitted } from '../../../base/shortened-text.ts'
-import { listText } from '../../../captions/caption-text.ts'
+import { fitted } from '@quorate/primitives/shortened-text'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 import { isObject, type Json, type JsonObject, jsonText } from '../../protocol/json.ts'
 import { MalformedReply } from '../errors.ts'
 

@@ -1,4 +1,4 @@
-import type { Random } from '../../../base/random.ts'
+import type { Random } from '@quorate/primitives/random'
 import type { Invocation, Workload } from '../../protocol/workload.ts'
 import { call, list } from './replies.ts'
 import { checkSet } from './set-checker.ts'

@@ -1,17 +1,17 @@
-import { didYouMean } from '../../../base/nearest-name.ts'
-import { timeText } from '../../../base/quantity.ts'
-import { listText } from '../../../captions/caption-text.ts'
 import {
   type AnomalyExample,
   checkTransactions,
   consistencyModelOf,
   type TransactionModel,
   type TransactionReport,
-} from '../../../checkers/transactions/index.ts'
-import { decidedModels } from '../../../checkers/transactions/isolation-levels.ts'
-import { hasReachedStepLimit } from '../../../checkers/transactions/verdicts.ts'
-import { maxOf } from '../../../model/index.ts'
-import { examined } from '../../../model/verdict.ts'
+} from '@quorate/histories/isolation'
+import { decidedModels } from '@quorate/histories/isolation/isolation-levels'
+import { hasReachedStepLimit } from '@quorate/histories/isolation/verdicts'
+import { didYouMean } from '@quorate/primitives/nearest-name'
+import { timeText } from '@quorate/primitives/quantity'
+import { maxOf } from '@quorate/protocol-api'
+import { examined } from '@quorate/protocol-api/contract/verdict'
+import { listText } from '@quorate/protocol-api/text/caption-text'
 import { propertyResult } from '../../history/properties.ts'
 import type { Json } from '../../protocol/json.ts'
 import type { HistoryEvent, Invocation, PropertyResult, Workload } from '../../protocol/workload.ts'

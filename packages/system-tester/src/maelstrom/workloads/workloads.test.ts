@@ -1,6 +1,6 @@
+import { Random } from '@quorate/primitives/random'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Random } from '../../../base/random.ts'
 import type { Json, JsonObject } from '../../protocol/json.ts'
 import type { Workload } from '../../protocol/workload.ts'
 import { MalformedReply, RequestFailed } from '../errors.ts'

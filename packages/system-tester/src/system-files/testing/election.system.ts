@@ -1,8 +1,8 @@
 // An election on Redis, with a lease of 5 s. With MISTAKE=setnx, the expiry is a second command, so a crash between the
 // two leaves a key that never expires. With MISTAKE=slow-renewal, the leader renews its lease only every 8 s.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { defineSystem, elected, type Leader } from '@quorate/core/system'
 import { Redis } from 'ioredis'
+import { defineSystem, elected, type Leader } from 'quorate/system'
 
 const { MISTAKE } = process.env
 const leaseMs = 5_000

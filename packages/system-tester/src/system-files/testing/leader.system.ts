@@ -1,8 +1,8 @@
 // A leader that exits when its lease ends, and releases the lease on SIGTERM. With MISTAKE=late-step-down, it goes on
 // leading for the 25 s in which it drains.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { defineSystem, elected, type Leader } from '@quorate/core/system'
 import { Redis } from 'ioredis'
+import { defineSystem, elected, type Leader } from 'quorate/system'
 
 const leaseMs = 5_000
 const hold = `if (redis.call('get', 'leader') or ARGV[1]) == ARGV[1] then

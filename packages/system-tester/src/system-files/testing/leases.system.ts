@@ -2,7 +2,7 @@
 import { createServer, get } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { acquired, defineSystem, elected, type Leader } from '@quorate/core/system'
+import { acquired, defineSystem, elected, type Leader } from 'quorate/system'
 
 export interface LeaseCase {
   readonly isElection?: boolean

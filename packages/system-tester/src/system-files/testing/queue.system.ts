@@ -1,8 +1,8 @@
 // A job queue on a Redis that keeps its data. A worker hides a job for 30 s while it pays. With MISTAKE=ack-first, the
 // worker removes the job before it pays, so a crash loses the job.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { defineSystem } from '@quorate/core/system'
 import { Redis } from 'ioredis'
+import { defineSystem } from 'quorate/system'
 
 const take = `local id = redis.call('zrangebyscore', 'jobs', 0, ARGV[1], 'limit', 0, 1)[1]
 if id then redis.call('zadd', 'jobs', ARGV[1] + 30000, id) end return id`

@@ -1,7 +1,8 @@
 // A counter of tokens that starts from the clock if it is missing. That is right for a Redis that restarts empty, and for
 // one that keeps everything. With MISTAKE=snapshots, Redis has its default configuration.
-import { defineSystem } from '@quorate/core/system'
+
 import { Redis } from 'ioredis'
+import { defineSystem } from 'quorate/system'
 
 const next = `local time = redis.call('time')
 redis.call('set', 'token', time[1] .. string.format('%06d', time[2]), 'NX')

@@ -1,4 +1,3 @@
-import { completeProtocol } from '../../model/complete-protocol.ts'
 import {
   bytes,
   type DefinedProtocol,
@@ -7,8 +6,9 @@ import {
   type NodeId,
   perNode,
   union,
-} from '../../model/index.ts'
-import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
+} from '@quorate/protocol-api'
+import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
+import { paxos } from '@quorate/protocols/paxos/paxos.protocol'
 
 /**
  * Every process broadcasts its proposal and waits for all the others. All then have the same proposals, and

@@ -1,11 +1,11 @@
-import { utf8Bytes } from '../../../base/utf8.ts'
+import { utf8Bytes } from '@quorate/primitives/utf8'
 import {
   type Host,
   type Outcome,
   type Protocol,
   parameterValues,
   toHex,
-} from '../../../model/index.ts'
+} from '@quorate/protocol-api'
 import { type Content, digestOf, idOfHeader, SealedBlock } from '../../messages.ts'
 import { Miner } from '../../miner.ts'
 import type { StateNode } from '../state-node.ts'

@@ -1,5 +1,5 @@
-import { percentText } from '@quorate/core/base/quantity'
-import type { RecordedBlock } from '@quorate/core/recording'
+import { percentText } from '@quorate/primitives/quantity'
+import type { RecordedBlock } from '@quorate/recording'
 import type { FunctionComponent } from 'preact'
 import { useRef } from 'preact/hooks'
 import { type BlockAt, chainAt } from '../../../families/chain/chain-at.ts'

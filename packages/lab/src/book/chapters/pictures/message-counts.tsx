@@ -1,4 +1,4 @@
-import { maxOf } from '@quorate/core/model'
+import { maxOf } from '@quorate/protocol-api'
 import { useState } from 'preact/hooks'
 import { Controls, Slider } from '../../controls.tsx'
 import { Bars } from './bars.tsx'

@@ -4,8 +4,8 @@ import {
   identifierAt,
   meetsTarget,
   merkleRoot,
-} from '@quorate/core/bitcoin-rules'
-import { doubleSha256 } from '@quorate/core/model'
+} from '@quorate/bitcoin-rules'
+import { doubleSha256 } from '@quorate/protocol-api'
 import { useEffect, useState } from 'preact/hooks'
 
 /** Far slower than the browser could go, so that the reader sees the search. */

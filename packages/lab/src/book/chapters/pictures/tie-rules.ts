@@ -1,9 +1,9 @@
-import type { Block } from '@quorate/core/user-chains/block'
-import type { ChainDeclaration } from '@quorate/core/user-chains/declaration'
-import { plainCalibration } from '@quorate/core/user-chains/incentives/calibration'
-import { Study } from '@quorate/core/user-chains/incentives/study'
-import { type Threshold, thresholdOf } from '@quorate/core/user-chains/incentives/thresholds'
-import { type Strategy, selfishMining, withChoices } from '@quorate/core/user-chains/strategy'
+import { plainCalibration } from '@quorate/incentives/attacks/calibration'
+import { Study } from '@quorate/incentives/attacks/study'
+import { type Threshold, thresholdOf } from '@quorate/incentives/attacks/thresholds'
+import type { Block } from '@quorate/user-chains/block'
+import type { ChainDeclaration } from '@quorate/user-chains/declaration'
+import { type Strategy, selfishMining, withChoices } from '@quorate/user-chains/strategy'
 
 /** The figure shows these functions as they are written, so each must stay on one line. */
 export const tieRules = {

@@ -1,7 +1,7 @@
 import {
   type DetectorMessage,
   FailureDetector,
-} from '@quorate/core/protocols/failure-detector/failure-detector'
+} from '@quorate/protocols/failure-detector/failure-detector'
 import { Button } from '../../controls.tsx'
 import { Cluster } from '../../kit/cluster.ts'
 import { type Game, verdict } from '../../kit/game.ts'

@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { Bit } from '@quorate/core/protocols/ben-or/ben-or'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Bit } from '@quorate/protocols/ben-or/ben-or'
 import { type Game, verdict } from '../../kit/game.ts'
 import type { Value } from '../../kit/values.ts'
 import { BenOrRounds } from './ben-or-rounds.ts'

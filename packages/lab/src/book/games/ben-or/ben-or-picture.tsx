@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { Bit } from '@quorate/core/protocols/ben-or/ben-or'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Bit } from '@quorate/protocols/ben-or/ben-or'
 import { Button } from '../../controls.tsx'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import { Area, Box, Canvas, Label, Line, Pill, type Point, Seal } from '../../kit/shapes.tsx'

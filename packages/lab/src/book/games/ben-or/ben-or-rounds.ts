@@ -1,5 +1,5 @@
-import { decisionChecker } from '@quorate/core/checkers/specification/decision-monitors'
-import type { NodeId } from '@quorate/core/model'
+import { decisionChecker } from '@quorate/properties/specification/decision-monitors'
+import type { NodeId } from '@quorate/protocol-api'
 import {
   BenOr,
   type BenOrMessage,
@@ -7,7 +7,7 @@ import {
   bits,
   bytesOf,
   countOf,
-} from '@quorate/core/protocols/ben-or/ben-or'
+} from '@quorate/protocols/ben-or/ben-or'
 import { Cluster } from '../../kit/cluster.ts'
 
 export type Step = BenOrMessage['kind']

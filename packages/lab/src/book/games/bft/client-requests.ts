@@ -1,6 +1,6 @@
-import { Request } from '@quorate/core/machines/signed-request'
-import { clientSigner, encode, signedRequest, text } from '@quorate/core/model'
-import type { IdealSignatures } from '@quorate/core/simulator/signatures'
+import { clientSigner, encode, signedRequest, text } from '@quorate/protocol-api'
+import type { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import { Request } from '@quorate/state-machines/signed-request'
 import { type Value, values } from '../../kit/values.ts'
 
 /** The only request of a client. A Byzantine node can pass it on, but cannot forge it. */

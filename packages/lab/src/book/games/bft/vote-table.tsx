@@ -1,6 +1,6 @@
 // The parts of a picture with a row for each node, and a column for each step from proposal to decision.
 
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import {
   Box,
   Label,

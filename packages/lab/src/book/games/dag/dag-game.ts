@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { type Game, type Verdict, verdict } from '../../kit/game.ts'
 import { nodeList } from '../bft/node-list.ts'
 import { DagNodes, nodeIds } from './dag-nodes.ts'

@@ -1,9 +1,9 @@
-import { StateMachineSafety } from '@quorate/core/checkers/state-machine-safety'
-import { clientSigner, encode, type NodeId, signedRequest, text } from '@quorate/core/model'
-import type { CommitRule, SlotStatus } from '@quorate/core/protocols/mysticeti/commit-rule'
-import { blockBy, blocksOf } from '@quorate/core/protocols/mysticeti/dag'
-import { Mysticeti } from '@quorate/core/protocols/mysticeti/mysticeti'
-import type { Block, MysticetiMessage } from '@quorate/core/protocols/mysticeti/mysticeti.messages'
+import { StateMachineSafety } from '@quorate/properties/state-machine-safety'
+import { clientSigner, encode, type NodeId, signedRequest, text } from '@quorate/protocol-api'
+import type { CommitRule, SlotStatus } from '@quorate/protocols/mysticeti/commit-rule'
+import { blockBy, blocksOf } from '@quorate/protocols/mysticeti/dag'
+import { Mysticeti } from '@quorate/protocols/mysticeti/mysticeti'
+import type { Block, MysticetiMessage } from '@quorate/protocols/mysticeti/mysticeti.messages'
 import { Cluster } from '../../kit/cluster.ts'
 
 export const nodeIds: readonly NodeId[] = [0, 1, 2, 3]

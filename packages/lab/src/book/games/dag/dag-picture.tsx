@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { Block } from '@quorate/core/protocols/mysticeti/mysticeti.messages'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Block } from '@quorate/protocols/mysticeti/mysticeti.messages'
 import { Button } from '../../controls.tsx'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import { Area, Box, between, Canvas, Label, Line, NodeCircle } from '../../kit/shapes.tsx'

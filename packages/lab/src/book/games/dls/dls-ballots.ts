@@ -1,7 +1,7 @@
-import { decisionChecker } from '@quorate/core/checkers/specification/decision-monitors'
-import type { NodeId } from '@quorate/core/model'
-import { Dls, type DlsMessage, type Lock } from '@quorate/core/protocols/dls/dls'
-import { type Step, stepOf } from '@quorate/core/protocols/dls/phase'
+import { decisionChecker } from '@quorate/properties/specification/decision-monitors'
+import type { NodeId } from '@quorate/protocol-api'
+import { Dls, type DlsMessage, type Lock } from '@quorate/protocols/dls/dls'
+import { type Step, stepOf } from '@quorate/protocols/dls/phase'
 import { Cluster } from '../../kit/cluster.ts'
 import { bytesOf, type Value, valueIn } from '../../kit/values.ts'
 

@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { Step } from '@quorate/core/protocols/dls/phase'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Step } from '@quorate/protocols/dls/phase'
 import { Button } from '../../controls.tsx'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import { Area, Box, Canvas, Label, Line, NodeCircle, Pill } from '../../kit/shapes.tsx'

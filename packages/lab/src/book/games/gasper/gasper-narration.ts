@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Value } from '../../kit/values.ts'
 import { branches, builderOf, lastEpoch, type Validators, type Vote, you } from './validators.ts'
 

@@ -1,19 +1,19 @@
-import type { CheckerContext, NodeId } from '@quorate/core/model'
+import type { CheckerContext, NodeId } from '@quorate/protocol-api'
 import {
   FinalisedCheckpointsAgree,
   NoCorrectValidatorIsSlashable,
-} from '@quorate/core/protocols/gasper/checks/casper-checkers'
-import { gasperMutants } from '@quorate/core/protocols/gasper/checks/gasper.mutants'
-import { VoteLedger } from '@quorate/core/protocols/gasper/checks/vote-ledger'
-import { Duties } from '@quorate/core/protocols/gasper/duties'
-import { Gasper } from '@quorate/core/protocols/gasper/gasper'
+} from '@quorate/protocols/gasper/checks/casper-checkers'
+import { gasperMutants } from '@quorate/protocols/gasper/checks/gasper.mutants'
+import { VoteLedger } from '@quorate/protocols/gasper/checks/vote-ledger'
+import { Duties } from '@quorate/protocols/gasper/duties'
+import { Gasper } from '@quorate/protocols/gasper/gasper'
 import {
   Attestation,
   AttesterSlashing,
   Checkpoint,
   type GasperMessage,
-} from '@quorate/core/protocols/gasper/gasper.messages'
-import { signAttestation, signBlock } from '@quorate/core/protocols/gasper/signatures'
+} from '@quorate/protocols/gasper/gasper.messages'
+import { signAttestation, signBlock } from '@quorate/protocols/gasper/signatures'
 import { Cluster } from '../../kit/cluster.ts'
 import { withPlantedBugs } from '../../kit/planted-bugs.ts'
 import type { Value } from '../../kit/values.ts'

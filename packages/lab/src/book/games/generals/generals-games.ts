@@ -1,11 +1,11 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import {
   commander,
   OralGenerals,
   type Order,
   SignedGenerals,
-} from '@quorate/core/protocols/byzantine-generals/byzantine-generals'
-import { oralMutants } from '@quorate/core/protocols/byzantine-generals/checks/oral-generals.mutants'
+} from '@quorate/protocols/byzantine-generals/byzantine-generals'
+import { oralMutants } from '@quorate/protocols/byzantine-generals/checks/oral-generals.mutants'
 import { type Game, verdict } from '../../kit/game.ts'
 import { withPlantedBugs } from '../../kit/planted-bugs.ts'
 import { nodeList } from '../bft/node-list.ts'

@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import { commander } from '@quorate/core/protocols/byzantine-generals/byzantine-generals'
+import type { NodeId } from '@quorate/protocol-api'
+import { commander } from '@quorate/protocols/byzantine-generals/byzantine-generals'
 import { Button } from '../../controls.tsx'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import {

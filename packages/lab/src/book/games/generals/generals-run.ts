@@ -1,4 +1,4 @@
-import type { AnyNodeClass, NodeId } from '@quorate/core/model'
+import type { AnyNodeClass, NodeId } from '@quorate/protocol-api'
 import {
   commander,
   type Generals,
@@ -8,12 +8,12 @@ import {
   orderBytes,
   SignedGenerals,
   signedText,
-} from '@quorate/core/protocols/byzantine-generals/byzantine-generals'
+} from '@quorate/protocols/byzantine-generals/byzantine-generals'
 import {
   CommanderObeyed,
   SameOrder,
-} from '@quorate/core/protocols/byzantine-generals/checks/interactive-consistency'
-import type { MessageInFlight } from '@quorate/core/simulator/scripted/scripted-nodes'
+} from '@quorate/protocols/byzantine-generals/checks/interactive-consistency'
+import type { MessageInFlight } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { Cluster } from '../../kit/cluster.ts'
 
 export interface Army {

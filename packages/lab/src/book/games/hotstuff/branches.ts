@@ -1,7 +1,7 @@
-import { encode, equalBytes, type NodeId } from '@quorate/core/model'
-import { hotStuffMutants } from '@quorate/core/protocols/hotstuff/checks/hotstuff.mutants'
-import { NoConflictingCommits } from '@quorate/core/protocols/hotstuff/checks/no-conflicting-commits'
-import { HotStuff } from '@quorate/core/protocols/hotstuff/hotstuff'
+import { encode, equalBytes, type NodeId } from '@quorate/protocol-api'
+import { hotStuffMutants } from '@quorate/protocols/hotstuff/checks/hotstuff.mutants'
+import { NoConflictingCommits } from '@quorate/protocols/hotstuff/checks/no-conflicting-commits'
+import { HotStuff } from '@quorate/protocols/hotstuff/hotstuff'
 import {
   Block,
   Certificate,
@@ -10,7 +10,7 @@ import {
   type HotStuffRecord,
   Statement,
   TimeoutCertificate,
-} from '@quorate/core/protocols/hotstuff/hotstuff.messages'
+} from '@quorate/protocols/hotstuff/hotstuff.messages'
 import { Cluster } from '../../kit/cluster.ts'
 import { withPlantedBugs } from '../../kit/planted-bugs.ts'
 import { type Value, valueIn, values } from '../../kit/values.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { type Game, verdict } from '../../kit/game.ts'
 import { values } from '../../kit/values.ts'
 import { nodeList, nodesDo } from '../bft/node-list.ts'

@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { Block } from '@quorate/core/protocols/hotstuff/hotstuff.messages'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Block } from '@quorate/protocols/hotstuff/hotstuff.messages'
 import { Button } from '../../controls.tsx'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import {

@@ -1,5 +1,5 @@
-import { nakamotoMutants } from '@quorate/core/protocols/nakamoto/checks/nakamoto.mutants'
-import { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
+import { nakamotoMutants } from '@quorate/protocols/nakamoto/checks/nakamoto.mutants'
+import { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
 import { Button } from '../../controls.tsx'
 import { gameFigure, type PictureProps } from '../../kit/game-figure.tsx'
 import { withPlantedBugs } from '../../kit/planted-bugs.ts'

@@ -1,5 +1,5 @@
-import { percentText } from '@quorate/core/base/quantity'
-import { rosenfeldProbability } from '@quorate/core/protocols/nakamoto/presentation/reversal-risk'
+import { percentText } from '@quorate/primitives/quantity'
+import { rosenfeldProbability } from '@quorate/protocols/nakamoto/presentation/reversal-risk'
 import { Choice } from '../../controls.tsx'
 import { gameFigure, type PictureProps } from '../../kit/game-figure.tsx'
 import { Box, Canvas, Label } from '../../kit/shapes.tsx'

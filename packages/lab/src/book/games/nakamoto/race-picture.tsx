@@ -1,4 +1,4 @@
-import { percentText } from '@quorate/core/base/quantity'
+import { percentText } from '@quorate/primitives/quantity'
 import { Button } from '../../controls.tsx'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import { Area, Box, Canvas, type Fill, Label, Line } from '../../kit/shapes.tsx'

@@ -1,19 +1,19 @@
-import { toHex } from '@quorate/core/base/hex'
-import { Random } from '@quorate/core/base/random'
-import { doubleSha256 } from '@quorate/core/base/sha256'
-import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules/transaction'
-import { type AnyNodeClass, type NodeId, parameterValues } from '@quorate/core/model'
-import { ChainAuditor } from '@quorate/core/protocols/nakamoto/checks/chain-auditor'
-import { FinalPayments } from '@quorate/core/protocols/nakamoto/checks/final-payments'
-import { MostWork } from '@quorate/core/protocols/nakamoto/checks/most-work'
-import { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
-import type { NakamotoMessage } from '@quorate/core/protocols/nakamoto/nakamoto.messages'
-import { nakamotoParameters } from '@quorate/core/protocols/nakamoto/nakamoto.parameters'
-import { chooseCoins, signedPayment } from '@quorate/core/protocols/nakamoto/wallet'
+import { encodeTransaction, type Transaction } from '@quorate/bitcoin-rules/transaction'
+import { toHex } from '@quorate/primitives/hex'
+import { Random } from '@quorate/primitives/random'
+import { doubleSha256 } from '@quorate/primitives/sha256'
+import { type AnyNodeClass, type NodeId, parameterValues } from '@quorate/protocol-api'
+import { ChainAuditor } from '@quorate/protocols/nakamoto/checks/chain-auditor'
+import { FinalPayments } from '@quorate/protocols/nakamoto/checks/final-payments'
+import { MostWork } from '@quorate/protocols/nakamoto/checks/most-work'
+import { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
+import type { NakamotoMessage } from '@quorate/protocols/nakamoto/nakamoto.messages'
+import { nakamotoParameters } from '@quorate/protocols/nakamoto/nakamoto.parameters'
+import { chooseCoins, signedPayment } from '@quorate/protocols/nakamoto/wallet'
 import {
   type ScriptedEnvironment,
   ScriptedHost,
-} from '@quorate/core/simulator/scripted/scripted-host'
+} from '@quorate/simulator/simulation/scripted/scripted-host'
 import { Cluster } from '../../kit/cluster.ts'
 
 const sam = 0

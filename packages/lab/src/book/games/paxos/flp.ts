@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { PaxosMessage } from '@quorate/core/protocols/paxos/paxos'
+import type { NodeId } from '@quorate/protocol-api'
+import type { PaxosMessage } from '@quorate/protocols/paxos/paxos'
 import { type Game, type Verdict, verdict } from '../../kit/game.ts'
 import type { Value, ValueNames } from '../../kit/values.ts'
 import {

@@ -1,6 +1,6 @@
-import { decisionChecker } from '@quorate/core/checkers/specification/decision-monitors'
-import type { AnyNodeClass, NodeId } from '@quorate/core/model'
-import { Paxos, type PaxosMessage, type PaxosRecord } from '@quorate/core/protocols/paxos/paxos'
+import { decisionChecker } from '@quorate/properties/specification/decision-monitors'
+import type { AnyNodeClass, NodeId } from '@quorate/protocol-api'
+import { Paxos, type PaxosMessage, type PaxosRecord } from '@quorate/protocols/paxos/paxos'
 import { Cluster } from '../../kit/cluster.ts'
 import { bytesOf, type Value, valueIn } from '../../kit/values.ts'
 

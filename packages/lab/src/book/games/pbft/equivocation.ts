@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import { Pbft } from '@quorate/core/protocols/pbft/pbft'
+import type { NodeId } from '@quorate/protocol-api'
+import { Pbft } from '@quorate/protocols/pbft/pbft'
 import { type Game, verdict } from '../../kit/game.ts'
 import type { Value } from '../../kit/values.ts'
 import { nodeList } from '../bft/node-list.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { nodeList, nodesDo } from '../bft/node-list.ts'
 import type { PbftViews } from './pbft-views.ts'
 

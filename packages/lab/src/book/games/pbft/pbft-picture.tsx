@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import { Area, Canvas, Label, NodeCircle, Pill, Seal } from '../../kit/shapes.tsx'
 import { Target } from '../../kit/targets.tsx'

@@ -1,4 +1,4 @@
-import { StateMachineSafety } from '@quorate/core/checkers/state-machine-safety'
+import { StateMachineSafety } from '@quorate/properties/state-machine-safety'
 import {
   type AnyNodeClass,
   type Digest,
@@ -6,16 +6,16 @@ import {
   equalBytes,
   type NodeId,
   sha256,
-} from '@quorate/core/model'
-import { votesFor } from '@quorate/core/protocols/pbft/ballots'
-import { PreparedCertificatesAgree } from '@quorate/core/protocols/pbft/checks/certificates-agree'
-import type { Pbft } from '@quorate/core/protocols/pbft/pbft'
+} from '@quorate/protocol-api'
+import { votesFor } from '@quorate/protocols/pbft/ballots'
+import { PreparedCertificatesAgree } from '@quorate/protocols/pbft/checks/certificates-agree'
+import type { Pbft } from '@quorate/protocols/pbft/pbft'
 import {
   Batch,
   type PbftMessage,
   PrePrepare,
   Statement,
-} from '@quorate/core/protocols/pbft/pbft.messages'
+} from '@quorate/protocols/pbft/pbft.messages'
 import { Cluster } from '../../kit/cluster.ts'
 import { type Value, valueIn, values } from '../../kit/values.ts'
 import { requestFor } from '../bft/client-requests.ts'

@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { type Game, verdict } from '../../kit/game.ts'
 import { gameFigure, type PictureProps } from '../../kit/game-figure.tsx'
 import { Box, Canvas, Label, NodeCircle } from '../../kit/shapes.tsx'

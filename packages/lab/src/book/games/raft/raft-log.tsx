@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { Box, type Fill, type Point } from '../../kit/shapes.tsx'
 import { type RaftServers, writeIn } from './raft-servers.ts'
 import { commitsOf } from './raft-verdicts.ts'

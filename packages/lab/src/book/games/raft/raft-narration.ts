@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { Entry } from '@quorate/core/protocols/raft/raft.messages'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Entry } from '@quorate/protocols/raft/raft.messages'
 import type { Value } from '../../kit/values.ts'
 import { raftRules } from './raft-rules.ts'
 import { isRefusedErasure, maxTerm, parseMove, type RaftServers, writeIn } from './raft-servers.ts'

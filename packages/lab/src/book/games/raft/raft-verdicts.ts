@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { type Verdict, verdict } from '../../kit/game.ts'
 import { type Value, valueIn } from '../../kit/values.ts'
 import { type RaftServers, writeIn } from './raft-servers.ts'

@@ -1,7 +1,7 @@
-import { utf8Bytes } from '@quorate/core/base/utf8'
-import { decisionChecker } from '@quorate/core/checkers/specification/decision-monitors'
-import type { NodeId } from '@quorate/core/model'
-import { Snowball, type SnowballMessage } from '@quorate/core/protocols/snow/snowball'
+import { utf8Bytes } from '@quorate/primitives/utf8'
+import { decisionChecker } from '@quorate/properties/specification/decision-monitors'
+import type { NodeId } from '@quorate/protocol-api'
+import { Snowball, type SnowballMessage } from '@quorate/protocols/snow/snowball'
 import { Cluster } from '../../kit/cluster.ts'
 import type { Value } from '../../kit/values.ts'
 

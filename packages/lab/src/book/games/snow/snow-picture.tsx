@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { Button } from '../../controls.tsx'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import { Area, Canvas, Label, Line, NodeCircle, type Point, Seal } from '../../kit/shapes.tsx'

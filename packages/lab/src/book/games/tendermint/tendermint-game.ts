@@ -1,4 +1,4 @@
-import type { NodeId } from '@quorate/core/model'
+import type { NodeId } from '@quorate/protocol-api'
 import { type Game, verdict } from '../../kit/game.ts'
 import { nodesDo } from '../bft/node-list.ts'
 import { TendermintRounds } from './tendermint-rounds.ts'

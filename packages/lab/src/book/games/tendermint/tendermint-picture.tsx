@@ -1,5 +1,5 @@
-import type { NodeId } from '@quorate/core/model'
-import type { Vote, VoteType } from '@quorate/core/protocols/tendermint/tendermint.messages'
+import type { NodeId } from '@quorate/protocol-api'
+import type { Vote, VoteType } from '@quorate/protocols/tendermint/tendermint.messages'
 import type { PictureProps } from '../../kit/game-figure.tsx'
 import { Canvas, Label } from '../../kit/shapes.tsx'
 import {

@@ -1,12 +1,12 @@
-import type { NodeId } from '@quorate/core/model'
-import { HeightAgreement } from '@quorate/core/protocols/tendermint/checks/height-agreement'
-import { Tendermint } from '@quorate/core/protocols/tendermint/tendermint'
+import type { NodeId } from '@quorate/protocol-api'
+import { HeightAgreement } from '@quorate/protocols/tendermint/checks/height-agreement'
+import { Tendermint } from '@quorate/protocols/tendermint/tendermint'
 import type {
   Block,
   TendermintMessage,
   Vote,
   VoteType,
-} from '@quorate/core/protocols/tendermint/tendermint.messages'
+} from '@quorate/protocols/tendermint/tendermint.messages'
 import { Cluster } from '../../kit/cluster.ts'
 import { type Value, valueIn } from '../../kit/values.ts'
 import { requestFor } from '../bft/client-requests.ts'

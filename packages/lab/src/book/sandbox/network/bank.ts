@@ -1,4 +1,4 @@
-import { decode, encode, list, type StateMachine, text } from '@quorate/core/model'
+import { decode, encode, list, type StateMachine, text } from '@quorate/protocol-api'
 import { type Value, valueIn } from '../../kit/values.ts'
 import { type Balances, samsDollars } from './snapshot.ts'
 

@@ -1,4 +1,3 @@
-import { Request } from '@quorate/core/machines/signed-request'
 import {
   type AnyNode,
   type AnyNodeClass,
@@ -6,7 +5,8 @@ import {
   microsPerSecond,
   type NodeId,
   signedRequest,
-} from '@quorate/core/model'
+} from '@quorate/protocol-api'
+import { Request } from '@quorate/state-machines/signed-request'
 import { bytesOf, type Value, values } from '../../kit/values.ts'
 import { members, stranger } from './actions.ts'
 import { bankOf } from './bank.ts'

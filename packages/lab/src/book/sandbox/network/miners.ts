@@ -1,9 +1,9 @@
-import type { ChainParameters } from '@quorate/core/bitcoin-rules/chain-parameters'
-import type { Transaction } from '@quorate/core/bitcoin-rules/transaction'
-import type { AnyNodeClass } from '@quorate/core/model'
-import { SecretBranch } from '@quorate/core/protocols/nakamoto/checks/attacks/secret-branch'
-import { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
-import { offer } from '@quorate/core/protocols/nakamoto/transaction-relay'
+import type { ChainParameters } from '@quorate/bitcoin-rules/chain-parameters'
+import type { Transaction } from '@quorate/bitcoin-rules/transaction'
+import type { AnyNodeClass } from '@quorate/protocol-api'
+import { SecretBranch } from '@quorate/protocols/nakamoto/checks/attacks/secret-branch'
+import { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
+import { offer } from '@quorate/protocols/nakamoto/transaction-relay'
 import type { Value } from '../../kit/values.ts'
 
 /** Bitcoin's difficulty stays the same for two weeks, so the sandbox leaves out its adjustment. */

@@ -1,14 +1,14 @@
-import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules/transaction'
-import { microsPerSecond, type NodeId, parameterValues } from '@quorate/core/model'
-import type { SecretBranch } from '@quorate/core/protocols/nakamoto/checks/attacks/secret-branch'
-import type { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
+import { encodeTransaction, type Transaction } from '@quorate/bitcoin-rules/transaction'
+import { microsPerSecond, type NodeId, parameterValues } from '@quorate/protocol-api'
+import type { SecretBranch } from '@quorate/protocols/nakamoto/checks/attacks/secret-branch'
+import type { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
 import {
   expectedHashes,
   initialHashesPerSecond,
   nakamotoParameters,
-} from '@quorate/core/protocols/nakamoto/nakamoto.parameters'
-import { effectsOf } from '@quorate/core/protocols/nakamoto/utxo-set'
-import { chooseCoins, signedPayment } from '@quorate/core/protocols/nakamoto/wallet'
+} from '@quorate/protocols/nakamoto/nakamoto.parameters'
+import { effectsOf } from '@quorate/protocols/nakamoto/utxo-set'
+import { chooseCoins, signedPayment } from '@quorate/protocols/nakamoto/wallet'
 import { type Value, values } from '../../kit/values.ts'
 import { type Action, allNodes, members, samsNode, stranger } from './actions.ts'
 import { HonestMiner, type MinerAttack, secretMiner } from './miners.ts'

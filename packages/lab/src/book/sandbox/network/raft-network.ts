@@ -1,13 +1,13 @@
-import type { Request } from '@quorate/core/machines/signed-request'
-import { type AnyNodeClass, type NodeId, parameterValues } from '@quorate/core/model'
-import { Raft } from '@quorate/core/protocols/raft/raft'
+import { type AnyNodeClass, type NodeId, parameterValues } from '@quorate/protocol-api'
+import { Raft } from '@quorate/protocols/raft/raft'
 import {
   Entry,
   type Message,
   type RaftCommand,
   type RaftMessage,
-} from '@quorate/core/protocols/raft/raft.messages'
-import { raftParameters } from '@quorate/core/protocols/raft/raft.parameters'
+} from '@quorate/protocols/raft/raft.messages'
+import { raftParameters } from '@quorate/protocols/raft/raft.parameters'
+import type { Request } from '@quorate/state-machines/signed-request'
 import { sides } from './actions.ts'
 import { type LeaderAttack, LogNetwork } from './log-network.ts'
 import { clients, type RunOptions } from './sandbox-network.ts'

@@ -5,11 +5,11 @@ import {
   microsPerSecond,
   type NodeId,
   type Protocol,
-} from '@quorate/core/model'
-import { wan } from '@quorate/core/simulator/network/profiles'
-import { noCosts } from '@quorate/core/simulator/node/costs'
-import { instantDisk } from '@quorate/core/simulator/node/disk'
-import { Simulator, type SimulatorOptions } from '@quorate/core/simulator/simulator'
+} from '@quorate/protocol-api'
+import { wan } from '@quorate/simulator/simulation/network/profiles'
+import { noCosts } from '@quorate/simulator/simulation/node/costs'
+import { instantDisk } from '@quorate/simulator/simulation/node/disk'
+import { Simulator, type SimulatorOptions } from '@quorate/simulator/simulation/simulator'
 import { type Value, values } from '../../kit/values.ts'
 import { type Action, allNodes, type ProtocolName, samsNode, sides } from './actions.ts'
 import { Bank } from './bank.ts'

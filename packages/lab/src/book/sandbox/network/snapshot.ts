@@ -1,4 +1,4 @@
-import type { Micros, NodeId } from '@quorate/core/model'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 import { type Value, values } from '../../kit/values.ts'
 import type { ProtocolName } from './actions.ts'
 

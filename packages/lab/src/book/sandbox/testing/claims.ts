@@ -1,8 +1,8 @@
 /** Reads the sandbox's sentences as a reader would, and checks each against a run. An unknown sentence counts as false. */
 
-import type { SecretBranch } from '@quorate/core/protocols/nakamoto/checks/attacks/secret-branch'
-import type { Pbft } from '@quorate/core/protocols/pbft/pbft'
-import type { Raft } from '@quorate/core/protocols/raft/raft'
+import type { SecretBranch } from '@quorate/protocols/nakamoto/checks/attacks/secret-branch'
+import type { Pbft } from '@quorate/protocols/pbft/pbft'
+import type { Raft } from '@quorate/protocols/raft/raft'
 import type { JudgedRun } from './judged-run.ts'
 import type { Payee } from './plain-replay.ts'
 

@@ -3,11 +3,11 @@
  * code, and neither the nodes' state machines nor their UTXO sets.
  */
 
-import type { AnyNode, Checker, Moment, Output } from '@quorate/core/model'
-import type { Nakamoto } from '@quorate/core/protocols/nakamoto/nakamoto'
-import { ownerNode } from '@quorate/core/protocols/nakamoto/node-owner'
-import type { Pbft } from '@quorate/core/protocols/pbft/pbft'
-import type { Raft } from '@quorate/core/protocols/raft/raft'
+import type { AnyNode, Checker, Moment, Output } from '@quorate/protocol-api'
+import type { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
+import { ownerNode } from '@quorate/protocols/nakamoto/node-owner'
+import type { Pbft } from '@quorate/protocols/pbft/pbft'
+import type { Raft } from '@quorate/protocols/raft/raft'
 
 export type Payee = 'A' | 'B'
 

@@ -1,4 +1,4 @@
-import { Random } from '@quorate/core/base/random'
+import { Random } from '@quorate/primitives/random'
 import { type Action, allActions } from '../network/actions.ts'
 
 /** A kind that is listed more often is drawn more often. */

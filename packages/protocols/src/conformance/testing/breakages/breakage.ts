@@ -1,4 +1,4 @@
-import type { AnyNode, AnyNodeClass, Host } from '../../../model/index.ts'
+import type { AnyNode, AnyNodeClass, Host } from '@quorate/protocol-api'
 import type { HostConfig, HostUnderTest } from '../host-under-test.ts'
 import { simulatedHost } from '../simulated-host.ts'
 

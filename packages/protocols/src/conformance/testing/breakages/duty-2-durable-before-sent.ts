@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../model/index.ts'
+import type { NodeId } from '@quorate/protocol-api'
 import { type AnyHost, altered, alteredHost, type Breakage, simulatorWith } from './breakage.ts'
 
 /** Hosts that break duty 2: messages that leave before the records that they depend on are durable. */

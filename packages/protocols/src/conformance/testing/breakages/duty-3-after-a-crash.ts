@@ -1,4 +1,4 @@
-import type { AnyNode, AnyNodeClass, NodeId } from '../../../model/index.ts'
+import type { AnyNode, AnyNodeClass, NodeId } from '@quorate/protocol-api'
 import { simulatedHost } from '../simulated-host.ts'
 import { type AnyHost, altered, alteredHost, type Breakage, simulatorWith } from './breakage.ts'
 

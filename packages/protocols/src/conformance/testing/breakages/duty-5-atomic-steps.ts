@@ -1,4 +1,4 @@
-import type { AnyNode, NodeId } from '../../../model/index.ts'
+import type { AnyNode, NodeId } from '@quorate/protocol-api'
 import { alteredHost, type Breakage } from './breakage.ts'
 
 /** Hosts that break duty 5: a step begins while another is still running. */

@@ -1,4 +1,4 @@
-import { decode, encode, type NodeId, type Type } from '../../../model/index.ts'
+import { decode, encode, type NodeId, type Type } from '@quorate/protocol-api'
 import { alteredHost, type Breakage, simulatorWith } from './breakage.ts'
 
 /** Hosts that break duty 6: the delivered message differs from the one that was sent. */

@@ -1,5 +1,5 @@
-import { sha256 } from '../../../base/sha256.ts'
-import type { NodeId } from '../../../model/index.ts'
+import { sha256 } from '@quorate/primitives/sha256'
+import type { NodeId } from '@quorate/protocol-api'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
 import type { ProbeTimer } from '../probe.protocol.ts'
 import { defaultHostConfig, mustEqual, mustHold, shortMicros, Trial } from '../trial.ts'

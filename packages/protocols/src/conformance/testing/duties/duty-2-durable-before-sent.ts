@@ -1,5 +1,5 @@
-import { Random } from '../../../base/random.ts'
-import type { RequestId } from '../../../model/index.ts'
+import { Random } from '@quorate/primitives/random'
+import type { RequestId } from '@quorate/protocol-api'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
 import {
   defaultHostConfig,

@@ -1,4 +1,4 @@
-import type { FieldObject } from '../../../model/index.ts'
+import type { FieldObject } from '@quorate/protocol-api'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
 import { Probe } from '../probe.protocol.ts'
 import { defaultHostConfig, mustEqual, mustHold, Trial } from '../trial.ts'

@@ -1,5 +1,5 @@
-import type { Transaction } from '../../../../bitcoin-rules/transaction.ts'
-import { bool, natural, withFields } from '../../../../model/index.ts'
+import type { Transaction } from '@quorate/bitcoin-rules/transaction'
+import { bool, natural, withFields } from '@quorate/protocol-api'
 import { ConflictingPayments } from './conflicting-payments.ts'
 
 /**

@@ -1,5 +1,5 @@
-import { Transaction } from '../../../../bitcoin-rules/transaction.ts'
-import type { NodeId } from '../../../../model/index.ts'
+import { Transaction } from '@quorate/bitcoin-rules/transaction'
+import type { NodeId } from '@quorate/protocol-api'
 import type { Message } from '../../nakamoto.messages.ts'
 import { Nakamoto } from '../../nakamoto.ts'
 

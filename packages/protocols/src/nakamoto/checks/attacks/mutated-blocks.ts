@@ -1,4 +1,4 @@
-import { Block } from '../../../../bitcoin-rules/block.ts'
+import { Block } from '@quorate/bitcoin-rules/block'
 import type { BlockEntry } from '../../block-index.ts'
 import { Nakamoto } from '../../nakamoto.ts'
 

@@ -1,5 +1,5 @@
-import type { Block } from '../../../../bitcoin-rules/block.ts'
-import { type NodeId, oneOf, withFields } from '../../../../model/index.ts'
+import type { Block } from '@quorate/bitcoin-rules/block'
+import { type NodeId, oneOf, withFields } from '@quorate/protocol-api'
 import type { BlockEntry } from '../../block-index.ts'
 import { type BranchLengths, SecretBranch } from './secret-branch.ts'
 

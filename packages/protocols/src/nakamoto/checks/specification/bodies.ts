@@ -1,13 +1,13 @@
-import { doubleSha256 } from '../../../../base/sha256.ts'
-import type { Block } from '../../../../bitcoin-rules/block.ts'
-import type { ChainParameters } from '../../../../bitcoin-rules/chain-parameters.ts'
+import type { Block } from '@quorate/bitcoin-rules/block'
+import type { ChainParameters } from '@quorate/bitcoin-rules/chain-parameters'
 import {
   hashOf,
   type Identifier,
   identifierAt,
   nullIdentifier,
-} from '../../../../bitcoin-rules/identifier.ts'
-import type { Transaction } from '../../../../bitcoin-rules/transaction.ts'
+} from '@quorate/bitcoin-rules/identifier'
+import type { Transaction } from '@quorate/bitcoin-rules/transaction'
+import { doubleSha256 } from '@quorate/primitives/sha256'
 
 /**
  * Bitcoin's rules for a block's transactions, other than the UTXO rules. Like `headers.ts`, this is an

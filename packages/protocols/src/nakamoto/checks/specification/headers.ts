@@ -1,5 +1,5 @@
-import type { ChainParameters } from '../../../../bitcoin-rules/chain-parameters.ts'
-import type { HeaderFields } from '../../../../bitcoin-rules/header.ts'
+import type { ChainParameters } from '@quorate/bitcoin-rules/chain-parameters'
+import type { HeaderFields } from '@quorate/bitcoin-rules/header'
 
 /**
  * Bitcoin's rules for headers, implemented a second time, as simply as possible, for the auditor.

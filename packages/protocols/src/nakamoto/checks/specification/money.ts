@@ -1,6 +1,6 @@
-import type { Block } from '../../../../bitcoin-rules/block.ts'
-import type { ChainParameters } from '../../../../bitcoin-rules/chain-parameters.ts'
-import type { Outpoint } from '../../../../bitcoin-rules/transaction-fields.ts'
+import type { Block } from '@quorate/bitcoin-rules/block'
+import type { ChainParameters } from '@quorate/bitcoin-rules/chain-parameters'
+import type { Outpoint } from '@quorate/bitcoin-rules/transaction-fields'
 
 /**
  * Bitcoin's UTXO rules. Like `headers.ts`, this is an independent implementation for the auditor: a

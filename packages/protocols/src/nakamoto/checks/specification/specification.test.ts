@@ -1,28 +1,28 @@
-import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
-import { Block, decodeBlock } from '../../../../bitcoin-rules/block.ts'
-import { fast, mainnet, regtest } from '../../../../bitcoin-rules/chain-parameters.ts'
-import type { Coins } from '../../../../bitcoin-rules/coins.ts'
-import * as rules from '../../../../bitcoin-rules/difficulty.ts'
-import { BlockHeader, decodeHeader, headerBytes } from '../../../../bitcoin-rules/header.ts'
-import { LinkedHistory } from '../../../../bitcoin-rules/header-history.ts'
-import { checkHeaderInContext } from '../../../../bitcoin-rules/header-rules.ts'
-import { connectBlock } from '../../../../bitcoin-rules/ledger.ts'
-import { merkleRoot } from '../../../../bitcoin-rules/merkle.ts'
-import { subsidyAt } from '../../../../bitcoin-rules/subsidy.ts'
+import { Block, decodeBlock } from '@quorate/bitcoin-rules/block'
+import { fast, mainnet, regtest } from '@quorate/bitcoin-rules/chain-parameters'
+import type { Coins } from '@quorate/bitcoin-rules/coins'
+import * as rules from '@quorate/bitcoin-rules/difficulty'
+import { BlockHeader, decodeHeader, headerBytes } from '@quorate/bitcoin-rules/header'
+import { LinkedHistory } from '@quorate/bitcoin-rules/header-history'
+import { checkHeaderInContext } from '@quorate/bitcoin-rules/header-rules'
+import { connectBlock } from '@quorate/bitcoin-rules/ledger'
+import { merkleRoot } from '@quorate/bitcoin-rules/merkle'
+import { subsidyAt } from '@quorate/bitcoin-rules/subsidy'
 import {
-  ifPresent,
   realBlock,
   realHeaders,
   realHeadersStart,
-} from '../../../../bitcoin-rules/testing/reference-data.ts'
+} from '@quorate/bitcoin-rules/testing/reference-data'
 import {
   blockOf,
   coinbaseAt,
   input,
   payment,
   payTo,
-} from '../../../../bitcoin-rules/testing/sample-blocks.ts'
+} from '@quorate/bitcoin-rules/testing/sample-blocks'
+import { ifPresent } from '@quorate/primitives/testing/outside-data'
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
 import { faultOfBody, merkleRootOf } from './bodies.ts'
 import {
   bitsAfter,

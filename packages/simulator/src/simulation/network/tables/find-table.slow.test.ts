@@ -1,6 +1,6 @@
+import { scaled } from '@quorate/primitives/testing/scaled'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { scaled } from '../../../testing/scaled.ts'
 import { latencyTable } from './latency-table.ts'
 
 const three = {

@@ -1,5 +1,5 @@
-import { median } from '../../../base/intervals.ts'
-import { formatInteger, formatNumber } from '../../../base/quantity.ts'
+import { median } from '@quorate/primitives/intervals'
+import { formatInteger, formatNumber } from '@quorate/primitives/quantity'
 import { decimalSign, isBare, msIn } from './latency-cell.ts'
 import { completed, isMeasured, type MeasuredNetwork } from './measured-network.ts'
 import { type PairColumns, pairColumns } from './pair-columns.ts'

@@ -1,4 +1,4 @@
-import type { FileOperation } from '@quorate/core/user-systems/protocol/files'
+import type { FileOperation } from '../../../protocol/files.ts'
 import { observe, observeOpens, type Path } from './binding.ts'
 import { absolute } from './node-directories.ts'
 

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { temporaryFolder } from '../../../../testing/temporary-folder.ts'
 import { runOnTwoHosts, selfSignedPem } from './testing/two-hosts.ts'
 
 const pem = selfSignedPem()

@@ -1,4 +1,4 @@
-import type { WorkKind } from '@quorate/core/user-systems/protocol/lockstep'
+import type { WorkKind } from '../../../protocol/lockstep.ts'
 import type { DelaySource } from '../delay-source.ts'
 import type { HarnessLink } from '../harness-link.ts'
 

@@ -1,7 +1,7 @@
 // The cases under Quorate. Each case has a Redis role, and logs the events for which that role's faults wait.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { SystemDefinition } from '@quorate/core/system'
+import type { SystemDefinition } from 'quorate/system'
 import { type Group, groups, resultOf, type Server, usesSnapshots } from './persistence-cases.ts'
 
 const downtimeMs = 100

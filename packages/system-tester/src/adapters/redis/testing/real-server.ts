@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { freePort } from '@quorate/runner/testing/redis-server'
 import { onTestFinished } from 'vitest'
-import { freePort } from '../../../../testing/redis-server.ts'
-import { temporaryFolder } from '../../../../testing/temporary-folder.ts'
 import type { Case, Client, Server } from './persistence-cases.ts'
 
 const lostTail = /^(.+): lost the last (\d+) of (\d+) bytes?$/

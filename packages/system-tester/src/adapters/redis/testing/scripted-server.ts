@@ -1,8 +1,8 @@
-import type { LockstepNode, StepOutput } from '@quorate/core/user-systems/index'
-import type { SocketCall, SocketEvent } from '@quorate/core/user-systems/protocol/sockets'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
 import { onTestFinished } from 'vitest'
-import { temporaryFolder } from '../../../../testing/temporary-folder.ts'
-import type { RedisHost } from '../../../systems/system-file.ts'
+import type { LockstepNode, StepOutput } from '../../../index.ts'
+import type { SocketCall, SocketEvent } from '../../../protocol/sockets.ts'
+import type { RedisHost } from '../../../system-files/system-file.ts'
 import { neverAborted } from '../../testing/scripted-node.ts'
 import { prepareRedis, redisAdapter } from '../redis-adapter.ts'
 

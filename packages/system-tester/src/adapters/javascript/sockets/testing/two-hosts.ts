@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '../../../../../testing/temporary-folder.ts'
-import { test } from '../../../../test.ts'
-import type { TestOptions } from '../../../../test-options.ts'
+import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { test } from '../../../../job/test.ts'
+import type { TestOptions } from '../../../../job/test-options.ts'
 
 /** Bodies of async functions. They may use `once`, `sleep`, and the modules below by their names. */
 interface Programs {

@@ -2,15 +2,10 @@
 
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import {
-  drawPlan,
-  runInVirtualTime,
-  type SystemTestPlan,
-  type TestRun,
-} from '@quorate/core/user-systems/index'
-import { emptyDirectory } from '../../../../node-directory.ts'
-import { loadSystem } from '../../../../systems/system-file.ts'
-import { settingsOf } from '../../../../test-settings.ts'
+import { drawPlan, runInVirtualTime, type SystemTestPlan, type TestRun } from '../../../../index.ts'
+import { emptyDirectory } from '../../../../job/node-directory.ts'
+import { settingsOf } from '../../../../job/test-settings.ts'
+import { loadSystem } from '../../../../system-files/system-file.ts'
 import { type PreparedProgram, systemProgramOf } from '../../../lockstep-program.ts'
 import type { Answer, Question, Results } from './corpus-runs.ts'
 

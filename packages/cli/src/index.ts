@@ -1,2 +1,0 @@
-/** Quorate as a library: what `import ... from 'quorate'` gives. */
-export * from '@quorate/core'

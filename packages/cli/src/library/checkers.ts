@@ -1,2 +1,0 @@
-/** What `import ... from 'quorate/checkers'` gives in a checkout. */
-export * from '@quorate/core/checkers'

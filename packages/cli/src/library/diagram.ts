@@ -1,2 +1,0 @@
-/** What `import ... from 'quorate/diagram'` gives in a checkout. */
-export * from '@quorate/core/diagram'

@@ -1,2 +1,0 @@
-/** What `import ... from 'quorate/engines'` gives in a checkout. */
-export * from '@quorate/engines'
