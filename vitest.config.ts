@@ -4,19 +4,21 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 import type { ProjectConfig } from 'vitest/node'
 import { hasTaggedTests, longTag } from './scripts/ci/long-tag.ts'
 import { LongRunningFirst } from './tests/setup/sequencer.ts'
+import portable from './tsconfig.portable.json' with { type: 'json' }
 
 // Tests start hundreds of processes. With this, Node.js compiles each module only once.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, 'node_modules/.cache/node')
-
-/** Packages import each other's TypeScript sources; see CONTRIBUTING.md, "No build step". */
-const conditions = ['quorate-source']
 
 const minuteMs = 60_000
 const folders = '{packages/*/{src,bin},bench,scripts,lint,tests}'
 /** Their tests import the book's figures, whose JSX and style sheets only Vite can load. */
 const bookFolders = 'packages/lab/src/book/{chapters,landing}'
 /** Their tests only compute, so they leave no sockets or timers behind. */
-const computingFolders = 'packages/{core/src,check/src,incentives/src/job}'
+const computingFolders = `packages/{${[
+  ...portable.include.map((folder) => folder.slice('packages/'.length)),
+  'check/src',
+  'incentives/src',
+]}}`
 
 /**
  * Many slow tests wait for timeouts and other processes, so it takes four workers to keep two cores busy.
@@ -42,8 +44,6 @@ const defaults: ProjectConfig = {
   // CI's summary has only the first line of a failed assertion, whose values would be cut after 40 characters.
   chaiConfig: { truncateThreshold: 600 },
   pool: 'forks',
-  // Also for the threads and processes that tests start with `process.execArgv`.
-  execArgv: conditions.map((condition) => `--conditions=${condition}`),
   maxWorkers: 2,
 }
 
@@ -74,14 +74,13 @@ function bookProject(
 ): TestProjectInlineConfiguration {
   return {
     extends: false,
-    ssr: { resolve: { conditions } },
     test: {
       ...defaults,
       ...options,
       name,
       include: [`${bookFolders}/**/${files}`],
       exclude: ['**/node_modules/**', ...(options.exclude ?? [])],
-      server: { deps: { external: [/packages.core/] } },
+      server: { deps: { external: [/packages.(?!lab)[\w-]+.src/] } },
     },
   }
 }
@@ -109,7 +108,7 @@ export default defineConfig({
       ...tier('quick', '*.test.ts', { exclude: ['**/*.{slow,long}.test.ts'], isolate: false }),
       ...tier('slow', '*.slow.test.ts', { ...untagged, exclude: [`${computingFolders}/**`] }),
       // Files that share a process load and optimise the code only once, which saves seconds per file.
-      nodeProject('slow-core', '*.slow.test.ts', {
+      nodeProject('slow-shared', '*.slow.test.ts', {
         ...untagged,
         include: [`${computingFolders}/**/*.slow.test.ts`],
         isolate: false,

@@ -44,7 +44,7 @@ type Program = readonly [name: string, command: readonly string[]]
 
 function quorateIn(name: string, benchFolder: string, ...flags: string[]): Program {
   const script = join(benchFolder, 'replicas/replica-process.ts')
-  return [name, [process.execPath, '--conditions=quorate-source', script, ...flags]]
+  return [name, [process.execPath, script, ...flags]]
 }
 
 function earlierPrograms(name: string): Program[] {

@@ -32,7 +32,6 @@ await build({
   input: join(import.meta.dirname, 'storage/measured-node.ts'),
   platform: 'node',
   tsconfig: false,
-  resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
   output: { dir: bundle, cleanDir: true },
   logLevel: 'silent',
 })

@@ -71,7 +71,6 @@ function check(
   level: Behaviour,
 ): { seconds: number; megabytes: number; report: TransactionReport } {
   const words = [
-    '--conditions=quorate-source',
     '--import',
     printUsage,
     command,

@@ -1,5 +1,5 @@
 /**
- * Lint rules for packages/core. They find what the type checker cannot: code that would make two runs
+ * Lint rules for portable code. They find what the type checker cannot: code that would make two runs
  * of one seed differ, or that hides part of a protocol's state from its host. `.oxlintrc.json` switches
  * them on.
  */

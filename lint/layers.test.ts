@@ -10,7 +10,7 @@ test.each(readdirSync(packages))(
   (name) => {
     const root = join(packages, name)
     const paths = Object.entries(layersOf(root)).flatMap(([folder, layers]) =>
-      layers.flat().map((entry) => join(root, folder, entry)),
+      layers.flat(2).map((entry) => join(root, folder, entry)),
     )
     expect(paths.filter((path) => !existsSync(path))).toEqual([])
     expect(new Set(paths).size).toBe(paths.length)

@@ -1,14 +1,18 @@
 /**
  * The lint rule for the layers of each package: a folder may import only from the layers below its own.
  * A package's `layers.json` lists them from the bottom up, for `src` and for any subfolder that has layers
- * too. A file that is in no layer is on top of them all, so no folder may import it.
+ * too. A file that is in no layer is on top of them all, so no folder may import it. A list inside a layer names
+ * folders that may import each other.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { posix } from 'node:path'
-import type { ESTree, Plugin, Rule } from '@oxlint/plugins'
+import type { Plugin, Rule } from '@oxlint/plugins'
+import { checkImports } from './imports.ts'
 
-/** For each folder of a package, such as `src` or `src/model-checker`: the names in each of its layers. */
-export type Layers = { readonly [folder: string]: readonly (readonly string[])[] }
+type Layer = readonly (string | readonly string[])[]
+
+/** For each folder of a package, such as `src`: the names in each of its layers. */
+export type Layers = { readonly [folder: string]: readonly Layer[] }
 
 const layersByPackage = new Map<string, Layers>()
 
@@ -32,13 +36,14 @@ export function layerViolation(layers: Layers, file: string, source: string): st
     const from = entryIn(folder, file)
     const to = entryIn(folder, target)
     if (from === undefined || to === undefined || from === to) continue
-    const layer = list.findIndex((names) => names.includes(from))
+    const layer = list.findIndex((names) => names.flat().includes(from))
     if (layer < 0) {
       if (`${folder}/${from}` === file) continue
       return `${folder}/${from} is in no layer: add it to layers.json.`
     }
-    const below = list.slice(0, layer).flat()
-    if (below.includes(to)) continue
+    const below = list.slice(0, layer).flat(2)
+    const group = list[layer]?.find((names) => typeof names !== 'string' && names.includes(from))
+    if (below.includes(to) || group?.includes(to)) continue
     const allowed = below.length === 0 ? 'nothing' : `only ${below.join(', ')}`
     return `${folder}/${from} may not import ${to}. In ${folder} it may import ${allowed}: see layers.json.`
   }
@@ -52,24 +57,10 @@ function entryIn(folder: string, path: string): string | undefined {
 
 const onlyFromBelow: Rule = {
   meta: { type: 'problem' },
-  create(context) {
-    const [, root, file] =
-      /^(.*packages\/[^/]+)\/(src\/.+)$/.exec(context.filename.replaceAll('\\', '/')) ?? []
-    if (root === undefined || file === undefined) return {}
-    const check = (source: ESTree.Node | null) => {
-      if (source?.type !== 'Literal') return
-      if (typeof source.value !== 'string' || !source.value.startsWith('.')) return
-      const message = layerViolation(layersOf(root), file, source.value)
-      if (message !== undefined) context.report({ node: source, message })
-    }
-    return {
-      ImportDeclaration: ({ source }) => check(source),
-      ExportNamedDeclaration: ({ source }) => check(source),
-      ExportAllDeclaration: ({ source }) => check(source),
-      ImportExpression: ({ source }) => check(source),
-      TSImportType: ({ source }) => check(source),
-    }
-  },
+  create: (context) =>
+    checkImports(context, (root, file, source) =>
+      source.startsWith('.') ? layerViolation(layersOf(root), file, source) : undefined,
+    ),
 }
 
 const plugin: Plugin = { meta: { name: 'layers' }, rules: { 'only-from-below': onlyFromBelow } }

@@ -20,9 +20,8 @@ import { entryPoints } from './entry-points.js'
 import { thirdPartyNotices } from './third-party-notices.js'
 
 const root = realpathSync(dirname(dirname(fileURLToPath(import.meta.url))))
-const core = join(root, 'packages/core')
-const cli = join(root, 'packages/cli')
-const engines = join(root, 'packages/engines')
+const packages = join(root, 'packages')
+const cli = join(packages, 'cli')
 const forTests = process.argv.includes('--tests')
 const target = join(cli, forTests ? 'bundle-under-test' : 'bundle')
 
@@ -47,14 +46,11 @@ async function bundle() {
   const { output } = await build({
     input: {
       main: join(cli, 'src/main.ts'),
-      'bitcoin-process': join(cli, 'src/bitcoin-network/bitcoin-process.ts'),
-      ...engineModules(),
+      ...programs(),
       ...libraryModules(),
-      ...clusterModules(),
       ...(forTests && { 'command-loop': join(cli, 'src/testing/command-loop.ts') }),
     },
     platform: 'node',
-    resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
     // An optional accelerator for BullMQ's codec.
     external: ['msgpackr-extract'],
     output: {
@@ -71,7 +67,7 @@ async function bundle() {
   const compiler = await bundleCompiler(build)
   copyDataFiles()
   const { sourcesHash } = await import(pathToFileURL(join(target, 'program.js')).href)
-  writeFileSync(join(target, 'code-hash'), sourcesHash(pathToFileURL(`${core}/`)))
+  writeFileSync(join(target, 'code-hash'), sourcesHash(pathToFileURL(`${packages}/`)))
   if (forTests) return
   writeDeclarations(join(target, 'types'))
   writeCommonJsEntryPoints(root, target)
@@ -82,7 +78,7 @@ async function bundle() {
 
 /** TypeScript is a file of its own, which is loaded only when there is something to compile. Returns its chunks. */
 async function bundleCompiler(build) {
-  const input = createRequire(join(engines, 'package.json')).resolve('typescript')
+  const input = createRequire(join(packages, 'runner/package.json')).resolve('typescript')
   const folder = join(target, 'typescript')
   const { output } = await build({
     input,
@@ -108,46 +104,39 @@ function copyDataFiles() {
   cpSync(join(cli, 'src/exercises/exercise-templates'), join(target, 'exercise-templates'), {
     recursive: true,
   })
-  cpSync(join(engines, 'src/user-systems/virtual/native/preload'), join(target, 'preload'), {
+  cpSync(join(packages, 'system-tester/src/adapters/native/preload'), join(target, 'preload'), {
     recursive: true,
   })
-  cpSync(join(engines, 'src/user-systems/virtual/python'), target, {
+  cpSync(join(packages, 'system-tester/src/adapters/python'), target, {
     recursive: true,
     filter: (path) => !/(\.ts|__pycache__)$/.test(path),
   })
 }
 
-/** The programs of the engines' threads and processes, each under its own name. */
-function engineModules() {
-  const files = readdirSync(join(engines, 'src'), { recursive: true, encoding: 'utf8' })
-  const threads = files.filter(
-    (file) => !file.includes('testing') && /[\\/][\w-]+-(worker|thread)\.ts$/.test(file),
-  )
+/** The programs of our threads and processes, each under its own name. */
+function programs() {
+  const threads = readdirSync(packages)
+    .filter((name) => name !== 'lab')
+    .flatMap((name) =>
+      readdirSync(join(packages, name, 'src'), { recursive: true, encoding: 'utf8' })
+        .filter((file) => !file.includes('testing') && /-(worker|thread)\.ts$/.test(file))
+        .map((file) => join(name, 'src', file)),
+    )
   const others = [
-    'program.ts',
-    'user-files/program-preload.ts',
-    'user-systems/virtual/javascript/javascript-preload.ts',
+    'cli/src/bitcoin-network/bitcoin-process.ts',
+    'cluster/src/supervisor/node-process.ts',
+    'runner/src/program.ts',
+    'runner/src/user-files/program-preload.ts',
+    'system-tester/src/adapters/javascript/javascript-preload.ts',
   ]
   return Object.fromEntries(
-    [...others, ...threads].map((file) => [basename(file, '.ts'), join(engines, 'src', file)]),
+    [...others, ...threads].map((file) => [basename(file, '.ts'), join(packages, file)]),
   )
 }
 
 /** `quorate` and its parts, such as `quorate/model-checker`. */
 function libraryModules() {
-  return Object.fromEntries(
-    entryPoints.map(({ name, source }) => [name, join(root, 'packages', source)]),
-  )
-}
-
-/** The programs of the cluster's processes and threads. */
-function clusterModules() {
-  const source = join(root, 'packages/cluster/src')
-  return {
-    'node-process': join(source, 'supervisor/node-process.ts'),
-    'bcrypt-worker': join(source, 'etcd/bcrypt-worker.ts'),
-    'miner-worker': join(source, 'mining/miner-worker.ts'),
-  }
+  return Object.fromEntries(entryPoints.map(({ name, source }) => [name, join(packages, source)]))
 }
 
 /** Builds the site that `quorate lab` serves, and returns its chunks and assets. */

@@ -39,7 +39,7 @@ export function writeDeclarations(folder, flags = []) {
 
 function emitDeclarations(folder, flags) {
   const tsc = join(root, 'node_modules/typescript/bin/tsc')
-  const project = join(root, 'packages/cli/tsconfig.library.json')
+  const project = join(root, 'packages/library/tsconfig.declarations.json')
   // `npm run typecheck` checks these files, and the check takes two thirds of the time.
   const words = [tsc, '-p', project, '--outDir', folder, '--noCheck', ...flags]
   const { status, stdout } = spawnSync(process.execPath, words, { encoding: 'utf8' })
@@ -50,7 +50,7 @@ function emitDeclarations(folder, flags) {
 function sourceOf(specifier, importer) {
   if (specifier.startsWith('.'))
     return posix.join(posix.dirname(importer), specifier).replace(/\.js$/, '.ts')
-  const [, name, path] = /^@quorate\/(\w+)(.*)/.exec(specifier)
+  const [, name, path] = /^@quorate\/([\w-]+)(.*)/.exec(specifier)
   const { exports } = JSON.parse(readFileSync(join(root, 'packages', name, 'package.json'), 'utf8'))
-  return posix.join(name, exports[`.${path}`]?.['quorate-source'] ?? `src${path}.ts`)
+  return posix.join(name, exports[`.${path}`] ?? `src${path}.ts`)
 }

@@ -2,7 +2,7 @@
  * Records the README's animation: it follows the sandbox's hints through the double spend, and on to the same actions
  * under Raft. One frame becomes the introduction's still. It needs Chromium, and ImageMagick's `convert`.
  *
- *     npx node --conditions=quorate-source scripts/record-double-spend.ts
+ *     npx node scripts/record-double-spend.ts
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'

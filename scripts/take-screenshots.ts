@@ -2,7 +2,7 @@
  * Takes the manual's pictures of the HTML reports, the block explorer and a private network's node. Name pictures to
  * take only those.
  *
- *     npx node --conditions=quorate-source scripts/take-screenshots.ts [NAME...]
+ *     npx node scripts/take-screenshots.ts [NAME...]
  */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -75,7 +75,6 @@ async function bundle(entries: string[]): Promise<string> {
     input: entries,
     platform: 'node',
     tsconfig: false,
-    resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
     external: ['bullmq', 'ioredis'],
     output: { dir, cleanDir: true },
     logLevel: 'silent',

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 const timeoutMs = 400_000
 
 export function runBench(...words: string[]) {
-  const program = ['--conditions=quorate-source', join(import.meta.dirname, '../main.ts')]
+  const program = [join(import.meta.dirname, '../main.ts')]
   return spawnSync(process.execPath, [...program, ...words], {
     encoding: 'utf8',
     timeout: timeoutMs,

@@ -17,7 +17,7 @@ export async function bundleViewer(): Promise<Viewer> {
     root: fileURLToPath(new URL('.', import.meta.url)),
     logLevel: 'error',
     plugins: [withoutWorker],
-    resolve: { conditions: ['quorate-lab', 'quorate-source', ...defaultClientConditions] },
+    resolve: { conditions: ['quorate-lab', ...defaultClientConditions] },
     build: {
       write: false,
       cssCodeSplit: false,

@@ -4,16 +4,13 @@ import { defaultClientConditions, defineConfig, type Plugin, type Rolldown } fro
 import { sourceExcerpts } from './site/source-excerpts.ts'
 import { sitePages } from './site/vite-plugin.ts'
 
-/** Packages import each other's TypeScript sources; see CONTRIBUTING.md, "No build step". */
-const sources = 'quorate-source'
-
 const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
 /** Adds the files that page-data.ts prints. */
 const pageData: Plugin = {
   name: 'page-data',
   generateBundle() {
-    const words = [`--conditions=${sources}`, beside('page-data.ts')]
+    const words = [beside('page-data.ts')]
     const printed = execFileSync(process.execPath, words, { encoding: 'utf8', maxBuffer: 1e8 })
     for (const [fileName, data] of Object.entries(JSON.parse(printed)))
       this.emitFile({ type: 'asset', fileName, source: JSON.stringify(data) })
@@ -22,7 +19,7 @@ const pageData: Plugin = {
 
 /** Small modules that most protocols import. */
 const shared =
-  /core.src.*[\\/](holders|complete-protocol|leader-in-time|deferred-checker|machine|collections|shared|command-cell|session|succession|inline-snapshots)\.ts$/
+  /packages.(?!lab)[\w-]+.src\b.*[\\/](holders|complete-protocol|leader-in-time|deferred-checker|machine|collections|shared|command-cell|session|succession|inline-snapshots)\.ts$/
 
 const checks = { ineffectiveDynamicImport: false }
 
@@ -59,9 +56,10 @@ export default defineConfig({
   plugins: [pageData, sourceExcerpts(beside('../..')), sitePages(beside('../..'))],
   // Paths relative to the page, so that it can be served from any folder.
   base: './',
-  // `quorate-lab` selects the browser's variants of some modules: see `imports` in the core's package.json.
+  // `quorate-lab` selects the browser's variants of some modules: see `imports` in the manifests of `protocol-api`,
+  // `protocols` and `simulator`.
   resolve: {
-    conditions: ['quorate-lab', sources, ...defaultClientConditions],
+    conditions: ['quorate-lab', ...defaultClientConditions],
     // The example coin imports the library as a user's file does.
     alias: [{ find: /^quorate$/, replacement: beside('../user-chains/src/define-chain.ts') }],
   },

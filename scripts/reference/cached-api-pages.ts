@@ -8,7 +8,7 @@ const cacheFile = join(root, 'node_modules/.cache/api-pages.json')
 
 /** Everything that the pages depend on. */
 const inputs = [
-  'packages/{core,engines,cluster,bitcoin}/src/**/*.ts',
+  'packages/!(cli|lab)/src/**/*.ts',
   'packages/*/{package.json,tsconfig*.json}',
   'scripts/reference/api-reference.ts',
   'package.json',

@@ -7,7 +7,7 @@ export default function setup(): void {
   // Any other filter may match a test of the command or the cluster, which must never run an old bundle.
   const isNeeded =
     filters.length === 0 ||
-    !filters.every((filter) => /^packages.(core|engines|lab|bitcoin)/.test(filter))
+    !filters.every((filter) => /^packages.(?!cli|cluster)[\w-]+[\\/]/.test(filter))
   if (!isNeeded) return
   const { status } = spawnSync(process.execPath, ['scripts/bundle.js', '--tests'], {
     cwd: new URL('../..', import.meta.url),

@@ -11,7 +11,7 @@ const isSource = (url: string) =>
   url.startsWith(packages) &&
   /^[\w-]+\/src\/(?!.*\btesting\/)[\w./-]+\.ts$/.test(url.slice(packages.length))
 
-/** The sources that names such as `@quorate/core/model` have led to. */
+/** The sources that names such as `@quorate/protocol-api` have led to. */
 const sourcesByName = new Map<string, string>()
 
 registerHooks({

@@ -11,7 +11,6 @@ const inTesting = (name: string) => new URL(`testing/${name}`, import.meta.url)
 function runSweep(flags: string, bug?: string): Promise<{ hasFindings: boolean; report: string }> {
   const planting = bug ? [`--import=${inTesting('planted-bugs.ts')}`] : []
   const words = [
-    '--conditions=quorate-source',
     `--import=${new URL('../setup/source-resolution.ts', import.meta.url)}`,
     ...planting,
     fileURLToPath(inTesting('main.ts')),

@@ -45,7 +45,7 @@ export class ResultsFile {
 /** Not `buildId`, which leaves out the engines. */
 function codeHash(): string {
   const code = createHash('sha256')
-  const patterns = ['packages/{core,engines}/src/**/*.ts', 'bench/bugs/mutants/*.ts']
+  const patterns = ['packages/!(bitcoin|cli|cluster|lab)/src/**/*.ts', 'bench/bugs/mutants/*.ts']
   for (const path of globSync(patterns, { cwd: repository, exclude: ['**/*.test.ts'] }).sort())
     code.update(readFileSync(join(repository, path)))
   return code.digest('hex')

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 
 export function runCalibration(...flags: string[]) {
   const program = join(import.meta.dirname, '../../calibration.bench.ts')
-  return spawnSync(process.execPath, ['--conditions=quorate-source', program, ...flags], {
+  return spawnSync(process.execPath, [program, ...flags], {
     encoding: 'utf8',
   })
 }

@@ -10,9 +10,6 @@ export type LaunchRedis = (...flags: string[]) => Promise<RealServer>
 /** Provokes one mistake on real Node.js. Returns the wrong behaviour, or undefined if the behaviour was right. */
 export type Scenario = (launch: Launch, launchRedis: LaunchRedis) => Promise<string | undefined>
 
-// Some servers import `@quorate/core/system`, which may not have been built.
-const fromSources = '--conditions=quorate-source'
-
 export async function runScenario(scenario: Scenario, mistake = ''): Promise<string | undefined> {
   // The clients run in this process, and the servers inherit the variable.
   process.env.MISTAKE = mistake
@@ -26,10 +23,7 @@ export async function runScenario(scenario: Scenario, mistake = ''): Promise<str
   try {
     return await scenario(
       (script, variables = {}) =>
-        start(
-          () => [process.execPath, fromSources, join(import.meta.dirname, '..', script)],
-          variables,
-        ),
+        start(() => [process.execPath, join(import.meta.dirname, '..', script)], variables),
       (...flags) =>
         start((port) => ['redis-server', '--bind', '127.0.0.1', '--port', `${port}`, ...flags], {}),
     )

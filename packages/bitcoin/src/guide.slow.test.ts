@@ -36,7 +36,7 @@ test.skipIf(missing !== '')(
     expect(code.split('\n').length).toBeLessThanOrEqual(20)
     const cwd = project()
     writeFileSync(join(cwd, 'wallet.test.mjs'), code)
-    const words = ['--conditions=quorate-source', '--test', 'wallet.test.mjs']
+    const words = ['--test', 'wallet.test.mjs']
     expect((await promisify(execFile)(process.execPath, words, { cwd })).stdout).toContain('pass 1')
   },
 )

@@ -46,11 +46,7 @@ async function startOn(machine: number, options: Partial<NetworkNodeOptions>) {
     peerPort: 7_000,
     ...options,
   }
-  const program = [
-    process.execPath,
-    '--conditions=quorate-source',
-    join(import.meta.dirname, 'testing/room-node.ts'),
-  ]
+  const program = [process.execPath, join(import.meta.dirname, 'testing/room-node.ts')]
   const child = spawn('nsenter', [...enter(machine), ...program, JSON.stringify(all)], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })

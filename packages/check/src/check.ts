@@ -1,3 +1,4 @@
+import { shellWord } from '@quorate/primitives/shell-word'
 import type { AnyNode, Protocol } from '@quorate/protocol-api'
 import { extendsBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
 import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
@@ -16,7 +17,6 @@ import {
   loadProtocols,
   pinProtocol,
 } from '@quorate/runner/user-files/user-protocol'
-import { shellWord } from '@quorate/simulator/experiments'
 import { parseFlagValue } from '@quorate/simulator/run/flag-values'
 import { foundCounterexample, withExplanation } from './check-counterexample.ts'
 import { type CheckOptions, checkOptions } from './check-options.ts'

@@ -12,7 +12,6 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 
 const OLDEST_NODE = [20, 19]
 const OLDEST_NODE_FOR_SOURCES = [22, 18]
-const SOURCES = '--conditions=quorate-source'
 const NOT_BUILT =
   'this installation was not built. Run "npm ci && npm pack" in a clone of Quorate, and install the .tgz file that it writes'
 
@@ -30,17 +29,16 @@ if (cache !== undefined) process.env.NODE_COMPILE_CACHE ??= cache
 const source = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 const bundle = new URL('../bundle/main.js', import.meta.url)
 // Bun keeps the sources of a git dependency, but installs nothing for them.
-const workspaceLink = new URL('../../../node_modules/@quorate/core', import.meta.url)
+const workspaceLink = new URL('../../../node_modules/@quorate/runner', import.meta.url)
 const isInstalled = import.meta.url.includes('/node_modules/')
 
 if (existsSync(source) && !existsSync(workspaceLink)) {
   refuse(isInstalled ? NOT_BUILT : 'this clone lacks its dependencies: run npm ci in it')
 } else if (existsSync(source)) {
   const newerNode = isOlderThan(OLDEST_NODE_FOR_SOURCES) ? nodeOfCheckout() : undefined
-  if (newerNode !== undefined) startAgain(newerNode, [])
+  if (newerNode !== undefined) startAgain(newerNode)
   else if (isOlderThan(OLDEST_NODE_FOR_SOURCES)) refuse(needs(OLDEST_NODE_FOR_SOURCES))
-  else if (canImportSources()) await import(pathToFileURL(source).href)
-  else startAgain(process.execPath, [SOURCES])
+  else await import(pathToFileURL(source).href)
 } else if (isOlderThan(OLDEST_NODE)) {
   refuse(needs(OLDEST_NODE))
 } else if (existsSync(bundle)) {
@@ -63,25 +61,6 @@ function isOlderThan([oldestMajor, oldestMinor], version = process.versions.node
   return major < oldestMajor || (major === oldestMajor && minor < oldestMinor)
 }
 
-/**
- * Makes the packages' "quorate-source" exports, which lead to their sources instead of dist/, count
- * in this process. Early versions of Node.js 22 and 24 ignore such a hook.
- *
- * The hook reaches this thread only. A worker thread or a child process that imports the sources
- * takes `execArgv: process.execArgv`, which is why the condition is added there as well.
- */
-function canImportSources() {
-  if (!process.execArgv.includes(SOURCES)) {
-    const condition = SOURCES.slice('--conditions='.length)
-    module.registerHooks({
-      resolve: (specifier, context, nextResolve) =>
-        nextResolve(specifier, { ...context, conditions: [...context.conditions, condition] }),
-    })
-    process.execArgv.push(SOURCES)
-  }
-  return import.meta.resolve('@quorate/core').endsWith('.ts')
-}
-
 /** The binary of the `node` package among the checkout's dependencies, if it is installed. */
 function nodeOfCheckout() {
   try {
@@ -96,10 +75,8 @@ function nodeOfCheckout() {
 }
 
 /** Runs this command in another process, to which it passes its signals and whose end it shares. */
-function startAgain(node, options) {
-  const child = spawn(node, [...options, ...process.argv.slice(1)], {
-    stdio: 'inherit',
-  })
+function startAgain(node) {
+  const child = spawn(node, process.argv.slice(1), { stdio: 'inherit' })
   // A terminal signals both processes. Any other signal is meant for the child.
   const atTerminal = process.stdin.isTTY || process.stdout.isTTY || process.stderr.isTTY
   for (const signal of ['SIGINT', 'SIGHUP']) {

@@ -1,2 +1,1 @@
-/** What `import ... from 'quorate/bitcoin'` gives in a checkout. */
 export * from '@quorate/bitcoin'

@@ -1,2 +1,1 @@
-/** What `import ... from 'quorate/cluster'` gives in a checkout. */
 export * from '@quorate/cluster'

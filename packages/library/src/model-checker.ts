@@ -1,2 +1,1 @@
-/** What `import ... from 'quorate/model-checker'` gives in a checkout. */
 export * from '@quorate/model-checker'

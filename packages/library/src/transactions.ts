@@ -1,2 +1,1 @@
-/** What `import ... from 'quorate/transactions'` gives in a checkout. */
 export * from '@quorate/histories/isolation'

@@ -42,7 +42,7 @@ test('another process avoids the ports of this one, although nothing listens on 
       console.log(JSON.stringify({ ports, message }))
     }`
   const options = { timeout: 60_000 }
-  const words = ['--conditions=quorate-source', '--eval', program]
+  const words = ['--eval', program]
   const { stdout } = await promisify(execFile)(process.execPath, words, options)
   expect(JSON.parse(stdout)).toEqual({
     ports: expect.not.arrayContaining([taken]),

@@ -17,12 +17,12 @@ export function sourceLocationOf(error: Error): string | undefined {
   const [own, ...callers] = currentFrames()
   if (!own) return undefined
   // The folder of all packages in a checkout, or else the folder of the bundle.
-  const library = own.file.replace(/(?:core\/(?:dist\/)?src\/base\/|cli\/bundle\/)?[^/]*$/, '')
+  const library = own.file.replace(/(?:primitives\/src\/|cli\/bundle\/)?[^/]*$/, '')
   // The built-in protocols never throw these on purpose, so someone has edited one.
   const isSlip = error instanceof TypeError || error instanceof ReferenceError
   const isUsers = ({ file }: Frame) =>
     file.startsWith(library)
-      ? isSlip && file.includes('/src/protocols/')
+      ? isSlip && file.startsWith(`${library}protocols/`) && !file.includes('/user-protocols/')
       : !/^node:|^<anonymous>|^eval at |\/node_modules\//.test(file)
   // The program that started the run is on the stack too, but it is not the cause.
   const isCaller = ({ file, line }: Frame) =>

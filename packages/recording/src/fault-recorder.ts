@@ -1,5 +1,5 @@
 import type { Micros, NodeId } from '@quorate/protocol-api'
-import { faultEndWords } from '@quorate/simulator/experiments/words/run-words'
+import { faultEndWords } from '@quorate/reports/words/fault-words'
 import type { FaultAction } from '@quorate/simulator/simulation/faults/fault'
 import type { InjectedFault } from '@quorate/simulator/simulation/faults/fault-driver'
 import { formatFault } from '@quorate/simulator/simulation/faults/fault-spec'

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
@@ -66,17 +66,21 @@ function installedHash(): string {
   return isCheckout ? sourcesHash() : readFileSync(codeHashFile, 'utf8')
 }
 
-/**
- * Hashes the code that determines a result: the core and the engines, without their tests. Hashing about 1,000
- * files takes 60 ms.
- */
-export function sourcesHash(core = new URL('../../core/', import.meta.url)): string {
-  const folder = fileURLToPath(core)
-  const paths = ['src', 'data', '../engines/src'].flatMap((part) =>
-    readdirSync(join(folder, part), { recursive: true, encoding: 'utf8' })
-      .map((path) => `${part}/${path.replaceAll('\\', '/')}`)
-      .filter((path) => /\.(ts|json)$/.test(path) && !/\/testing\/|\.test\.ts$/.test(path)),
-  )
+/** The code of these packages determines no result that is stored or shared. */
+const unhashedPackages = ['bitcoin', 'cli', 'cluster', 'lab']
+
+/** Hashes the code that determines a result, without its tests. Hashing about 1,000 files takes 60 ms. */
+export function sourcesHash(packages = new URL('../../', import.meta.url)): string {
+  const folder = fileURLToPath(packages)
+  const paths = readdirSync(folder)
+    .filter((name) => !unhashedPackages.includes(name))
+    .flatMap((name) => [`${name}/src`, `${name}/data`])
+    .filter((part) => existsSync(join(folder, part)))
+    .flatMap((part) =>
+      readdirSync(join(folder, part), { recursive: true, encoding: 'utf8' })
+        .map((path) => `${part}/${path.replaceAll('\\', '/')}`)
+        .filter((path) => /\.(ts|json)$/.test(path) && !/\/testing\/|\.test\.ts$/.test(path)),
+    )
   const hash = createHash('sha256')
   for (const path of paths.sort()) {
     const content = readFileSync(join(folder, path))

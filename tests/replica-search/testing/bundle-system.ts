@@ -38,7 +38,6 @@ export async function bundleSystem(
   await build({
     input: join(import.meta.dirname, 'replicas.system.ts'),
     platform: 'node',
-    resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
     plugins: [{ name: 'planted bug', transform }],
     output: {
       dir: folder,

@@ -193,7 +193,7 @@ describe.skipIf(!chromiumFound)(`a page that stays open${unlessFound}`, () => {
       await alice.stop()
       const program = fileURLToPath(new URL('../testing/room-node.ts', import.meta.url))
       const options = JSON.stringify({ directory: alice.directory, hashesPerSecond: 0 })
-      const child = spawn(process.execPath, ['--conditions=quorate-source', program, options])
+      const child = spawn(process.execPath, [program, options])
       onTestFinished(async () => {
         if (child.kill('SIGKILL')) await once(child, 'exit')
       })

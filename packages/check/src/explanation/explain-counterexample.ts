@@ -27,11 +27,11 @@ import { MonitorEvents, monitorOf } from '@quorate/reports/explanation/monitor-e
 import { subjectOf, withRoleNames } from '@quorate/reports/explanation/protocol-names'
 import { slotOf } from '@quorate/reports/words/output-words'
 import { drawnInWorld } from '@quorate/simulator/explanation/drawn-states'
-import { assumptionsNeededByPath } from '@quorate/simulator/explanation/needed-assumptions'
 import { lossRemarksOnSteps } from '@quorate/simulator/explanation/needed-loss'
 import type { FaultAction } from '@quorate/simulator/simulation/faults/fault'
 import { faultText } from '@quorate/simulator/simulation/faults/fault-table'
 import { counterexampleHistory, waitingClients } from './counterexample-history.ts'
+import { assumptionsNeededByPath } from './needed-assumptions.ts'
 
 /** Explains a counterexample of the model checker or the deep search, whose replay has violated its property. */
 export function explainCounterexample(

@@ -25,7 +25,7 @@ export const exemptMembers: readonly { readonly because: string; readonly member
   },
   {
     because:
-      'they apply only to chains. In core, chain-worlds.slow.test.ts and define-chain.slow.test.ts test the faults of ' +
+      'they apply only to chains. Elsewhere, chain-worlds.slow.test.ts and define-chain.slow.test.ts test the faults of ' +
       'a chain, and stake.test.ts tests the bound on faulty stake',
     members: [
       'family: proof-of-work', 'family: proof-of-stake', 'resilience.faultyStakeBelow', 'blockIntervalMicros',

@@ -1,5 +1,5 @@
 import { defaultFolder } from '@quorate/cluster/service/cluster-folder'
-import { shellWord } from '@quorate/simulator/experiments/scenario/flag-words'
+import { shellWord } from '@quorate/primitives/shell-word'
 import { withNpx } from '../output/with-npx.ts'
 
 /** A command for the network in this folder, as the user can type it. */

@@ -1,5 +1,5 @@
+import { shellWord } from '@quorate/primitives/shell-word'
 import { UsageError } from '@quorate/runner/usage-error'
-import { shellWord } from '@quorate/simulator/experiments/scenario/flag-words'
 import type { LocalNetwork, LocalNode } from '../bitcoin/local-network.ts'
 
 // Names resolve only through local directories. A name in the chain proves nothing, since any miner can choose it.

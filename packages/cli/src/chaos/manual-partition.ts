@@ -3,7 +3,7 @@ import {
   defaultFolder,
   existingClusterSettings,
 } from '@quorate/cluster/service/cluster-folder'
-import { shellWord } from '@quorate/simulator/experiments'
+import { shellWord } from '@quorate/primitives/shell-word'
 import { findNetwork } from '../bitcoin/local-network.ts'
 import { withNpx } from '../output/with-npx.ts'
 import { print } from '../service/connection.ts'

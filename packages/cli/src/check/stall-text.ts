@@ -1,10 +1,10 @@
 import { styleText } from 'node:util'
 import type { CheckReport } from '@quorate/check/check-report'
 import type { CheckSubject } from '@quorate/check/check-subject'
+import { shellWord } from '@quorate/primitives/shell-word'
 import { standardPropertiesOf } from '@quorate/properties/standard-properties'
 import type { Protocol } from '@quorate/protocol-api'
 import { labelled, labelledCommand } from '@quorate/reports/output/text-layout'
-import { shellWord } from '@quorate/simulator/experiments'
 
 /**
  * How to go on after a violation of liveness. The check stops there, and so hides any bug in safety.

@@ -17,6 +17,7 @@ import { requireEmptyFolder } from '@quorate/cluster/service/empty-folder'
 import { checkHistoryFile, defaultCheck } from '@quorate/histories/linearizable/check-history'
 import { jsonOf } from '@quorate/histories/linearizable/linearizable-document'
 import { secondsText } from '@quorate/primitives/quantity'
+import { shellWord } from '@quorate/primitives/shell-word'
 import type { Protocol } from '@quorate/protocol-api'
 import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
 import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
@@ -24,7 +25,6 @@ import { hasNodesThat } from '@quorate/protocol-api/system-model/node-faults'
 import type { Variant } from '@quorate/protocols'
 import { columnsOf } from '@quorate/reports/output/text-layout'
 import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
-import { shellWord } from '@quorate/simulator/experiments'
 import {
   randomFaultKinds,
   randomFaultNames,

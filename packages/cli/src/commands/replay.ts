@@ -1,18 +1,14 @@
 import { looksLikeCounterexample } from '@quorate/model-checker/counterexample/counterexample'
 import { decodeText } from '@quorate/platform/decode-text'
 import { pluralize } from '@quorate/primitives/quantity'
+import { shellWord } from '@quorate/primitives/shell-word'
 import { maxOf } from '@quorate/protocol-api'
 import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import { columnsOf } from '@quorate/reports/output/text-layout'
 import { unreadableFile } from '@quorate/runner/input/text-file'
 import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import { causalOrderOf } from '@quorate/simulator/causality'
-import {
-  type RecordedRun,
-  readTraceFile,
-  shellWord,
-  type TraceSource,
-} from '@quorate/simulator/experiments'
+import { type RecordedRun, readTraceFile, type TraceSource } from '@quorate/simulator/experiments'
 import { explainUnshrunk } from '@quorate/simulator/run/explained-run'
 import { toVerdict } from '@quorate/simulator/run/run-to-end'
 import type { Command } from 'commander'

@@ -1,5 +1,5 @@
+import { shellWord } from '@quorate/primitives/shell-word'
 import { UsageError } from '@quorate/runner/usage-error'
-import { shellWord } from '@quorate/simulator/experiments'
 import { type RunListeners, recordingOfTest } from '@quorate/system-tester'
 import { planCommand, testProgram } from '@quorate/system-tester/job/test'
 import { testJson } from '@quorate/system-tester/job/test-document'

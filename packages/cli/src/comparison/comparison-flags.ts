@@ -1,15 +1,11 @@
 import { dirname } from 'node:path'
 import type { ComparisonOptions } from '@quorate/comparison/compare/comparison-options'
 import { comparisonOptions, optionsInScenario } from '@quorate/comparison/compare/comparison-table'
+import { shellWord } from '@quorate/primitives/shell-word'
 import { flagWords } from '@quorate/runner/input/option-table'
 import { comparisonOnlyShapes, splitComparisonOnly } from '@quorate/runner/settings/comparison-only'
 import { UsageError } from '@quorate/runner/usage-error'
-import {
-  type Scenario,
-  scenarioFrom,
-  scenarioSchema,
-  shellWord,
-} from '@quorate/simulator/experiments'
+import { type Scenario, scenarioFrom, scenarioSchema } from '@quorate/simulator/experiments'
 import { checkNodeCount } from '@quorate/simulator/experiments/plan/plan-network'
 import { checkData } from '@quorate/simulator/experiments/scenario/scenario'
 import { readDataFile, settingsIn, withNetworkFile } from '@quorate/simulator/run/scenario-file'

@@ -40,20 +40,7 @@ function buildIfOld(folder: string): void {
 
 /** When each file that the site is built from was last changed. */
 function sourceTimes(root: string): number[] {
-  const ofApi = [
-    'packages/engines/src',
-    'packages/cluster/src',
-    'packages/bitcoin/src',
-    'scripts/reference',
-  ]
-  const folders = [
-    'packages/lab',
-    'packages/core/src',
-    'packages/simulator/data',
-    'docs',
-    'examples/chains',
-    ...ofApi,
-  ]
+  const folders = ['packages', 'docs', 'examples/chains', 'scripts/reference']
   const pages = readdirSync(root).filter((name) => name.endsWith('.md'))
   return [
     ...folders.flatMap((folder) => timesIn(join(root, folder))),
@@ -65,7 +52,9 @@ function timesIn(folder: string): number[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(entry.parentPath, entry.name)
     if (entry.isDirectory())
-      return ['dist', 'node_modules', 'testing'].includes(entry.name) ? [] : timesIn(path)
+      return /^(dist|node_modules|testing|bundle.*|\.venv|__pycache__)$/.test(entry.name)
+        ? []
+        : timesIn(path)
     return /\.test\.tsx?$/.test(entry.name) ? [] : [statSync(path).mtimeMs]
   })
 }

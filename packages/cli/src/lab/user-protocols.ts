@@ -117,9 +117,7 @@ function withServedImports(
 /** The path at which an entry point of the library is served. Undefined for any other specifier. */
 function servedLibrary(files: ServedFiles, specifier: string): string | undefined {
   const library = libraryName(specifier)
-  const part = libraryParts.find(
-    (known) => specifier.replace(/^(@quorate\/core|quorate)/, '') === known,
-  )
+  const part = libraryParts.find((known) => specifier === `quorate${known}`)
   return library === undefined || part === undefined
     ? undefined
     : serveLibrary(files, part, library)

@@ -1,4 +1,5 @@
 import { existsSync, statSync } from 'node:fs'
+import { shellWord } from '@quorate/primitives/shell-word'
 import { timeMicros } from '@quorate/runner/input/time-options'
 import {
   isRepeatable,
@@ -13,12 +14,7 @@ import {
 import { scenarioVersion } from '@quorate/runner/settings/settings'
 import { withUsageErrors } from '@quorate/runner/usage-error'
 import { fileHint } from '@quorate/runner/user-files/file-hint'
-import {
-  type Scenario,
-  scenarioFrom,
-  shellWord,
-  withDrawnSettings,
-} from '@quorate/simulator/experiments'
+import { type Scenario, scenarioFrom, withDrawnSettings } from '@quorate/simulator/experiments'
 import {
   looksLikeFile,
   networkNamed,

@@ -1,5 +1,5 @@
 import type { NewCluster } from '@quorate/cluster/service/new-cluster'
-import { shellWord } from '@quorate/simulator/experiments'
+import { shellWord } from '@quorate/primitives/shell-word'
 import { withNpx } from '../output/with-npx.ts'
 
 /** What to do after a restore or a recovery, as lines of text. */

@@ -17,7 +17,7 @@ async function run(cwd: string, body: string, env: NodeJS.ProcessEnv = {}) {
     const options = { members: ['127.0.0.1:${port}'], self: 0, directory: 'data' }
     const start = () => ClusterNode.start(nodeOptionsOf(options), { failed: console.error })
     ${body}`
-  const flags = ['--conditions=quorate-source', '--input-type=module', '-e', program]
+  const flags = ['--input-type=module', '-e', program]
   const options = { cwd, env: { ...process.env, ...env }, encoding: 'utf8' } as const
   const { stdout, stderr } = spawnSync(process.execPath, flags, options)
   return stdout + stderr

@@ -13,11 +13,9 @@ import { temporaryDirectory } from '../testing/temporary-directory.ts'
 const modulePath = fileURLToPath(new URL('./node-process.ts', import.meta.url))
 
 function startNode(flags: readonly string[]) {
-  const child = spawn(
-    process.execPath,
-    ['--conditions=quorate-source', modulePath, ...flags, '--end-with-input'],
-    { stdio: ['pipe', 'pipe', 'pipe'] },
-  )
+  const child = spawn(process.execPath, [modulePath, ...flags, '--end-with-input'], {
+    stdio: ['pipe', 'pipe', 'pipe'],
+  })
   onTestFinished(() => {
     child.kill('SIGKILL')
   })

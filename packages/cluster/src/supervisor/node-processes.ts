@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync, readFileSync, statfsSync } from 'node:fs'
-import { extname, join } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { NodeId } from '@quorate/protocol-api'
 
@@ -74,7 +74,7 @@ export class NodeProcesses {
     const logFile = openSync(this.#logPath(node), 'a')
     const child = spawn(
       process.execPath,
-      [...sourceFlags(modulePath), modulePath, ...this.#options.flags(node)],
+      [modulePath, ...this.#options.flags(node)],
       // The child's input stays open for as long as this process lives, however it ends.
       { stdio: ['pipe', 'pipe', logFile], windowsHide: true },
     )
@@ -117,9 +117,4 @@ export class NodeProcesses {
   #logPath(node: NodeId): string {
     return join(this.#options.directory, `node-${node}.log`)
   }
-}
-
-/** In a checkout, this condition makes packages import each other's sources. */
-function sourceFlags(modulePath: string): string[] {
-  return extname(modulePath) === '.ts' ? ['--conditions=quorate-source'] : []
 }

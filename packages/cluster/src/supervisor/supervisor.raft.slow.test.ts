@@ -185,11 +185,9 @@ test('no node outlives the process that started it', async () => {
     const cluster = await Supervisor.start(${JSON.stringify({ ...threeNodes, directory })})
     console.log(cluster.nodes.map((node) => cluster.processOf(node)).join(' '))
     setInterval(() => {}, 1000)`
-  const starter = spawn(
-    process.execPath,
-    ['--conditions=quorate-source', '--input-type=module', '-e', program],
-    { stdio: ['ignore', 'pipe', 'inherit'] },
-  )
+  const starter = spawn(process.execPath, ['--input-type=module', '-e', program], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
   const [output] = await once(starter.stdout, 'data')
   const processes = String(output).trim().split(' ').map(Number)
   expect(processes).toHaveLength(3)

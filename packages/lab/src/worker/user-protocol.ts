@@ -4,8 +4,9 @@ import { registerProtocolFile } from '@quorate/protocols/user-protocols'
 import { provideDefineProtocol } from '@quorate/protocols/user-protocols/define-protocol.lab'
 import { ScenarioError } from '@quorate/simulator/experiments'
 import * as machines from '@quorate/state-machines'
-import * as core from 'quorate'
 import * as checkers from 'quorate/checkers'
+// Vite gives the plain name to the example coin, which needs only `defineChain`.
+import * as quorate from 'quorate/index'
 import {
   type LibraryPart,
   loadErrorPath,
@@ -20,7 +21,7 @@ import { received } from './worker-token.ts'
  * the `quorate` modules that `quorate lab` serves get their exports from here.
  */
 const library: { readonly [part in LibraryPart]: object } = {
-  '': core,
+  '': quorate,
   '/checkers': checkers,
   '/machines': machines,
   '/protocols': protocols,
@@ -36,7 +37,7 @@ export async function loadUserProtocol(file: string): Promise<void> {
   if (loaded.has(file)) return
   // The user's protocol may extend any protocol in the catalogue.
   for (const known of protocolNames) await loadProtocol(known)
-  provideDefineProtocol(core.defineProtocol)
+  provideDefineProtocol(quorate.defineProtocol)
   Object.assign(globalThis, { quorateLibrary: (part: LibraryPart) => library[part] })
   try {
     registerProtocolFile(file, await import(/* @vite-ignore */ urlOf(userProtocolPath(file))))

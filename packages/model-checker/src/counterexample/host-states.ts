@@ -1,18 +1,9 @@
 import type { Type, View } from '@quorate/protocol-api/contract/schema/type'
+import type { StepRecords } from '@quorate/reports/diagram/node-effects'
 import { unarmed } from '../node/local-state.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import type { Step } from '../world/step.ts'
 import { takeSteps } from './replay.ts'
-
-/** What a step does to the write-ahead log of its node. */
-export interface StepRecords {
-  /** The records that the step appends. */
-  readonly written: readonly View[]
-  /** The record that a sync makes durable, or those that a crash loses. */
-  readonly affected: readonly View[]
-  /** The records that are not yet durable after the step. */
-  readonly unsynced: readonly View[]
-}
 
 /** What the hosts of the nodes hold along a path. */
 interface HostStates {

@@ -1,4 +1,3 @@
-import type { StepRecords } from '@quorate/model-checker/counterexample/host-states'
 import { isMap, isSet } from '@quorate/primitives/realms'
 import { text } from '@quorate/protocol-api'
 import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api/contract/machine'
@@ -8,6 +7,16 @@ import { type ChainSnapshot, chainChanges, chainSnapshotOf, chainSummary } from 
 import type { FieldChange, Lane, LaneState, Mark, MessageDiagram } from './message-diagram.ts'
 import { elementsWords, messageWords } from './value-words.ts'
 import { isSameView, viewChanges } from './view-changes.ts'
+
+/** What a step does to the write-ahead log of its node. */
+export interface StepRecords {
+  /** The records that the step appends. */
+  readonly written: readonly View[]
+  /** The record that a sync makes durable, or those that a crash loses. */
+  readonly affected: readonly View[]
+  /** The records that are not yet durable after the step. */
+  readonly unsynced: readonly View[]
+}
 
 /** Of a larger collection only the size is kept, because comparing it at every step would be too slow. */
 const maxElements = 1_000

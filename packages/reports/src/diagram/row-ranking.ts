@@ -1,6 +1,6 @@
 import { ln } from '@quorate/primitives/exact-math'
 import { maxOf } from '@quorate/protocol-api'
-import { faultEndWords } from '@quorate/simulator/experiments/words/run-words'
+import { faultEndWords } from '../words/fault-words.ts'
 import type { Row } from './diagram-rows.ts'
 import type { DiagramMoment, MarkKind, MessageDiagram } from './message-diagram.ts'
 

@@ -1,4 +1,4 @@
-import { shellWord } from '@quorate/simulator/experiments'
+import { shellWord } from '@quorate/primitives/shell-word'
 import { passwordVariable, type RedisAddress } from '../input/redis-address.ts'
 import type { Build } from '../program.ts'
 

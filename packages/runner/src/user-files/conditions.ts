@@ -1,13 +1,10 @@
 /** The conditions of `--conditions`, which choose among the targets of `imports` and `exports` in a `package.json`. */
 
-/** A checkout of Quorate runs with this condition, which means nothing to a user's project. */
-const ownCondition = 'quorate-source'
-
 /** @returns undefined if the options of Node.js give none */
 export function conditionsIn(options: readonly string[], nodeOptions = ''): string[] | undefined {
   const text = [nodeOptions, ...options].join(' ').replaceAll('"', '')
   const matches = [...text.matchAll(/(?:^|\s)(?:--conditions[=\s]|-C\s)\s*(\S+)/g)]
-  const names = matches.map(([, name = '']) => name).filter((name) => name !== ownCondition)
+  const names = matches.map(([, name = '']) => name)
   return names.length > 0 ? names : undefined
 }
 

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { libraryName } from './library-name.ts'
 
@@ -7,8 +7,9 @@ const manifest = JSON.parse(
 )
 
 test.for(Object.keys(manifest.exports))('the entry point %s leads to its source', (path) => {
-  const source = manifest.exports[path].types.replace(/.*\/types|\.d(?=\.ts$)/g, '')
-  expect(import.meta.resolve(libraryName(`quorate${path.slice(1)}`) ?? '')).toContain(source)
+  const url = new URL(libraryName(`quorate${path.slice(1)}`) ?? '')
+  expect(url.href).toContain(`/library/src/${path.slice(2) || 'index'}.ts`)
+  expect(existsSync(url)).toBe(true)
 })
 
 test.for(['quorate/model', 'quorate/main', 'quorate/model/schema', 'quorate/', 'quorated'])(

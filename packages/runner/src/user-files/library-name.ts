@@ -1,40 +1,42 @@
 /** Whether this program runs from the sources of a checkout, not from its bundle. */
 export const isCheckout = import.meta.url.endsWith('.ts')
 
-/** The entry points of `quorate`, and the modules of a checkout that they lead to. */
-const checkoutModules: ReadonlyMap<string, string> = new Map([
-  ['', '@quorate/core'],
-  ...['bitcoin', 'cluster', 'engines'].map((name) => [`/${name}`, `@quorate/${name}`] as const),
+/** The entry points of `quorate`, by the names of their modules. */
+const entryPoints = new Map([
+  ['quorate', 'index'],
   ...[
+    'bitcoin',
     'causality',
     'checkers',
+    'cluster',
     'diagram',
+    'engines',
     'machines',
     'model-checker',
     'protocols',
     'system',
     'transactions',
-  ].map((name) => [`/${name}`, `@quorate/core/${name}`] as const),
+  ].map((name) => [`quorate/${name}`, name] as const),
 ])
 
 /**
- * Redirects a user file's import of `quorate` to this program's own library; undefined for other imports.
+ * The URL of this program's own library for a user file's import of `quorate`; undefined for other imports.
  * So both use the same registry of protocols, and the file needs no installed package beside it.
  */
 export function libraryName(specifier: string): string | undefined {
-  const [found, part = ''] = /^(?:quorate|@quorate\/core)(\/.*)?$/.exec(specifier) ?? []
-  if (found === undefined || !checkoutModules.has(part)) return undefined
-  if (isCheckout) return checkoutModules.get(part)
-  // The modules of a bundle lie in one folder, each under its name in the package.
-  return new URL(part === '' ? 'index.js' : `.${part}.js`, import.meta.url).href
+  const name = entryPoints.get(specifier)
+  // The modules of a bundle lie in one folder.
+  const path = isCheckout ? `../../../library/src/${name}.ts` : `${name}.js`
+  return name && new URL(path, import.meta.url).href
 }
 
-const libraryFolders = isCheckout ? ['../', '../../../core/', '../../../cluster/'] : ['./']
+/** The folder of all packages in a checkout, or else the folder of the bundle. */
+const libraryFolder = new URL(isCheckout ? '../../../' : './', import.meta.url).href
 
 export function isLibraryFile({ href, pathname }: URL): boolean {
-  // The TypeScript files in a bundle are examples.
-  if (!isCheckout && pathname.endsWith('.ts')) return false
-  return libraryFolders.some((folder) => href.startsWith(new URL(folder, import.meta.url).href))
+  if (!href.startsWith(libraryFolder)) return false
+  // The templates of `quorate new` are users' files. A bundle has no other TypeScript.
+  return isCheckout ? !href.startsWith(`${libraryFolder}cli/`) : !pathname.endsWith('.ts')
 }
 
 /** The URL of the module that adds the loader to a whole program. */

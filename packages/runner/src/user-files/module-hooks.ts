@@ -96,8 +96,7 @@ export function resolution(
   const { scope } = loader
   const unchanged: Resolution = { specifier, context, finish: (resolved) => resolved }
   const library = libraryIn(scope, specifier)
-  if (library !== undefined)
-    return { ...unchanged, specifier: library, context: { ...context, parentURL: import.meta.url } }
+  if (library !== undefined) return { ...unchanged, specifier: library }
   if (context.parentURL === undefined) return { ...unchanged, finish: rememberMain }
   const parent = importerOf(loader, context.parentURL)
   if (!isInScope(scope, parent)) return unchanged
@@ -254,8 +253,7 @@ function required(
   resolve: (specifier: string) => string,
 ): string {
   const library = libraryIn(scope, specifier)
-  if (library?.startsWith('file:')) return fileURLToPath(library)
-  if (library !== undefined) return createRequire(import.meta.url).resolve(library)
+  if (library !== undefined) return fileURLToPath(library)
   // `"module": "commonjs"` turns `import(url)` into `require(url)`.
   if (specifier.startsWith('file:')) return resolve(fileURLToPath(specifier))
   try {

@@ -61,9 +61,7 @@ function findIn(builds: readonly Build[], path: string): CompiledFile | undefine
 
 function compileElsewhere(request: BuildRequest, folder: string): void {
   const worker = new URL(`compile-worker.${isCheckout ? 'ts' : 'js'}`, import.meta.url)
-  // In a checkout, the compiler imports our other packages, whose sources Node.js finds only with this condition.
-  const sources = isCheckout ? ['--conditions=quorate-source'] : []
-  const args = [...sources, fileURLToPath(worker), folder, JSON.stringify(request)]
+  const args = [fileURLToPath(worker), folder, JSON.stringify(request)]
   const { status, stderr, error } = realSpawnSync()(process.execPath, args, { env: environment })
   if (status !== 0)
     throw new Error(`${request.entry} could not be compiled: ${String(error ?? stderr)}`)

@@ -1,6 +1,6 @@
 import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
 import { listText } from '@quorate/protocol-api/text/caption-text'
-import { faultEndWords } from '@quorate/simulator/experiments/words/run-words'
+import { faultEndWords } from '@quorate/reports/words/fault-words'
 import { faultText } from '@quorate/simulator/simulation/faults/fault-table'
 import { faultNodes, isOwnAction, type TestFault } from '../harness/test-fault.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'

@@ -7,7 +7,10 @@ const lastLogLines = 12
 function withoutRuntimeFrames(log: string): string {
   return log
     .slice(-50_000)
-    .replace(/^ +at .*(\bnode:|packages[\\/](cli[\\/]bundle|engines[\\/]src)).*\n/gm, '')
+    .replace(
+      /^ +at .*(\bnode:|packages[\\/](cli[\\/]bundle|(runner|system-tester)[\\/]src)).*\n/gm,
+      '',
+    )
 }
 
 export function lastLines(log: string, max = lastLogLines): string[] {

@@ -2,7 +2,8 @@
 
 const maxLength = 300
 /** `noop.js` is what Node.js calls the importer of a preload. */
-const notTheUsers = /node_modules|packages[\\/](cli[\\/]bundle|engines[\\/]src)|noop\.js$/
+const notTheUsers =
+  /node_modules|packages[\\/](cli[\\/]bundle|(runner|system-tester)[\\/]src)|noop\.js$/
 
 /** The innermost of the user's files in a stack, with its line: `server.ts:12`. */
 export function locationIn(text: string): string | undefined {

@@ -123,7 +123,7 @@ describe('a write outside the working directory', () => {
   })
 
   test('is not blamed on the file if the compiler trims its cache', async () => {
-    const cache = join(import.meta.dirname, '../../../../../node_modules/.cache', randomUUID())
+    const cache = join(import.meta.dirname, '../../../../node_modules/.cache', randomUUID())
     vi.stubEnv('XDG_CACHE_HOME', cache)
     onTestFinished(() => {
       vi.unstubAllEnvs()

@@ -3,7 +3,7 @@ import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
 import { test as testProgram } from '../job/test.ts'
 
-const examples = join(import.meta.dirname, '../../../../../examples/systems')
+const examples = join(import.meta.dirname, '../../../../examples/systems')
 
 for (const name of ['editor', 'job-queue'])
   test(

@@ -48,7 +48,7 @@ describe('a replay that no hash covers', () => {
         console.log(await replica.${call})
         process.kill(process.pid, 'SIGKILL')`,
       )
-      const args = ['--conditions=quorate-source', `${folder}/main.mjs`]
+      const args = [`${folder}/main.mjs`]
       return spawnSync(process.execPath, args, { encoding: 'utf8', timeout: pollOptions.timeout })
     }
     expect(run(String(original.commands.add), 'run.add(5)').stdout).toBe('5\n')

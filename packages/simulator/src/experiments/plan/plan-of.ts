@@ -1,6 +1,6 @@
 import type { ProtocolDeclaration } from '@quorate/protocols/user-protocols/define-protocol'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
 import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
+import { defineProtocol } from '#define-protocol'
 import { type Scenario, scenarioFrom, within } from '../scenario/scenario.ts'
 import { upgradeScenario } from '../scenario/upgrade-scenario.ts'
 import { completePlan } from './complete-plan.ts'

@@ -1,3 +1,4 @@
+import { shellWord } from '@quorate/primitives/shell-word'
 import { settingTexts } from '@quorate/runner/settings/setting-text'
 import { nameOf, settingFields } from '@quorate/runner/settings/settings'
 import { sourceOf } from './network-source.ts'
@@ -19,10 +20,4 @@ export function flagWords(scenario: Partial<Scenario>): string[] {
 /** Whether a setting switches something on. */
 export function isGiven(value: unknown): boolean {
   return Array.isArray(value) ? value.length > 0 : value !== undefined && value !== false
-}
-
-/** Quotes a text for a POSIX shell. */
-export function shellWord(text: string): string {
-  // zsh replaces =name with the path of that program.
-  return /^(?!=)[\w.,:=@%+/-]+$/.test(text) ? text : `'${text.replaceAll(`'`, `'\\''`)}'`
 }

@@ -119,7 +119,7 @@ test('our own rules and the JSON Schema agree on data that is almost a scenario'
 
 test('the copy of the schema in docs is up to date', () => {
   const path = new URL('../../../../../docs/scenario.schema.json', import.meta.url)
-  const advice = 'run npx node --conditions=quorate-source scripts/write-scenario-schema.ts'
+  const advice = 'run npx node scripts/write-scenario-schema.ts'
   expect(existsSync(path), advice).toBe(true)
   const copy: unknown = JSON.parse(readFileSync(path, 'utf8'))
   expect(copy, advice).toEqual(JSON.parse(JSON.stringify(scenarioFileSchema)))

@@ -4,6 +4,7 @@ import { hexText } from '@quorate/properties/value-text'
 import type { Micros } from '@quorate/protocol-api/contract/identity'
 import type { Outcome } from '@quorate/protocol-api/contract/output'
 import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
+import { faultEndWords } from '@quorate/reports/words/fault-words'
 import { outcomeText, type ResultType } from '@quorate/reports/words/output-words'
 import type { ViewWords } from '@quorate/reports/words/view-words'
 import { decodeResult } from '@quorate/state-machines/key-value-command'
@@ -42,9 +43,6 @@ export interface FaultEvent {
   /** Undefined for the end of all faults of a chaos run. */
   readonly fault: InjectedFault | undefined
 }
-
-/** The text for the end of a fault begins with these words. */
-export const faultEndWords = 'end of'
 
 /**
  * Finds the fault that an event begins or ends.

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { globalRows, memberRows, moduleRows } from './testing/api-classes.ts'
 
 /** `.ci/install-tools` installs other versions of Node.js here. */
-const versions = join(import.meta.dirname, '../../../../../../node_modules/.cache/versions')
+const versions = join(import.meta.dirname, '../../../../../node_modules/.cache/versions')
 const otherNodes = (existsSync(versions) ? readdirSync(versions) : [])
   .map((folder) => join(versions, folder, 'node'))
   .filter((path) => existsSync(path))

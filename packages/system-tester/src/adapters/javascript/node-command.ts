@@ -9,7 +9,7 @@ import type { BuildRequest } from '@quorate/runner/user-files/build'
 import { completeSpecifier, isRelative } from '@quorate/runner/user-files/complete-specifier'
 import { conditionsIn } from '@quorate/runner/user-files/conditions'
 import { isTypeScript } from '@quorate/runner/user-files/file-kinds'
-import { isCheckout, programPreload } from '@quorate/runner/user-files/library-name'
+import { programPreload } from '@quorate/runner/user-files/library-name'
 import { filesNamedBy, needsCompiler } from '@quorate/runner/user-files/needs-compiler'
 import type { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
 import type { ProgramScope } from '@quorate/runner/user-files/program-files'
@@ -46,8 +46,6 @@ export function nodeCommandOf(launch: ScriptLaunch, settings: CommandSettings): 
   const loader = loaderOptions(launch, settings, { request, preloads, project })
   const adapter = settings.adapter === undefined ? [] : ['--import', settings.adapter]
   const ours = [...loader, ...adapter]
-  // In a checkout, both import our other packages, whose sources Node.js finds only with this condition.
-  const sources = isCheckout && ours.length > 0 ? ['--conditions=quorate-source'] : []
   // Node.js runs every `--require` before the first `--import`.
   const inOrder = own.toSorted(
     (a, b) => Number(b.name === '--require') - Number(a.name === '--require'),
@@ -55,7 +53,7 @@ export function nodeCommandOf(launch: ScriptLaunch, settings: CommandSettings): 
   const options = inOrder.map((option) => wordOf(option, project))
   return {
     executable: process.execPath,
-    args: [...sources, ...ours, ...options, launch.script, ...launch.args],
+    args: [...ours, ...options, launch.script, ...launch.args],
     env: { ...launch.env, ...(inherited.preloads.length > 0 && { NODE_OPTIONS: inherited.rest }) },
   }
 }

@@ -9,7 +9,7 @@ import { test as testProgram } from '../../job/test.ts'
 import { preloadLibrary } from '../native/preload-library.ts'
 import { neverAborted } from '../testing/scripted-node.ts'
 
-const root = join(import.meta.dirname, '../../../../../..')
+const root = join(import.meta.dirname, '../../../../..')
 /** It and the standard streams are socket pairs, which have no address. */
 const linkDescriptor = 3
 const isLinux = process.platform === 'linux'

@@ -25,7 +25,7 @@ export interface Question extends CaseGroup {
 export type Answer = { readonly results: Results } | { readonly error: string }
 
 const folder = import.meta.dirname
-const root = join(folder, '../../../../../../../..')
+const root = join(folder, '../../../../../../..')
 
 /** Runs the cases of the corpus on real Node.js and under Quorate, one run at a time. */
 export class CorpusRuns {
@@ -43,7 +43,7 @@ export class CorpusRuns {
     const source = join(folder, 'simulation-process.ts')
     this.#simulation = fork(otherNode ? bundled(source) : source, [folder, hosts], {
       execPath: this.#node,
-      execArgv: otherNode ? [] : ['--conditions=quorate-source'],
+      execArgv: [],
       env: this.#env,
     })
     this.#exited = once(this.#simulation, 'exit')
@@ -78,7 +78,6 @@ function bundled(source: string): string {
   const options = {
     input: source,
     platform: 'node',
-    resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
     output: { file, codeSplitting: false },
   }
   const build = `(await import('rolldown')).build(${JSON.stringify(options)})`

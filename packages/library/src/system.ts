@@ -1,0 +1,1 @@
+export * from '@quorate/system-tester/system'
