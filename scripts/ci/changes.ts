@@ -1,8 +1,11 @@
-/** Chooses the stages that a change can affect, by the folders of the stages and by the layers of the packages. */
+/** Chooses the stages that a change can affect, from the manifests of the packages and the text of their tests. */
 import { spawnSync } from 'node:child_process'
-import { layersOf } from '../../lint/layers.ts'
-import { allCode, manualStage, stageNames, stageOf, stages } from './stages.ts'
-import { gitPaths, isTestFile } from './test-files.ts'
+import { readFileSync } from 'node:fs'
+import { manifests, stageNames, stageOf } from './stages.ts'
+import { gitPaths, isTestFile, repositoryFiles } from './test-files.ts'
+
+/** The tests of this stage build the site from all pages, and follow their links. */
+const siteStage = 'lab'
 
 /** The stages that the changes since a commit can affect, each with a reason. Undefined if there is no such commit. */
 export function stagesSince(commit: string): Map<string, string> | undefined {
@@ -15,65 +18,53 @@ export function stagesSince(commit: string): Map<string, string> | undefined {
   const untracked = gitPaths('ls-files', '--others', '--exclude-standard')
   const reasons = stagesAffectedBy([...diff(), ...untracked])
   const [deleted] = diff('--diff-filter=D')
-  if (deleted !== undefined && !reasons.has(manualStage)) {
-    reasons.set(manualStage, `a page may link to ${deleted}, which is gone`)
+  if (deleted !== undefined && !reasons.has(siteStage)) {
+    reasons.set(siteStage, `a page may link to ${deleted}, which is gone`)
   }
   return reasons
 }
 
 /** The stages that a change of these files can affect, each with a reason that names the first such file. */
 export function stagesAffectedBy(paths: readonly string[]): Map<string, string> {
+  const testCode = Map.groupBy(repositoryFiles().filter(isTestCode), stageOf)
+  const uses = stageNames.map((name) => ({ name, ...usesOf(name, testCode.get(name) ?? []) }))
   const reasons = new Map<string, string>()
   for (const path of paths) {
-    const users = stagesThatUse(path)
-    const reason = users.length > 0 ? `${path} has changed` : `no stage lists ${path}`
-    for (const name of users.length > 0 ? users : stageNames) {
-      if (!reasons.has(name)) reasons.set(name, reason)
+    const owner = stageOf(path)
+    const isAffected = ({ name, packages, readsPages }: (typeof uses)[number]) => {
+      if (isTestFile(path) && stageNames.includes(owner)) return name === owner
+      if (isPage(path)) return name === owner || readsPages
+      // Any test may depend on a file outside the packages, such as an example or the script that makes the bundle.
+      return !path.startsWith('packages/') || !manifests.has(owner) || packages.has(owner)
     }
+    for (const { name } of uses.filter(isAffected))
+      if (!reasons.has(name)) reasons.set(name, `${path} has changed`)
   }
   return reasons
 }
 
-/** Such a README is a page of the site. In `cli`, a README can be a template of `quorate new`. */
-const readmeBesideCode = /^(packages\/(?!cli\/)|scripts\/|deploy\/).*README\.md$/
+const isTestCode = (path: string) => isTestFile(path) || /\/testing\/.*\.tsx?$/.test(path)
 
-function stagesThatUse(path: string): string[] {
-  if (readmeBesideCode.test(path)) return [manualStage]
-  const owner = stageOf(path)
-  if (isTestFile(path) && owner !== undefined) return [owner]
-  return Object.entries(stages)
-    .filter(
-      ([name, { owns, uses, usesAllCode }]) =>
-        name === owner ||
-        (usesAllCode && allCode.some((listed) => path.startsWith(listed))) ||
-        uses.some((listed) => includes(listed, path)) ||
-        (isShared(path) && [...owns, ...uses].some((listed) => mayImport(listed, path))),
-    )
-    .map(([name]) => name)
+/** Markdown in a `src` folder can be a template of `quorate new`, so it counts as code. */
+const isPage = (path: string) =>
+  path.startsWith('docs/') || (path.endsWith('.md') && !path.includes('/src/'))
+
+/** What the tests of a stage run or read. No manifest lists what they use without an import, so this searches their text. */
+function usesOf(stage: string, testCode: readonly string[]) {
+  const text = testCode.map((file) => readFileSync(file, 'utf8')).join('\n')
+  // The stages outside `packages` test the whole product.
+  const packages = new Set(manifests.has(stage) ? [stage] : manifests.keys())
+  if (/cli\/(bin|bundle)/.test(text)) packages.add('cli')
+  // The examples, and the users' files that tests write, import the library.
+  if (/\bexamples\/|['"]quorate['"/]/.test(text)) packages.add('library')
+  // The loop also visits the packages that it adds.
+  for (const name of packages) for (const imported of importsOf(name)) packages.add(imported)
+  return { packages, readsPages: /(\.\.\/|['"`])docs['/]|\.md'/.test(text) }
 }
 
-/** A listed folder does not include a subfolder that has another owner, or what only a job's own tests need. */
-function includes(listed: string, file: string): boolean {
-  if (!file.startsWith(listed)) return false
-  const owner = stageOf(listed)
-  if (owner === undefined) return true
-  const isForTests = /(^|\/)testing\//.test(file.slice(listed.length))
-  return owner === stageOf(file) && (isShared(file) || !isForTests)
-}
-
-/** Shared code belongs to the stage that owns the rest of its package, and not to a job. */
-function isShared(file: string): boolean {
-  return stageOf(file) === stageOf(file.replace(/(?<=\/src\/).*/, ''))
-}
-
-/** Whether the layers let a listed folder import a file of another folder. */
-function mayImport(listed: string, file: string): boolean {
-  const [, root, entry = ''] = /^(packages\/[^/]+)\/src\/([^/]+)/.exec(file) ?? []
-  if (root === undefined || !listed.startsWith(`${root}/src/`)) return false
-  const layers = layersOf(root).src ?? []
-  const layer = layers.findIndex((names) => names.includes(entry))
-  // Entry points and `testing` are in no layer, and anything may use them.
-  if (layer < 0) return true
-  const higher = layers.slice(layer + 1).flat()
-  return higher.some((name) => listed === `${root}/src/${name}/`)
+/** This includes `devDependencies`, because tests import the `testing` code of other packages, which may need them. */
+function importsOf(stage: string): string[] {
+  const { dependencies, devDependencies } = manifests.get(stage) ?? {}
+  const imported = { ...dependencies, ...devDependencies }
+  return [...manifests].filter(([, { name }]) => name in imported).map(([folder]) => folder)
 }

@@ -1,12 +1,11 @@
 // Runs CI in a small repository with our folder names, with real git, npm and Vitest.
 
 import { execFileSync, spawnSync } from 'node:child_process'
-import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
 import { longTag } from './long-tag.ts'
-import { stageNames } from './stages.ts'
 
 const root = join(import.meta.dirname, '../..')
 const bitcoinSource = 'packages/bitcoin/src/wallet/answer.js'
@@ -15,6 +14,8 @@ const vitest = `node ${root}/node_modules/vitest/vitest.mjs run --reporter=${imp
 /** A literal tag here would make the long tier load this file. */
 const longOptions = `{ tags: ['${longTag}'] }`
 const testFile = (body: string) => `import { expect, test } from 'vitest'\n${body}`
+const manifest = (name: string) => JSON.stringify({ name, type: 'module' })
+const stageNames = ['lint', 'bitcoin', 'lab']
 
 const files = {
   '.gitignore': 'node_modules\n.ci/failed*\n',
@@ -26,7 +27,6 @@ echo "installing $*"`,
     type: 'module',
     scripts: {
       lint: 'true',
-      hygiene: 'true',
       typecheck: `node --check ${bitcoinSource}`,
       test: `${vitest} --project quick`,
       'test:slow': `${vitest} --project slow`,
@@ -47,7 +47,8 @@ echo "installing $*"`,
       project('slow', '**/*.slow.test.js', { tagsFilter: ['!long'] }),
       project('long', '**/*.slow.test.js', { tagsFilter: ['long'] }),
     ] } }`,
-  'packages/bitcoin/layers.json': readFileSync(join(root, 'packages/bitcoin/layers.json'), 'utf8'),
+  'packages/bitcoin/package.json': manifest('bitcoin'),
+  'packages/lab/package.json': manifest('lab'),
   [bitcoinSource]: 'export const answer = 1',
   'packages/bitcoin/src/wallet/answer.test.js': testFile(`import { answer } from './answer.js'
     test('the answer is 1', () => expect(answer).toBe(1))`),
@@ -136,26 +137,17 @@ test('a tagged test runs only in the long tier of its stage, which has its own t
 test('a stage that has only long tests does not pass without them', () => {
   const { write, ci, listed } = repository()
   write('tests/locks/real.long.test.js', '')
-  expect(ci('locks', 'lab')).toMatchObject({
+  expect(ci('tests', 'lab')).toMatchObject({
     status: 2,
-    stderr: expect.stringContaining('long locks'),
+    stderr: expect.stringContaining('long tests'),
   })
-  expect(listed()).not.toContain('locks')
-  expect(listed('long')).toEqual(['locks'])
+  expect(listed()).not.toContain('tests')
+  expect(listed('long')).toEqual(['tests'])
   expect(ci('long', '--failed')).toMatchObject({
     status: 0,
     stdout: '',
     stderr: 'No stage is chosen.\n',
   })
-})
-
-test('a failed build fails the long tier of the package, whose tests still run', () => {
-  const { write, ci } = repository()
-  write('package.json', files['package.json'].replace('"hygiene":"true"', '"hygiene":"false"'))
-  write('scripts/install.slow.test.js', testFile(`test('it installs', ${longOptions}, () => {})`))
-  const result = ci('long')
-  expect(result).toMatchObject(ending(1, '1 passed, 1 failed'))
-  expect(result.stdout).toContain('Not passed: package.')
 })
 
 test('npm test ends with one line on the skipped tests and the command for the rest', () => {
@@ -206,11 +198,10 @@ test('a type error stops the run before the tests, and leaves its stages to --fa
 
 test('--since sees both names of a moved file, and a file that git does not track yet', () => {
   const { write, git, listed } = repository()
-  expect(listed('--since', 'HEAD')).toEqual(['lint'])
   git('mv', bitcoinSource, 'packages/lab/src/é.js')
   git('commit', '--quiet', '--no-gpg-sign', '--message', 'Move')
-  expect(listed('--since', 'HEAD~')).toEqual(expect.arrayContaining(['bitcoin', 'lab']))
-  expect(listed('--since', 'HEAD~')).not.toContain('cluster')
+  expect(listed('--since', 'HEAD~')).toEqual(stageNames)
+  expect(listed('--since', 'HEAD')).toEqual(['lint'])
   write('unknown.txt', '')
   expect(listed('--since', 'HEAD')).toEqual(stageNames)
 })

@@ -6,7 +6,7 @@ import { stagesSince } from './changes.ts'
 import { recordTimes } from './processor-times.ts'
 import { closingLine, type Results } from './results.ts'
 import { runStages } from './run-stages.ts'
-import { lintStage, stageNames, stageOf, stages } from './stages.ts'
+import { descriptionOf, lintStage, stageNames, stageOf } from './stages.ts'
 import { type Tier, testFilesOf } from './test-files.ts'
 
 const nameWidth = maxOf(stageNames.map(({ length }) => length))
@@ -14,6 +14,7 @@ const row = (name: string, text: string) => `${name.padEnd(nameWidth)}  ${text}`
 
 const usage = `Usage: .ci/run [long] [STAGE...] [--since COMMIT] [--failed] [--list]
 
+A stage is a package, or another top-level folder that has tests.
 Without arguments, it runs all stages. A lint or type error stops the run before the tests.
 
   long            run the long tests of the chosen stages, instead of their other tests and the linters
@@ -24,9 +25,7 @@ Without arguments, it runs all stages. A lint or type error stops the run before
 Without "long", --since and --failed always include "${lintStage}". Stages and flags add up.
 
 Stages:
-${Object.entries(stages)
-  .map(([name, { description }]) => `  ${row(name, description)}`)
-  .join('\n')}
+${stageNames.map((name) => `  ${row(name, descriptionOf(name))}`).join('\n')}
 
 Examples:
   .ci/run --since HEAD

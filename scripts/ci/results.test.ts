@@ -53,7 +53,7 @@ test('a file that fails before its first test counts as a failure', () => {
 
 test('a file that Vitest did not run fails its stage', () => {
   const run = { ...passing, files: [...passing.files, 'bench/c.test.tsx'] }
-  expect(outcomeOf(run)).toEqual({ line: '2 passed, 1 failed', stages: ['benchmarks'] })
+  expect(outcomeOf(run)).toEqual({ line: '2 passed, 1 failed', stages: ['bench'] })
 })
 
 test('a run that failed outside its tests fails all its stages', () => {

@@ -51,9 +51,7 @@ export function failedRun(stages: readonly string[], text: string): Results {
   return { ...sum([]), failures: [{ stages, text }] }
 }
 
-const stagesOf = (files: readonly string[]) => [
-  ...new Set(files.flatMap((file) => stageOf(file) ?? [])),
-]
+const stagesOf = (files: readonly string[]) => [...new Set(files.map(stageOf))]
 
 /**
  * Besides failed tests, these count as failures: a file that did not run or failed outside its tests, a test that was
@@ -109,7 +107,7 @@ function resultsOfFile(
 
 /** Why another run would miss a test of this file, such as a run of one stage on a new machine. */
 function gapsOf({ tier, longFiles }: TierRun, file: string, report: FileReport): string[] {
-  const gaps = unlistedTools(reasonsIn(report.tests), stageOf(file) ?? '', tier).map(
+  const gaps = unlistedTools(reasonsIn(report.tests), stageOf(file), tier).map(
     (tool) =>
       `a test needs ${tool}, which scripts/ci/tools.ts does not list for its stage and tier`,
   )

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import { failedRun, type Results, resultsOf, sum } from './results.ts'
-import { lintStage, packageStage, stageOf } from './stages.ts'
+import { lintStage, stageOf } from './stages.ts'
 import { type Tier, testFilesOf } from './test-files.ts'
 import { toolsFor } from './tools.ts'
 
@@ -13,8 +13,6 @@ const lintCommands = [
   'npm run --silent typecheck',
   '.ci/lint-other-languages',
 ]
-/** This is not a test file, because it deletes and rebuilds folders that tests read. */
-const hygieneCommand = 'npm run --silent hygiene'
 
 const installCommand = '.ci/install-tools'
 const toolsFolder = 'node_modules/.cache/tools'
@@ -35,8 +33,6 @@ export async function runStages(
     return failedRun(chosen, `${failedCommand}, so the tests did not run`)
   const installed = readFileSync(join(toolsFolder, 'installed.txt'), 'utf8').split('\n')
   const results: Results[] = []
-  if (isLong && chosen.includes(packageStage) && !(await succeeds(hygieneCommand)))
-    results.push(failedRun([packageStage], hygieneCommand))
   for (const tier of tiers) results.push(await runTier(tier, chosen, installed))
   return sum(results)
 }
@@ -53,7 +49,7 @@ async function runTier(
   installed: readonly string[],
 ): Promise<Results> {
   const all = testFilesOf(tier)
-  const files = all.filter((file) => chosen.includes(stageOf(file) ?? ''))
+  const files = all.filter((file) => chosen.includes(stageOf(file)))
   if (files.length === 0) return sum([])
   const folder = mkdtempSync(join(tmpdir(), 'quorate-ci-'))
   try {

@@ -16,12 +16,15 @@ export function gitPaths(command: string, ...words: string[]): string[] {
     .filter(Boolean)
 }
 
+/** The files that git tracks or would add, without those that are deleted. */
+export function repositoryFiles(): string[] {
+  return gitPaths('ls-files', '--cached', '--others', '--exclude-standard').filter(existsSync)
+}
+
 export function testFiles(): string[] {
-  return (
-    gitPaths('ls-files', '--cached', '--others', '--exclude-standard')
-      .filter((path) => isTestFile(path) && existsSync(path))
-      // `job-queue.slow.test.ts` runs the tests of that example, with the runner that its users have.
-      .filter((path) => !path.startsWith('examples/job-queue/'))
+  // `job-queue.slow.test.ts` runs the tests of that example, with the runner that its users have.
+  return repositoryFiles().filter(
+    (path) => isTestFile(path) && !path.startsWith('examples/job-queue/'),
   )
 }
 

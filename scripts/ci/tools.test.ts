@@ -8,10 +8,10 @@ const installer = join(import.meta.dirname, '../../.ci/install-tools')
 const inCi = (...stages: string[]) => toolsFor(stages, ['test', 'test:slow'])
 
 test('a run installs only what its stages need in its tiers', () => {
-  expect(inCi('lint', 'exercises')).toEqual([])
+  expect(inCi('lint', 'teaching')).toEqual([])
   expect(inCi('lab')).toEqual(['chromium'])
-  expect(inCi('package')).not.toContain('wine')
-  expect(toolsFor(['package'], ['test:long'])).toContain('wine')
+  expect(inCi('scripts')).not.toContain('wine')
+  expect(toolsFor(['scripts'], ['test:long'])).toContain('wine')
 })
 
 test.skipIf(process.platform === 'win32')(
