@@ -8,6 +8,11 @@ const portableFiles = portable.include.map((path) =>
   path.includes('.') ? path : `${path}/**/*.ts`,
 )
 
+const outsideImport = {
+  regex: '^([^.#@]|@[^q])',
+  message: 'Portable code has no outside dependencies.',
+}
+
 function restricted<Key extends string>(key: Key, names: string[], message: string) {
   return names.map((name) => ({ [key]: name, message }) as Record<Key | 'message', string>)
 }
@@ -70,7 +75,7 @@ export default defineConfig({
     },
     {
       files: ['packages/*/src/**/*.{ts,tsx}'],
-      excludeFiles: [...tests],
+      excludeFiles: tests,
       rules: {
         'layers/only-from-below': 'error',
         'packages/only-dependencies': 'error',
@@ -83,7 +88,7 @@ export default defineConfig({
     },
     {
       files: ['packages/*/src/**/*.ts', 'scripts/**/*.ts', 'bench/**/*.ts'],
-      excludeFiles: [...tests],
+      excludeFiles: tests,
       rules: {
         'long-lists/no-spread': 'error',
       },
@@ -104,7 +109,7 @@ export default defineConfig({
     },
     {
       files: portableFiles,
-      excludeFiles: [...tests],
+      excludeFiles: tests,
       rules: {
         'quorate/exact-math-only': 'error',
         'no-restricted-globals': [
@@ -157,14 +162,19 @@ export default defineConfig({
             'Its result depends on the locale: compare code units with < and >.',
           ),
         ],
+        'no-restricted-imports': ['error', { patterns: [outsideImport] }],
+      },
+    },
+    {
+      files: ['packages/simulator/src/simulation/**/*.ts'],
+      excludeFiles: tests,
+      rules: {
         'no-restricted-imports': [
           'error',
           {
             patterns: [
-              {
-                regex: '^([^.#@]|@[^q])',
-                message: 'Portable code imports nothing but our own portable code.',
-              },
+              outsideImport,
+              { regex: '^@quorate/protocols', message: 'A host knows no protocol.' },
             ],
           },
         ],

@@ -18,7 +18,7 @@ const computingFolders = `packages/{${[
   ...portable.include.map((folder) => folder.slice('packages/'.length)),
   'check/src',
   'incentives/src',
-]}}`
+].join()}}`
 
 /**
  * Many slow tests wait for timeouts and other processes, so it takes four workers to keep two cores busy.

@@ -14,7 +14,7 @@ import { builtInPolicy, policyParameters } from '@quorate/user-chains/built-in-p
 import { studyPace } from '@quorate/user-chains/pace/study-pace'
 import { Rules } from '@quorate/user-chains/rules'
 import { type IncentivesOptions, incentives } from 'quorate/engines'
-import { percentText, secondsText } from '../packages/primitives/src/quantity.ts'
+import { percentText, secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 type Search = readonly [chain: string, options: IncentivesOptions, published?: string]

@@ -18,10 +18,10 @@ import {
   objectHistory,
   readHistory,
 } from 'quorate/checkers'
-import { secondsText } from '../packages/primitives/src/quantity.ts'
 import { Random } from '../packages/primitives/src/random.ts'
 import { etcdLogs } from '../packages/primitives/src/testing/etcd-logs.ts'
 import { ifPresent, outsideText } from '../packages/primitives/src/testing/outside-data.ts'
+import { secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 const counted = sized(5, 1)

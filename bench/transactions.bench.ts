@@ -17,7 +17,7 @@ import {
   type Behaviour,
   simulatedHistory,
 } from '../packages/histories/src/isolation/testing/simulated-database.ts'
-import { secondsText } from '../packages/primitives/src/quantity.ts'
+import { secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 const maxRatio = 2.5

@@ -1,13 +1,21 @@
 import { execFile } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { describe, expect, test } from 'vitest'
 
-const inCore = 'packages/simulator/src/simulation'
-const inProtocol = 'packages/core/src/protocols/planted'
+const inSimulator = 'packages/simulator/src/simulation'
+const inProtocol = 'packages/protocols/src/planted'
 
 /** A file with one planted violation: its folder, its source, and the rule that must detect it. */
 type Planted = { title: string; folder: string; source: string; rule: string | undefined }
@@ -18,78 +26,128 @@ const plant = (folder: string, title: string, source: string, rule?: string) =>
 
 const restrictedGlobal = 'eslint(no-restricted-globals)'
 plant(
-  inCore,
-  'the core may not read the clock',
+  inSimulator,
+  'portable code may not read the clock',
   'export const t = () => Date.now()',
   restrictedGlobal,
 )
-plant(inCore, 'nor make a Date', 'export const t = () => new Date()', restrictedGlobal)
-plant(inCore, 'nor set a timer', 'setTimeout(() => 1, 1)', restrictedGlobal)
-plant(inCore, 'nor print', "console.log('x')", restrictedGlobal)
-plant(inCore, 'nor measure itself', 'export const t = performance.now()', restrictedGlobal)
-plant(inCore, 'nor reach for globalThis', 'export const g = globalThis', restrictedGlobal)
+plant(inSimulator, 'nor make a Date', 'export const t = () => new Date()', restrictedGlobal)
+plant(inSimulator, 'nor set a timer', 'setTimeout(() => 1, 1)', restrictedGlobal)
+plant(inSimulator, 'nor print', "console.log('x')", restrictedGlobal)
+plant(inSimulator, 'nor measure itself', 'export const t = performance.now()', restrictedGlobal)
+plant(inSimulator, 'nor reach for globalThis', 'export const g = globalThis', restrictedGlobal)
 
 const restrictedProperty = 'eslint(no-restricted-properties)'
-plant(inCore, 'nor ask the locale', "export const c = 'a'.localeCompare('b')", restrictedProperty)
+plant(
+  inSimulator,
+  'nor ask the locale',
+  "export const c = 'a'.localeCompare('b')",
+  restrictedProperty,
+)
 
 const restrictedImport = 'eslint(no-restricted-imports)'
-plant(inCore, 'nor import from Node.js', "export { readFile } from 'node:fs'", restrictedImport)
-plant(inCore, 'nor import a package', "export { parse } from 'yaml'", restrictedImport)
-plant(inCore, 'nor import a host', "export * from '@quorate/cluster'", restrictedImport)
+plant(
+  inSimulator,
+  'nor import from Node.js',
+  "export { readFile } from 'node:fs'",
+  restrictedImport,
+)
+plant(inSimulator, 'nor import a package', "export { parse } from 'yaml'", restrictedImport)
+plant(
+  inSimulator,
+  'a host may not import a protocol',
+  "import '@quorate/protocols'",
+  restrictedImport,
+)
+
+const notADependency = 'packages(only-dependencies)'
+plant(inSimulator, 'nor a package above it', "export * from '@quorate/cluster'", notADependency)
+plant(
+  inSimulator,
+  'nor reach one by a path',
+  "import '../../../cluster/src/index.ts'",
+  notADependency,
+)
+plant(
+  inSimulator,
+  'nor code that is not portable',
+  "import '@quorate/runner/process/deferred'",
+  notADependency,
+)
+plant(inSimulator, 'nor import the library', "import 'quorate/engines'", notADependency)
 plant(
   'packages/cluster/src',
   'the cluster may not import the lab',
   "export * from '@quorate/lab'",
-  restrictedImport,
+  notADependency,
 )
 plant(
   'packages/lab/src',
   'the lab may not import the cluster',
   "export * from '@quorate/cluster'",
-  restrictedImport,
+  notADependency,
 )
-
-const upwards = 'layers(only-from-below)'
 plant(
   inProtocol,
-  'a protocol may not import a host',
-  "export * from '../../simulator/index.ts'",
-  upwards,
+  'a protocol may not import a host, which only its tests depend on',
+  "export * from '@quorate/simulator/simulation'",
+  notADependency,
 )
 plant(
   inProtocol,
   'nor a type of one',
-  "export type { Bounds } from '../../model-checker/index.ts'",
-  upwards,
+  "export type { Bounds } from '@quorate/model-checker'",
+  notADependency,
 )
 plant(
   inProtocol,
   'nor name such a type in place',
-  "export type Bounds = import('../../model-checker/index.ts').Bounds",
-  upwards,
+  "export type Bounds = import('@quorate/model-checker').Bounds",
+  notADependency,
 )
-plant(inCore, 'a host may not import a protocol', "import '../protocols/index.ts'", upwards)
 plant(
-  'packages/core/src/attic',
+  inSimulator,
+  'a host may import the contract',
+  "export { toHex } from '@quorate/protocol-api'",
+)
+
+const upwards = 'layers(only-from-below)'
+plant(inSimulator, 'a folder may not import a higher layer', "import '../run/run.ts'", upwards)
+plant(
+  'packages/simulator/src/attic',
   'a new folder needs a layer',
-  "export * from '../base/hex.ts'",
+  "export * from '../simulation/index.ts'",
   upwards,
 )
-plant(inCore, 'a host may import the model', "export { toHex } from '../base/hex.ts'")
 plant(
-  'packages/core/src/model/testing',
-  'tests may import from every floor',
-  "export { Simulator } from '../../simulator/simulator.ts'",
+  `${inSimulator}/testing`,
+  'tests may import from every layer',
+  "export { run } from '../../run/run.ts'",
 )
 
 const exactMath = 'quorate(exact-math-only)'
-plant(inCore, 'the core may not use Math.random', 'export const r = Math.random()', exactMath)
-plant(inCore, 'nor Math.log', 'export const l = (x: number) => Math.log(x)', exactMath)
-plant(inCore, 'nor Math["sin"]', "export const s = Math['sin'](1)", exactMath)
-plant(inCore, 'nor Math by another name', 'const M = Math\nexport const c = M.cos(1)', exactMath)
-plant(inCore, 'nor Math taken apart', 'const { tan } = Math\nexport const t = tan(1)', exactMath)
-plant(inCore, 'nor a power', 'export const p = (x: number) => x ** 0.5', exactMath)
-plant(inCore, 'nor a power in place', 'export let p = 2\np **= 3', exactMath)
+plant(
+  inSimulator,
+  'portable code may not use Math.random',
+  'export const r = Math.random()',
+  exactMath,
+)
+plant(inSimulator, 'nor Math.log', 'export const l = (x: number) => Math.log(x)', exactMath)
+plant(inSimulator, 'nor Math["sin"]', "export const s = Math['sin'](1)", exactMath)
+plant(
+  inSimulator,
+  'nor Math by another name',
+  'const M = Math\nexport const c = M.cos(1)',
+  exactMath,
+)
+plant(
+  inSimulator,
+  'nor Math taken apart',
+  'const { tan } = Math\nexport const t = tan(1)',
+  exactMath,
+)
+plant(inSimulator, 'nor a power', 'export const p = (x: number) => x ** 0.5', exactMath)
+plant(inSimulator, 'nor a power in place', 'export let p = 2\np **= 3', exactMath)
 
 const plainState = 'quorate(plain-state)'
 plant(
@@ -128,7 +186,7 @@ plant(
 )
 
 plant(
-  'packages/core/src/protocols/sound',
+  'packages/protocols/src/sound',
   'what is deterministic is left alone',
   `
   export const names = ['a', 'b'] as const
@@ -148,10 +206,10 @@ plant(
 
 const longList = 'long-lists(no-spread)'
 const withList = (source: string) => `export const f = (list: number[]) => ${source}`
-plant(inCore, 'the greatest of a long list', withList('Math.max(0, ...list)'), longList)
+plant(inSimulator, 'the greatest of a long list', withList('Math.max(0, ...list)'), longList)
 plant('packages/cli/src', 'what is added to a list', withList('[0].push(...list)'), longList)
-plant(inCore, 'text of many units', withList('String.fromCharCode(...list)'), longList)
-plant(inCore, 'a new list may hold a list', withList('[Math.max(1, 2), ...list]'))
+plant(inSimulator, 'text of many units', withList('String.fromCharCode(...list)'), longList)
+plant(inSimulator, 'a new list may hold a list', withList('[Math.max(1, 2), ...list]'))
 plant('packages/cli/src/testing', 'tests know their lists', withList('Math.max(...list)'))
 
 const withVerdict = (source: string) => `export const f = (v?: string) => ${source}`
@@ -166,9 +224,9 @@ for (const source of [
   "(w = 'held') => w",
   "class { verdict = 'held' }",
 ])
-  plant(inCore, `${source} produces a verdict`, withVerdict(source), 'verdicts(no-held)')
+  plant(inSimulator, `${source} produces a verdict`, withVerdict(source), 'verdicts(no-held)')
 for (const source of ["v === 'held'", "v as 'held'", "['held'].indexOf('held')", "({ 'held': v })"])
-  plant(inCore, `${source} produces no verdict`, withVerdict(source))
+  plant(inSimulator, `${source} produces no verdict`, withVerdict(source))
 plant('packages/cli/src/testing', 'a test may expect held', withVerdict("'held'"))
 
 const withError = (source: string) =>
@@ -188,7 +246,12 @@ for (const source of [
   "{ const { message: said } = error; return said.includes('leader') }",
   "{ const [first = ''] = error.message.split('\\n'); return /leader/.test(first) }",
 ])
-  plant(inCore, `${source} matches an error's text`, withError(source), 'error-text(no-matching)')
+  plant(
+    inSimulator,
+    `${source} matches an error's text`,
+    withError(source),
+    'error-text(no-matching)',
+  )
 for (const source of [
   'error.message === word',
   "reason === 'removed' || error.message === ''",
@@ -197,7 +260,7 @@ for (const source of [
   "word.startsWith('no leader')",
   "\n// oxlint-disable-next-line error-text/no-matching -- advice\nreason.includes('SSL')",
 ])
-  plant(inCore, `${source.trim()} depends on no wording of ours`, withError(source))
+  plant(inSimulator, `${source.trim()} depends on no wording of ours`, withError(source))
 plant('packages/cli/src/testing', 'a test may match a text', withError("reason.includes('a')"))
 
 describe('the linter', () => {
@@ -218,10 +281,15 @@ async function lintPlanted(): Promise<Map<number, string[]>> {
   const repository = fileURLToPath(new URL('..', import.meta.url))
   const copy = mkdtempSync(join(tmpdir(), 'quorate-lint-'))
   try {
-    cpSync(join(repository, '.oxlintrc.json'), join(copy, '.oxlintrc.json'))
     cpSync(join(repository, 'lint'), join(copy, 'lint'), { recursive: true })
-    const layers = 'packages/core/layers.json'
-    cpSync(join(repository, layers), join(copy, layers))
+    const settings = [
+      'oxlint.config.ts',
+      'tsconfig.portable.json',
+      'package.json',
+      'packages/*/{package,layers}.json',
+    ]
+    for (const file of globSync(settings, { cwd: repository }))
+      cpSync(join(repository, file), join(copy, file))
     symlinkSync(join(repository, 'node_modules'), join(copy, 'node_modules'), 'dir')
     for (const [index, { folder, source }] of planted.entries()) {
       const file = join(copy, folder, `planted-${index}.ts`)

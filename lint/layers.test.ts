@@ -19,7 +19,7 @@ test.each(readdirSync(packages))(
 
 const layers = {
   src: [['model', 'clock.ts'], ['checkers', 'search'], ['protocols']],
-  'src/search': [['tables'], ['node']],
+  'src/search': [['tables'], [['node', 'steps'], 'world']],
 }
 
 test.each([
@@ -27,6 +27,7 @@ test.each([
   ['src/checkers/agreement.ts', '../clock.ts'],
   ['src/model/schema/hash.ts', '../hex.ts'],
   ['src/search/node/draws.ts', '../tables/bit-set.ts'],
+  ['src/search/node/draws.ts', '../steps/step.ts'],
   ['src/search/index.ts', './node/draws.ts'],
   ['src/index.ts', './protocols/index.ts'],
   ['src/model/profiles.ts', '../../data/network.json'],
@@ -39,6 +40,7 @@ test.each([
   ['src/checkers/agreement.ts', '../search/index.ts', 'may not import search'],
   ['src/model/hash.ts', '../index.ts', 'may import nothing'],
   ['src/search/tables/bit-set.ts', '../node/draws.ts', 'src/search/tables may not import node'],
+  ['src/search/node/draws.ts', '../world/bounds.ts', 'may not import world'],
   ['src/new/thing.ts', '../model/index.ts', 'src/new is in no layer'],
 ])('%s may not import %s', (file, source, message) => {
   expect(layerViolation(layers, file, source)).toContain(message)

@@ -1,10 +1,12 @@
 /**
  * The lint rule for imports between packages: a package's source may import only the packages in its `dependencies`,
- * and only by their names. `packages.test.ts` checks that those dependencies go one way.
+ * and only by their names. `packages.test.ts` checks that those dependencies go one way. Portable code may import only
+ * portable code, because the rules of determinism apply to nothing else.
  */
 import { readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import type { Plugin, Rule } from '@oxlint/plugins'
+import portable from '../tsconfig.portable.json' with { type: 'json' }
 import { checkImports } from './imports.ts'
 
 const dependenciesByPackage = new Map<string, string[]>()
@@ -18,15 +20,25 @@ export function dependenciesOf(root: string): string[] {
   return names
 }
 
+/** @param path relative to `packages`, with or without its extension */
+function isPortable(path: string): boolean {
+  const stem = (text: string) => `${text.replace(/\.ts$|\/\*\*.*/, '')}/`
+  return portable.include.some((listed) => stem(`packages/${path}`).startsWith(stem(listed)))
+}
+
 function packageViolation(root: string, file: string, source: string): string | undefined {
   if (source.startsWith('.')) {
-    // The lab also imports the examples, which are in no package.
     const isInOtherPackage = /^\.\.\/\w/.test(posix.join(posix.dirname(file), source))
     return isInOtherPackage ? 'Import another package by its name.' : undefined
   }
-  const [name] = /^(@quorate\/[^/]+|quorate(?=\/|$))/.exec(source) ?? []
-  if (name === undefined || dependenciesOf(root).includes(name)) return undefined
-  return `${name} is not among the dependencies in this package's package.json.`
+  const [found, name = '', path = ''] = /^(@quorate\/[^/]+|quorate)(\/.*)?$/.exec(source) ?? []
+  if (found === undefined) return undefined
+  if (!dependenciesOf(root).includes(name))
+    return `${name} is not among the dependencies in this package's package.json.`
+  const target = `${posix.basename(name)}${path.startsWith('/data/') ? '' : '/src'}${path}`
+  if (isPortable(`${posix.basename(root)}/${file}`) && !isPortable(target))
+    return `Portable code may not import ${source}: see tsconfig.portable.json.`
+  return undefined
 }
 
 const onlyDependencies: Rule = {

@@ -3,7 +3,7 @@
  * is backdated, has the easiest difficulty and has no payments. Nobody mines. Each figure is the median of three joins.
  */
 import { bootstrapBackdated } from '../../packages/bitcoin/src/testing/backdated-network.ts'
-import { formatNumber } from '../../packages/primitives/src/quantity.ts'
+import { formatNumber } from '../quantity.ts'
 import { median } from '../service/table.ts'
 import { sized } from '../size.ts'
 import { newFolder } from './installation.ts'

@@ -1,4 +1,4 @@
-import { formatNumber } from '../../packages/primitives/src/quantity.ts'
+import { formatNumber } from '../quantity.ts'
 import { print } from '../service/table.ts'
 import { isTiny } from '../size.ts'
 

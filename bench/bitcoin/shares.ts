@@ -3,7 +3,7 @@
  * test is Pearson's chi-squared test at the 1% level, so a correct network misses the target in one run of 100.
  */
 import { defaultHashesPerSecond } from '../../packages/bitcoin/src/network/hash-rate.ts'
-import { formatNumber } from '../../packages/primitives/src/quantity.ts'
+import { formatNumber } from '../quantity.ts'
 import { sized } from '../size.ts'
 import { heightOf, untilDownloaded, untilHeight } from './observation.ts'
 import { type RunningNode, startNetwork, startNode, stopAll } from './processes.ts'

@@ -1,4 +1,4 @@
-import { percentText } from '../../packages/primitives/src/quantity.ts'
+import { percentText } from '../quantity.ts'
 import { print, row } from '../service/table.ts'
 import {
   type Conditions,

@@ -1,4 +1,4 @@
-import { secondsText } from '../../../packages/primitives/src/quantity.ts'
+import { secondsText } from '../../quantity.ts'
 import type { Outcome } from './outcome.ts'
 import type { DrawnMutant } from './sample.ts'
 

@@ -42,7 +42,7 @@ export class ResultsFile {
   }
 }
 
-/** Not `buildId`, which leaves out the engines. */
+/** Not `buildId`, which leaves out this benchmark's own code. */
 function codeHash(): string {
   const code = createHash('sha256')
   const patterns = ['packages/!(bitcoin|cli|cluster|lab)/src/**/*.ts', 'bench/bugs/mutants/*.ts']

@@ -26,7 +26,7 @@ export interface Ended {
 
 const progressIntervalMs = 200
 
-/** A running job's link to its caller. The engines print nothing and handle no signals themselves. */
+/** A running job's link to its caller. A job prints nothing and handles no signals itself. */
 export class Job {
   readonly signal: AbortSignal
   readonly #options: JobOptions

@@ -11,7 +11,7 @@ export class UsageError extends Error {
 /** A message as one line. Line breaks and control characters in what it quotes are written as escapes. */
 export const oneLine = visibleText
 
-/** Turns a RangeError into a UsageError: the core throws it for values that the user has to correct. */
+/** Turns a RangeError into a UsageError: portable code throws it for values that the user has to correct. */
 export function withUsageErrors<T>(act: () => T, prefix = ''): T {
   try {
     return act()

@@ -2,8 +2,6 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { outsidePath } from '@quorate/primitives/testing/outside-data'
 
-export { ifPresent } from '@quorate/primitives/testing/outside-data'
-
 /** 4,033 consecutive headers of mainnet, from the beginning of a retarget period. */
 export const realHeaders = read('bitcoin/headers-822528-826560.bin')
 export const realHeadersStart = { kind: 'checkpoint', height: 822_528 } as const

@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { type Row } from '@quorate/comparison/published-results/reproduction'
+import type { Row } from '@quorate/comparison/published-results/reproduction'
 import {
   figure,
   isCompared,
@@ -37,10 +37,10 @@ const narrowestTolerance = 18
  */
 function figureTable(rows: readonly Row[], columns: number): string[] {
   const cells = [['', 'theirs', 'ours', '', 'tolerance'], ...rows.map(cellsOf)]
-  const [longestName = 0, theirs = 0, ours = 0, error = 0] = columnWidths(cells)
+  const [nameWidth = 0, theirs = 0, ours = 0, error = 0] = columnWidths(cells)
   const between = 6 + theirs + 2 + ours + (error === 0 ? 0 : error + 1) + 2
   const room = columns - between - narrowestTolerance
-  const name = Math.min(longestName, Math.max(narrowestName, room))
+  const name = Math.min(nameWidth, Math.max(narrowestName, room))
   const last = Math.max(narrowestTolerance, columns - between - name)
   const linesOf = (line: readonly string[], mark: string) => {
     const names = wrapped(line[0] ?? '', name)

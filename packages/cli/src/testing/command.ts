@@ -2,8 +2,6 @@ import { type ChildProcess, execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { runInReusedProcess } from './reused-process.ts'
 
-export { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
-
 /** The bundled entry point, as installed. It starts twice as fast as the sources: see `tests/setup/bundle.ts`. */
 export const launcher = fileURLToPath(new URL('../../bundle-under-test/main.js', import.meta.url))
 

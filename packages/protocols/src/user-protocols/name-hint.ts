@@ -4,7 +4,7 @@ type ProtocolHint = (name: string, names: readonly string[]) => string | undefin
 let hintFor: ProtocolHint | undefined
 
 /**
- * Sets the hint of all errors for an unknown protocol. The command line knows of files and examples, which the core
+ * Sets the hint of all errors for an unknown protocol. The command line knows of files and examples, which this package
  * cannot look for.
  */
 export function setProtocolHint(hint: ProtocolHint): void {

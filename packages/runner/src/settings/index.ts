@@ -1,5 +1,3 @@
-export { didYouMean } from '@quorate/primitives/nearest-name'
-export { visibleLines, visibleText } from '@quorate/primitives/visible-text'
 export { normalizeSettings } from './normalize-settings.ts'
 export {
   isDecimal,

@@ -1,12 +1,4 @@
 export {
-  byteCount,
-  formatInteger,
-  formatNumber,
-  pluralize,
-  timeSpan,
-  wallTime,
-} from '@quorate/primitives/quantity'
-export {
   campaignRun,
   campaignScenario,
   campaignVariants,

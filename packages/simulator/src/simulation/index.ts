@@ -1,4 +1,3 @@
-export { parseDuration, shareIn } from '@quorate/protocol-api/text/units'
 export { faultKinds } from './faults/fault-kinds.ts'
 export type { LatencyRange } from './latency-histogram.ts'
 export { normalizeNetwork, parseNetwork } from './network/network-file.ts'

@@ -1,4 +1,3 @@
-export type { Estimate } from '@quorate/primitives/intervals'
 export { type RunRow, rowFrom, sweepRun } from './run-row.ts'
 export { type ShrunkRow, shrunkRowFrom, shrunkRun } from './shrunk-row.ts'
 export {

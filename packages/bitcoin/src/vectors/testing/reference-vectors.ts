@@ -1,7 +1,5 @@
 import { outsideText } from '@quorate/primitives/testing/outside-data'
 
-export { ifPresent } from '@quorate/primitives/testing/outside-data'
-
 /** Reads a file of test vectors. Returns undefined if it is missing. */
 export function vectors<Content>(file: string): Content | undefined {
   const text = outsideText(`bitcoin/vectors/${file}`)

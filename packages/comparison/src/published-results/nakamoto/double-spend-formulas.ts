@@ -1,10 +1,5 @@
 import { exp, pow } from '@quorate/primitives/exact-math'
 
-export {
-  confirmationsNeeded,
-  rosenfeldProbability,
-} from '@quorate/protocols/nakamoto/presentation/reversal-risk'
-
 /**
  * Nakamoto's probability that a double spend succeeds (2008, section 11). While the honest chain grows
  * by z blocks, the attacker finds a Poisson-distributed number of blocks with mean λ = z q/p, and then

@@ -20,8 +20,6 @@ import { HotStuffMessage, type HotStuffRecord } from '../hotstuff.messages.ts'
 import { hotStuffParameters } from '../hotstuff.parameters.ts'
 import { HotStuff } from '../hotstuff.ts'
 
-export { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
-
 type HotStuffTimer = (typeof HotStuff.schema.timers)[number]
 export type InFlight = MessageInFlight<HotStuffMessage>
 

@@ -26,8 +26,6 @@ import { PbftMessage, type PbftRecord } from '../pbft.messages.ts'
 import { pbftParameters } from '../pbft.parameters.ts'
 import { Pbft } from '../pbft.ts'
 
-export { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
-
 type PbftTimer = (typeof Pbft.schema.timers)[number]
 type InFlight = MessageInFlight<PbftMessage>
 

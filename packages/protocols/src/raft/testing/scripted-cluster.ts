@@ -25,8 +25,6 @@ import { type RaftCommand, RaftMessage, type RaftRecord } from '../raft.messages
 import { raftParameters } from '../raft.parameters.ts'
 import { Raft } from '../raft.ts'
 
-export { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
-
 export type RaftTimer = (typeof Raft.schema.timers)[number]
 
 type RaftHost = ScriptedHost<Raft, RaftMessage, RaftRecord, RaftTimer>

@@ -1,6 +1,6 @@
 /**
  * The generator sfc32. Each node's process loads this file, and would take several times as long to
- * start if it imported the core's generator.
+ * start if it imported the generator in `primitives`.
  */
 export class SeededRandom {
   #a = 0x9e3779b9
