@@ -2,13 +2,16 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import {
   cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   symlinkSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { refuse } from './refuse.ts'
 
 const root = join(import.meta.dirname, '..')
 /** Node.js runs no TypeScript below `node_modules`, so the checkouts cannot be in its cache. */
@@ -21,11 +24,21 @@ export function commitNamed(name: string): string | undefined {
   return status === 0 ? stdout.trim() : undefined
 }
 
+/** Whether a commit is from after the split of `core` and `engines` into the packages that the benchmarks import. */
+function hasCurrentPackages(commit: string): boolean {
+  const words = ['cat-file', '-e', `${commit}:packages/library/package.json`]
+  return spawnSync('git', words, { cwd: root }).status === 0
+}
+
 /**
  * The folder with a commit's product, and with this checkout's benchmarks and third-party packages. So both
  * versions are measured by the same method.
  */
 export function checkoutOf(commit: string): string {
+  if (!hasCurrentPackages(commit))
+    refuse(
+      `commit ${commit.slice(0, 8)} is older than the packages that the benchmarks import: check it out in another folder, and run its own benchmark there`,
+    )
   const folder = join(checkouts, commit)
   if (!existsSync(folder)) extract(commit, folder)
   rmSync(join(folder, 'bench'), { recursive: true, force: true })
@@ -35,10 +48,9 @@ export function checkoutOf(commit: string): string {
       // The test runner would find the copies.
       filter: (path) => !path.endsWith('.test.ts'),
     })
-  cpSync(join(root, 'packages/primitives/src/quantity.ts'), join(folder, 'bench/quantity.ts'))
   // Both versions read the outside data of this checkout.
-  const locator = 'packages/primitives/src/testing'
-  rmSync(join(folder, locator), { recursive: true, force: true })
+  const locator = 'packages/primitives/src/testing/outside-data.ts'
+  rmSync(join(folder, locator), { force: true })
   symlinkSync(join(root, locator), join(folder, locator))
   return folder
 }
@@ -54,10 +66,15 @@ function extract(commit: string, folder: string): void {
     maxBuffer: 2 ** 28,
   })
   execFileSync('tar', ['-x'], { cwd: partial, input: archive })
-  for (const name of readdirSync(join(partial, 'packages')))
-    symlinkSync(`../../packages/${name}`, join(partial, 'node_modules/@quorate', name))
+  const linkToThisCheckout = (path: string) => symlinkSync(join(root, path), join(partial, path))
   for (const name of readdirSync(join(root, 'node_modules')))
-    if (name !== '@quorate' && !name.startsWith('.'))
-      symlinkSync(join(root, 'node_modules', name), join(partial, 'node_modules', name))
+    if (!/^(@?quorate$|\.)/.test(name)) linkToThisCheckout(join('node_modules', name))
+  for (const path of globSync('packages/*/package.json', { cwd: partial }).map(dirname)) {
+    const { name } = JSON.parse(readFileSync(join(partial, path, 'package.json'), 'utf8'))
+    symlinkSync(join(folder, path), join(partial, 'node_modules', name))
+    // A package can need another version than the root has, as `runner` does of TypeScript.
+    const ownModules = join(path, 'node_modules')
+    if (existsSync(join(root, ownModules))) linkToThisCheckout(ownModules)
+  }
   renameSync(partial, folder)
 }

@@ -6,7 +6,6 @@ import { installedEtcdVersion } from '../packages/cluster/src/etcd/testing/etcd-
 import { installedKubernetesVersion } from '../packages/cluster/src/etcd/testing/kube-apiserver.ts'
 import { chromiumFound } from '../packages/platform/src/testing/chromium.ts'
 import { outsidePath } from '../packages/primitives/src/testing/outside-data.ts'
-import { commitNamed } from './earlier-commit.ts'
 import { runBench } from './testing/run-bench.ts'
 
 const isInstalled = (program: string) => spawnSync(program, ['--help']).error === undefined
@@ -21,7 +20,6 @@ const isAvailable = {
   python3: isInstalled('python3'),
   'redis-server': isInstalled('redis-server'),
   rustc: isInstalled('rustc'),
-  'the full git history': commitNamed('ed16890f') !== undefined,
 }
 
 /** Without these, a benchmark measures nothing or leaves out some of its rows. */
@@ -33,7 +31,7 @@ const requirements: Record<string, readonly (keyof typeof isAvailable)[]> = {
   libraries: ['go'],
   linearizability: ['outside data'],
   peers: ['go'],
-  replicas: ['Linux', 'go', 'the full git history'],
+  replicas: ['Linux', 'go'],
   service: ['Linux', 'etcd 3.6'],
   storage: ['Linux'],
   sweep: ['redis-server'],

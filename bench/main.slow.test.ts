@@ -1,17 +1,40 @@
+import { realpathSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { commitNamed } from './earlier-commit.ts'
+import { checkoutOf, commitNamed } from './earlier-commit.ts'
 import { sideBySide } from './side-by-side.ts'
 import { runBench } from './testing/run-bench.ts'
 
-test.runIf(commitNamed('74732a22'))(
-  'a benchmark runs against an earlier commit (needs the full git history)',
+const head = commitNamed('HEAD') ?? ''
+
+test.runIf(head)('a benchmark runs against a commit (needs a clone)', { tags: 'long' }, () => {
+  const { status, stdout, stderr } = runBench('simulator-raft', '--tiny', '--against', 'HEAD')
+  expect(status, stderr).toBe(0)
+  const hashes = stdout.match(/(?<=hash )\w+/g) ?? []
+  expect(stdout).toMatch(/^now +raft, 5 nodes.*\nHEAD +raft, 5 nodes/m)
+  expect(new Set(hashes).size).toBe(1)
+})
+
+test.runIf(head)(
+  "a commit uses its own library, and the runner's version of TypeScript (needs a clone)",
   { tags: 'long' },
   () => {
-    const { status, stdout, stderr } = runBench('simulator-raft', '--tiny', '--against', '74732a22')
-    expect(status, stderr).toBe(0)
-    const hashes = stdout.match(/(?<=hash )\w+/g) ?? []
-    expect(stdout).toMatch(/^now +raft, 5 nodes.*\n74732a22 +raft, 5 nodes/m)
-    expect(new Set(hashes).size).toBe(1)
+    const checkout = checkoutOf(head)
+    const resolved = (path: string) => realpathSync(join(checkout, path))
+    expect(resolved('node_modules/quorate')).toBe(resolved('packages/library'))
+    const typescript = 'packages/runner/node_modules/typescript'
+    expect(resolved(typescript)).toBe(realpathSync(join(import.meta.dirname, '..', typescript)))
+  },
+)
+
+test.runIf(commitNamed('74732a22'))(
+  'a commit from before the current packages is refused in one line (needs the full git history)',
+  () => {
+    expect(runBench('simulator-raft', '--against', '74732a22')).toMatchObject({
+      status: 2,
+      stdout: '',
+      stderr: expect.stringMatching(/^bench: .* run its own benchmark there\n$/),
+    })
   },
 )
 

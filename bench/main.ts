@@ -22,7 +22,7 @@ Runs the benchmarks whose names contain one of the names, or all. Other flags ar
 
 The benchmarks: ${all.join(', ')}
 
-Example: npm run bench -- service --against 3da3959 --rounds 5
+Example: npm run bench -- service --against HEAD~3 --rounds 5
 `
 
 const words = process.argv.slice(2)

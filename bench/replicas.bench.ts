@@ -1,10 +1,10 @@
 /**
- * Measures durable commands of `createReplica` on three processes, beside hashicorp/raft and an earlier commit,
+ * Measures durable commands of `createReplica` on three processes, beside hashicorp/raft,
  * then how long a large state blocks the event loop, what waits for its snapshots, and then commands during an upgrade.
  * README.md has the method.
- * `--callers 1,16,256` and `--rounds N` set the load, `--baseline COMMIT` the earlier commit, and
+ * `--callers 1,16,256` and `--rounds N` set the load, and
  * `--parts commands,blocks,waits,upgrade` picks parts. `snapshots` is another name for `blocks`.
- * The part `waits` takes `--snapshots N` snapshots, beside the commit `--waits-baseline COMMIT`.
+ * The part `waits` takes `--snapshots N` snapshots. `--baseline COMMIT` adds that commit to `commands` and `waits`.
  */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -25,10 +25,7 @@ const { values } = parseArgs({
   options: {
     callers: { type: 'string', default: '1,16,256' },
     rounds: { type: 'string', default: sized('5', '1') },
-    // Release 0.5.0.
-    baseline: { type: 'string', default: 'ed16890f' },
-    // The last release in which the store waited for the state.
-    'waits-baseline': { type: 'string', default: 'f4c2959b' },
+    baseline: { type: 'string' },
     snapshots: { type: 'string', default: sized('10', '1') },
     parts: { type: 'string', default: allParts.join() },
   },
@@ -47,7 +44,9 @@ function quorateIn(name: string, benchFolder: string, ...flags: string[]): Progr
   return [name, [process.execPath, script, ...flags]]
 }
 
-function earlierPrograms(name: string): Program[] {
+function earlierPrograms(): Program[] {
+  const name = values.baseline
+  if (name === undefined) return []
   const commit = commitNamed(name)
   if (commit !== undefined) return [quorateIn(name, join(checkoutOf(commit), 'bench'))]
   print(`Skipped ${name}: git has no such commit.`)
@@ -55,7 +54,7 @@ function earlierPrograms(name: string): Program[] {
 }
 
 function otherPrograms(): Program[] {
-  const programs = earlierPrograms(values.baseline)
+  const programs = earlierPrograms()
   try {
     const { name, path } = hashicorpRaft()
     programs.push([name, [path]])
@@ -97,9 +96,7 @@ else {
     await withGroups([program], ([group]) => measureLargeSnapshots(group as ReplicaGroup, shape))
   }
   if (parts.includes('waits'))
-    await withGroups([own, ...earlierPrograms(values['waits-baseline'])], (groups) =>
-      compareWaits(groups, snapshots),
-    )
+    await withGroups([own, ...earlierPrograms()], (groups) => compareWaits(groups, snapshots))
   if (parts.includes('upgrade')) {
     printUpgradeHeading()
     for (const migration of migrations)
