@@ -29,7 +29,7 @@ export function testFiles(): string[] {
 }
 
 /** The tier that a file's name gives to its tests. */
-function tierOf(testFile: string): Tier {
+export function tierOf(testFile: string): Tier {
   if (testFile.includes('.slow.test.')) return 'test:slow'
   return testFile.includes('.long.test.') ? 'test:long' : 'test'
 }
