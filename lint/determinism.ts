@@ -1,6 +1,6 @@
 /**
  * Lint rules for portable code. They find what the type checker cannot: code that would make two runs
- * of one seed differ, or that hides part of a protocol's state from its host. `.oxlintrc.json` switches
+ * of one seed differ, or that hides part of a protocol's state from its host. `oxlint.config.ts` switches
  * them on.
  */
 import type { ESTree, Plugin, Rule } from '@oxlint/plugins'
@@ -13,7 +13,7 @@ const exactMath = new Set(
 )
 
 const inexact = (what: string) =>
-  `${what} may differ between JavaScript engines: use base/exact-math.ts.`
+  `${what} may differ between JavaScript engines: use @quorate/primitives/exact-math.`
 
 /** Why this use of the identifier `Math` is wrong; undefined if it is right. */
 function mathComplaint(identifier: ESTree.Node): string | undefined {
