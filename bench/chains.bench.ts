@@ -5,6 +5,7 @@
 
 import { mineBatches } from '@quorate/incentives/attacks/lottery'
 import { chainNamed } from '@quorate/incentives/job/subject'
+import { percentText, secondsText } from '@quorate/primitives/quantity'
 import { parameterValues, Random } from '@quorate/protocol-api'
 import { inColumns } from '@quorate/reports/output/text-layout'
 import { loadProtocols } from '@quorate/runner/user-files/user-protocol'
@@ -14,7 +15,6 @@ import { builtInPolicy, policyParameters } from '@quorate/user-chains/built-in-p
 import { studyPace } from '@quorate/user-chains/pace/study-pace'
 import { Rules } from '@quorate/user-chains/rules'
 import { type IncentivesOptions, incentives } from 'quorate/engines'
-import { percentText, secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 type Search = readonly [chain: string, options: IncentivesOptions, published?: string]

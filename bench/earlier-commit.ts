@@ -60,7 +60,7 @@ function extract(commit: string, folder: string): void {
   rmSync(partial, { recursive: true, force: true })
   mkdirSync(join(partial, 'node_modules/@quorate'), { recursive: true })
   // Another configuration of the linter inside this checkout would make it fail.
-  const paths = ['.', ':!*.test.ts', ':!biome.json', ':!.oxlintrc.json']
+  const paths = ['.', ':!*.test.ts', ':!biome.json', ':!oxlint.config.ts']
   const archive = execFileSync('git', ['archive', commit, ...paths], {
     cwd: root,
     maxBuffer: 2 ** 28,

@@ -6,7 +6,7 @@
 
 import { guessedObject } from '@quorate/histories/readers/object-functions'
 import { guessedFormat } from '@quorate/histories/readers/read-history'
-import { formatInteger } from '@quorate/primitives/quantity'
+import { formatInteger, secondsText } from '@quorate/primitives/quantity'
 import { minOf } from '@quorate/protocol-api'
 import {
   checkLinearizability,
@@ -21,7 +21,6 @@ import {
 import { Random } from '../packages/primitives/src/random.ts'
 import { etcdLogs } from '../packages/primitives/src/testing/etcd-logs.ts'
 import { ifPresent, outsideText } from '../packages/primitives/src/testing/outside-data.ts'
-import { secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 const counted = sized(5, 1)

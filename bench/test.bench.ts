@@ -17,11 +17,11 @@ import { stripTypeScriptTypes } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { secondsText } from '@quorate/primitives/quantity'
 import { freePorts } from '../packages/platform/src/free-ports.ts'
 import type { TestResult } from '../packages/system-tester/src/job/test-document.ts'
 import { bundleCommand } from './bundled-command.ts'
 import { childSeconds, timed } from './child-time.ts'
-import { secondsText } from './quantity.ts'
 import { isTiny, sized } from './size.ts'
 
 const launcher = join(import.meta.dirname, '../packages/cli/bin/quorate.js')

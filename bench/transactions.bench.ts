@@ -11,13 +11,12 @@ import { appendFileSync, createReadStream, mkdtempSync, rmSync, statSync } from 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TransactionReport } from '@quorate/histories/isolation'
-import { formatInteger } from '@quorate/primitives/quantity'
+import { formatInteger, secondsText } from '@quorate/primitives/quantity'
 import { maxOf, minOf } from '@quorate/protocol-api'
 import {
   type Behaviour,
   simulatedHistory,
 } from '../packages/histories/src/isolation/testing/simulated-database.ts'
-import { secondsText } from './quantity.ts'
 import { sized } from './size.ts'
 
 const maxRatio = 2.5

@@ -7,11 +7,11 @@ import type { ESTree, Plugin, Rule } from '@oxlint/plugins'
 
 /** The recommended replacement for each function. */
 const instead: { readonly [callee: string]: string } = {
-  'Math.max': 'use maxOf of base/long-lists.ts',
-  'Math.min': 'use minOf of base/long-lists.ts',
+  'Math.max': 'use maxOf of @quorate/primitives/long-lists',
+  'Math.min': 'use minOf of @quorate/primitives/long-lists',
   'String.fromCharCode': 'take one piece at a time',
   'String.fromCodePoint': 'take one piece at a time',
-  push: 'use addAll of base/long-lists.ts',
+  push: 'use addAll of @quorate/primitives/long-lists',
   unshift: 'make a new list',
 }
 

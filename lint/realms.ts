@@ -11,7 +11,7 @@ const noInstanceof: Rule = {
       if (node.operator !== 'instanceof' || node.right.type !== 'Identifier') return
       const { name } = node.right
       if (name !== 'Map' && name !== 'Set') return
-      const message = `This misses a ${name} from another realm: use is${name} of base/realms.ts.`
+      const message = `This misses a ${name} from another realm: use is${name} of @quorate/primitives/realms.`
       context.report({ node, message })
     },
   }),

@@ -1,4 +1,4 @@
-/** The lint rule that leaves the verdict `held` to `model/verdict.ts`, which requires evidence for it. */
+/** The lint rule that leaves the verdict `held` to `contract/verdict.ts`, which requires evidence for it. */
 import type { ESTree, Plugin, Rule } from '@oxlint/plugins'
 
 /** Whether a value is stored, returned or chosen. An argument or an element of a list is only a label. */
@@ -10,7 +10,7 @@ function isProduced(node: ESTree.Node): boolean {
   return /^(Return|ArrowFunction|Yield|Conditional|Logical|Variable|Assignment)/.test(parent.type)
 }
 
-const message = "Only model/verdict.ts may produce 'held': pass what was examined to its judge."
+const message = "Only contract/verdict.ts may produce 'held': pass what was examined to its judge."
 
 const heldNeedsEvidence: Rule = {
   meta: { type: 'problem' },

@@ -2,8 +2,9 @@
  * The cost of `bitcoin --join`, from the start of its process until it has verified its only peer's chain. The chain
  * is backdated, has the easiest difficulty and has no payments. Nobody mines. Each figure is the median of three joins.
  */
+
+import { formatNumber } from '@quorate/primitives/quantity'
 import { bootstrapBackdated } from '../../packages/bitcoin/src/testing/backdated-network.ts'
-import { formatNumber } from '../quantity.ts'
 import { median } from '../service/table.ts'
 import { sized } from '../size.ts'
 import { newFolder } from './installation.ts'

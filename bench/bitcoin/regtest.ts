@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { encodeHeader, headerBytes, headerOffset, regtest } from '@quorate/bitcoin-rules'
-import { secondsText } from '../quantity.ts'
+import { secondsText } from '@quorate/primitives/quantity'
 import { sized } from '../size.ts'
 import { launcher, newFolder } from './installation.ts'
 

@@ -1,4 +1,4 @@
-import { formatNumber } from '../quantity.ts'
+import { formatNumber } from '@quorate/primitives/quantity'
 import { print } from '../service/table.ts'
 import { isTiny } from '../size.ts'
 

@@ -2,8 +2,9 @@
  * Whether five miners' shares of 360 blocks of the active chain agree with their hash rates, at a spacing of 1 s. The
  * test is Pearson's chi-squared test at the 1% level, so a correct network misses the target in one run of 100.
  */
+
+import { formatNumber } from '@quorate/primitives/quantity'
 import { defaultHashesPerSecond } from '../../packages/bitcoin/src/network/hash-rate.ts'
-import { formatNumber } from '../quantity.ts'
 import { sized } from '../size.ts'
 import { heightOf, untilDownloaded, untilHeight } from './observation.ts'
 import { type RunningNode, startNetwork, startNode, stopAll } from './processes.ts'

@@ -1,4 +1,4 @@
-import { percentText } from '../quantity.ts'
+import { percentText } from '@quorate/primitives/quantity'
 import { print, row } from '../service/table.ts'
 import {
   type Conditions,

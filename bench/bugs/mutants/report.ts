@@ -1,4 +1,4 @@
-import { secondsText } from '../../quantity.ts'
+import { secondsText } from '@quorate/primitives/quantity'
 import type { Outcome } from './outcome.ts'
 import type { DrawnMutant } from './sample.ts'
 
