@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
@@ -55,9 +55,12 @@ export function bundleCommit(commit: string, folder: string): Build {
   for (const name of readdirSync(join(root, 'node_modules')))
     if (!name.endsWith('quorate')) link(join('node_modules', name))
   for (const name of readdirSync(join(folder, 'packages'))) {
-    symlinkSync(join(folder, 'packages', name), join(folder, 'node_modules/@quorate', name))
-    const dependencies = join('packages', name, 'node_modules')
-    if (existsSync(join(root, dependencies))) link(dependencies)
+    const own = join(folder, 'packages', name)
+    const manifest = JSON.parse(readFileSync(join(own, 'package.json'), 'utf8'))
+    symlinkSync(own, join(folder, 'node_modules', manifest.name))
+    // Up to 0.8, the package that needs TypeScript 6 was `engines`.
+    const modules = join(root, 'packages', name === 'engines' ? 'runner' : name, 'node_modules')
+    if (existsSync(modules)) symlinkSync(modules, join(own, 'node_modules'))
   }
   bundle(folder)
   const isAncestor = ['merge-base', '--is-ancestor', commit, lastCommitWithLoneGrowth]
