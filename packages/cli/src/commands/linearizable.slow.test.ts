@@ -510,3 +510,38 @@ test.runIf(etcdLogs.every(({ text }) => text))(
     )
   },
 )
+
+describe('a log that may have been sorted by time', () => {
+  const timedLog = (...millis: number[]) =>
+    file(
+      ['0 :invoke :read nil', '0 :ok :read 1', '1 :invoke :write 1', '1 :ok :write 1']
+        .map((event, i) => `INFO [2026-01-31 12:00:00,${millis[i]}] jepsen.util - ${event}`)
+        .join('\n'),
+    )
+  const ownModel = () => {
+    const path = join(temporaryFolder(), 'model.mjs')
+    writeFileSync(
+      path,
+      `export default {
+      initial: null,
+      step: (state, { f, value }, result, impossible) => f === 'write' ? value : result === state ? state : impossible,
+    }`,
+    )
+    return ['--model', path]
+  }
+
+  test.for([
+    ['a built-in', () => []],
+    ['a custom', ownModel],
+  ] as const)(
+    'shows no violation of %s model by the order of equal timestamps',
+    async ([, flags]) => {
+      const tied = await quorate('linearizable', timedLog(100, 101, 101, 102), ...flags())
+      expect(tied.stdout.replaceAll(/\s+/g, ' ')).toContain('lines with equal timestamps')
+      expect(tied.exitCode).toBe(3)
+      expect(
+        (await quorate('linearizable', timedLog(100, 101, 102, 103), ...flags())).exitCode,
+      ).toBe(1)
+    },
+  )
+})

@@ -223,3 +223,28 @@ test.each(['list-append', 'rw-register'] as const)(
     expect(changedByClock).toBeGreaterThan(0)
   },
 )
+
+describe('lines that may have been sorted by time', () => {
+  const at = (...times: number[]) => checkText(edn(withFields(appendFirst, 'time', times)))
+
+  test('do not show a violation by the order of equal timestamps', () => {
+    const report = at(1, 2, 2, 3)
+    expect(report).toMatchObject({ verdict: 'inconclusive', anomalies: [] })
+    expect(report.reason).toContain('equal timestamps')
+    expect(report.levels).toMatchObject({
+      serializable: 'held',
+      'strict-serializable': 'inconclusive',
+    })
+  })
+
+  test('show a violation that their timestamps show', () => {
+    expect(at(1, 2, 3, 4).verdict).toBe('violated')
+    const withTie = sequential('ax1', 'ay1', 'rx')
+    expect(checkText(edn(withFields(withTie, 'time', [1, 2, 2, 3, 4, 5]))).verdict).toBe('violated')
+  })
+
+  test('are in order if they have indexes', () => {
+    const timed = withFields(appendFirst, 'time', [1, 2, 2, 3])
+    expect(checkText(edn(withFields(timed, 'index', [0, 1, 2, 3]))).verdict).toBe('violated')
+  })
+})

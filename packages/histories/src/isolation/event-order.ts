@@ -1,6 +1,7 @@
 import { HistoryError } from '@quorate/properties/history'
 import { checkLineOrder, repeatedIndexError } from '../readers/line-order.ts'
 import { type EventType, eventTypeOf, isClientName } from '../readers/recorded-event.ts'
+import { mayBeSorted } from '../readers/sorted-lines.ts'
 import {
   EventRecorder,
   excerpt,
@@ -99,8 +100,20 @@ export class EventOrder {
     if (!isSorted) order.sort(compare)
     if (!isTimed && areIndexed) this.refuseRepeatedIndex(order)
     if (!isSorted || this.isDeferring) this.recordAgain(order)
+    // Only `finishAsSorted` can still need them.
+    if (isTimed || areIndexed) this.kept.clear()
     if (isTimed) this.overlapEqualTimes(order)
     else checkLineOrder(this.timedEvents(order), areIndexed)
+    return this.recorder
+  }
+
+  /** After `finish`: the history in the order of its timestamps, if its lines may have been sorted by them. */
+  finishAsSorted(): EventRecorder | undefined {
+    if (this.clock?.giveOrder || this.areIndexed || this.times.some(Number.isNaN)) return undefined
+    const order = this.times.map((_, event) => event)
+    if (!mayBeSorted(this.timedEvents(order))) return undefined
+    this.recordAgain(order)
+    this.overlapEqualTimes(order)
     return this.recorder
   }
 
@@ -145,7 +158,6 @@ export class EventOrder {
       const line = this.lines.get(one)
       transactions.set(one, this.record(event, typeOf(event, line), this.indexes.get(one), line))
     }
-    this.kept.clear()
   }
 
   private isIndexSharedWithinTransaction(): boolean {

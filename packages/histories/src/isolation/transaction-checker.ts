@@ -2,7 +2,7 @@ import { didYouMean } from '@quorate/primitives/nearest-name'
 import { explainCycle } from './cycles/explain-cycle.ts'
 import { findCycles } from './cycles/find-cycles.ts'
 import { EventOrder } from './event-order.ts'
-import type { TransactionEvent } from './event-recorder.ts'
+import type { EventRecorder, TransactionEvent } from './event-recorder.ts'
 import { Analysis } from './inference/analysis.ts'
 import { inferFromLists } from './inference/list-append.ts'
 import { inferFromRegisters } from './inference/rw-register.ts'
@@ -10,7 +10,7 @@ import type { VersionOrder, VersionOrderOptions } from './inference/version-orde
 import { type ConsistencyModel, consistencyModelOf, decidedModels } from './isolation-levels.ts'
 import { type TransactionModel, type TransactionReport, transactionModels } from './report.ts'
 import { searchLevels } from './search/level-search.ts'
-import { reportOf } from './verdicts.ts'
+import { type Evidence, reportOf } from './verdicts.ts'
 
 /** What to check. The options for the version order apply only to registers. */
 export interface TransactionOptions extends VersionOrderOptions {
@@ -83,8 +83,16 @@ export class TransactionChecker {
   }
 
   private check(): TransactionReport {
+    const { events, models } = this
+    const byLines = this.analyse(events.finish())
+    const found = [...byLines.findings.found.keys()]
+    const byTime = found.length > 0 && events.finishAsSorted()
+    if (!byTime) return reportOf(byLines, models)
+    return reportOf({ ...this.analyse(byTime), foundByLines: found }, models)
+  }
+
+  private analyse({ table, findings }: EventRecorder): Evidence {
     const { events, options, models } = this
-    const { table, findings } = events.finish()
     const analysis = new Analysis(table, findings)
     let versionOrder: VersionOrder | undefined
     if (table.model === 'rw-register') versionOrder = inferFromRegisters(analysis, options)
@@ -99,7 +107,7 @@ export class TransactionChecker {
     }
     const assumed = versionOrder?.assumedPairs() ?? []
     const proved = searchLevels({ analysis, assumed, cutShort }, models, options.maxSearchSteps)
-    return reportOf({ table, events, findings, cutShort, proved }, models)
+    return { table, events, findings, cutShort, proved }
   }
 }
 

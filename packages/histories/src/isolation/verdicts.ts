@@ -1,4 +1,5 @@
 import { examined, type Finding, judge } from '@quorate/protocol-api/contract/verdict'
+import { restsOnEqualTimes } from '../readers/sorted-lines.ts'
 import { type AnomalyType, anomalyTypes, definitionOf } from './anomalies.ts'
 import type { EventOrder } from './event-order.ts'
 import type { Findings } from './findings.ts'
@@ -24,6 +25,8 @@ export interface Evidence {
   readonly cutShort: ReadonlySet<AnomalyType>
   /** Models that are proved to hold. */
   readonly proved: readonly ConsistencyModel[]
+  /** The anomalies in the order of the lines, if this evidence takes the order of their timestamps instead. */
+  readonly foundByLines?: readonly AnomalyType[]
 }
 
 export function reportOf(
@@ -72,6 +75,7 @@ export function reportOf(
 function whyUnproved(model: ConsistencyModel, evidence: Evidence): string | undefined {
   if (!evidence.table.hasInvocations && forbids(model, 'G0-realtime'))
     return `${model} depends on real time, but the history has no invocations; record them, or check a level such as serializable`
+  if (evidence.foundByLines?.some((type) => forbids(model, type))) return restsOnEqualTimes
   if (evidence.proved.some((other) => implies(other, model))) return undefined
   const sufficient = sufficientModel(model)
   if ([...evidence.findings.found.keys()].some((type) => forbids(sufficient, type)))

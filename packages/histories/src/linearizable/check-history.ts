@@ -8,7 +8,7 @@ import {
 import { judgeHistory } from '@quorate/properties/linearizability/history-verdict'
 import type { Job } from '@quorate/runner/job'
 import { UsageError } from '@quorate/runner/usage-error'
-import { type Datum } from '../readers/datum.ts'
+import type { Datum } from '../readers/datum.ts'
 import {
   type ModelledHistory,
   type OwnCommand,
@@ -17,8 +17,14 @@ import {
 } from '../readers/modelled-history.ts'
 import { mayRestOnNilReads, underBothReadings } from '../readers/nil-reads.ts'
 import { guessedObject, type ObjectKind } from '../readers/object-functions.ts'
-import { guessedFormat, type HistoryFormat, readHistory } from '../readers/read-history.ts'
-import { type RecordedHistory } from '../readers/recorded-history.ts'
+import {
+  guessedFormat,
+  type HistoryFormat,
+  readHistory,
+  readSortedHistory,
+} from '../readers/read-history.ts'
+import type { RecordedHistory } from '../readers/recorded-history.ts'
+import { underBothOrders } from '../readers/sorted-lines.ts'
 import { decidedInProcess } from './custom-model-process.ts'
 import { type Decided, liveLine, type TimeLimit, unfinished } from './decision.ts'
 import { historyText } from './history-file.ts'
@@ -71,28 +77,18 @@ export async function checkHistoryFile(
   const file = path === '-' ? 'standard input' : path
   try {
     const format = options.format ?? guessedFormat(text)
-    const recorded = readHistory(text, format)
-    const model = options.model ?? guessedObject(recorded)
-    const asChosen = modelledHistory(model, recorded, options)
+    const byLines = readHistory(text, format)
+    const model = options.model ?? guessedObject(byLines)
+    const asChosen = modelledHistory(model, byLines, options)
     const timeLimit: TimeLimit = {
       maxSeconds: options.maxSeconds,
       secondsNow: () => (performance.now() - started) / 1000,
     }
     const limits = { maxStates: options.maxStates, maxBytes: memory.searchBytes() }
-    const { modelled, outcome, parts, interrupted } = await inJob(async (job) => {
-      if (typeof model === 'object') {
-        const request = { modelPath: model.path, text, format, ...limits }
-        const heapBytes = memory.heapBytes(text.length)
-        const result = await decidedInProcess(asChosen.history, request, heapBytes, timeLimit, job)
-        return { modelled: asChosen, ...result }
-      }
-      const first = await decided(asChosen, limits, memory, timeLimit, job)
-      if (options.nilReadUnknown !== undefined || !mayRestOnNilReads(first, format)) return first
-      const withoutNilReads = modelledHistory(model, recorded, { ...options, nilReadUnknown: true })
-      const second = await decided(withoutNilReads, limits, memory, timeLimit, job)
-      return { ...underBothReadings(first, second), interrupted: second.interrupted }
-    })
-    const areNilReadsLeftOut = options.nilReadUnknown === true || modelled !== asChosen
+    const search = { text, format, model, options, limits, memory, timeLimit }
+    const { recorded, modelled, outcome, parts, interrupted, areNilReadsLeftOut } = await inJob(
+      (job) => decidedInBothOrders(byLines, asChosen, { ...search, job }),
+    )
     const { verdict, because: reason = '', examined } = judgeHistory(modelled.history, outcome)
     return {
       file,
@@ -127,6 +123,58 @@ export async function checkHistoryFile(
       throw new UsageError(`${file}: ${error.message}${formatHint(text, options.format)}`)
     }
     throw error
+  }
+}
+
+interface Search {
+  readonly text: string
+  readonly format: HistoryFormat
+  readonly model: NonNullable<CheckOptions['model']>
+  readonly options: CheckOptions
+  readonly limits: { readonly maxStates: number; readonly maxBytes: number }
+  readonly memory: MemoryLimit
+  readonly timeLimit: TimeLimit
+  readonly job: Job
+}
+
+async function decidedInBothOrders(
+  byLines: RecordedHistory,
+  asChosen: ModelledHistory<unknown, unknown>,
+  search: Search,
+) {
+  const { text, format, model, options } = search
+  const first = await decidedInOrder(byLines, asChosen, false, search)
+  const byTime = first.outcome.verdict === 'violated' && readSortedHistory(text, format)
+  if (!byTime) return first
+  return underBothOrders(
+    await decidedInOrder(byTime, modelledHistory(model, byTime, options), true, search),
+  )
+}
+
+async function decidedInOrder(
+  recorded: RecordedHistory,
+  asChosen: ModelledHistory<unknown, unknown>,
+  isByTime: boolean,
+  { text, format, model, options, limits, memory, timeLimit, job }: Search,
+) {
+  const reading = { recorded, areNilReadsLeftOut: options.nilReadUnknown === true }
+  if (typeof model === 'object') {
+    const request = { modelPath: model.path, text, format, isByTime, ...limits }
+    const heapBytes = memory.heapBytes(text.length)
+    const result = await decidedInProcess(asChosen.history, request, heapBytes, timeLimit, job)
+    return { ...reading, modelled: asChosen, ...result }
+  }
+  const first = await decided(asChosen, limits, memory, timeLimit, job)
+  if (options.nilReadUnknown !== undefined || !mayRestOnNilReads(first, format))
+    return { ...reading, ...first }
+  const withoutNilReads = modelledHistory(model, recorded, { ...options, nilReadUnknown: true })
+  const second = await decided(withoutNilReads, limits, memory, timeLimit, job)
+  const both = underBothReadings(first, second)
+  return {
+    ...both,
+    recorded,
+    areNilReadsLeftOut: both.modelled !== asChosen,
+    interrupted: second.interrupted,
   }
 }
 

@@ -9,8 +9,8 @@ import { type CodeStopped, isCodeStopped } from '@quorate/runner/process/watchdo
 import { watchProcess } from '@quorate/runner/process/watchdog/watchdog'
 import { UsageError } from '@quorate/runner/usage-error'
 import { ownHistory } from '../readers/modelled-history.ts'
-import { type HistoryFormat, readHistory } from '../readers/read-history.ts'
-import { type RecordedHistory } from '../readers/recorded-history.ts'
+import { type HistoryFormat, readHistory, readSortedHistory } from '../readers/read-history.ts'
+import type { RecordedHistory } from '../readers/recorded-history.ts'
 import { type CustomModel, loadCustomModel } from './custom-model.ts'
 import { type NumberedPart, type NumberedVerdict, numbered } from './numbered-verdict.ts'
 
@@ -19,6 +19,8 @@ export interface CustomModelTask {
   readonly modelPath: string
   readonly text: string
   readonly format: HistoryFormat
+  /** Whether to read the text with `readSortedHistory`. */
+  readonly isByTime: boolean
   readonly maxStates: number
   readonly maxBytes: number
   readonly callLimitSeconds: number | undefined
@@ -45,9 +47,9 @@ function answer(message: CustomModelMessage, whenSent?: () => void): void {
 
 function check(
   definition: CustomModel,
-  { text, format, maxStates, maxBytes }: CustomModelTask,
+  { text, format, isByTime, maxStates, maxBytes }: CustomModelTask,
 ): CustomModelMessage {
-  const recorded = readHistory(text, format)
+  const recorded = (isByTime && readSortedHistory(text, format)) || readHistory(text, format)
   const model = sequentialModel(definition, (client) => processIn(recorded, client))
   const { history } = ownHistory(model, recorded)
   const parts = model.partition(history)

@@ -1,6 +1,6 @@
-import { type ShortestViolation } from '@quorate/properties/linearizability'
+import type { ShortestViolation } from '@quorate/properties/linearizability'
 import { datumText } from './datum.ts'
-import { type RecordedOperation } from './recorded-history.ts'
+import type { RecordedOperation } from './recorded-history.ts'
 
 /** Formats an operation: `read → 3`, `cas [1 2] failed`, `put "a" "x" ?`. */
 export function operationText(operation: RecordedOperation): string {

@@ -54,7 +54,7 @@ function isTimed(event: LineEvent): event is Timed {
   return event.time !== undefined
 }
 
-/** The message advises JSON, because sorting the lines would put events with equal timestamps in an arbitrary order. */
+/** The message advises JSON, because sorting the lines can swap a process's events that have equal timestamps. */
 function contradiction(event: Timed, end: Timed, areIndexed: boolean): HistoryError {
   const earlier = `the ${end.f} of line ${end.line}`
   const relation =

@@ -4,7 +4,8 @@ import { looksLikeGo, refuseOtherGoFormats } from './go-structs.ts'
 import { hasJepsenEvent, readJepsenLog } from './jepsen-log.ts'
 import { looksLikeJson, readJsonLines } from './json-lines.ts'
 import type { RecordedFile } from './recorded-event.ts'
-import { type RecordedHistory, recordedHistory } from './recorded-history.ts'
+import { areIndexed, type RecordedHistory, recordedHistory } from './recorded-history.ts'
+import { mayBeSorted } from './sorted-lines.ts'
 
 /** The supported formats: the log of a Jepsen test, its history.edn, and JSON lines. */
 export const historyFormats = ['jepsen', 'edn', 'jsonl'] as const
@@ -28,11 +29,7 @@ const commentOrBlank = new RegExp(`(?:${comment.source}|[ \\t]*)\\n`, 'y')
  */
 export function readHistory(text: string, format: HistoryFormat): RecordedHistory {
   try {
-    const plain = plainText(text)
-    refuseOtherGoFormats(plain)
-    // EDN has its own comments, and its strings may span lines.
-    const content = format === 'edn' ? plain : plain.replaceAll(commentLines, '')
-    const history = recordedHistory(readers[format](content))
+    const history = recordedHistory(readFile(text, format))
     // An empty history is trivially linearizable, which would hide a failure to record.
     if (history.operations.length === 0) {
       throw new HistoryError('the history has no client operations')
@@ -44,6 +41,23 @@ export function readHistory(text: string, format: HistoryFormat): RecordedHistor
     if (error instanceof RangeError) throw new HistoryError(`line 1 and on: ${error.message}`)
     throw error
   }
+}
+
+/** The history in the order of its timestamps, if its lines may have been sorted by them: see `sorted-lines.ts`. */
+export function readSortedHistory(
+  text: string,
+  format: HistoryFormat,
+): RecordedHistory | undefined {
+  const file = readFile(text, format)
+  if (file.isTimed || areIndexed(file.events) || !mayBeSorted(file.events)) return undefined
+  return recordedHistory({ ...file, isTimed: true })
+}
+
+function readFile(text: string, format: HistoryFormat): RecordedFile {
+  const plain = plainText(text)
+  refuseOtherGoFormats(plain)
+  // EDN has its own comments, and its strings may span lines.
+  return readers[format](format === 'edn' ? plain : plain.replaceAll(commentLines, ''))
 }
 
 /** Normalizes line endings, and removes a byte order mark, Markdown code fences and leading comments. */

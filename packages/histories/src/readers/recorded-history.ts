@@ -82,8 +82,7 @@ type Begun = { -readonly [Field in keyof RecordedOperation]: RecordedOperation[F
  */
 export function recordedHistory(file: RecordedFile): RecordedHistory {
   const events = inOrder(file)
-  const areIndexed = events.every(({ index }) => index !== undefined && index !== -1)
-  if (!file.isTimed) checkLineOrder(events, areIndexed)
+  if (!file.isTimed) checkLineOrder(events, areIndexed(events))
   const times = new Positions(file, events)
   const pairing = new Pairing(file.isTimed)
   for (const [index, event] of events.entries()) pairing.event(event, times.ofEvent(event, index))
@@ -95,6 +94,10 @@ export function recordedHistory(file: RecordedFile): RecordedHistory {
     (a, b) => a.call - b.call || Number(takesTime(a)) - Number(takesTime(b)),
   )
   return { operations, faults: pairing.faults, clients: [...pairing.clients.keys()] }
+}
+
+export function areIndexed(events: readonly RecordedEvent[]): boolean {
+  return events.every(({ index }) => index !== undefined && index !== -1)
 }
 
 /**

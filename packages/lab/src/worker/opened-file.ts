@@ -1,7 +1,14 @@
 import { objectHistory } from '@quorate/histories/readers/modelled-history'
 import { mayRestOnNilReads, underBothReadings } from '@quorate/histories/readers/nil-reads'
 import { guessedObject } from '@quorate/histories/readers/object-functions'
-import { guessedFormat, readHistory } from '@quorate/histories/readers/read-history'
+import {
+  guessedFormat,
+  type HistoryFormat,
+  readHistory,
+  readSortedHistory,
+} from '@quorate/histories/readers/read-history'
+import type { RecordedHistory } from '@quorate/histories/readers/recorded-history'
+import { underBothOrders } from '@quorate/histories/readers/sorted-lines'
 import { decodeCounterexample, replayCounterexample } from '@quorate/model-checker'
 import { looksLikeCounterexample } from '@quorate/model-checker/counterexample/counterexample'
 import { referenceModels } from '@quorate/model-checker/models/reference-models'
@@ -77,19 +84,22 @@ const limits = { maxStates: 2_000_000, maxBytes: 64_000_000 }
 function history(text: string): Opened {
   try {
     const format = guessedFormat(text)
-    const recorded = readHistory(text, format)
-    const check = (nilReadUnknown: boolean) => {
-      const modelled = objectHistory(guessedObject(recorded), recorded, { nilReadUnknown })
-      return { modelled, outcome: checkLinearizability(modelled.history, modelled.model, limits) }
-    }
-    const first = check(false)
-    const { modelled, outcome } = mayRestOnNilReads(first, format)
-      ? underBothReadings(first, check(true))
-      : first
+    const first = checked(readHistory(text, format), format)
+    const byTime = first.outcome.verdict === 'violated' && readSortedHistory(text, format)
+    const { modelled, outcome } = byTime ? underBothOrders(checked(byTime, format)) : first
     const parts = modelled.model.partition(modelled.history)
     return { recording: recordHistory({ origins: modelled.recorded, parts, outcome }) }
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error
     throw new RangeError(`not a trace, counterexample, scenario or history: ${error.message}`)
   }
+}
+
+function checked(recorded: RecordedHistory, format: HistoryFormat) {
+  const check = (nilReadUnknown: boolean) => {
+    const modelled = objectHistory(guessedObject(recorded), recorded, { nilReadUnknown })
+    return { modelled, outcome: checkLinearizability(modelled.history, modelled.model, limits) }
+  }
+  const first = check(false)
+  return mayRestOnNilReads(first, format) ? underBothReadings(first, check(true)) : first
 }
