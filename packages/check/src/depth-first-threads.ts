@@ -8,11 +8,11 @@ import {
 import { FingerprintTable } from '@quorate/model-checker/fingerprints/fingerprint-table'
 import { type Tally, tallied } from '@quorate/model-checker/search/combined-result'
 import type { SearchProgress } from '@quorate/model-checker/search/exploration'
+import { siblingModule } from '@quorate/platform/sibling-module'
 import { threadWithCode } from '@quorate/runner/job-code'
 import { threadArguments } from '@quorate/runner/process/thread-arguments'
 import { errorOfThread } from '@quorate/runner/process/watchdog/code-stopped'
 import { stoppable } from '@quorate/runner/process/watchdog/watchdog'
-import { workerFile } from '@quorate/runner/process/worker-file'
 import type { ThreadTask } from './depth-first-thread.ts'
 import { limited, type SearchLimits } from './search-limits.ts'
 import { type InSlices, SharedWork } from './shared-work.ts'
@@ -139,7 +139,7 @@ class OtherThreads {
 
   start(): void {
     while (this.#workers.length < this.#count) {
-      const file = workerFile('depth-first-thread', import.meta.url)
+      const file = siblingModule(import.meta.url, 'depth-first-thread')
       const worker = threadWithCode(file, { execArgv: threadArguments() })
       const tally = tallyOf(worker, this.#workers.push(worker))
       this.#tallies.push(tally)

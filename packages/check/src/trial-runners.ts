@@ -1,9 +1,9 @@
+import { siblingModule } from '@quorate/platform/sibling-module'
 import { catalogue } from '@quorate/protocols'
 import { protocolFile } from '@quorate/protocols/user-protocols'
 import type { Job } from '@quorate/runner/job'
 import { ThreadPool } from '@quorate/runner/process/thread-pool'
 import { stoppable } from '@quorate/runner/process/watchdog/watchdog'
-import { workerFile } from '@quorate/runner/process/worker-file'
 import type { BullmqRunner } from './bullmq/bullmq-runner.ts'
 import type { DeepSubject } from './check-subject.ts'
 import type { SearchChoice } from './search-choice.ts'
@@ -26,7 +26,7 @@ export interface TrialRunner {
 export function trialThreads<T extends Task = Task, R extends TaskResult = TaskResult>(
   threads: number,
 ): ThreadPool<T, R> {
-  return new ThreadPool(workerFile('trial-worker', import.meta.url), threads)
+  return new ThreadPool(siblingModule(import.meta.url, 'trial-worker'), threads)
 }
 
 /** A thread takes as long to start as this many steps. */

@@ -1,9 +1,6 @@
 import { extname } from 'node:path'
 
-/**
- * The URL of a module in the same folder as the caller: TypeScript in a checkout, JavaScript once
- * built.
- */
+/** The file of a thread or process that lies beside a module: TypeScript in a checkout, JavaScript in a bundle. */
 export function siblingModule(callerUrl: string, name: string): URL {
   return new URL(`./${name}${extname(new URL(callerUrl).pathname)}`, callerUrl)
 }

@@ -1,7 +1,7 @@
+import { siblingModule } from '@quorate/platform/sibling-module'
 import { jobOptionShapes, validOptions } from '@quorate/runner/input/options'
 import { type Job, type JobOptions, runJob } from '@quorate/runner/job'
 import { inThreads } from '@quorate/runner/process/thread-pool'
-import { workerFile } from '@quorate/runner/process/worker-file'
 import { loadForThreads } from '@quorate/runner/user-files/user-protocol'
 import type { Compared } from '../measurements/compared.ts'
 import type { Comparison } from '../measurements/comparison.ts'
@@ -83,7 +83,7 @@ export async function compareAll(
       measurements,
     }),
   )
-  const file = workerFile('comparison-worker', import.meta.url)
+  const file = siblingModule(import.meta.url, 'comparison-worker')
   const figures = await inThreads<ColumnTask, Compared>(file, tasks, 'protocols', job)
   const protocols = figures.map((compared, i) => withName(compared, columns[i] as Column))
   return {

@@ -1,6 +1,6 @@
+import { siblingModule } from '@quorate/platform/sibling-module'
 import type { Job } from '@quorate/runner/job'
 import { inThreads } from '@quorate/runner/process/thread-pool'
-import { workerFile } from '@quorate/runner/process/worker-file'
 import type { Effort, Reproduction, Row } from '../published-results/reproduction.ts'
 import type { Reproduced } from './reproduced.ts'
 
@@ -17,7 +17,7 @@ export async function reproduceAll(
   job: Job,
 ): Promise<Reproduced[]> {
   const tasks = chosen.map(({ name }): ReproductionTask => ({ name, effort }))
-  const file = workerFile('reproduction-worker', import.meta.url)
+  const file = siblingModule(import.meta.url, 'reproduction-worker')
   const measured = await inThreads<ReproductionTask, readonly Row[]>(file, tasks, 'results', job)
   return chosen.map((reproduction, i) => ({ reproduction, rows: measured[i] as readonly Row[] }))
 }

@@ -1,5 +1,6 @@
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { siblingModule } from '@quorate/platform/sibling-module'
 import type { History } from '@quorate/properties/history'
 import type { LinearizabilityProgress } from '@quorate/properties/linearizability'
 import type { Job } from '@quorate/runner/job'
@@ -7,7 +8,6 @@ import { jobCode } from '@quorate/runner/job-code'
 import { deferred } from '@quorate/runner/process/deferred'
 import { threadArguments } from '@quorate/runner/process/thread-arguments'
 import { interruptibleLoops } from '@quorate/runner/process/watchdog/v8-flags'
-import { workerFile } from '@quorate/runner/process/worker-file'
 import { UsageError } from '@quorate/runner/usage-error'
 import type { CustomModelMessage, CustomModelTask } from './custom-model-worker.ts'
 import { type Decided, liveLine, type TimeLimit, unfinished } from './decision.ts'
@@ -37,7 +37,7 @@ export async function decidedInProcess(
 ): Promise<Decided> {
   const heapMegabytes = Math.ceil(heapBytes / 2 ** 20)
   const outOfMemory = `the model takes more than the ${heapMegabytes} MB of memory allowed`
-  const file = workerFile('custom-model-worker', import.meta.url)
+  const file = siblingModule(import.meta.url, 'custom-model-worker')
   const worker = fork(fileURLToPath(file), {
     execArgv: [
       ...threadArguments(),

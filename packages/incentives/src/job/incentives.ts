@@ -1,10 +1,10 @@
 import { availableParallelism } from 'node:os'
+import { siblingModule } from '@quorate/platform/sibling-module'
 import { parameterValues } from '@quorate/protocol-api'
 import { variantNamed } from '@quorate/protocols'
 import { jobOptionShapes, type OptionShapes, validOptions } from '@quorate/runner/input/options'
 import { type Job, type JobOptions, runJob } from '@quorate/runner/job'
 import { ThreadPool, ThreadsStopped } from '@quorate/runner/process/thread-pool'
-import { workerFile } from '@quorate/runner/process/worker-file'
 import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import { loadForThreads, loadProtocols } from '@quorate/runner/user-files/user-protocol'
 import { policyParameters } from '@quorate/user-chains/built-in-policies'
@@ -208,7 +208,7 @@ class Search {
     // The blocks of a run then die young, which nearly doubles the speed.
     const options = { resourceLimits: { maxYoungGenerationSizeMb: 192 } }
     const size = Math.min(threads, maxParallelSteps)
-    this.pool = new ThreadPool(workerFile('incentives-worker', import.meta.url), size, options)
+    this.pool = new ThreadPool(siblingModule(import.meta.url, 'incentives-worker'), size, options)
     this.#protocol = protocol
     this.#settings = settings
     this.#job = job

@@ -1,6 +1,6 @@
+import { siblingModule } from '@quorate/platform/sibling-module'
 import { ThreadPool, ThreadsStopped } from '@quorate/runner/process/thread-pool'
 import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
-import { workerFile } from '@quorate/runner/process/worker-file'
 import { UsageError } from '@quorate/runner/usage-error'
 import { crashOf, type Result, stopOf, type Task } from './task.ts'
 
@@ -17,7 +17,7 @@ export interface TaskList {
  */
 export class RunThreads extends ThreadPool<TaskList, Result[]> {
   /** @param file the thread's program; another one in tests */
-  constructor(size: number, file = workerFile('sweep-worker', import.meta.url)) {
+  constructor(size: number, file = siblingModule(import.meta.url, 'sweep-worker')) {
     super(file, size)
   }
 

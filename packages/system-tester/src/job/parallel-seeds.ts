@@ -1,6 +1,6 @@
+import { siblingModule } from '@quorate/platform/sibling-module'
 import type { Job } from '@quorate/runner/job'
 import { ThreadPool } from '@quorate/runner/process/thread-pool'
-import { workerFile } from '@quorate/runner/process/worker-file'
 import type { SeedOutcome } from './seed-runs.ts'
 import type { TestOptions } from './test-options.ts'
 
@@ -15,7 +15,7 @@ export async function runSeedsInThreads(
   job: Job,
   progressLine: (done: number) => string,
 ): Promise<SeedOutcome[]> {
-  const file = workerFile('seed-worker', import.meta.url)
+  const file = siblingModule(import.meta.url, 'seed-worker')
   const pool = new ThreadPool<number, SeedOutcome | undefined>(file, options.threads, {
     workerData: options,
     stopsGracefully: true,

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
+import { siblingModule } from '@quorate/platform/sibling-module'
 import { threadArguments } from '../thread-arguments.ts'
-import { workerFile } from '../worker-file.ts'
 import { cells, type WatchdogData } from './shared-state.ts'
 import { interruptibleLoops } from './v8-flags.ts'
 
@@ -42,7 +42,7 @@ export class WatchdogLink {
     // A process that Quorate starts has the flags from the beginning, since a change invalidates the compile cache.
     for (const flag of interruptibleLoops) setFlagsFromString(flag)
     const workerData: WatchdogData = { probeKey: this.probeKey, state: this.state, parentFd }
-    const file = workerFile('watchdog-worker', import.meta.url)
+    const file = siblingModule(import.meta.url, 'watchdog-worker')
     // The thread must not run the modules that `NODE_OPTIONS` preloads.
     const env = { ...process.env, NODE_OPTIONS: '' }
     const worker = new Worker(file, { workerData, execArgv: threadArguments(), env })
