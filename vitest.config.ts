@@ -16,7 +16,7 @@ const bookFolders = 'packages/lab/src/book/{chapters,landing}'
 /** Their tests only compute, so they leave no sockets or timers behind. */
 const computingFolders = `packages/{${[
   ...portable.include.map((folder) => folder.slice('packages/'.length)),
-  'check/src',
+  'protocol-checker/src',
   'incentives/src',
 ].join()}}`
 

@@ -26,7 +26,7 @@ export function commitNamed(name: string): string | undefined {
 
 /** Whether a commit is from after the split of `core` and `engines` into the packages that the benchmarks import. */
 function hasCurrentPackages(commit: string): boolean {
-  const words = ['cat-file', '-e', `${commit}:packages/library/package.json`]
+  const words = ['cat-file', '-e', `${commit}:packages/public-api/package.json`]
   return spawnSync('git', words, { cwd: root }).status === 0
 }
 

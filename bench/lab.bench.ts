@@ -17,7 +17,7 @@ import {
   chromiumFound,
   launchChromium,
   unlessFound,
-} from '../packages/platform/src/testing/chromium.ts'
+} from '../packages/operating-system/src/testing/chromium.ts'
 import { sandboxTimes } from './sandbox-times.ts'
 import { sized } from './size.ts'
 

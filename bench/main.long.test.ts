@@ -4,7 +4,7 @@ import { basename } from 'node:path'
 import { expect, test } from 'vitest'
 import { installedEtcdVersion } from '../packages/cluster/src/etcd/testing/etcd-server.ts'
 import { installedKubernetesVersion } from '../packages/cluster/src/etcd/testing/kube-apiserver.ts'
-import { chromiumFound } from '../packages/platform/src/testing/chromium.ts'
+import { chromiumFound } from '../packages/operating-system/src/testing/chromium.ts'
 import { outsidePath } from '../packages/primitives/src/testing/outside-data.ts'
 import { runBench } from './testing/run-bench.ts'
 

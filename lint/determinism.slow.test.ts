@@ -71,7 +71,7 @@ plant(
 plant(
   inSimulator,
   'nor code that is not portable',
-  "import '@quorate/runner/process/deferred'",
+  "import '@quorate/user-code/threads/deferred'",
   notADependency,
 )
 plant(inSimulator, 'nor import the library', "import 'quorate/engines'", notADependency)

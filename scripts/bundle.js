@@ -78,7 +78,7 @@ async function bundle() {
 
 /** TypeScript is a file of its own, which is loaded only when there is something to compile. Returns its chunks. */
 async function bundleCompiler(build) {
-  const input = createRequire(join(packages, 'runner/package.json')).resolve('typescript')
+  const input = createRequire(join(packages, 'user-code/package.json')).resolve('typescript')
   const folder = join(target, 'typescript')
   const { output } = await build({
     input,
@@ -125,8 +125,8 @@ function programs() {
   const others = [
     'cli/src/bitcoin-network/bitcoin-process.ts',
     'cluster/src/supervisor/node-process.ts',
-    'runner/src/program.ts',
-    'runner/src/user-files/program-preload.ts',
+    'user-code/src/program.ts',
+    'user-code/src/loader/program-preload.ts',
     'system-tester/src/adapters/javascript/javascript-preload.ts',
   ]
   return Object.fromEntries(

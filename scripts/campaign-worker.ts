@@ -8,7 +8,7 @@ import {
 } from '@quorate/simulator/experiments'
 import { checkLiveness, Exploration, worldOptions } from 'quorate/model-checker'
 import { variantNamed } from 'quorate/protocols'
-import { answerTasks } from '../packages/runner/src/process/thread-pool.ts'
+import { answerTasks } from '../packages/user-code/src/threads/thread-pool.ts'
 
 /** A task for a worker: some runs of a protocol without bugs, or the search for a planted bug. */
 export type Task =

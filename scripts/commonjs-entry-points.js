@@ -13,7 +13,7 @@ import { dirname, join, relative } from 'node:path'
  */
 export function writeCommonJsEntryPoints(root, bundle) {
   const sandbox = join(bundle, 'jest-sandbox.cjs')
-  copyFileSync(join(root, 'packages/library/src/jest-sandbox.cjs'), sandbox)
+  copyFileSync(join(root, 'packages/public-api/src/jest-sandbox.cjs'), sandbox)
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   for (const entry of Object.values(exports)) {
     const esModule = join(root, entry.default)

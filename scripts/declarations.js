@@ -39,7 +39,7 @@ export function writeDeclarations(folder, flags = []) {
 
 function emitDeclarations(folder, flags) {
   const tsc = join(root, 'node_modules/typescript/bin/tsc')
-  const project = join(root, 'packages/library/tsconfig.declarations.json')
+  const project = join(root, 'packages/public-api/tsconfig.declarations.json')
   // `npm run typecheck` checks these files, and the check takes two thirds of the time.
   const words = [tsc, '-p', project, '--outDir', folder, '--noCheck', ...flags]
   const { status, stdout } = spawnSync(process.execPath, words, { encoding: 'utf8' })

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildAndServe } from '../packages/lab/src/testing/built-page.ts'
-import { launchChromium } from '../packages/platform/src/testing/chromium.ts'
+import { launchChromium } from '../packages/operating-system/src/testing/chromium.ts'
 
 /** How long each frame stays: the start, the cut, two payments, the wait, the heal, and Raft. */
 const frameSeconds = [2, 2, 1.5, 2, 4, 4, 5]

@@ -14,7 +14,7 @@ import { startRegtest } from '@quorate/bitcoin'
 import { bootstrapNetwork } from '@quorate/bitcoin/network/bootstrap'
 import { NetworkNode } from '@quorate/bitcoin/network-node'
 import { mineAtOnce } from '../packages/bitcoin/src/testing/backdated-network.ts'
-import { launchChromium } from '../packages/platform/src/testing/chromium.ts'
+import { launchChromium } from '../packages/operating-system/src/testing/chromium.ts'
 
 const root = join(import.meta.dirname, '..')
 

@@ -7,7 +7,7 @@
 import { existsSync, globSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Locator } from 'playwright-core'
-import { launchChromium } from '../packages/platform/src/testing/chromium.ts'
+import { launchChromium } from '../packages/operating-system/src/testing/chromium.ts'
 
 const [exported, ...named] = process.argv.slice(2)
 if (exported === undefined || !existsSync(join(exported, 'index.html'))) {

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
-import { parseProcStat } from '@quorate/platform/proc-stat'
+import { parseProcStat } from '@quorate/operating-system/proc-stat'
 import type { RunningNode } from './processes.ts'
 
 const timeoutMinutes = 20

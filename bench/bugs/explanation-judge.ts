@@ -1,3 +1,4 @@
+import type { Protocol } from '@quorate/protocol-api'
 import {
   hasOrder,
   listModel,
@@ -6,8 +7,7 @@ import {
   printedOperations,
   storeModel,
   type WordModel,
-} from '@quorate/check/explanation/testing/printed-evidence'
-import type { Protocol } from '@quorate/protocol-api'
+} from '@quorate/protocol-checker/explanation/testing/printed-evidence'
 import { assertHeld, type CheckReport, type RunResult } from 'quorate/engines'
 import { expect } from 'vitest'
 

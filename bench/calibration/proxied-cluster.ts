@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Client, type ConnectOptions, Supervisor } from '@quorate/cluster'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { DelayProxy, type Path } from './delay-proxy.ts'
 import type { Deployment } from './deployment.ts'
 import type { ProxiedNodeSettings } from './proxied-node.ts'

@@ -24,7 +24,7 @@ export const checkout = once(async (): Promise<Program> => {
   const path = await bundle([
     ...drivers.map((name) => join(here, `quorate/${name}.ts`)),
     join(root, 'packages/cli/src/main.ts'),
-    join(root, 'packages/check/src/depth-first-thread.ts'),
+    join(root, 'packages/protocol-checker/src/depth-first-thread.ts'),
   ])
   // The command reads its version there.
   copyFileSync(join(root, 'packages/cli/package.json'), join(target, 'package.json'))

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { maxOf } from '@quorate/protocol-api'
-import { freePorts } from '../../packages/platform/src/free-ports.ts'
+import { freePorts } from '../../packages/operating-system/src/free-ports.ts'
 import { processorMicrosOf } from '../service/process-time.ts'
 import type { Answers, Request } from './requests.ts'
 

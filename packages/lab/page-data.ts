@@ -1,6 +1,6 @@
+import { Recorder } from '@quorate/lab-recorder'
 import { catalogue, protocolNamed } from '@quorate/protocols'
 import { realSystems } from '@quorate/protocols/real-systems'
-import { Recorder } from '@quorate/recording'
 import { planOf } from '@quorate/simulator/experiments'
 import { networkProfiles } from '@quorate/simulator/simulation'
 import { bundleViewer } from './bundle-viewer.ts'

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto'
 import { mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { writeAndRename } from '../../packages/platform/src/write-and-rename.ts'
+import { writeAndRename } from '../../packages/operating-system/src/write-and-rename.ts'
 import { downloadFolder, outsidePath } from '../../packages/primitives/src/testing/outside-data.ts'
 
 const requestTimeoutMs = 120_000

@@ -45,7 +45,7 @@ const partsOfMain = [
 
 const options: TypeDocOptions & PluginOptions = {
   entryPoints: entryPoints.map(({ source }) => join(root, 'packages', source)),
-  tsconfig: join(root, 'packages/library/tsconfig.declarations.json'),
+  tsconfig: join(root, 'packages/public-api/tsconfig.declarations.json'),
   plugin: [import.meta.resolve('typedoc-plugin-markdown')],
   // tsc checks the types.
   skipErrorChecking: true,

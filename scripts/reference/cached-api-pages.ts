@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { writeAndRename } from '../../packages/platform/src/write-and-rename.ts'
+import { writeAndRename } from '../../packages/operating-system/src/write-and-rename.ts'
 
 const root = join(import.meta.dirname, '../..')
 const cacheFile = join(root, 'node_modules/.cache/api-pages.json')

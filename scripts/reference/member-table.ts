@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import type { JsonShape } from '@quorate/primitives/json-shape'
 import { type StandardProperty, standardProperties } from '@quorate/properties/standard-properties'
 import { worldShape } from '@quorate/protocol-api/worlds/world-shape'
-import { declarationTable } from '@quorate/protocols/user-protocols/declaration-table'
+import { declarationTable } from '@quorate/protocols/define-protocol/declaration-table'
 import { table, withTable } from './markdown-table.ts'
 
 export const protocolPage = join(import.meta.dirname, '../../docs/reference/protocol-definition.md')

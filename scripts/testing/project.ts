@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { beforeAll, expect } from 'vitest'
-import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../packages/operating-system/src/testing/temporary-folder.ts'
 
 export const root = resolve(import.meta.dirname, '../..')
 

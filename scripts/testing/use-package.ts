@@ -6,8 +6,11 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, vi } from 'vitest'
 import { firstOfFreePorts } from '../../packages/cli/src/testing/consecutive-ports.ts'
-import { chromiumFound, launchChromium } from '../../packages/platform/src/testing/chromium.ts'
-import { sourcesHash } from '../../packages/runner/src/program.ts'
+import {
+  chromiumFound,
+  launchChromium,
+} from '../../packages/operating-system/src/testing/chromium.ts'
+import { sourcesHash } from '../../packages/user-code/src/program.ts'
 import { type Project, root } from './project.ts'
 
 export const run = promisify(execFile)

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { launcher } from '../../packages/cli/src/testing/command.ts'
-import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../packages/operating-system/src/testing/temporary-folder.ts'
 import { longUnless } from '../../packages/primitives/src/testing/long-tier.ts'
 import { type FaultKind, faultKinds, Judge } from './testing/judge.ts'
 

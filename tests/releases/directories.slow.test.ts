@@ -14,7 +14,7 @@ import {
 import { type NodeOptions, parseNodeOptions } from '@quorate/cluster/config/node-options'
 import { ClusterNode } from '@quorate/cluster/node/cluster-node'
 import { readClusterSettings } from '@quorate/cluster/service/cluster-folder'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { bundled, quorate, quorateJson, start } from '../../packages/cli/src/testing/command.ts'
 import { firstOfFreePorts } from '../../packages/cli/src/testing/consecutive-ports.ts'

@@ -6,7 +6,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { quorateIn } from '../../packages/cli/src/testing/command.ts'
-import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../packages/operating-system/src/testing/temporary-folder.ts'
 import { projectOf } from './testing/released-files.ts'
 
 const noRetries = 'test -w broadcast --bin no-retries.mjs --node-count 3 --nemesis partition'

@@ -2,7 +2,7 @@
 import type { TestResult } from 'quorate/engines'
 import { describe, expect, test } from 'vitest'
 import { quorateIn } from '../../packages/cli/src/testing/command.ts'
-import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../packages/operating-system/src/testing/temporary-folder.ts'
 import { longUnless } from '../../packages/primitives/src/testing/long-tier.ts'
 import { bundleSystem, type SystemVariant } from './testing/bundle-system.ts'
 import type { Case } from './testing/facts.ts'

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { createReplica, restoreReplica, testMachine } from 'quorate/cluster'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../packages/operating-system/src/testing/temporary-folder.ts'
 import { type RewriteName, rewriteNames } from './testing/rewrites.ts'
 import { input, type Program, rewrittenCopy } from './testing/rewritten-copy.ts'
 

@@ -1,6 +1,6 @@
 /** Measures the processor time of a test worker, together with the processes that its tests start. */
 import { readdirSync, readFileSync } from 'node:fs'
-import { parseProcStat } from '../../packages/platform/src/proc-stat.ts'
+import { parseProcStat } from '../../packages/operating-system/src/proc-stat.ts'
 
 interface ProcessStatus {
   readonly pid: number

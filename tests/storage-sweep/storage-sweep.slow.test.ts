@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../packages/operating-system/src/testing/temporary-folder.ts'
 import { longUnless } from '../../packages/primitives/src/testing/long-tier.ts'
 import { whyNoPrefix } from './testing/history.ts'
 

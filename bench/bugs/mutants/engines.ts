@@ -1,7 +1,7 @@
 import { Random } from '@quorate/protocol-api'
-import { loadProtocols } from '@quorate/runner/user-files/user-protocol'
 import { isWithinRates, ratesOf } from '@quorate/simulator/sweep-rows/rates'
 import { type RunRow, sweepRun } from '@quorate/simulator/sweep-rows/run-row'
+import { loadProtocols } from '@quorate/user-code/loader/user-protocol'
 import { type CheckOptions, check } from 'quorate/engines'
 import { variantNamed } from 'quorate/protocols'
 import { stopwatch } from '../processor-time.ts'

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
-import { threadArguments } from '@quorate/runner/process/thread-arguments'
+import { threadArguments } from '@quorate/user-code/threads/thread-arguments'
 import type { Task, TaskResult } from './task.ts'
 
 /** The `quorate` command has a compile cache too. Without one, each thread would strip the types of all sources. */

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { faults as clusterFaults } from '@quorate/cluster/chaos/faults'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { randomFaultNames } from '@quorate/simulator/simulation/faults/fault-names'
 import { faultKinds } from '@quorate/system-tester'
 import { describe, expect, test } from 'vitest'

@@ -1,9 +1,9 @@
+import { withoutRedisPassword } from '@quorate/jobs/input/redis-address'
 import { plainReason } from '@quorate/primitives/error-text'
-import { setProtocolHint } from '@quorate/protocols/user-protocols/name-hint'
-import { withoutRedisPassword } from '@quorate/runner/input/redis-address'
-import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
-import { oneLine } from '@quorate/runner/usage-error'
-import { version } from '@quorate/runner/version'
+import { oneLine } from '@quorate/primitives/usage-error'
+import { setProtocolHint } from '@quorate/protocols/define-protocol/name-hint'
+import { version } from '@quorate/user-code/version'
+import { isCodeStopped } from '@quorate/user-code/watchdog/code-stopped'
 import { Command, CommanderError } from 'commander'
 import { addCommands, commands } from './commands.ts'
 import { exitCodes } from './exit-codes.ts'
@@ -19,7 +19,7 @@ import {
 } from './process/child-process.ts'
 import { Interrupted } from './process/interrupted.ts'
 import { needsChildProcess, runInChildProcess } from './process/parent-process.ts'
-import { protocolHint } from './user-files/protocol-hint.ts'
+import { protocolHint } from './protocol-arguments/protocol-hint.ts'
 
 const program = new Command('quorate')
   .description(`Learn, simulate, model-check and deploy distributed consensus protocols.
@@ -103,7 +103,7 @@ async function runCommand(): Promise<void> {
 }
 
 async function startWatchdog(command: Command): Promise<void> {
-  const { watchProcess } = await import('@quorate/runner/process/watchdog/watchdog')
+  const { watchProcess } = await import('@quorate/user-code/watchdog/watchdog')
   const { takeCallLimit } = await import('./process/call-limit-flag.ts')
   watchProcess(takeCallLimit(command), exitWith, isChildProcess ? parentFd : undefined)
 }

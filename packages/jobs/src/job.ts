@@ -1,7 +1,7 @@
-import { withCodeOf, withOwnCode } from './job-code.ts'
-import { callLimitSeconds } from './process/watchdog/call-limit.ts'
-import { stoppable, withWatchdog } from './process/watchdog/watchdog.ts'
-import { UsageError } from './usage-error.ts'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { withCodeOf, withOwnCode } from '@quorate/user-code/job-code'
+import { callLimitSeconds } from '@quorate/user-code/watchdog/call-limit'
+import { stoppable, withWatchdog } from '@quorate/user-code/watchdog/watchdog'
 
 /** The options that `run`, `check`, `sweep`, `compare`, `incentives` and `test` all take. */
 export interface JobOptions {

@@ -1,4 +1,3 @@
-import { explainCounterexample } from '@quorate/check/explanation/explain-counterexample'
 import type { Counterexample, ReplayedStep } from '@quorate/model-checker'
 import type { CounterexampleReplay } from '@quorate/model-checker/counterexample/counterexample-replay'
 import { stepsWithLoop } from '@quorate/model-checker/counterexample/counterexample-replay'
@@ -16,6 +15,7 @@ import {
 import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
 import { beforeViolation } from '@quorate/protocol-api/contract/verdict'
 import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { explainCounterexample } from '@quorate/protocol-checker/explanation/explain-counterexample'
 import type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
 import { messageWords } from '@quorate/reports/diagram/value-words'
 import { defaultPresentation, messageText } from './default-presentation.ts'

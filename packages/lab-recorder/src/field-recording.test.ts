@@ -5,7 +5,7 @@ import {
   worldOptions,
 } from '@quorate/model-checker'
 import { bool, durable, machine, natural, type RequestId, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { Experiment, planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { recordCounterexample } from './counterexample-recording.ts'

@@ -1,6 +1,6 @@
 import type { Presentation } from '@quorate/protocol-api'
-import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/user-protocols'
-import { FirstCome } from '@quorate/protocols/user-protocols/testing/first-come'
+import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/define-protocol'
+import { FirstCome } from '@quorate/protocols/define-protocol/testing/first-come'
 import { planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { Recorder } from './recorder.ts'

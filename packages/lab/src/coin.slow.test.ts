@@ -1,4 +1,4 @@
-import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
+import { chromiumFound, unlessFound } from '@quorate/operating-system/testing/chromium'
 import { describe, expect, test } from 'vitest'
 import { labInBrowser } from './testing/lab-in-browser.ts'
 import type { Visitor } from './testing/visitor.ts'

@@ -1,4 +1,4 @@
-import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
+import { chromiumFound, unlessFound } from '@quorate/operating-system/testing/chromium'
 import { describe, expect, test } from 'vitest'
 import { hashHere } from './testing/addresses.ts'
 import { labInBrowser, phone } from './testing/lab-in-browser.ts'

@@ -1,4 +1,4 @@
-import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
+import { chromiumFound, unlessFound } from '@quorate/operating-system/testing/chromium'
 import { catalogue } from '@quorate/protocols'
 import { describe, expect, test } from 'vitest'
 import { broken, hashHere, longAddresses, twoLeaders } from './testing/addresses.ts'

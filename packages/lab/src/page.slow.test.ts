@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { pathToFileURL } from 'node:url'
-import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
+import { chromiumFound, unlessFound } from '@quorate/operating-system/testing/chromium'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { userProtocolPath } from './served-files.ts'
 import { hashHere, longAddresses, shortAddresses, twoLeaders } from './testing/addresses.ts'

@@ -1,11 +1,11 @@
-import { didYouMean } from '@quorate/primitives/nearest-name'
 import {
   fieldNamed,
   isRepeatable,
   nameOf,
   settingFields,
   settingFrom,
-} from '@quorate/runner/settings'
+} from '@quorate/jobs/settings'
+import { didYouMean } from '@quorate/primitives/nearest-name'
 import {
   type Scenario,
   ScenarioError,

@@ -1,4 +1,4 @@
-import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/runner/settings'
+import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/jobs/settings'
 import type { Scenario } from '@quorate/simulator/experiments'
 import { fragmentOf, type SettingText, textOf, withSetting, withVersion } from './setting-texts.ts'
 

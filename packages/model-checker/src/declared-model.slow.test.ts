@@ -1,7 +1,7 @@
 import { Random } from '@quorate/primitives/random'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import type { AnyNode, NodeId } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
+import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
 import { expect, test } from 'vitest'
 import { Rounds } from './deep/rounds.ts'
 import { Runner } from './deep/runner.ts'

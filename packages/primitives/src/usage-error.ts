@@ -1,4 +1,4 @@
-import { visibleText } from '@quorate/primitives/visible-text'
+import { visibleText } from './visible-text.ts'
 
 /**
  * Thrown for options or input that cannot be used. The command line prints the error's message as one line, and exits

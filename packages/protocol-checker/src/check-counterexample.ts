@@ -11,7 +11,6 @@ import { shortCommand } from '@quorate/reports/output/explanation-report'
 import { OutputFile } from '@quorate/reports/output/output-file'
 import { DiagramFiles, type DiagramFlags } from '@quorate/reports/pages/diagram-files'
 import type { DiagramPage } from '@quorate/reports/pages/diagram-page'
-import { version } from '@quorate/runner/version'
 import { diagramOfRun } from '@quorate/simulator/diagram/run-diagram'
 import {
   Experiment,
@@ -21,6 +20,7 @@ import {
   traceFilePieces,
 } from '@quorate/simulator/experiments'
 import { explainRun } from '@quorate/simulator/explanation/explain-run'
+import { version } from '@quorate/user-code/version'
 import type { CheckReport } from './check-report.ts'
 import { explainCounterexample } from './explanation/explain-counterexample.ts'
 import { neededGuessesText } from './guessed-finding.ts'

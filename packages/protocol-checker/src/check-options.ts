@@ -1,15 +1,15 @@
-import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
-import type { TableOf } from '@quorate/runner/input/option-table'
+import type { TableOf } from '@quorate/jobs/input/option-table'
 import {
   onOrOff,
   parsedByJob,
   repeatedText,
   text,
   wholeNumber,
-} from '@quorate/runner/input/option-types'
-import { timeBudget } from '@quorate/runner/input/time-budget'
-import type { JobOptions } from '@quorate/runner/job'
-import { redisOption } from '@quorate/runner/queue/redis-option'
+} from '@quorate/jobs/input/option-types'
+import { timeBudget } from '@quorate/jobs/input/time-budget'
+import type { JobOptions } from '@quorate/jobs/job'
+import { redisOption } from '@quorate/jobs/queue/redis-option'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
 import type { SearchOptions } from './search-choice.ts'
 
 /** The options of `check`. */

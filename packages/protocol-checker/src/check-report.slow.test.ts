@@ -1,5 +1,5 @@
-import { defineProtocol } from '@quorate/protocols/user-protocols'
-import { FirstCome } from '@quorate/protocols/user-protocols/testing/first-come'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
+import { FirstCome } from '@quorate/protocols/define-protocol/testing/first-come'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -8,7 +8,7 @@ import { doubt, type Finding, findingOf, judge } from '@quorate/protocol-api/con
 import { ClusterSizes, maxSearchedNodes } from '@quorate/protocol-api/system-model/cluster-sizes'
 import { faultWords } from '@quorate/protocol-api/system-model/declared-faults'
 import type { Explanation } from '@quorate/reports/explanation/explanation'
-import type { LinesNeverRun } from '@quorate/runner/user-files/lines-never-run'
+import type { LinesNeverRun } from '@quorate/user-code/loader/lines-never-run'
 import { evidenceOf, mergedProperties, unexercisedBy, vacuity } from './check-evidence.ts'
 import type { CheckSubject } from './check-subject.ts'
 import type { Claim } from './claim.ts'

@@ -1,9 +1,9 @@
+import type { Job } from '@quorate/jobs/job'
 import { maxSlots } from '@quorate/model-checker/deep/run'
 import { defaultDeepSteps, userSettingsOf } from '@quorate/model-checker/deep/trials'
-import type { Job } from '@quorate/runner/job'
-import { optionalPart, stoppable } from '@quorate/runner/process/watchdog/watchdog'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { ShrinkOptions } from '@quorate/simulator/experiments'
+import { optionalPart, stoppable } from '@quorate/user-code/watchdog/watchdog'
 import { type CheckOutcome, type CheckReport, checkReport } from './check-report.ts'
 import type { CheckSubject, DeepSubject } from './check-subject.ts'
 import { ExhaustiveSearches, hasLimit } from './exhaustive-searches.ts'
@@ -170,6 +170,6 @@ function checkReduction({ worlds, title }: CheckSubject, { reduction }: SearchCh
 async function checkRedis({ deep }: CheckSubject, address: string, job: Job): Promise<void> {
   if (!deep) throw new UsageError('workers cannot search a --model: leave out --engine and --redis')
   // Imported only here, since it takes long to load.
-  const { RedisLink } = await import('@quorate/runner/queue/redis-link')
+  const { RedisLink } = await import('@quorate/jobs/queue/redis-link')
   await RedisLink.to(address, job.notify)
 }

@@ -1,6 +1,6 @@
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { encode, int, machine, natural, type RequestId, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

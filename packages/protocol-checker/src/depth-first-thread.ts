@@ -4,7 +4,7 @@ import {
   optionsOfSubject,
 } from '@quorate/model-checker/counterexample/counterexample-replay'
 import type { Tally } from '@quorate/model-checker/search/combined-result'
-import { loadInheritedProtocols } from '@quorate/runner/user-files/user-protocol'
+import { loadInheritedProtocols } from '@quorate/user-code/loader/user-protocol'
 import { limited, type SearchLimits } from './search-limits.ts'
 import type { SharedMemory } from './shared-work.ts'
 import { ThreadSearch } from './thread-search.ts'

@@ -1,5 +1,5 @@
 import { machine, natural, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -1,16 +1,16 @@
+import type { Job } from '@quorate/jobs/job'
 import { type ExplorationResult, ImpossibleOpening } from '@quorate/model-checker'
 import {
   containsWorld,
   smallerWorlds,
   withRequestsAtAnyNode,
 } from '@quorate/model-checker/setup/world-sizes'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Protocol } from '@quorate/protocol-api'
 import { type CheckWorld } from '@quorate/protocol-api/contract/check-world'
 import { ClusterSizes } from '@quorate/protocol-api/system-model/cluster-sizes'
 import { isDerived } from '@quorate/protocol-api/system-model/derived-members'
-import { worldsWithAllProposals } from '@quorate/protocols/user-protocols/default-worlds'
-import type { Job } from '@quorate/runner/job'
-import { UsageError } from '@quorate/runner/usage-error'
+import { worldsWithAllProposals } from '@quorate/protocols/define-protocol/default-worlds'
 import type { SkippedWorld } from './check-report.ts'
 import { type CheckedWorld, type CheckSubject, derivedWorld } from './check-subject.ts'
 import type { SearchChoice } from './search-choice.ts'

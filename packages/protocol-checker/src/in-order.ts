@@ -1,5 +1,5 @@
-import type { Job } from '@quorate/runner/job'
-import { stoppable } from '@quorate/runner/process/watchdog/watchdog'
+import type { Job } from '@quorate/jobs/job'
+import { stoppable } from '@quorate/user-code/watchdog/watchdog'
 import type { TrialRunner } from './trial-runners.ts'
 import type { Task, TaskResult } from './trial-task.ts'
 

@@ -1,5 +1,5 @@
 import { type CheckWorld, machine, natural, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { assertHeld } from 'quorate/assert-held'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'

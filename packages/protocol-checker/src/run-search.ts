@@ -1,9 +1,9 @@
+import type { Ended, Job } from '@quorate/jobs/job'
 import type { ExplorationResult, LivenessResult } from '@quorate/model-checker'
 import type { LivenessCheck } from '@quorate/model-checker/liveness/liveness'
 import type { SearchProgress } from '@quorate/model-checker/search/exploration'
 import { byteCount, formatInteger, formatNumber, wallTime } from '@quorate/primitives/quantity'
 import type { AnyNode } from '@quorate/protocol-api'
-import type { Ended, Job } from '@quorate/runner/job'
 
 /** A search through the states of a world, in slices. */
 export interface Search {

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
+import { budgetSecondsOf } from '@quorate/jobs/input/time-budget'
 import { byteCount } from '@quorate/primitives/quantity'
-import { budgetSecondsOf } from '@quorate/runner/input/time-budget'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 const searchNames = ['breadth-first', 'depth-first', 'bitstate', 'deep'] as const
 type SearchName = (typeof searchNames)[number]

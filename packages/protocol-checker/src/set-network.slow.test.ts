@@ -1,6 +1,6 @@
 import { machine, natural, union } from '@quorate/protocol-api'
 import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -1,9 +1,9 @@
 import { runInNewContext } from 'node:vm'
-import { folderWith } from '@quorate/platform/testing/folder-with'
+import { folderWith } from '@quorate/operating-system/testing/folder-with'
 import type { Protocol } from '@quorate/protocol-api'
 import { catalogue } from '@quorate/protocols'
-import { refuseSharedState } from '@quorate/runner/user-files/shared-state'
 import { sweep } from '@quorate/simulator/sweep/sweep'
+import { refuseSharedState } from '@quorate/user-code/loader/shared-state'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

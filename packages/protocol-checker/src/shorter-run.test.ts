@@ -1,3 +1,4 @@
+import { runJob } from '@quorate/jobs/job'
 import {
   optionsOfSubject,
   replayViolation,
@@ -6,8 +7,7 @@ import {
   SoldOutOffice,
   ticketOffice,
   ticketSessions,
-} from '@quorate/protocols/user-protocols/testing/ticket-office'
-import { runJob } from '@quorate/runner/job'
+} from '@quorate/protocols/define-protocol/testing/ticket-office'
 import { type Shrunk, shrink } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { prepareCheck } from './check.ts'

@@ -9,11 +9,11 @@ import {
   option,
   union,
 } from '@quorate/protocol-api'
-import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/user-protocols'
+import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/define-protocol'
 import {
   ticketOffice,
   ticketSessions,
-} from '@quorate/protocols/user-protocols/testing/ticket-office'
+} from '@quorate/protocols/define-protocol/testing/ticket-office'
 import { describe, expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -1,6 +1,6 @@
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { variantNamed } from '@quorate/protocols'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 

@@ -1,9 +1,9 @@
 import { DeepSearch, type DeepSearchResult } from '@quorate/model-checker'
 import { optionsOfSubject } from '@quorate/model-checker/counterexample/counterexample-replay'
 import type { Trial } from '@quorate/model-checker/deep/trials'
+import { withUsageErrors } from '@quorate/primitives/usage-error'
 import type { AnyNode } from '@quorate/protocol-api'
-import { withUsageErrors } from '@quorate/runner/usage-error'
-import type { LinesNeverRun } from '@quorate/runner/user-files/lines-never-run'
+import type { LinesNeverRun } from '@quorate/user-code/loader/lines-never-run'
 import {
   SimulationBatch,
   type SimulationResult,

@@ -1,7 +1,7 @@
-import { answerTasks } from '@quorate/runner/process/thread-pool'
-import { loadSameBuild } from '@quorate/runner/program'
-import { startCoverage, type TakeCoverage } from '@quorate/runner/user-files/coverage'
-import { loadedFiles } from '@quorate/runner/user-files/user-protocol'
+import { startCoverage, type TakeCoverage } from '@quorate/user-code/loader/coverage'
+import { loadedFiles } from '@quorate/user-code/loader/user-protocol'
+import { loadSameBuild } from '@quorate/user-code/program'
+import { answerTasks } from '@quorate/user-code/threads/thread-pool'
 import { started, type Task, type TaskResult, warmUpFor } from './trial-task.ts'
 
 await loadSameBuild()

@@ -1,5 +1,5 @@
 import { durable, machine, natural, type RequestId, union } from '@quorate/protocol-api'
-import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/user-protocols'
+import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/define-protocol'
 import { assertHeld } from 'quorate/assert-held'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'

@@ -1,6 +1,6 @@
 import type { CheckWorld, ParameterValues } from '@quorate/protocol-api'
 import { bool, machine, natural, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { expect, test } from 'vitest'
 import { check, prepareCheck } from './check.ts'
 

@@ -2,8 +2,8 @@ import { didYouMean } from '@quorate/primitives/nearest-name'
 import type { AnyNodeClass, DefinedProtocol, Mutant } from '@quorate/protocol-api'
 import { extendsClass } from '@quorate/protocol-api/contract/honest-classes'
 import { everyProtocol } from '#every-protocol'
-import { displayName } from './user-protocols/display-name.ts'
-import { userProtocolNamed } from './user-protocols/registry.ts'
+import { displayName } from './define-protocol/display-name.ts'
+import { userProtocolNamed } from './define-protocol/registry.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
 /** All built-in protocols. */

@@ -4,4 +4,4 @@
  */
 
 export { catalogue, protocolNamed, type Variant, variantNamed } from './catalogue.ts'
-export { loadProtocol, protocolNames } from './load-protocol.ts'
+export { loadProtocol, protocolNames } from './load-built-in.ts'

@@ -1,5 +1,5 @@
 import { didYouMean } from '@quorate/primitives/nearest-name'
-import { hintForName } from './user-protocols/name-hint.ts'
+import { hintForName } from './define-protocol/name-hint.ts'
 
 /** Splits `raft+vote-not-persisted` into the names of a protocol and a planted bug. */
 export function partsOf(name: string): {

@@ -1,13 +1,13 @@
-import type { CheckReport } from '@quorate/check/check-report'
 import type { Comparison } from '@quorate/comparison/measurements/comparison'
+import type { CheckReport } from '@quorate/protocol-checker/check-report'
 import type { Explanation } from '@quorate/reports/explanation/explanation'
 import { explanationReport } from '@quorate/reports/output/explanation-report'
-import { withCodeOf } from '@quorate/runner/job-code'
 import type { RunResult } from '@quorate/simulator/run/run'
 import type { SweepResult } from '@quorate/simulator/sweep/sweep'
 import type { SweepReport } from '@quorate/simulator/sweep-rows'
 import { firstViolation } from '@quorate/system-tester'
 import type { TestResult } from '@quorate/system-tester/job/test-document'
+import { withCodeOf } from '@quorate/user-code/job-code'
 
 /** A longer list of failures is cut off. */
 const maxListed = 20

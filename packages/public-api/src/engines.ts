@@ -4,9 +4,6 @@
  * @module quorate/engines
  */
 
-export { check } from '@quorate/check/check'
-export type { CheckOptions } from '@quorate/check/check-options'
-export type { CheckReport } from '@quorate/check/check-report'
 export { compare } from '@quorate/comparison/compare/compare'
 export type { ComparisonOptions } from '@quorate/comparison/compare/comparison-options'
 export { type IncentivesOptions, incentives } from '@quorate/incentives/job/incentives'
@@ -18,9 +15,12 @@ export type {
   ReversalChances,
 } from '@quorate/incentives/job/payments-report'
 export type { ChainViolation } from '@quorate/incentives/job/violations'
+export type { JobOptions } from '@quorate/jobs/job'
+export { UsageError } from '@quorate/primitives/usage-error'
+export { check } from '@quorate/protocol-checker/check'
+export type { CheckOptions } from '@quorate/protocol-checker/check-options'
+export type { CheckReport } from '@quorate/protocol-checker/check-report'
 export type { Explanation } from '@quorate/reports/explanation/explanation'
-export type { JobOptions } from '@quorate/runner/job'
-export { UsageError } from '@quorate/runner/usage-error'
 export { ScenarioError } from '@quorate/simulator/experiments'
 export { type RunOptions, type RunResult, run } from '@quorate/simulator/run/run'
 export { type SweepOptions, type SweepResult, sweep } from '@quorate/simulator/sweep/sweep'

@@ -12,9 +12,9 @@ export { parseTestFault } from './harness/test-fault.ts'
 export { type RunListeners, TestRun } from './harness/test-run.ts'
 export { EscapedAdapter, runInVirtualTime } from './harness/virtual-time.ts'
 export { workloads } from './maelstrom/workloads/workloads.ts'
-export { isObject, type Json, type JsonObject, jsonText, parseJson } from './protocol/json.ts'
-export type { LockstepNode, LockstepProgram, StepInput, StepOutput } from './protocol/lockstep.ts'
-export type { HistoryEvent } from './protocol/workload.ts'
+export { isObject, type Json, type JsonObject, jsonText, parseJson } from './messages/json.ts'
+export type { LockstepNode, LockstepProgram, StepInput, StepOutput } from './messages/lockstep.ts'
+export type { HistoryEvent } from './messages/workload.ts'
 
 export {
   firstViolation,

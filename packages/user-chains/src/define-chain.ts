@@ -12,7 +12,7 @@ import { chainDeclaration, chainParameters } from '@quorate/protocols/chains/cha
 import {
   defineProtocol,
   type ProtocolDeclaration,
-} from '@quorate/protocols/user-protocols/define-protocol'
+} from '@quorate/protocols/define-protocol/define-protocol'
 import { LinkedBlock, noBlocks } from './block.ts'
 import { builtInPolicy, type PolicyChoices, policyParameters } from './built-in-policies.ts'
 import { cheatingMinerOf } from './cheating-miner.ts'

@@ -5,7 +5,7 @@ import {
   Worker,
   type WorkerOptions,
 } from 'node:worker_threads'
-import { setCurrentJob } from '@quorate/protocols/user-protocols/registry'
+import { setCurrentJob } from '@quorate/protocols/define-protocol/registry'
 
 interface JobFile {
   readonly realPath: string

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { buildId, sourcesHash } from './program.ts'
 import { version } from './version.ts'
@@ -15,7 +15,7 @@ test('the hash depends on the code, but not on its tests', () => {
   const packages = temporaryFolder()
   const source = join(packages, 'protocols/src')
   mkdirSync(join(source, 'testing'), { recursive: true })
-  mkdirSync(join(packages, 'check/src'), { recursive: true })
+  mkdirSync(join(packages, 'protocol-checker/src'), { recursive: true })
   const write = (name: string, text: string) => writeFileSync(join(source, name), text)
   const hash = () => sourcesHash(pathToFileURL(`${packages}/`))
   write('quorum.ts', 'export const quorum = 2')

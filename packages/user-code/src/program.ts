@@ -3,9 +3,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
-import { UsageError } from './usage-error.ts'
-import { isCheckout } from './user-files/library-name.ts'
-import { loadedCodeHash, loadedFiles, loadInheritedProtocols } from './user-files/user-protocol.ts'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { isCheckout } from './loader/library-name.ts'
+import { loadedCodeHash, loadedFiles, loadInheritedProtocols } from './loader/user-protocol.ts'
 import { version } from './version.ts'
 
 /** In a bundle, this file holds the hash of the sources: `scripts/bundle.js` writes it. */

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { engines } from '../../../packages/cli/src/testing/bundled-engines.ts'
-import { temporaryFolder } from '../../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../../packages/operating-system/src/testing/temporary-folder.ts'
 
 /** It replaces one text of a chain's file by another. */
 type Mistake = { readonly [field in 'chain' | 'name' | 'from' | 'to']: string }

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { loadProtocols } from '@quorate/runner/user-files/user-protocol'
 import { planOf } from '@quorate/simulator/experiments'
+import { loadProtocols } from '@quorate/user-code/loader/user-protocol'
 import type { ChainContext, ChainDeclaration } from 'quorate'
 import { type IncentivesReport, incentives } from 'quorate/engines'
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import type { Case } from './cases.ts'
 import { Deployment, everyReplica, type Site } from './deployment.ts'
 import type { Ledger } from './ledger.ts'

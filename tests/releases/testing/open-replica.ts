@@ -1,5 +1,5 @@
 import { type Commands, createReplica, type Machine, type Replica } from '@quorate/cluster'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { onTestFinished } from 'vitest'
 
 /** Starts the only replica of a cluster with the settings that the releases used, and closes it after the test. */

@@ -6,7 +6,7 @@
 import { cpSync, globSync, readFileSync, statSync, symlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect } from 'vitest'
-import { temporaryFolder } from '../../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../../packages/operating-system/src/testing/temporary-folder.ts'
 
 /** The files of all releases that match the pattern, such as `0.1.0/raft.trace`. */
 export function released(pattern: string): string[] {

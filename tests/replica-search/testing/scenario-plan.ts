@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { microsPerSecond } from '@quorate/protocol-api'
-import { temporaryFolder } from '../../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../../packages/operating-system/src/testing/temporary-folder.ts'
 import type { Request } from './requests.ts'
 
 /** In virtual time. Without faults, that is enough for an election or a restart, whatever the seed. */

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { transformSync } from 'rolldown/utils'
-import { temporaryFolder } from '../../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../../packages/operating-system/src/testing/temporary-folder.ts'
 import { type RewriteName, rewrites } from './rewrites.ts'
 
 const root = join(import.meta.dirname, '../../..')

@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import type { Build } from './builds.ts'
 import { MemberProcess } from './member-process.ts'
 import type { Flags, Host, ListedMember, Subject } from './subject.ts'

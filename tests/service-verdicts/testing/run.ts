@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import { launcher, type Result, start } from '../../../packages/cli/src/testing/command.ts'
-import { temporaryFolder } from '../../../packages/platform/src/testing/temporary-folder.ts'
+import { temporaryFolder } from '../../../packages/operating-system/src/testing/temporary-folder.ts'
 
 export const lacksRedis = spawnSync('redis-server', ['--version']).status !== 0
 

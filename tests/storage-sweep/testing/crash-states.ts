@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { type History, lastWriteIn, writeName } from './history.ts'
 import { type DiskCall, observeDisk } from './observed-disk.ts'
 import { type Files, readFiles } from './saved-files.ts'

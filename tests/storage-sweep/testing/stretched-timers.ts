@@ -1,5 +1,5 @@
 import { Timers } from '@quorate/cluster/host/timers'
-import { monotonicMicros } from '@quorate/platform/monotonic-clock'
+import { monotonicMicros } from '@quorate/operating-system/monotonic-clock'
 
 /** A vote takes several turns of the event loop. The sweep's election timeouts are long enough for turns of this length. */
 const expectedTurnMs = 5

@@ -12,8 +12,8 @@ import { writeBackupFile } from '@quorate/cluster/recovery/backup-files'
 import { writeNewCluster } from '@quorate/cluster/service/new-cluster'
 import { readRestoreSource } from '@quorate/cluster/service/restore-source'
 import { backupOfStopped, readSurvivor } from '@quorate/cluster/service/stopped-nodes'
+import { Job } from '@quorate/jobs/job'
 import type { Protocol } from '@quorate/protocol-api'
-import { Job } from '@quorate/runner/job'
 import { protocolNamed } from 'quorate/protocols'
 
 /** Where a member runs. */

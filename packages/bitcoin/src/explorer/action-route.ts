@@ -1,4 +1,4 @@
-import { tokenInQuery, withToken } from '@quorate/platform/page-token'
+import { tokenInQuery, withToken } from '@quorate/operating-system/page-token'
 import { capitalize } from '@quorate/protocol-api/text/caption-text'
 import { NotReversible } from '../control-errors.ts'
 import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'

@@ -1,4 +1,4 @@
-import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
+import { chromiumFound, unlessFound } from '@quorate/operating-system/testing/chromium'
 import type { Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
 import { coin, eventually, someone, start } from '../testing/started.ts'

@@ -1,4 +1,4 @@
-import { hasToken, tokenChallenge } from '@quorate/platform/page-token'
+import { hasToken, tokenChallenge } from '@quorate/operating-system/page-token'
 import { HttpError, type HttpRoute } from '../http/http-server.ts'
 import { pageRoute } from './page-route.ts'
 import { continueScript } from './token-scripts.ts'

@@ -1,4 +1,4 @@
-import { keepToken } from '@quorate/platform/browser-token'
+import { keepToken } from '@quorate/operating-system/browser-token'
 
 const browserToken = `(${String(keepToken)})(window, 'quorate-node-token')`
 

@@ -1,4 +1,4 @@
-import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
+import { chromiumFound, unlessFound } from '@quorate/operating-system/testing/chromium'
 import { describe, expect, test } from 'vitest'
 import { NetworkClient } from '../network/network-client.ts'
 import { isUndoneLocally } from '../network/network-status.ts'

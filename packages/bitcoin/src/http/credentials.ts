@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto'
-import { isSameSecret } from '@quorate/platform/same-secret'
+import { isSameSecret } from '@quorate/operating-system/same-secret'
 
 /** The name that clients of Bitcoin Core use with the password of a cookie file. */
 const cookieUser = '__cookie__'

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncDirectoryNow } from '@quorate/cluster/storage/directory-sync'
-import { isPageToken, newPageToken, withToken } from '@quorate/platform/page-token'
-import { writeAndRename } from '@quorate/platform/write-and-rename'
+import { isPageToken, newPageToken, withToken } from '@quorate/operating-system/page-token'
+import { writeAndRename } from '@quorate/operating-system/write-and-rename'
 import { replacementOf } from '../storage/replace-file.ts'
 
 const fileName = 'page-token'

@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { WriteAheadLog } from '@quorate/cluster/storage/write-ahead-log'
-import { renameWithRetrySync } from '@quorate/platform/rename'
+import { renameWithRetrySync } from '@quorate/operating-system/rename'
 import { decode, encode, type LogPosition } from '@quorate/protocol-api'
 import { NakamotoRecord } from '@quorate/protocols/nakamoto'
 import type { RecordLog } from '../node/machine-host.ts'

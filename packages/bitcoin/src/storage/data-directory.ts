@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { DirectoryLock } from '@quorate/cluster/storage/directory-lock'
-import { writeAndRename } from '@quorate/platform/write-and-rename'
+import { writeAndRename } from '@quorate/operating-system/write-and-rename'
 import { LogWriter } from '../log-writer.ts'
 import { ChainLog, type ChainLogOptions } from './chain-log.ts'
 import { networkFile } from './network-file.ts'

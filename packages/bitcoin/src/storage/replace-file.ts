@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import { syncDirectoryNow } from '@quorate/cluster/storage/directory-sync'
-import { writeAndRename } from '@quorate/platform/write-and-rename'
+import { writeAndRename } from '@quorate/operating-system/write-and-rename'
 
 /**
  * Replaces a file atomically and durably.

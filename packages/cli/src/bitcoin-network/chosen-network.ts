@@ -1,6 +1,6 @@
 import { NodeUnavailable } from '@quorate/bitcoin/network/network-errors'
 import { defaultFolder } from '@quorate/cluster/service/cluster-folder'
-import { oneLine, UsageError } from '@quorate/runner/usage-error'
+import { oneLine, UsageError } from '@quorate/primitives/usage-error'
 import type { Command } from 'commander'
 import { findNetwork, isAmbiguous, type LocalNetwork } from '../bitcoin/local-network.ts'
 import { exitCodes } from '../exit-codes.ts'

@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { initialNames, readInitialNodes } from '../bitcoin/initial-nodes-file.ts'
 import type { LocalNetwork } from '../bitcoin/local-network.ts'
 import { hasOwner, stopOwnerOf } from '../service/local-cluster.ts'

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
 import { defaultHashesPerSecond, maxHashesPerSecond } from '@quorate/bitcoin/network/hash-rate'
 import { addressText, parseAddress } from '@quorate/cluster/network/address'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Command } from 'commander'
 import { findNetwork, nodeIn } from '../bitcoin/local-network.ts'
 import { numberFlag } from '../bitcoin/number-flag.ts'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { defaultFolder, readClusterSettings } from '@quorate/cluster/service/cluster-folder'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { initialNames, readInitialNodes } from '../bitcoin/initial-nodes-file.ts'
 import { nodeIn } from '../bitcoin/local-network.ts'
 

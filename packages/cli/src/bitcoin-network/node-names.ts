@@ -1,5 +1,5 @@
 import { shellWord } from '@quorate/primitives/shell-word'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { LocalNetwork, LocalNode } from '../bitcoin/local-network.ts'
 
 // Names resolve only through local directories. A name in the chain proves nothing, since any miner can choose it.

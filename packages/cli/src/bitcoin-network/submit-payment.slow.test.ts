@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { bootstrapNetwork } from '@quorate/bitcoin/network/bootstrap'
 import { NetworkNode } from '@quorate/bitcoin/network-node'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, onTestFinished, test } from 'vitest'
 import { findNetwork, type LocalNetwork } from '../bitcoin/local-network.ts'
 import { submitPayment } from './submit-payment.ts'

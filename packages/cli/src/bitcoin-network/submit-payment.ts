@@ -8,7 +8,7 @@ import {
   type TransactionReceipt,
   TransactionRefusedError,
 } from '@quorate/cluster'
-import { oneLine, UsageError } from '@quorate/runner/usage-error'
+import { oneLine, UsageError } from '@quorate/primitives/usage-error'
 import type { LocalNetwork, LocalNode } from '../bitcoin/local-network.ts'
 import { printNotice } from '../process/terminal-job.ts'
 import { addressOf, nodeByNumberOrName, payerNamed, unknownName } from './node-names.ts'

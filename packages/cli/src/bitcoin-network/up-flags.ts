@@ -1,6 +1,6 @@
 import { checkSpacing, defaultSpacingSeconds } from '@quorate/bitcoin/network/genesis'
 import { clientPorts } from '@quorate/cluster/service/cluster-folder'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import type { Command } from 'commander'
 import {
   type InitialNodes,

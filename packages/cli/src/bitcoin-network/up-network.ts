@@ -1,7 +1,7 @@
 import { writeSide } from '@quorate/bitcoin/network/partition-side'
 import { NodeProcesses } from '@quorate/cluster/supervisor/node-processes'
-import { siblingModule } from '@quorate/platform/sibling-module'
-import { sleepUnlessAborted } from '@quorate/runner/process/sleep'
+import { siblingModule } from '@quorate/operating-system/sibling-module'
+import { sleepUnlessAborted } from '@quorate/user-code/threads/sleep'
 import type { Command } from 'commander'
 import {
   type InitialNodes,

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { replaceFile } from '@quorate/bitcoin/storage/replace-file'
+import { readText } from '@quorate/jobs/input/text-file'
 import { firstLine, plainReason } from '@quorate/primitives/error-text'
-import { readText } from '@quorate/runner/input/text-file'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** The nodes of `quorate up bitcoin`. Their directories have the same names. */
 export const initialNames = ['alice', 'bob', 'carol']

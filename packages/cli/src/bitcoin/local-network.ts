@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readNodeSettings } from '@quorate/bitcoin/network/node-settings'
 import { settingsFileName } from '@quorate/cluster/service/cluster-folder'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import { initialNames, readInitialNodes } from './initial-nodes-file.ts'
 
 /** A node whose directory, and so whose key, is on this machine. */

@@ -1,5 +1,5 @@
-import { wholeNumberIn } from '@quorate/runner/settings'
-import { UsageError } from '@quorate/runner/usage-error'
+import { wholeNumberIn } from '@quorate/jobs/settings'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** Parses a non-negative integer flag. The parser in `run-flags.ts` would load the whole simulator. */
 export function numberFlag(flag: string, max: number): (text: string) => number {

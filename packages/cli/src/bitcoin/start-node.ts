@@ -1,6 +1,6 @@
 import type { Regtest, RegtestOptions } from '@quorate/bitcoin'
 import { plainReason } from '@quorate/primitives/error-text'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** Errors that tell the user what to correct. */
 const usageErrorNames = [

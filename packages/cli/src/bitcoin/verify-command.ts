@@ -1,5 +1,5 @@
 import { type ChainParameters, chains } from '@quorate/bitcoin-rules'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Command } from 'commander'
 import { numberFlag } from './number-flag.ts'
 import type { VerifyFlags } from './verify.ts'

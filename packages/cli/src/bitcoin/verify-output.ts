@@ -1,11 +1,11 @@
 import { styleText } from 'node:util'
 import type { BrokenRule, ChainReport } from '@quorate/bitcoin/verify'
 import { satoshisPerCoin } from '@quorate/bitcoin-rules'
+import type { Ended } from '@quorate/jobs/job'
 import { formatInteger, formatNumber, pluralize } from '@quorate/primitives/quantity'
 import { examined, judge } from '@quorate/protocol-api/contract/verdict'
 import { labelled } from '@quorate/reports/output/text-layout'
 import { styledAs } from '@quorate/reports/output/verdict-style'
-import type { Ended } from '@quorate/runner/job'
 
 /** The result of `quorate bitcoin verify`. */
 export interface Verified extends Ended {

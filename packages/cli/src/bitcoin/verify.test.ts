@@ -9,7 +9,7 @@ import {
   Transaction,
 } from '@quorate/bitcoin-rules'
 import { blockOf, coinbaseAt, input, mined } from '@quorate/bitcoin-rules/testing/sample-blocks'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
 import { quorate, quorateJson } from '../testing/command.ts'
 

@@ -1,6 +1,6 @@
 /** The syntax that Bitcoin Core's command lines and `bitcoin.conf` share. */
 
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** One occurrence of a flag. */
 export interface Assignment {

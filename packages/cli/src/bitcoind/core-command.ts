@@ -1,5 +1,5 @@
 import { labelled } from '@quorate/reports/output/text-layout'
-import { version } from '@quorate/runner/version'
+import { version } from '@quorate/user-code/version'
 import type { Command } from 'commander'
 import { parseCommandLine } from './config-file.ts'
 import { Settings } from './settings.ts'

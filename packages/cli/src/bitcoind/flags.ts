@@ -1,6 +1,6 @@
 /** What becomes of each flag of Bitcoin Core 30. One that is in none of these lists is refused. */
 
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { isTrue } from './config-file.ts'
 import { policyFlags } from './policy-flags.ts'
 import type { Settings } from './settings.ts'

@@ -1,5 +1,5 @@
 import type { Features, RegtestOptions, ZmqNotifier } from '@quorate/bitcoin'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { zmqTopics } from './flags.ts'
 import { policyOf } from './policy-flags.ts'
 import type { Settings } from './settings.ts'

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { RegtestNode, WalletSettings } from '@quorate/bitcoin'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Log } from './debug-log.ts'
 import type { Settings } from './settings.ts'
 

@@ -1,7 +1,7 @@
 /** Bitcoin Core's flags for the mempool policy. */
 
 import type { MempoolPolicy } from '@quorate/bitcoin'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Settings } from './settings.ts'
 
 type PolicyKey = keyof MempoolPolicy

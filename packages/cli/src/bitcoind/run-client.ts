@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers'
-import { decodeText } from '@quorate/platform/decode-text'
-import { oneLine, UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { decodeText } from '@quorate/operating-system/decode-text'
+import { oneLine, UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import { clientFlags } from './flags.ts'
 import { nodeSummary } from './node-summary.ts'
 import { resultText } from './result-text.ts'

@@ -1,9 +1,9 @@
 import { existsSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { readText } from '@quorate/jobs/input/text-file'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { addAll } from '@quorate/protocol-api'
-import { readText } from '@quorate/runner/input/text-file'
-import { UsageError } from '@quorate/runner/usage-error'
 import { type Assignment, isTrue, parseConfigFile } from './config-file.ts'
 
 /** Outside of a network's section, Bitcoin Core applies these to the main network only. */

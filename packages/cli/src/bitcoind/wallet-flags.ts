@@ -1,5 +1,5 @@
 import type { WalletSettings } from '@quorate/bitcoin'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Settings } from './settings.ts'
 
 const addressTypes = ['legacy', 'p2sh-segwit', 'bech32', 'bech32m'] as const

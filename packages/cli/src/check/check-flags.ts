@@ -1,5 +1,5 @@
-import { checkOptions } from '@quorate/check/check-options'
-import { onOrOff, text, wholeNumber } from '@quorate/runner/input/option-types'
+import { onOrOff, text, wholeNumber } from '@quorate/jobs/input/option-types'
+import { checkOptions } from '@quorate/protocol-checker/check-options'
 import type { GivenOptions } from '../input/table-flags.ts'
 import { openFlag } from '../lab/found.ts'
 import { engineFlags } from '../sweep/engine-flags.ts'

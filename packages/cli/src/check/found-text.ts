@@ -1,9 +1,9 @@
-import { violatingSearches } from '@quorate/check/check-counterexample'
-import type { CheckReport } from '@quorate/check/check-report'
-import type { CheckSubject } from '@quorate/check/check-subject'
-import { worldText } from '@quorate/check/world-text'
 import { formatInteger, pluralize } from '@quorate/primitives/quantity'
 import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import { violatingSearches } from '@quorate/protocol-checker/check-counterexample'
+import type { CheckReport } from '@quorate/protocol-checker/check-report'
+import type { CheckSubject } from '@quorate/protocol-checker/check-subject'
+import { worldText } from '@quorate/protocol-checker/world-text'
 import { sizeText } from '@quorate/simulator/experiments'
 
 /** One sentence that says which search found a violation, and with what settings. */

@@ -1,9 +1,9 @@
 import { styleText } from 'node:util'
-import type { CheckReport } from '@quorate/check/check-report'
-import type { CheckSubject } from '@quorate/check/check-subject'
 import { shellWord } from '@quorate/primitives/shell-word'
 import { standardPropertiesOf } from '@quorate/properties/standard-properties'
 import type { Protocol } from '@quorate/protocol-api'
+import type { CheckReport } from '@quorate/protocol-checker/check-report'
+import type { CheckSubject } from '@quorate/protocol-checker/check-subject'
 import { labelled, labelledCommand } from '@quorate/reports/output/text-layout'
 
 /**

@@ -1,8 +1,8 @@
-import { checkOptions } from '@quorate/check/check-options'
+import { dataIn } from '@quorate/jobs/input/data-text'
+import { text as anyText, repeatedText, wholeNumber } from '@quorate/jobs/input/option-types'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
-import { dataIn } from '@quorate/runner/input/data-text'
-import { text as anyText, repeatedText, wholeNumber } from '@quorate/runner/input/option-types'
-import { UsageError } from '@quorate/runner/usage-error'
+import { checkOptions } from '@quorate/protocol-checker/check-options'
 import { type GivenOptions, givenFlagNames } from '../input/table-flags.ts'
 
 type WorldCommand = NonNullable<CheckWorld['commands']>[number]

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { http, post } from '@quorate/cluster/etcd/testing/http-client'
 import { startService } from '@quorate/cluster/etcd/testing/service-cluster'
 import { readBackupHeader } from '@quorate/cluster/storage/backup-file'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { quorate } from '../testing/command.ts'
 

@@ -1,4 +1,4 @@
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Command } from 'commander'
 import { addCoreCommand, flagList } from '../bitcoind/core-command.ts'
 import { flagsWithoutEffect, honouredFlags, restrictedFlags } from '../bitcoind/flags.ts'

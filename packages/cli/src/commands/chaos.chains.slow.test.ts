@@ -1,6 +1,6 @@
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, onTestFinished, test } from 'vitest'
 import { quorateIn } from '../testing/command.ts'
 import { firstOfFreePorts } from '../testing/consecutive-ports.ts'

@@ -18,13 +18,13 @@ import { checkHistoryFile, defaultCheck } from '@quorate/histories/linearizable/
 import { jsonOf } from '@quorate/histories/linearizable/linearizable-document'
 import { secondsText } from '@quorate/primitives/quantity'
 import { shellWord } from '@quorate/primitives/shell-word'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import type { Protocol } from '@quorate/protocol-api'
 import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
 import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
 import { hasNodesThat } from '@quorate/protocol-api/system-model/node-faults'
 import type { Variant } from '@quorate/protocols'
 import { columnsOf } from '@quorate/reports/output/text-layout'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import {
   randomFaultKinds,
   randomFaultNames,

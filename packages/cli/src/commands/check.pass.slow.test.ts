@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { folderWith } from '@quorate/platform/testing/folder-with'
+import { folderWith } from '@quorate/operating-system/testing/folder-with'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
 import { prose, quorate, quorateIn } from '../testing/command.ts'

@@ -10,7 +10,7 @@ import { type Comparison } from '@quorate/comparison/measurements/comparison'
 import { defaultComparison } from '@quorate/comparison/measurements/comparison-settings'
 import { OutputFile } from '@quorate/reports/output/output-file'
 import { columnsOf } from '@quorate/reports/output/text-layout'
-import { loadedFiles } from '@quorate/runner/user-files/user-protocol'
+import { loadedFiles } from '@quorate/user-code/loader/user-protocol'
 import type { Command } from 'commander'
 import {
   type CompareFlags,
@@ -26,7 +26,7 @@ import { csvOption } from '../output/csv-flag.ts'
 import { withNpx } from '../output/with-npx.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, withProgress } from '../process/terminal-job.ts'
-import { warnOfImpureCalls } from '../user-files/named-protocols.ts'
+import { warnOfImpureCalls } from '../protocol-arguments/named-protocols.ts'
 
 /** How the command shows its result. */
 interface Output {

@@ -1,5 +1,5 @@
+import { UsageError } from '@quorate/primitives/usage-error'
 import { catalogue } from '@quorate/protocols'
-import { UsageError } from '@quorate/runner/usage-error'
 import { Command } from 'commander'
 import { type Completion, type Shell, scripts } from '../completion/completion-scripts.ts'
 import { exitCodes } from '../exit-codes.ts'

@@ -11,7 +11,7 @@ import {
 import { get } from 'node:https'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
 import { quorateIn } from '../testing/command.ts'
 import { EtcdMembers, lacksEtcdctl, type Name, untilReady } from '../testing/etcd-members.ts'

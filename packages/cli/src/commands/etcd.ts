@@ -1,6 +1,6 @@
 import { runEtcdNode } from '@quorate/cluster/node/run-node'
 import { etcdVersion } from '@quorate/cluster/wire/etcd-api'
-import { version } from '@quorate/runner/version'
+import { version } from '@quorate/user-code/version'
 import type { Command } from 'commander'
 import { configurationOf } from '../etcd/configuration.ts'
 import { flagsHelp } from '../etcd/flags-help.ts'

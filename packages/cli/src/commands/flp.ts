@@ -1,11 +1,11 @@
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { FlpDemonstration, flpSettings } from '@quorate/teaching/flp'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { flpText } from '../flp/flp-text.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
+import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 import { integerFlag } from '../run/run-flags.ts'
-import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 /** The flags of `quorate run flp`. */
 export interface FlpFlags {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import type { IncentivesReport } from 'quorate/engines'
 import { describe, expect, test } from 'vitest'

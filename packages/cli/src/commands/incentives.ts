@@ -1,17 +1,17 @@
 import { budgetFactors, searchIncentives } from '@quorate/incentives/job/incentives'
 import { incentivesPage } from '@quorate/incentives/job/incentives-page'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { shareIn } from '@quorate/protocol-api/text/units'
 import { OutputFile } from '@quorate/reports/output/output-file'
 import { proseColumnsOf } from '@quorate/reports/output/text-layout'
-import { UsageError } from '@quorate/runner/usage-error'
 import type { Command } from 'commander'
 import { numbersOf } from '../check/world-flags.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { answerText, limitsText } from '../incentives/incentives-summary.ts'
+import { detailsText } from '../incentives/incentives-text.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, printResult, withProgress } from '../process/terminal-job.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
-import { answerText, limitsText } from '../user-chains/incentives-summary.ts'
-import { detailsText } from '../user-chains/incentives-text.ts'
 
 interface IncentivesFlags {
   readonly gamma?: number

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { Client, Entry } from '@quorate/cluster'
+import { oneLine, UsageError } from '@quorate/primitives/usage-error'
 import { visibleLines } from '@quorate/primitives/visible-text'
-import { oneLine, UsageError } from '@quorate/runner/usage-error'
 import type { Command } from 'commander'
 import { networkOf } from '../bitcoin-network/chosen-network.ts'
 import { layOutHelp } from '../input/help-layout.ts'

@@ -5,8 +5,12 @@ import { request } from 'node:http'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { appFolder } from '@quorate/lab'
-import { chromiumFound, launchChromium, unlessFound } from '@quorate/platform/testing/chromium'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import {
+  chromiumFound,
+  launchChromium,
+  unlessFound,
+} from '@quorate/operating-system/testing/chromium'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { appFiles } from '../lab/app-files.ts'
 import {

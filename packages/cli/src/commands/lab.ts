@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { type Command, Option } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { layOutHelp } from '../input/help-layout.ts'

@@ -1,6 +1,9 @@
 import { styleText } from 'node:util'
+import { plainName } from '@quorate/jobs/settings'
+import { scenarioVersion } from '@quorate/jobs/settings/settings'
 import { formatInteger } from '@quorate/primitives/quantity'
 import { shellWord } from '@quorate/primitives/shell-word'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { type DefinedProtocol, type DesignAxes, designAxes, maxOf } from '@quorate/protocol-api'
 import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
 import { catalogue, protocolNamed as knownProtocol } from '@quorate/protocols'
@@ -14,16 +17,13 @@ import {
   proseColumnsOf,
   wrapped,
 } from '@quorate/reports/output/text-layout'
-import { plainName } from '@quorate/runner/settings'
-import { scenarioVersion } from '@quorate/runner/settings/settings'
-import { UsageError } from '@quorate/runner/usage-error'
 import { replayCommand, triggersOf } from '@quorate/simulator/experiments'
 import { faultKinds, networkProfiles } from '@quorate/simulator/simulation'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { boundText, overviewText } from '../output/protocol-overview.ts'
 import { systemModelRows } from '../output/system-model-rows.ts'
-import { loadNamedProtocols } from '../user-files/named-protocols.ts'
+import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 
 export function addList(program: Command): void {
   program

@@ -1,6 +1,6 @@
 import type { Client } from '@quorate/cluster'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { inColumns } from '@quorate/reports/output/text-layout'
-import { UsageError } from '@quorate/runner/usage-error'
 import { Argument, type Command } from 'commander'
 import {
   addConnectionFlags,

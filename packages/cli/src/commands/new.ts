@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { didYouMean } from '@quorate/primitives/nearest-name'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type ExerciseName, exerciseNames, writeExercise } from '../exercises/write-exercise.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { exampleChains, exampleNames } from '../user-files/example-names.ts'
+import { exampleChains, exampleNames } from '../protocol-arguments/example-names.ts'
 
 /** The extension of a node in each language. `.mjs` is a module whatever the nearest package.json says. */
 const nodeExtensions = { python: 'py', js: 'mjs', go: 'go' }

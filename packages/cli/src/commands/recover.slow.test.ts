@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, Supervisor } from '@quorate/cluster'
-import { freePorts } from '@quorate/platform/free-ports'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { freePorts } from '@quorate/operating-system/free-ports'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { bundled, quorate, quorateJson, type Running, start } from '../testing/command.ts'
 

@@ -1,12 +1,12 @@
+import { unreadableFile } from '@quorate/jobs/input/text-file'
 import { looksLikeCounterexample } from '@quorate/model-checker/counterexample/counterexample'
-import { decodeText } from '@quorate/platform/decode-text'
+import { decodeText } from '@quorate/operating-system/decode-text'
 import { pluralize } from '@quorate/primitives/quantity'
 import { shellWord } from '@quorate/primitives/shell-word'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import { maxOf } from '@quorate/protocol-api'
 import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
 import { columnsOf } from '@quorate/reports/output/text-layout'
-import { unreadableFile } from '@quorate/runner/input/text-file'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import { causalOrderOf } from '@quorate/simulator/causality'
 import { type RecordedRun, readTraceFile, type TraceSource } from '@quorate/simulator/experiments'
 import { explainUnshrunk } from '@quorate/simulator/run/explained-run'
@@ -21,6 +21,7 @@ import {
 } from '../counterexample/trace-diagram.ts'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
+import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 import {
   concurrencyOf,
   concurrencyText,
@@ -35,7 +36,6 @@ import { momentOf, momentText } from '../run/moment.ts'
 import { partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
 import { runText, violatedRunText } from '../run/run-text.ts'
 import { openSource } from '../run/trace-input.ts'
-import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 interface ReplayFlags extends TraceDiagramFlags {
   readonly to?: string

@@ -4,7 +4,7 @@ import { defaultFolder } from '@quorate/cluster/service/cluster-folder'
 import { checkNodeId, writeNewCluster } from '@quorate/cluster/service/new-cluster'
 import { readRestoreSource } from '@quorate/cluster/service/restore-source'
 import { formatInteger, pluralize } from '@quorate/primitives/quantity'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { revisionOfSnapshot } from '@quorate/state-machines/etcd/snapshot'
 import type { Command } from 'commander'
 import {

@@ -1,4 +1,4 @@
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { quorateIn } from '../testing/command.ts'
 

@@ -1,7 +1,7 @@
+import { UsageError } from '@quorate/primitives/usage-error'
 import { OutputFile } from '@quorate/reports/output/output-file'
 import { summaryText } from '@quorate/reports/output/summary-text'
 import { labelled } from '@quorate/reports/output/text-layout'
-import { UsageError } from '@quorate/runner/usage-error'
 import {
   type Experiment,
   planOf,

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type StateReading, TransactionRefusedError } from '@quorate/cluster'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { scaled } from '@quorate/primitives/testing/scaled'
 import { type Protocol, Random } from '@quorate/protocol-api'
 import type { TextWithNonce } from '@quorate/protocol-api/contract/transaction-nonce'

@@ -3,11 +3,11 @@ import {
   type TransactionReceipt,
   TransactionRefusedError,
 } from '@quorate/cluster'
+import { wholeNumberIn } from '@quorate/jobs/settings'
 import { formatInteger, pluralize } from '@quorate/primitives/quantity'
+import { oneLine, UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import type { Awaited } from '@quorate/protocol-api'
 import { minNonce } from '@quorate/protocol-api/contract/transaction-nonce'
-import { wholeNumberIn } from '@quorate/runner/settings'
-import { oneLine, UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import { type Command, Option } from 'commander'
 import { networkOf, withNetworkErrors } from '../bitcoin-network/chosen-network.ts'
 import type { PaymentReceipt } from '../bitcoin-network/submit-payment.ts'

@@ -1,5 +1,5 @@
 import { shellWord } from '@quorate/primitives/shell-word'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { type RunListeners, recordingOfTest } from '@quorate/system-tester'
 import { planCommand, testProgram } from '@quorate/system-tester/job/test'
 import { testJson } from '@quorate/system-tester/job/test-document'
@@ -18,7 +18,7 @@ import { addFlags, givenFlagNames, givenOptions, primaryWords } from '../input/t
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
-import { testText } from '../user-systems/test-text.ts'
+import { testText } from '../system-tester/test-text.ts'
 
 /** What the command prints and opens. */
 interface Output {

@@ -7,8 +7,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/platform/free-ports'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { freePorts } from '@quorate/operating-system/free-ports'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, onTestFinished, test } from 'vitest'
 import { quorateIn, start } from '../testing/command.ts'

@@ -2,14 +2,9 @@ import { execFile } from 'node:child_process'
 import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
-import { keyPrefix, queuesKey } from '@quorate/runner/queue/queue-keys'
-import {
-  freePort,
-  RedisServer,
-  redisFound,
-  unlessRedis,
-} from '@quorate/runner/testing/redis-server'
+import { keyPrefix, queuesKey } from '@quorate/jobs/queue/queue-keys'
+import { freePort, RedisServer, redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { Redis } from 'ioredis'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { interruptedWhilePrinting } from '../process/testing/early-interruptions.ts'

@@ -1,12 +1,12 @@
 import { availableParallelism } from 'node:os'
 import { formatInteger, pluralize } from '@quorate/primitives/quantity'
-import { currentBuild } from '@quorate/runner/program'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { currentBuild } from '@quorate/user-code/program'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
+import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
-import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 interface WorkerFlags {
   readonly redis: string

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { encodeCounterexample, explore, worldOptions } from '@quorate/model-checker'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { variantNamed } from '@quorate/protocols'
 import { hunt, type RunReport } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'

@@ -1,4 +1,3 @@
-import { explainCounterexample } from '@quorate/check/explanation/explain-counterexample'
 import {
   type Counterexample,
   decodeCounterexample,
@@ -8,13 +7,14 @@ import type { CounterexampleReplay } from '@quorate/model-checker/counterexample
 import { describeReplayedStep, ImpossibleStep } from '@quorate/model-checker/counterexample/replay'
 import { pluralize } from '@quorate/primitives/quantity'
 import { shellWord } from '@quorate/primitives/shell-word'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
+import { explainCounterexample } from '@quorate/protocol-checker/explanation/explain-counterexample'
 import { writeDiagram } from '@quorate/reports/pages/diagram-files'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import { diagramOfCounterexample, type MessageDiagram } from 'quorate/diagram'
 import { exitCodes } from '../exit-codes.ts'
+import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 import { explanationText } from '../run/explanation-text.ts'
-import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 import { wholeDiagramText, worldName } from './counterexample-text.ts'
 import { stepMoment, stepMomentText } from './step-moment.ts'
 

@@ -1,6 +1,6 @@
 import { formatInteger } from '@quorate/primitives/quantity'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { type DiagramFlags, writeDiagram } from '@quorate/reports/pages/diagram-files'
-import { UsageError } from '@quorate/runner/usage-error'
 import { brokenIn, diagramOfWatched, eventsToDraw } from '@quorate/simulator/diagram/run-diagram'
 import { type ShownEvents, selectRange } from '@quorate/simulator/diagram/shown-events'
 import { WatchedRun } from '@quorate/simulator/diagram/watched-run'

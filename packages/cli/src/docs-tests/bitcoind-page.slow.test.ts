@@ -1,4 +1,4 @@
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { expect, test } from 'vitest'
 import { runInShell, shellBlocksOf } from '../testing/page-shell.ts'
 

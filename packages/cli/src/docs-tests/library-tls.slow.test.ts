@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { type ConnectOptions, createReplica, Supervisor } from '@quorate/cluster'
-import { freePorts } from '@quorate/platform/free-ports'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { freePorts } from '@quorate/operating-system/free-ports'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, onTestFinished, test } from 'vitest'
 import { quorateJson } from '../testing/command.ts'
 

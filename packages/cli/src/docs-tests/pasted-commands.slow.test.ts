@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { text } from 'node:stream/consumers'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { shellWord } from '@quorate/primitives/shell-word'
 import { describe, expect, test } from 'vitest'
 import { allPages, shellBlocksOf, unrunCommandsOf } from '../testing/page-shell.ts'

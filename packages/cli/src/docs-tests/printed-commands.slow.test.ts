@@ -1,4 +1,4 @@
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { brokenCommands } from './testing/page-commands.ts'
 import { expectedOf } from './testing/printed-command-exceptions.ts'

@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import {
   hasOrder,
   parsedValue,
   printedOperations,
   type WordModel,
-} from '@quorate/check/explanation/testing/printed-evidence'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+} from '@quorate/protocol-checker/explanation/testing/printed-evidence'
 import { expect, test } from 'vitest'
 import { quorateIn, shrinkToEnd } from '../testing/command.ts'
 import { blocksOf, textOf } from '../testing/page-shell.ts'

@@ -1,6 +1,6 @@
 import { numberMembers } from '@quorate/cluster/node/etcd-bootstrap'
 import type { RestoredMember } from '@quorate/cluster/service/new-cluster'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { type Command, Option } from 'commander'
 import { parseInitialCluster, parseUrl } from './urls.ts'
 

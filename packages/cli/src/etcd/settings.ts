@@ -1,4 +1,4 @@
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { readConfigFile } from './config-file.ts'
 import { currentName, etcdFlags, type Given, type HonouredFlag } from './flag-table.ts'
 import { normalised, valueForms } from './go-values.ts'

@@ -2,7 +2,7 @@ import { getCiphers } from 'node:tls'
 import { readTlsFiles } from '@quorate/cluster/config/tls-flags'
 import type { Listener } from '@quorate/cluster/network/address'
 import type { NodeTls } from '@quorate/cluster/network/tls'
-import type { UsageError } from '@quorate/runner/usage-error'
+import type { UsageError } from '@quorate/primitives/usage-error'
 import type { HonouredFlag } from './flag-table.ts'
 import type { Settings } from './settings.ts'
 

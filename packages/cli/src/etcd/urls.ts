@@ -6,7 +6,7 @@ import {
   parseAddress,
 } from '@quorate/cluster/network/address'
 import type { NamedMember } from '@quorate/cluster/node/etcd-bootstrap'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** @param source the flag that has the URL, for messages @throws UsageError */
 export function parseUrl(source: string, url: string): Listener {

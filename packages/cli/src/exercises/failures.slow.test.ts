@@ -1,4 +1,4 @@
-import { Job } from '@quorate/runner/job'
+import { Job } from '@quorate/jobs/job'
 import { checkStage } from '@quorate/teaching/exercises/check-stage'
 import { type Exercise, loadExercise } from '@quorate/teaching/exercises/exercise'
 import { expect, test } from 'vitest'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Job } from '@quorate/runner/job'
+import { Job } from '@quorate/jobs/job'
 import { checkStage } from '@quorate/teaching/exercises/check-stage'
 import { loadExercise } from '@quorate/teaching/exercises/exercise'
 import { describe, expect, test } from 'vitest'

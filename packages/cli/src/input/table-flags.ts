@@ -1,4 +1,3 @@
-import { addAll } from '@quorate/protocol-api'
 import {
   flagName,
   flagWords,
@@ -6,8 +5,9 @@ import {
   type OptionTable,
   type ValueOf,
   withoutAliases,
-} from '@quorate/runner/input/option-table'
-import { withUsageErrors } from '@quorate/runner/usage-error'
+} from '@quorate/jobs/input/option-table'
+import { withUsageErrors } from '@quorate/primitives/usage-error'
+import { addAll } from '@quorate/protocol-api'
 import { type Command, Option } from 'commander'
 import { AliasOption } from './alias-option.ts'
 

@@ -3,9 +3,9 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { appFolder } from '@quorate/lab'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { maxOf } from '@quorate/protocol-api'
-import { UsageError } from '@quorate/runner/usage-error'
-import { isCheckout } from '@quorate/runner/user-files/library-name'
+import { isCheckout } from '@quorate/user-code/loader/library-name'
 
 /** The site's static files, keyed by path: `index.html`. In a checkout, they are rebuilt if they are out of date. */
 export function appFiles(): Map<string, Uint8Array> {

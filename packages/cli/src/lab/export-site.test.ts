@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
-import { UsageError } from '@quorate/runner/usage-error'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { describe, expect, test } from 'vitest'
 import { exportSite } from './export-site.ts'
 

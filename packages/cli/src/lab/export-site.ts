@@ -9,9 +9,9 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { openFolder } from '@quorate/cluster/service/empty-folder'
-import { renameWithRetrySync } from '@quorate/platform/rename'
+import { renameWithRetrySync } from '@quorate/operating-system/rename'
 import { plainReason } from '@quorate/primitives/error-text'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** Lists the files of an export, one per line, so that the next export knows which it may replace. */
 const listName = '.quorate-export'

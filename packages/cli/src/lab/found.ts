@@ -1,4 +1,4 @@
-import type { Replay } from '@quorate/check/check-counterexample'
+import type { Replay } from '@quorate/protocol-checker/check-counterexample'
 import { withNpx } from '../output/with-npx.ts'
 import { maxCommandLength } from '../run/shrunk-text.ts'
 import type { ServedFiles } from './lab-server.ts'

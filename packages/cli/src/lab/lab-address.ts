@@ -2,16 +2,17 @@ import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { checkHistoryFile, defaultCheck } from '@quorate/histories/linearizable/check-history'
 import type { HistoryReport } from '@quorate/histories/linearizable/history-report'
+import { nameOf, type SettingField, settingFields } from '@quorate/jobs/settings'
 import { firstSettings, fragmentOf, linkOf, openedPath, recordingSetting } from '@quorate/lab'
-import { protocolFile } from '@quorate/protocols/user-protocols'
-import { type Recording, recordHistory } from '@quorate/recording'
-import { nameOf, type SettingField, settingFields } from '@quorate/runner/settings'
-import { UsageError } from '@quorate/runner/usage-error'
+import { type Recording, recordHistory } from '@quorate/lab-recorder'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { protocolFile } from '@quorate/protocols/define-protocol'
 import { planOf, type Scenario } from '@quorate/simulator/experiments'
 import { withCurrentNames } from '@quorate/simulator/experiments/scenario/current-names'
 import { upgradeScenario } from '@quorate/simulator/experiments/scenario/upgrade-scenario'
 import { Interrupted } from '../process/interrupted.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
+import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 import {
   drawnAround,
   givenScenario,
@@ -20,7 +21,6 @@ import {
   isName,
   type RunFlags,
 } from '../run/run-flags.ts'
-import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 import type { ServedFiles } from './lab-server.ts'
 import { recordedIn } from './opened-file.ts'
 import { serveUserProtocol } from './user-protocols.ts'

@@ -2,9 +2,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net'
 import { extname } from 'node:path'
 import { isUserPath, splitTokenPrefix } from '@quorate/lab'
-import { hasToken, tokenChallenge, tokenInQuery } from '@quorate/platform/page-token'
-import { isSameSecret } from '@quorate/platform/same-secret'
-import { UsageError } from '@quorate/runner/usage-error'
+import { hasToken, tokenChallenge, tokenInQuery } from '@quorate/operating-system/page-token'
+import { isSameSecret } from '@quorate/operating-system/same-secret'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /**
  * The user's files, keyed by path: `opened/run.trace`. A function is called for each request, so its content can

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { writeSecretFile } from '@quorate/platform/secret-file'
+import { writeSecretFile } from '@quorate/operating-system/secret-file'
 import { html } from '@quorate/reports/diagram/html'
 
 /**

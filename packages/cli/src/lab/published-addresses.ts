@@ -1,4 +1,4 @@
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** The addresses that the build cannot know. */
 export interface Addresses {

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { newPageToken, withToken } from '@quorate/platform/page-token'
+import { newPageToken, withToken } from '@quorate/operating-system/page-token'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { appFiles } from './app-files.ts'
 import { type ServedFiles, serveLab } from './lab-server.ts'

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadErrorPath } from '@quorate/lab'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import type { ServedFiles } from './lab-server.ts'
 import { serveUserProtocol } from './user-protocols.ts'

@@ -15,9 +15,9 @@ import {
 } from '@quorate/histories/linearizable/report-wording'
 import { partName } from '@quorate/histories/readers/history-text'
 import { pluralize, secondsText } from '@quorate/primitives/quantity'
+import { oneLine } from '@quorate/primitives/usage-error'
 import { labelled } from '@quorate/reports/output/text-layout'
 import { styledAs } from '@quorate/reports/output/verdict-style'
-import { oneLine } from '@quorate/runner/usage-error'
 
 const labelWidth = 19
 

@@ -1,4 +1,4 @@
-import { callLimitSeconds } from '@quorate/runner/process/watchdog/call-limit'
+import { callLimitSeconds } from '@quorate/user-code/watchdog/call-limit'
 import { type Command, Option } from 'commander'
 
 export function addCallLimit(command: Command): void {

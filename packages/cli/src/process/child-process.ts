@@ -3,7 +3,7 @@
 import { writeSync } from 'node:fs'
 import { Writable } from 'node:stream'
 import { isatty, WriteStream } from 'node:tty'
-import { interruptibleLoops } from '@quorate/runner/process/watchdog/v8-flags'
+import { interruptibleLoops } from '@quorate/user-code/watchdog/v8-flags'
 
 /** Signals that ask a command to end and to report what is known so far. */
 export const interruptions = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const

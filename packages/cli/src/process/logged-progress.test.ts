@@ -1,4 +1,4 @@
-import { Job } from '@quorate/runner/job'
+import { Job } from '@quorate/jobs/job'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { withLoggedProgress } from './logged-progress.ts'
 

@@ -1,4 +1,4 @@
-import { Job } from '@quorate/runner/job'
+import { Job } from '@quorate/jobs/job'
 
 const firstLineSeconds = 2
 const secondsBetweenLines = 30

@@ -1,5 +1,5 @@
-import { Job } from '@quorate/runner/job'
-import { stoppable } from '@quorate/runner/process/watchdog/watchdog'
+import { Job } from '@quorate/jobs/job'
+import { stoppable } from '@quorate/user-code/watchdog/watchdog'
 import { acknowledgeInterruption, interruptions } from './child-process.ts'
 import { Interrupted } from './interrupted.ts'
 

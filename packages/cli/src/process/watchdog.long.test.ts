@@ -1,4 +1,4 @@
-import { redisFound } from '@quorate/runner/testing/redis-server'
+import { redisFound } from '@quorate/jobs/testing/redis-server'
 import { describe, test } from 'vitest'
 import { expectEndedBy, expectFullHeapExplained, expectLoopNamed } from './testing/faulty-runs.ts'
 import { type WayName, waysIn } from './testing/ways-in.ts'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { folderWith } from '@quorate/platform/testing/folder-with'
+import { folderWith } from '@quorate/operating-system/testing/folder-with'
 import { expect, test } from 'vitest'
 import { quorateIn } from '../testing/command.ts'
 

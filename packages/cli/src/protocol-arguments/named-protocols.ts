@@ -1,8 +1,8 @@
 import type { Protocol } from '@quorate/protocol-api'
 import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
-import { protocolFile } from '@quorate/protocols/user-protocols'
-import { impureCallWarning } from '@quorate/runner/user-files/impure-call-warning'
-import { loadedFiles, loadProtocols } from '@quorate/runner/user-files/user-protocol'
+import { protocolFile } from '@quorate/protocols/define-protocol'
+import { impureCallWarning } from '@quorate/user-code/loader/impure-call-warning'
+import { loadedFiles, loadProtocols } from '@quorate/user-code/loader/user-protocol'
 import { printNotice } from '../process/terminal-job.ts'
 
 /** Loads those of a command's protocols that are in files, and prints the warnings of each file once. */

@@ -1,6 +1,6 @@
 import { nearestName } from '@quorate/primitives/nearest-name'
 import { partsOf } from '@quorate/protocols/variant-name'
-import { fileHint } from '@quorate/runner/user-files/file-hint'
+import { fileHint } from '@quorate/user-code/loader/file-hint'
 import { exampleNames } from './example-names.ts'
 
 /** The built-in protocols of the real chains that have an example too. */

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { run } from 'quorate/engines'
 import { expect, test } from 'vitest'
 import { reportOf } from '../../../lab/src/worker/whole-run.ts'

@@ -1,7 +1,7 @@
+import { faultStateOf } from '@quorate/lab-recorder'
 import { formatInteger } from '@quorate/primitives/quantity'
 import { maxOf } from '@quorate/protocol-api'
 import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
-import { faultStateOf } from '@quorate/recording'
 import { wrapped } from '@quorate/reports/output/text-layout'
 import type { Experiment } from '@quorate/simulator/experiments'
 

@@ -1,4 +1,4 @@
-import type { Ended } from '@quorate/runner/job'
+import type { Ended } from '@quorate/jobs/job'
 import {
   Experiment,
   type ExperimentOptions,

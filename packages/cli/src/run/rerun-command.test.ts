@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { planOf, replayCommand, type Scenario } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { rerunCommand } from './rerun-command.ts'

@@ -1,6 +1,6 @@
+import { canBeReadAgain } from '@quorate/jobs/input/text-file'
 import { shellWord } from '@quorate/primitives/shell-word'
 import { visibleText } from '@quorate/primitives/visible-text'
-import { canBeReadAgain } from '@quorate/runner/input/text-file'
 import { replayCommand, type Scenario } from '@quorate/simulator/experiments'
 import { givenWords, isInline, isName, type RunFlags } from './run-flags.ts'
 

@@ -1,6 +1,5 @@
 import { existsSync, statSync } from 'node:fs'
-import { shellWord } from '@quorate/primitives/shell-word'
-import { timeMicros } from '@quorate/runner/input/time-options'
+import { timeMicros } from '@quorate/jobs/input/time-options'
 import {
   isRepeatable,
   nameOf,
@@ -10,10 +9,10 @@ import {
   settingFrom,
   settings,
   wholeNumberIn,
-} from '@quorate/runner/settings'
-import { scenarioVersion } from '@quorate/runner/settings/settings'
-import { withUsageErrors } from '@quorate/runner/usage-error'
-import { fileHint } from '@quorate/runner/user-files/file-hint'
+} from '@quorate/jobs/settings'
+import { scenarioVersion } from '@quorate/jobs/settings/settings'
+import { shellWord } from '@quorate/primitives/shell-word'
+import { withUsageErrors } from '@quorate/primitives/usage-error'
 import { type Scenario, scenarioFrom, withDrawnSettings } from '@quorate/simulator/experiments'
 import {
   looksLikeFile,
@@ -23,9 +22,10 @@ import {
 } from '@quorate/simulator/run/scenario-file'
 import { checkNotSystemName } from '@quorate/simulator/run/system-names'
 import { allFaults } from '@quorate/simulator/simulation/faults/fault-names'
+import { fileHint } from '@quorate/user-code/loader/file-hint'
 import type { Command } from 'commander'
 import { printNotice } from '../process/terminal-job.ts'
-import { loadNamedProtocols } from '../user-files/named-protocols.ts'
+import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 
 type CamelCase<Name extends string> = Name extends `${infer First}-${infer Rest}`
   ? `${First}${Capitalize<CamelCase<Rest>>}`

@@ -1,6 +1,6 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { readNetworkFile, readScenarioFile } from '@quorate/simulator/run/scenario-file'
 import { expect, test } from 'vitest'
 

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
-import { ticketOffice } from '@quorate/protocols/user-protocols/testing/ticket-office'
-import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/runner/settings'
+import { nameOf, type SettingField, settingFields, settingTexts } from '@quorate/jobs/settings'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
+import { ticketOffice } from '@quorate/protocols/define-protocol/testing/ticket-office'
 import { replayCommand, type Scenario, withDrawnSettings } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
 import {

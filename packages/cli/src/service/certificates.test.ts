@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { parseTlsFlags } from '@quorate/cluster/config/tls-flags'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { certificateFiles } from './certificate-files.ts'
 import { developmentCertificates } from './certificates.ts'

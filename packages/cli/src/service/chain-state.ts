@@ -1,7 +1,7 @@
 import { BadRequestError, type Client, type StateReading } from '@quorate/cluster'
 import { hasKind } from '@quorate/cluster/wire/call-error-kind'
 import { formatInteger } from '@quorate/primitives/quantity'
-import { oneLine, UsageError } from '@quorate/runner/usage-error'
+import { oneLine, UsageError } from '@quorate/primitives/usage-error'
 import { type ConnectionFlags, print } from './connection.ts'
 
 export interface StateFlags extends ConnectionFlags {

@@ -9,9 +9,9 @@ import {
   type ClusterProtocol,
   loadClusterProtocol,
 } from '@quorate/cluster/service/cluster-protocol'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Protocol } from '@quorate/protocol-api'
 import { catalogue } from '@quorate/protocols'
-import { UsageError } from '@quorate/runner/usage-error'
 import { refuseNetworkFolder } from '../bitcoin/local-network.ts'
 import { printNotice } from '../process/terminal-job.ts'
 import { integerFlag } from '../run/run-flags.ts'

@@ -16,10 +16,10 @@ import {
   readClusterSettings,
 } from '@quorate/cluster/service/cluster-folder'
 import { hasClientKey } from '@quorate/cluster/wire/client-keys'
+import { readText } from '@quorate/jobs/input/text-file'
 import { firstLine } from '@quorate/primitives/error-text'
+import { oneLine, UsageError } from '@quorate/primitives/usage-error'
 import { protocolNamed } from '@quorate/protocols'
-import { readText } from '@quorate/runner/input/text-file'
-import { oneLine, UsageError } from '@quorate/runner/usage-error'
 import { type Command, Option } from 'commander'
 import { refuseNetworkFolder } from '../bitcoin/local-network.ts'
 import { exitCodes } from '../exit-codes.ts'

@@ -1,5 +1,5 @@
-import { timeMicros } from '@quorate/runner/input/time-options'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { timeMicros } from '@quorate/jobs/input/time-options'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 
 /** Reads a flag such as `--timeout 5s`, for commander. */
 export function durationMs(flag: string, maxMinutes: number): (text: string) => number {

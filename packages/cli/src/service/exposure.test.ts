@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseNodeOptions } from '@quorate/cluster/config/node-options'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import { quorate } from '../testing/command.ts'

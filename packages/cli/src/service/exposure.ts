@@ -1,6 +1,6 @@
 import { clientTlsOf, type NodeOptions } from '@quorate/cluster/config/node-options'
 import { isLoopback } from '@quorate/cluster/network/address'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** @throws UsageError if other machines could use the node without TLS, or without authentication */
 export function checkListenSecurity(options: NodeOptions): void {

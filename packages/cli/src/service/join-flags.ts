@@ -9,8 +9,8 @@ import { addressText } from '@quorate/cluster/network/address'
 import { holdsNodeData } from '@quorate/cluster/node/max-sessions-file'
 import { readClusterSettings } from '@quorate/cluster/service/cluster-folder'
 import { readableHead } from '@quorate/cluster/storage/log-head'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { NodeId } from '@quorate/protocol-api'
-import { UsageError } from '@quorate/runner/usage-error'
 
 /**
  * Prepares the folder's nodes for `--join`.

@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { NodeStartError } from '@quorate/cluster'
 import { DirectoryInUseError, DirectoryLock } from '@quorate/cluster/storage/directory-lock'
 import type { NodeProcesses } from '@quorate/cluster/supervisor/node-processes'
+import { readText } from '@quorate/jobs/input/text-file'
 import { plainReason } from '@quorate/primitives/error-text'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { NodeId } from '@quorate/protocol-api'
-import { readText } from '@quorate/runner/input/text-file'
-import { sleepUnlessAborted } from '@quorate/runner/process/sleep'
-import { UsageError } from '@quorate/runner/usage-error'
+import { sleepUnlessAborted } from '@quorate/user-code/threads/sleep'
 
 /** Long enough to see that the others serve without the node. */
 export const restartSeconds = 10

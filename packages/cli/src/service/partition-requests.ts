@@ -5,10 +5,10 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ProxiedLinks } from '@quorate/cluster/chaos/proxied-links'
-import { writeAndRename } from '@quorate/platform/write-and-rename'
+import { writeAndRename } from '@quorate/operating-system/write-and-rename'
 import { plainReason } from '@quorate/primitives/error-text'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { NodeId } from '@quorate/protocol-api'
-import { UsageError } from '@quorate/runner/usage-error'
 import { hasOwner } from './local-cluster.ts'
 
 /** The groups of nodes that can reach each other. A network without a partition has no sides. */

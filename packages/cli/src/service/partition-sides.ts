@@ -1,4 +1,4 @@
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Sides } from './partition-requests.ts'
 
 export function wordsOfSides(text: string): string[][] {

@@ -3,9 +3,9 @@ import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { NodeOptionsError } from '@quorate/cluster/config/node-options'
 import { readTlsFiles } from '@quorate/cluster/config/tls-flags'
-import { writeSecretFile } from '@quorate/platform/secret-file'
+import { writeSecretFile } from '@quorate/operating-system/secret-file'
 import { plainReason } from '@quorate/primitives/error-text'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { certificateFiles } from './certificate-files.ts'
 
 const validDays = 3_650

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { expect, onTestFinished, test } from 'vitest'
 import { firstOfFreePorts } from '../testing/consecutive-ports.ts'
 import { portsOf, refuseOverlappingPorts } from './ports.ts'

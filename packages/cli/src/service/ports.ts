@@ -1,6 +1,6 @@
 import { type ClusterSettings, clientPorts } from '@quorate/cluster/service/cluster-folder'
-import { freePorts, isFreePort } from '@quorate/platform/free-ports'
-import { UsageError } from '@quorate/runner/usage-error'
+import { freePorts, isFreePort } from '@quorate/operating-system/free-ports'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** @throws UsageError if a port would serve both clients and peers */
 export function refuseOverlappingPorts({

@@ -7,7 +7,7 @@ import {
 } from '@quorate/cluster/recovery/new-revision'
 import type { NewCluster } from '@quorate/cluster/service/new-cluster'
 import { formatInteger } from '@quorate/primitives/quantity'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { integerFlag } from '../run/run-flags.ts'
 
 type Target = Pick<NewCluster, 'id' | 'nodes' | 'bumpRevision' | 'etcd'>

@@ -6,7 +6,7 @@ import {
   type StateComparison,
 } from '@quorate/cluster/service/compare-states'
 import { formatInteger } from '@quorate/primitives/quantity'
-import { oneLine } from '@quorate/runner/usage-error'
+import { oneLine } from '@quorate/primitives/usage-error'
 
 type Chain = NonNullable<NodeStatus['chain']> & { readonly endpoint: string }
 

@@ -1,6 +1,6 @@
-import { text } from '@quorate/runner/input/option-types'
-import { redisOption } from '@quorate/runner/queue/redis-option'
-import { UsageError } from '@quorate/runner/usage-error'
+import { text } from '@quorate/jobs/input/option-types'
+import { redisOption } from '@quorate/jobs/queue/redis-option'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { GivenOptions } from '../input/table-flags.ts'
 
 /** The flags that choose between threads and workers. */

@@ -1,14 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
-import { RedisLink } from '@quorate/runner/queue/redis-link'
-import {
-  freePort,
-  RedisServer,
-  redisFound,
-  unlessRedis,
-} from '@quorate/runner/testing/redis-server'
+import { RedisLink } from '@quorate/jobs/queue/redis-link'
+import { freePort, RedisServer, redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { start } from '../testing/command.ts'
 

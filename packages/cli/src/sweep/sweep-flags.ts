@@ -1,13 +1,14 @@
 import { dirname } from 'node:path'
+import { fieldNamed, isDecimal, type SettingField, settings } from '@quorate/jobs/settings'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { protocolNamed } from '@quorate/protocols'
-import { fieldNamed, isDecimal, type SettingField, settings } from '@quorate/runner/settings'
-import { UsageError } from '@quorate/runner/usage-error'
 import { type Scenario } from '@quorate/simulator/experiments'
 import { isFaultKind } from '@quorate/simulator/run/flag-values'
 import { readDataFile, settingsIn } from '@quorate/simulator/run/scenario-file'
 import { withVariedNetworkFiles } from '@quorate/simulator/sweep/sweep'
 import { defaultSeeds, type Sweep, sweepFrom } from '@quorate/simulator/sweep-rows'
 import { printNotice } from '../process/terminal-job.ts'
+import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 import {
   givenScenario,
   isInline,
@@ -16,7 +17,6 @@ import {
   type RunFlags,
   withFlags,
 } from '../run/run-flags.ts'
-import { loadNamedProtocols } from '../user-files/named-protocols.ts'
 
 /** The flags that say what is swept. */
 export interface SweepFlags extends RunFlags {

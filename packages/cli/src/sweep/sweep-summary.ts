@@ -8,7 +8,6 @@ import { type Summary, type SummaryItem, shortList } from '@quorate/reports/outp
 import { fitsWhole, maxSummaryLines, summaryText } from '@quorate/reports/output/summary-text'
 import { cutAtWord } from '@quorate/reports/output/text-layout'
 import { shortNumber } from '@quorate/reports/pages/number-text'
-import { linesNeverRunText } from '@quorate/runner/user-files/lines-never-run'
 import { type Plan, planOf } from '@quorate/simulator/experiments'
 import { allColumns, rateSentences } from '@quorate/simulator/sweep/sweep-columns'
 import {
@@ -18,6 +17,7 @@ import {
   type SweepReport,
   seedsText,
 } from '@quorate/simulator/sweep-rows'
+import { linesNeverRunText } from '@quorate/user-code/loader/lines-never-run'
 import { notTriedRows } from '../run/not-tried.ts'
 
 /** A sweep that held, on one screen. It has a row for as many points as fit. */

@@ -4,7 +4,6 @@ import { unexercisedText } from '@quorate/properties/specification/declared-chec
 import { maxOf } from '@quorate/protocol-api'
 import { labelled, labelledCommand, wrapped } from '@quorate/reports/output/text-layout'
 import { styledAs, verdictWords } from '@quorate/reports/output/verdict-style'
-import { linesNeverRunText } from '@quorate/runner/user-files/lines-never-run'
 import { sizeText } from '@quorate/simulator/experiments'
 import type { SweepResult } from '@quorate/simulator/sweep/sweep'
 import {
@@ -29,6 +28,7 @@ import {
   type SweepReport,
   seedsText,
 } from '@quorate/simulator/sweep-rows'
+import { linesNeverRunText } from '@quorate/user-code/loader/lines-never-run'
 import { withNpx } from '../output/with-npx.ts'
 import { drawnRanges } from '../run/drawn-text.ts'
 import { explanationText } from '../run/explanation-text.ts'

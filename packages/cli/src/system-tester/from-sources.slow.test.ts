@@ -3,8 +3,8 @@
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
-import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
+import { redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, test } from 'vitest'
 import { quorateOfClone } from '../testing/command.ts'
 

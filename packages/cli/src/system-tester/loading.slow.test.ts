@@ -2,8 +2,8 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Files } from '@quorate/platform/testing/folder-with'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import type { Files } from '@quorate/operating-system/testing/folder-with'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { quorateIn, start } from '../testing/command.ts'

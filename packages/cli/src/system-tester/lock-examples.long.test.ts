@@ -1,5 +1,5 @@
 // The same failures occur on real etcd and Redis, without the simulator: see tests/locks.
-import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
+import { redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
 import { describe, expect, test } from 'vitest'
 import { runExample, testExample } from './testing/lock-examples.ts'
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { commandFor } from '@quorate/system-tester/adapters/testing/scripted-node'
 import { expect, onTestFinished, test } from 'vitest'
 import { start } from '../testing/command.ts'

@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { folderWith } from '@quorate/platform/testing/folder-with'
+import { folderWith } from '@quorate/operating-system/testing/folder-with'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { quorateIn } from '../testing/command.ts'

@@ -3,8 +3,8 @@
 
 import { on, once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import { jobCode } from '@quorate/runner/job-code'
-import { hasLoadedUserCode } from '@quorate/runner/user-files/import-file'
+import { jobCode } from '@quorate/user-code/job-code'
+import { hasLoadedUserCode } from '@quorate/user-code/loader/import-file'
 
 export interface CommandRequest {
   readonly args: readonly string[]

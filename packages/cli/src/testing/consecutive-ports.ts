@@ -1,4 +1,4 @@
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 
 /** The first of `count` consecutive free ports, for `quorate up --port`. */
 export async function firstOfFreePorts(count: number): Promise<number> {

@@ -1,8 +1,8 @@
 /** One small end-to-end test of each job in the README. The tests of the pages run its commands as they are printed. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/platform/free-ports'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { freePorts } from '@quorate/operating-system/free-ports'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, type TestOptions, test } from 'vitest'
 import { breakPace } from './broken-pace.ts'
 import { type quorateIn, type Result } from './command.ts'

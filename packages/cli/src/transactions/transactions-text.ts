@@ -18,10 +18,10 @@ import {
   verdictText,
 } from '@quorate/histories/transactions/report-wording'
 import { shownOperations } from '@quorate/histories/transactions/shown-operations'
+import { oneLine } from '@quorate/primitives/usage-error'
 import { maxOf } from '@quorate/protocol-api'
 import { labelled } from '@quorate/reports/output/text-layout'
 import { styledAs } from '@quorate/reports/output/verdict-style'
-import { oneLine } from '@quorate/runner/usage-error'
 
 const labelWidth = 16
 const maxOperationCharacters = 120

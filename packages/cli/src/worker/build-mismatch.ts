@@ -1,5 +1,5 @@
-import { type Build, quorateIdOf } from '@quorate/runner/program'
-import { protocolFlags } from '@quorate/runner/queue/worker-flags'
+import { protocolFlags } from '@quorate/jobs/queue/worker-flags'
+import { type Build, quorateIdOf } from '@quorate/user-code/program'
 
 /**
  * Says why a worker cannot serve a sweep or a check, and what to do. The text follows the name of that sweep

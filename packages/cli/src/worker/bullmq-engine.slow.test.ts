@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Job as SweepJob } from '@quorate/runner/job'
+import { Job as SweepJob } from '@quorate/jobs/job'
 import {
   collectorKey,
   keyPrefix,
@@ -11,9 +11,9 @@ import {
   queueIdOf,
   queueName,
   queuesKey,
-} from '@quorate/runner/queue/queue-keys'
-import { redisCluster } from '@quorate/runner/testing/redis-cluster'
-import { RedisServer, redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
+} from '@quorate/jobs/queue/queue-keys'
+import { redisCluster } from '@quorate/jobs/testing/redis-cluster'
+import { RedisServer, redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
 import { type Scenario } from '@quorate/simulator/experiments'
 import { BullmqEngine } from '@quorate/simulator/sweep/bullmq/bullmq-engine'
 import { batchFrom, jobName, tasksOf } from '@quorate/simulator/sweep/bullmq/sweep-queue'

@@ -1,13 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { performTrialJob } from '@quorate/check/bullmq/trial-job'
-import { trialThreads } from '@quorate/check/trial-runners'
-import type { TrialResult, TrialTask } from '@quorate/check/trial-task'
-import { deferred } from '@quorate/runner/process/deferred'
-import { ThreadsStopped } from '@quorate/runner/process/thread-pool'
-import { type Build, loadSameBuild } from '@quorate/runner/program'
-import { isClaimed } from '@quorate/runner/queue/queue-claim'
+import { isClaimed } from '@quorate/jobs/queue/queue-claim'
 import {
   bullmqOptions,
   type JobResult,
@@ -16,15 +10,21 @@ import {
   type QueueId,
   queueName,
   queuesKey,
-} from '@quorate/runner/queue/queue-keys'
-import { deleteIfAbandoned, type ListedQueue, listedQueues } from '@quorate/runner/queue/queue-list'
-import { isAccessDenied, isOfFailover, isReply, reasonOf } from '@quorate/runner/queue/redis-errors'
-import { type Connection, RedisLink } from '@quorate/runner/queue/redis-link'
-import { serverTimeMs } from '@quorate/runner/queue/server-time'
-import { reportToCollector } from '@quorate/runner/queue/worker-reports'
-import { UsageError } from '@quorate/runner/usage-error'
+} from '@quorate/jobs/queue/queue-keys'
+import { deleteIfAbandoned, type ListedQueue, listedQueues } from '@quorate/jobs/queue/queue-list'
+import { isAccessDenied, isOfFailover, isReply, reasonOf } from '@quorate/jobs/queue/redis-errors'
+import { type Connection, RedisLink } from '@quorate/jobs/queue/redis-link'
+import { serverTimeMs } from '@quorate/jobs/queue/server-time'
+import { reportToCollector } from '@quorate/jobs/queue/worker-reports'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { performTrialJob } from '@quorate/protocol-checker/bullmq/trial-job'
+import { trialThreads } from '@quorate/protocol-checker/trial-runners'
+import type { TrialResult, TrialTask } from '@quorate/protocol-checker/trial-task'
 import { tasksIn } from '@quorate/simulator/sweep/bullmq/sweep-job'
 import { RunThreads } from '@quorate/simulator/sweep/run-threads'
+import { type Build, loadSameBuild } from '@quorate/user-code/program'
+import { deferred } from '@quorate/user-code/threads/deferred'
+import { ThreadsStopped } from '@quorate/user-code/threads/thread-pool'
 import { type Job, WaitingError, Worker } from 'bullmq'
 import { buildMismatch } from './build-mismatch.ts'
 

@@ -1,4 +1,4 @@
-import { freePort, redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
+import { freePort, redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
 import { describe, expect, test } from 'vitest'
 import { SweepOverRedis } from './testing/sweep-over-redis.ts'
 

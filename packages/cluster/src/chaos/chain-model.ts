@@ -1,6 +1,6 @@
 // What a chain declares about faults, and so what a run may inject and may demand.
 import { microsPerMillisecond, type ParameterValues, type Protocol } from '@quorate/protocol-api'
-import { isFinalByChance, mines } from '@quorate/protocols/user-protocols/chain-assumptions'
+import { isFinalByChance, mines } from '@quorate/protocols/define-protocol/chain-assumptions'
 
 /** The longest outage that a run may inject. A mined chain must converge after any outage. */
 export function maxOutageMs(protocol: Protocol, parameters: ParameterValues): number {

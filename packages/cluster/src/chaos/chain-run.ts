@@ -9,7 +9,7 @@ import {
 import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
 import type { Examined } from '@quorate/protocol-api/contract/verdict'
 import { blockIntervalOf } from '@quorate/protocol-api/system-model/block-interval'
-import { sleepUnlessAborted } from '@quorate/runner/process/sleep'
+import { sleepUnlessAborted } from '@quorate/user-code/threads/sleep'
 import { NodeStartError } from '../index.ts'
 import { maxOutageMs, whyFinalityMayFail } from './chain-model.ts'
 import { ChainOutputs, type NodeReversal } from './chain-outputs.ts'

@@ -1,7 +1,7 @@
 import type { ClientContext, NodeId, Protocol, Random } from '@quorate/protocol-api'
 import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
-import { longestWaitOf } from '@quorate/protocols/user-protocols/chain-assumptions'
-import { sleepUnlessAborted } from '@quorate/runner/process/sleep'
+import { longestWaitOf } from '@quorate/protocols/define-protocol/chain-assumptions'
+import { sleepUnlessAborted } from '@quorate/user-code/threads/sleep'
 import { BadRequestError, type Client, type TransactionReceipt } from '../index.ts'
 import { outcomeOf, type RequestCounts } from './workload.ts'
 

@@ -1,5 +1,5 @@
 import { extname, join } from 'node:path'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import type { NodeId, Protocol } from '@quorate/protocol-api'
 import { type Client, Supervisor } from '../index.ts'
 import type { ProtocolReference } from '../service/cluster-protocol.ts'

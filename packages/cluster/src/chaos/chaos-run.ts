@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs'
 import { durationText } from '@quorate/primitives/quantity'
 import { Random } from '@quorate/protocol-api'
-import { sleepUnlessAborted } from '@quorate/runner/process/sleep'
+import { sleepUnlessAborted } from '@quorate/user-code/threads/sleep'
 import { NodeStartError } from '../index.ts'
 import { Bursts } from './bursts.ts'
 import { ChaosCluster, type ChaosClusterOptions } from './chaos-cluster.ts'

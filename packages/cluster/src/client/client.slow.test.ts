@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { describe, expect, test } from 'vitest'
 import { post } from '../etcd/testing/http-client.ts'
 import { startService } from '../etcd/testing/service-cluster.ts'

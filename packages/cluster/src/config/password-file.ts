@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs'
-import { decodeText, EncodingError } from '@quorate/platform/decode-text'
+import { decodeText, EncodingError } from '@quorate/operating-system/decode-text'
 
 const maxBytes = 65_536
 

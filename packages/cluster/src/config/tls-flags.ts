@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { decodeText, EncodingError } from '@quorate/platform/decode-text'
+import { decodeText, EncodingError } from '@quorate/operating-system/decode-text'
 import { PlaintextFallback } from '../network/plaintext-fallback.ts'
 import type { NodeTls } from '../network/tls.ts'
 import { type GivenFlags, NodeOptionsError, required } from './flag-values.ts'

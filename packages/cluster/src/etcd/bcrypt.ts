@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { siblingModule } from '@quorate/platform/sibling-module'
+import { siblingModule } from '@quorate/operating-system/sibling-module'
 
 /** The thread ends after this long without a check, to free its memory. */
 const maxIdleMs = 10_000

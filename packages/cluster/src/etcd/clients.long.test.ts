@@ -1,4 +1,4 @@
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { expect, test } from 'vitest'
 import { etcdctl, lacksEtcdctl, testEtcd3, testEtcdctl } from './testing/client-tests.ts'
 import { eventually } from './testing/eventually.ts'

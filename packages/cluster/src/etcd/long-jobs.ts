@@ -1,4 +1,4 @@
-import { freeBuffer } from '@quorate/platform/free-buffer'
+import { freeBuffer } from '@quorate/operating-system/free-buffer'
 import type { Encoded } from '@quorate/state-machines/etcd'
 import { type Caller, type Connection, failures } from '../wire/method.ts'
 import { type FairScheduler, maxUnreadBytes } from './fair-scheduler.ts'

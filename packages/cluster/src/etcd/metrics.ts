@@ -1,4 +1,4 @@
-import { Histogram } from '@quorate/platform/histogram'
+import { Histogram } from '@quorate/operating-system/histogram'
 import type { NodeStatus } from '@quorate/protocol-api'
 import { alarmTypes, type EtcdStore } from '@quorate/state-machines/etcd'
 import { etcdVersion } from '../wire/etcd-api.ts'

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { NodeOptions } from '../config/node-options.ts'
 import { ProcessHost } from '../host/process-host.ts'

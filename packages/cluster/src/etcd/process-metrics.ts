@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs'
-import { descriptorLimit } from '@quorate/platform/descriptor-limit'
+import { descriptorLimit } from '@quorate/operating-system/descriptor-limit'
 import { counter, gauge } from './prometheus-text.ts'
 
 /** The standard metrics of a Prometheus client about its process. */

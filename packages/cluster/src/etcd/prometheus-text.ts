@@ -1,4 +1,4 @@
-import type { Histogram } from '@quorate/platform/histogram'
+import type { Histogram } from '@quorate/operating-system/histogram'
 
 /**
  * One metric in the Prometheus text format.

@@ -1,4 +1,4 @@
-import { PooledEncoder } from '@quorate/platform/pooled-encoder'
+import { PooledEncoder } from '@quorate/operating-system/pooled-encoder'
 import {
   bytes,
   decode,

@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto'
 import { meetsTarget } from '@quorate/bitcoin-rules/difficulty'
-import type { Histogram } from '@quorate/platform/histogram'
-import { monotonicMicros } from '@quorate/platform/monotonic-clock'
-import { PooledEncoder } from '@quorate/platform/pooled-encoder'
-import { secureRandom } from '@quorate/platform/secure-random'
+import type { Histogram } from '@quorate/operating-system/histogram'
+import { monotonicMicros } from '@quorate/operating-system/monotonic-clock'
+import { PooledEncoder } from '@quorate/operating-system/pooled-encoder'
+import { secureRandom } from '@quorate/operating-system/secure-random'
 import {
   type AnyNode,
   type Digest,

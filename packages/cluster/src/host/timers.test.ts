@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { monotonicMicros } from '@quorate/platform/monotonic-clock'
+import { monotonicMicros } from '@quorate/operating-system/monotonic-clock'
 import { expect, onTestFinished, test } from 'vitest'
 import { Timers } from './timers.ts'
 

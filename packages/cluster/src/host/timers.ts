@@ -1,4 +1,4 @@
-import { monotonicMicros } from '@quorate/platform/monotonic-clock'
+import { monotonicMicros } from '@quorate/operating-system/monotonic-clock'
 import { type Micros, microsPerMillisecond } from '@quorate/protocol-api'
 
 interface Armed {

@@ -1,6 +1,6 @@
 // The table in docs/run/operate.md: each kind of data directory, with each way to start it.
 import { cpSync, readFileSync, rmSync } from 'node:fs'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import type { Protocol } from '@quorate/protocol-api'
 import { protocolNamed } from '@quorate/protocols'
 import { calls, EtcdStore, encodeCall, putRequest } from '@quorate/state-machines/etcd'

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import { siblingModule } from '@quorate/platform/sibling-module'
+import { siblingModule } from '@quorate/operating-system/sibling-module'
 import { equalBytes } from '@quorate/protocol-api'
 import type { MinerCommand, MinerResult } from './miner-worker.ts'
 import type { Target } from './target.ts'

@@ -9,7 +9,7 @@ import {
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import { writeAndRename } from '@quorate/platform/write-and-rename'
+import { writeAndRename } from '@quorate/operating-system/write-and-rename'
 import type { NodeId, Signature } from '@quorate/protocol-api'
 import { tempSuffix } from '../storage/atomic-file.ts'
 

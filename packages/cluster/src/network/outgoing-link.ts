@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { Histogram } from '@quorate/platform/histogram'
+import { Histogram } from '@quorate/operating-system/histogram'
 import type { NodeId } from '@quorate/protocol-api'
 import { RedialBackoff } from '@quorate/protocols/members/redial-backoff'
 import type { Address } from './address.ts'

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { DecodeError, decode, encode, parameterValues, type Type } from '@quorate/protocol-api'
 import { variantNamed } from '@quorate/protocols'
 import { KeyValueStore } from '@quorate/state-machines'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { decode, type Outcome, type RequestId } from '@quorate/protocol-api'
 import { Balance, Receipt } from '@quorate/protocols/nakamoto/nakamoto.messages'
 import { expect, onTestFinished, test } from 'vitest'

@@ -1,6 +1,6 @@
 import { createWriteStream, realpathSync, statSync } from 'node:fs'
 import { pipeline } from 'node:stream/promises'
-import { inSlices } from '@quorate/platform/time-slices'
+import { inSlices } from '@quorate/operating-system/time-slices'
 import { BackupFormatError, type BackupInfo, isBackup, readBackup } from '../storage/backup-file.ts'
 import {
   batchBytes,

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { inSlices } from '@quorate/platform/time-slices'
+import { inSlices } from '@quorate/operating-system/time-slices'
 import { BadRequestError } from '../client/client-errors.ts'
 import { CombinedLog } from '../recovery/combined-log.ts'
 import { readDirectory } from '../recovery/directory-contents.ts'

@@ -1,4 +1,4 @@
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest'
 import { pollOptions, take } from '../testing/library-clients.ts'
 import { quickRaft } from '../testing/start-cluster.ts'

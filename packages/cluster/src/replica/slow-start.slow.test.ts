@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ClusterNode } from '../node/cluster-node.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { inSlices } from '@quorate/platform/time-slices'
+import { inSlices } from '@quorate/operating-system/time-slices'
 import { readBackupFileHead } from '../recovery/backup-replacement.ts'
 import { tempSuffix, writeFileAtomically } from '../storage/atomic-file.ts'
 import { backupFile, type InitialFields } from '../storage/backup-file.ts'

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { encode } from '@quorate/protocol-api'
 import { KeyValueStore } from '@quorate/state-machines'
 import { putRequest, rangeRequest } from '@quorate/state-machines/etcd'

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { descriptorLimit } from '@quorate/platform/descriptor-limit'
+import { descriptorLimit } from '@quorate/operating-system/descriptor-limit'
 import { defaultClientLimits } from '../config/client-flags.ts'
 import { errorPhrases } from '../wire/call-error-kind.ts'
 

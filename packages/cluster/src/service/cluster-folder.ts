@@ -1,10 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { writeAndRename } from '@quorate/platform/write-and-rename'
+import { readText } from '@quorate/jobs/input/text-file'
+import { wholeNumberIn } from '@quorate/jobs/settings'
+import { writeAndRename } from '@quorate/operating-system/write-and-rename'
 import { firstLine, plainReason } from '@quorate/primitives/error-text'
-import { readText } from '@quorate/runner/input/text-file'
-import { wholeNumberIn } from '@quorate/runner/settings'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 
 /** The settings that `quorate up` saves, so that a cluster restarts the same way and clients can find it. */
 export interface ClusterSettings {

@@ -1,12 +1,12 @@
 import { Console } from 'node:console'
 import { createHash } from 'node:crypto'
 import { realpathSync } from 'node:fs'
+import { oneLine, UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import { type Variant, variantNamed } from '@quorate/protocols'
-import { protocolFile, registerProtocolFile } from '@quorate/protocols/user-protocols'
-import { jobCode } from '@quorate/runner/job-code'
-import { watchProcess } from '@quorate/runner/process/watchdog/watchdog'
-import { oneLine, UsageError, withUsageErrors } from '@quorate/runner/usage-error'
-import { exportsOf, loadProtocols } from '@quorate/runner/user-files/user-protocol'
+import { protocolFile, registerProtocolFile } from '@quorate/protocols/define-protocol'
+import { jobCode } from '@quorate/user-code/job-code'
+import { exportsOf, loadProtocols } from '@quorate/user-code/loader/user-protocol'
+import { watchProcess } from '@quorate/user-code/watchdog/watchdog'
 
 /** What another process needs to load the same code. */
 export interface ProtocolReference {

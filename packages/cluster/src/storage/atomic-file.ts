@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { renameWithRetrySync } from '@quorate/platform/rename'
+import { renameWithRetrySync } from '@quorate/operating-system/rename'
 import { syncDirectoryNow } from './directory-sync.ts'
 import type { Disk, DiskFile } from './disk.ts'
 

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { existsSync, linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { renameWithRetrySync } from '@quorate/platform/rename'
+import { renameWithRetrySync } from '@quorate/operating-system/rename'
 import { isSocketAlive, LivenessSocket } from './liveness-socket.ts'
 import { readIfThere, statusOf } from './process-status.ts'
 

@@ -1,7 +1,7 @@
 import { constants, existsSync, write } from 'node:fs'
 import { type FileHandle, mkdir, open, rm, stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { renameWithRetry } from '@quorate/platform/rename'
+import { renameWithRetry } from '@quorate/operating-system/rename'
 import { syncDirectory } from './directory-sync.ts'
 
 /** A parent cannot be synced if this user may not read it, as with mode 711, or if its file system is read-only. */

@@ -1,4 +1,4 @@
-import { Histogram } from '@quorate/platform/histogram'
+import { Histogram } from '@quorate/operating-system/histogram'
 import type { LogPosition } from '@quorate/protocol-api'
 
 export interface CommitEvents {

@@ -1,5 +1,5 @@
-import { PooledEncoder } from '@quorate/platform/pooled-encoder'
-import { inSlices } from '@quorate/platform/time-slices'
+import { PooledEncoder } from '@quorate/operating-system/pooled-encoder'
+import { inSlices } from '@quorate/operating-system/time-slices'
 import {
   type AnyNode,
   decode,

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
-import { parseProcStat } from '@quorate/platform/proc-stat'
+import { parseProcStat } from '@quorate/operating-system/proc-stat'
 
 /** What tells a process from a later one with the same process id. */
 export interface ProcessStatus {

@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
-import { renameWithRetry, renameWithRetrySync } from '@quorate/platform/rename'
+import { renameWithRetry, renameWithRetrySync } from '@quorate/operating-system/rename'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 

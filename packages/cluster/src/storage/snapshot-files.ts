@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { inSlices } from '@quorate/platform/time-slices'
+import { inSlices } from '@quorate/operating-system/time-slices'
 import type {
   SnapshotHandle,
   SnapshotHead,

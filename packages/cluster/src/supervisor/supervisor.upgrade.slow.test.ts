@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
 import { eventually } from '../etcd/testing/eventually.ts'

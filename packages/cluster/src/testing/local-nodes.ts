@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { decodeResult, encodeCommand, type KeyValueCommand } from 'quorate/machines'
 import { onTestFinished, vi } from 'vitest'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'

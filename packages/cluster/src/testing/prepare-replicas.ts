@@ -1,4 +1,4 @@
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { onTestFinished } from 'vitest'
 import { createReplica, type ReplicaOptions } from '../replica/create-replica.ts'
 import type { ReplicaEvent } from '../replica/events.ts'

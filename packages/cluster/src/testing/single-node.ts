@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { onTestFinished } from 'vitest'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
 import { ClusterNode, type NodeEvents } from '../node/cluster-node.ts'

@@ -10,7 +10,7 @@ import {
 } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { writeSecretFile } from '@quorate/platform/secret-file'
+import { writeSecretFile } from '@quorate/operating-system/secret-file'
 import { clientSigner, type NodeId, type Signature } from '@quorate/protocol-api'
 import { type NodeKeys, NodeKeysError } from '../network/node-keys.ts'
 

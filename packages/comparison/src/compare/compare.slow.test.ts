@@ -1,4 +1,4 @@
-import { runJob } from '@quorate/runner/job'
+import { runJob } from '@quorate/jobs/job'
 import { expect, test } from 'vitest'
 import { assumptionRows } from './assumption-rows.ts'
 import { compareAll, prepareComparison } from './compare.ts'

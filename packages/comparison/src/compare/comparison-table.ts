@@ -1,6 +1,4 @@
-import { percentText } from '@quorate/primitives/quantity'
-import { formatShare, shareIn } from '@quorate/protocol-api/text/units'
-import type { TableOf } from '@quorate/runner/input/option-table'
+import type { TableOf } from '@quorate/jobs/input/option-table'
 import {
   decimal,
   joinWithCommas,
@@ -11,8 +9,10 @@ import {
   repeatedText,
   text,
   wholeNumber,
-} from '@quorate/runner/input/option-types'
-import { settings as scenarioSettings, settingFrom, settingTexts } from '@quorate/runner/settings'
+} from '@quorate/jobs/input/option-types'
+import { settings as scenarioSettings, settingFrom, settingTexts } from '@quorate/jobs/settings'
+import { percentText } from '@quorate/primitives/quantity'
+import { formatShare, shareIn } from '@quorate/protocol-api/text/units'
 import { type ComparisonSettings, defaultComparison } from '../measurements/comparison-settings.ts'
 
 const maxClients = 1_000_000

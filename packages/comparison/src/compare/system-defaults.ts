@@ -1,4 +1,4 @@
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { GivenSystem } from '@quorate/simulator/run/system-names'
 import type { NamedSystem } from '../measurements/comparison.ts'
 import type { ComparisonSettings } from '../measurements/comparison-settings.ts'

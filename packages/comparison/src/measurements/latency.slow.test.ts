@@ -1,5 +1,5 @@
+import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
 import { pbft } from '@quorate/protocols/pbft/pbft.protocol'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
 import { describe, expect, test } from 'vitest'
 import { defaultComparison } from './comparison-settings.ts'
 import { deploymentOf, withLeaderIn } from './deployment.ts'

@@ -1,5 +1,5 @@
 import { minOf } from '@quorate/protocol-api'
-import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
+import { userProtocolNamed } from '@quorate/protocols/define-protocol/registry'
 import type { Plan } from '@quorate/simulator/experiments/plan/plan'
 import { defaultDelayBound } from '@quorate/simulator/simulation/network/synchrony'
 

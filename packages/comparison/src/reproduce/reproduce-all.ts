@@ -1,6 +1,6 @@
-import { siblingModule } from '@quorate/platform/sibling-module'
-import type { Job } from '@quorate/runner/job'
-import { inThreads } from '@quorate/runner/process/thread-pool'
+import type { Job } from '@quorate/jobs/job'
+import { siblingModule } from '@quorate/operating-system/sibling-module'
+import { inThreads } from '@quorate/user-code/threads/thread-pool'
 import type { Effort, Reproduction, Row } from '../published-results/reproduction.ts'
 import type { Reproduced } from './reproduced.ts'
 

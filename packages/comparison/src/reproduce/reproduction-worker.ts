@@ -1,4 +1,4 @@
-import { answerTasks } from '@quorate/runner/process/thread-pool'
+import { answerTasks } from '@quorate/user-code/threads/thread-pool'
 import { reproductions } from '../published-results/index.ts'
 import { type Reproduction } from '../published-results/reproduction.ts'
 import type { ReproductionTask } from './reproduce-all.ts'

@@ -1,3 +1,5 @@
+import type { Job } from '@quorate/jobs/job'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { HistoryError } from '@quorate/properties/history'
 import {
   checkLinearizability,
@@ -6,8 +8,6 @@ import {
   sequentialModel,
 } from '@quorate/properties/linearizability'
 import { judgeHistory } from '@quorate/properties/linearizability/history-verdict'
-import type { Job } from '@quorate/runner/job'
-import { UsageError } from '@quorate/runner/usage-error'
 import type { Datum } from '../readers/datum.ts'
 import {
   type ModelledHistory,

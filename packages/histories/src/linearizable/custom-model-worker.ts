@@ -1,3 +1,4 @@
+import { UsageError } from '@quorate/primitives/usage-error'
 import { HistoryError } from '@quorate/properties/history'
 import {
   type LinearizabilityProgress,
@@ -5,9 +6,8 @@ import {
   ModelError,
   sequentialModel,
 } from '@quorate/properties/linearizability'
-import { type CodeStopped, isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
-import { watchProcess } from '@quorate/runner/process/watchdog/watchdog'
-import { UsageError } from '@quorate/runner/usage-error'
+import { type CodeStopped, isCodeStopped } from '@quorate/user-code/watchdog/code-stopped'
+import { watchProcess } from '@quorate/user-code/watchdog/watchdog'
 import { ownHistory } from '../readers/modelled-history.ts'
 import { type HistoryFormat, readHistory, readSortedHistory } from '../readers/read-history.ts'
 import type { RecordedHistory } from '../readers/recorded-history.ts'

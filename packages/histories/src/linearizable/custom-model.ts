@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { ModelDefinition } from '@quorate/properties/linearizability'
-import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
-import { UsageError } from '@quorate/runner/usage-error'
-import { importFile } from '@quorate/runner/user-files/import-file'
-import { loadErrorText } from '@quorate/runner/user-files/load-error'
+import { importFile } from '@quorate/user-code/loader/import-file'
+import { loadErrorText } from '@quorate/user-code/loader/load-error'
+import { isCodeStopped } from '@quorate/user-code/watchdog/code-stopped'
 import type { OwnCommand } from '../readers/modelled-history.ts'
 
 export type CustomModel = ModelDefinition<unknown, OwnCommand, unknown>

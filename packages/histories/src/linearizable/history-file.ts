@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { decodeText } from '@quorate/platform/decode-text'
-import { inputName, readFileOrStdin } from '@quorate/runner/input/file-or-stdin'
-import { isGzip } from '@quorate/runner/input/file-signatures'
-import { unreadableFile } from '@quorate/runner/input/text-file'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { inputName, readFileOrStdin } from '@quorate/jobs/input/file-or-stdin'
+import { isGzip } from '@quorate/jobs/input/file-signatures'
+import { unreadableFile } from '@quorate/jobs/input/text-file'
+import { decodeText } from '@quorate/operating-system/decode-text'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import type { MemoryLimit } from './memory-limit.ts'
 
 /** The size of the largest history that is read: the operations of a larger one do not fit into memory. */

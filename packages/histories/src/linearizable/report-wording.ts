@@ -1,5 +1,5 @@
 import { formatInteger, pluralize } from '@quorate/primitives/quantity'
-import { oneLine } from '@quorate/runner/usage-error'
+import { oneLine } from '@quorate/primitives/usage-error'
 import { operationText } from '../readers/history-text.ts'
 import { certaintyOf, type HistoryReport, recordedOf, type Verdict } from './history-report.ts'
 

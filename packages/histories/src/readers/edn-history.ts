@@ -1,6 +1,6 @@
 import { HistoryError } from '@quorate/properties/history'
 import { type Datum, datumText, nameOf } from './datum.ts'
-import { EdnReader } from './edn-reader.ts'
+import { EdnReader } from './edn-syntax.ts'
 import { eventFields, eventTime } from './event-fields.ts'
 import { plainName } from './field-names.ts'
 import {

@@ -2,7 +2,7 @@ import { HistoryError } from '@quorate/properties/history'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type Datum, datumText, plainDatum } from './datum.ts'
-import { EdnReader, oneDatum } from './edn-reader.ts'
+import { EdnReader, oneDatum } from './edn-syntax.ts'
 
 /** Parses EDN text into plain JavaScript data. */
 function plain(text: string): unknown {

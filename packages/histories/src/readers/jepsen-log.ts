@@ -1,7 +1,7 @@
 import { shortened } from '@quorate/primitives/shortened-text'
 import { HistoryError } from '@quorate/properties/history'
 import type { Datum } from './datum.ts'
-import { EdnReader } from './edn-reader.ts'
+import { EdnReader } from './edn-syntax.ts'
 import { eventFields } from './event-fields.ts'
 import { isMetadata } from './field-names.ts'
 import {

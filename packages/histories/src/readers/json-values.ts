@@ -1,6 +1,6 @@
 import { repeatedKey } from '@quorate/primitives/repeated-key'
 import { HistoryError } from '@quorate/properties/history'
-import { exactInteger } from './edn-reader.ts'
+import { exactInteger } from './edn-syntax.ts'
 
 export interface JsonValue {
   /** The line on which the value begins. */

@@ -1,8 +1,8 @@
+import { textPieces } from '@quorate/jobs/input/text-stream'
+import type { Job } from '@quorate/jobs/job'
 import { formatInteger } from '@quorate/primitives/quantity'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { HistoryError } from '@quorate/properties/history'
-import { textPieces } from '@quorate/runner/input/text-stream'
-import type { Job } from '@quorate/runner/job'
-import { UsageError } from '@quorate/runner/usage-error'
 import {
   type EventFormat,
   EventReader,

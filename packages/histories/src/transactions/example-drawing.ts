@@ -1,6 +1,6 @@
+import { oneLine } from '@quorate/primitives/usage-error'
 import { maxOf } from '@quorate/protocol-api'
 import { element, escaped } from '@quorate/reports/diagram/markup'
-import { oneLine } from '@quorate/runner/usage-error'
 import type { AnomalyExample, Dependency, ReportedTransaction } from '../isolation/index.ts'
 import { linesText, maxShownSteps, originOf } from './report-wording.ts'
 import { type ShownOperation, shownOperations } from './shown-operations.ts'

@@ -1,5 +1,5 @@
-import { textPieces } from '@quorate/runner/input/text-stream'
-import { UsageError } from '@quorate/runner/usage-error'
+import { textPieces } from '@quorate/jobs/input/text-stream'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /**
  * Reads the commit order that a database reported.

@@ -1,5 +1,5 @@
-import { answerTasks } from '@quorate/runner/process/thread-pool'
-import { loadInheritedProtocols } from '@quorate/runner/user-files/user-protocol'
+import { loadInheritedProtocols } from '@quorate/user-code/loader/user-protocol'
+import { answerTasks } from '@quorate/user-code/threads/thread-pool'
 import { runTask } from './tasks.ts'
 
 await loadInheritedProtocols()

@@ -1,6 +1,6 @@
 import { didYouMean } from '@quorate/primitives/nearest-name'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import { variantNamed } from '@quorate/protocols'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
 import type { ChainDeclaration } from '@quorate/user-chains/declaration'
 import { type Strategy, selfishMining } from '@quorate/user-chains/strategy'
 

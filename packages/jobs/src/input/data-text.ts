@@ -1,7 +1,7 @@
 import { firstLine } from '@quorate/primitives/error-text'
 import { repeatedKey } from '@quorate/primitives/repeated-key'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { isNode, LineCounter, parseDocument } from 'yaml'
-import { UsageError } from '../usage-error.ts'
 import { withoutRows, withRows } from './number-rows.ts'
 
 /** A text of this length takes the YAML parser noticeably long. */

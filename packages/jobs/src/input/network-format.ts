@@ -1,4 +1,4 @@
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { dataIn } from './data-text.ts'
 
 const networkKey = /\b(?:regions|roundTripMs|oneWayLatencyMs|data)\s{0,20}["']?\s{0,20}:/i

@@ -1,6 +1,6 @@
 import { checkShape, type JsonShape } from '@quorate/primitives/json-shape'
+import { withUsageErrors } from '@quorate/primitives/usage-error'
 import type { JobOptions } from '../job.ts'
-import { withUsageErrors } from '../usage-error.ts'
 
 /** The type and range of each option. The compiler finds an option that has none. */
 export type OptionShapes<Options> = { readonly [Name in keyof Options]-?: JsonShape }

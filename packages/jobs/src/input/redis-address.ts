@@ -1,4 +1,4 @@
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** Unlike a command line, the environment is hidden from the other users of a machine. */
 export const passwordVariable = 'QUORATE_REDIS_PASSWORD'

@@ -1,8 +1,8 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
-import { decodeText } from '@quorate/platform/decode-text'
+import { decodeText } from '@quorate/operating-system/decode-text'
+import { similarFile } from '@quorate/operating-system/similar-file'
 import { plainReason } from '@quorate/primitives/error-text'
-import { similarFile } from '../similar-file.ts'
-import { UsageError, withUsageErrors } from '../usage-error.ts'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 
 /** More than any useful file has: a network of 1,000 regions takes 7 MB. */
 const maxFileBytes = 32_000_000

@@ -1,5 +1,5 @@
+import { UsageError } from '@quorate/primitives/usage-error'
 import { parseDuration } from '@quorate/protocol-api/text/units'
-import { UsageError } from '../usage-error.ts'
 import { type OptionType, text } from './option-types.ts'
 
 /** The wall-clock time that a search may take. */

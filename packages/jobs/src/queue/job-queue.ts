@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import { UsageError } from '@quorate/primitives/usage-error'
+import type { Build } from '@quorate/user-code/program'
+import { deferred } from '@quorate/user-code/threads/deferred'
 import { type Job, Queue } from 'bullmq'
 import type { Job as QuorateJob } from '../job.ts'
-import { deferred } from '../process/deferred.ts'
-import type { Build } from '../program.ts'
-import { UsageError } from '../usage-error.ts'
 import { EvictionMonitor } from './eviction.ts'
 import { claim, claimMs, release } from './queue-claim.ts'
 import {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { checkShape } from '@quorate/primitives/json-shape'
+import type { Build } from '@quorate/user-code/program'
 import { Queue } from 'bullmq'
-import type { Build } from '../program.ts'
 import { claim, release } from './queue-claim.ts'
 import { bullmqOptions, type QueueId, queueName, queuesKey } from './queue-keys.ts'
 import type { Connection } from './redis-link.ts'

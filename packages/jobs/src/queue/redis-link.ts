@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { urlToHttpOptions } from 'node:url'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { Cluster, Redis } from 'ioredis'
 import { parseRedisAddress, type RedisAddress } from '../input/redis-address.ts'
-import { UsageError } from '../usage-error.ts'
 import { isOfFailover, isReply, reasonOf } from './redis-errors.ts'
 
 const connectMs = 5_000

@@ -1,6 +1,6 @@
 import { shellWord } from '@quorate/primitives/shell-word'
+import type { Build } from '@quorate/user-code/program'
 import { passwordVariable, type RedisAddress } from '../input/redis-address.ts'
-import type { Build } from '../program.ts'
 
 /** The flags with which a worker loads the protocols of a build. */
 export function protocolFlags({ files }: Build): string {

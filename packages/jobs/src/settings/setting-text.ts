@@ -1,5 +1,5 @@
 import { percentText } from '@quorate/primitives/quantity'
-import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
+import { userProtocolNamed } from '@quorate/protocols/define-protocol/registry'
 import { type Setting, type SettingField, settings } from './settings.ts'
 
 /**

@@ -1,4 +1,8 @@
-import { chromiumFound, launchChromium, unlessFound } from '@quorate/platform/testing/chromium'
+import {
+  chromiumFound,
+  launchChromium,
+  unlessFound,
+} from '@quorate/operating-system/testing/chromium'
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { type BuiltPage, buildAndServe } from '../testing/built-page.ts'

@@ -1,4 +1,4 @@
-import type { RecordedProtocol } from '@quorate/recording'
+import type { RecordedProtocol } from '@quorate/lab-recorder'
 import { lightLoadSettings } from '../page/scenario/light-load.ts'
 import { type SettingText, settingsOf, textOf, withSetting, withVersion } from '../setting-texts.ts'
 

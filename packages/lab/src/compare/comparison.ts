@@ -1,6 +1,6 @@
 import { batch, computed, effect, signal, untracked } from '@preact/signals'
+import { emptyRecording, type Recording } from '@quorate/lab-recorder'
 import { maxOf, minOf } from '@quorate/protocol-api'
-import { emptyRecording, type Recording } from '@quorate/recording'
 import type { SettingText } from '../setting-texts.ts'
 import { listedProtocol } from '../state/catalogue.ts'
 import { Edits } from '../state/edits.ts'

@@ -1,5 +1,5 @@
+import type { Outcome, RecordedProtocol } from '@quorate/lab-recorder'
 import { formatInteger, formatNumber, pluralize, timeSpan } from '@quorate/primitives/quantity'
-import type { Outcome, RecordedProtocol } from '@quorate/recording'
 
 /** A column whose run has ended. */
 export interface FinishedRun {

@@ -1,5 +1,5 @@
-import { type Outcome, Recorder } from '@quorate/recording'
-import { FirstPass } from '@quorate/recording/first-pass'
+import { type Outcome, Recorder } from '@quorate/lab-recorder'
+import { FirstPass } from '@quorate/lab-recorder/first-pass'
 import { planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { scenarioOf } from '../scenario-address.ts'

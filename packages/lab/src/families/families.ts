@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { PictureKind } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import type { ComponentType } from 'preact'
 import { lazy } from '../ui/lazy.tsx'
 import type { FamilyProps } from './playback.ts'

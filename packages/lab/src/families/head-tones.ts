@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import { headTones, type Tone, toneOf } from '../ui/period-tone.ts'
 import { indexAt } from '../ui/recording-at.ts'
 

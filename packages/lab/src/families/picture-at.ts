@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId, PictureItems, PictureKind } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import { indexAt } from '../ui/recording-at.ts'
 
 /** The items of a node's picture at a time, oldest first. Empty if the recording has another kind. */

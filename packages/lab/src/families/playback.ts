@@ -1,6 +1,6 @@
 import type { ReadonlySignal } from '@preact/signals'
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import { indexAt } from '../ui/recording-at.ts'
 
 /** A read-only view of a recording and its cursor. */

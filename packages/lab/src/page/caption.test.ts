@@ -1,4 +1,4 @@
-import type { RecordedVerdict, Recording } from '@quorate/recording'
+import type { RecordedVerdict, Recording } from '@quorate/lab-recorder'
 import { expect, test } from 'vitest'
 import { captionOf } from './caption.ts'
 

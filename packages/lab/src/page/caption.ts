@@ -1,5 +1,5 @@
+import type { RecordedVerdict, Recording } from '@quorate/lab-recorder'
 import type { Caption } from '@quorate/protocol-api'
-import type { RecordedVerdict, Recording } from '@quorate/recording'
 
 /**
  * The caption to display. A protocol's captions explain events by its guarantees, such as "no other value

@@ -1,6 +1,6 @@
+import { Recorder, type Recording } from '@quorate/lab-recorder'
 import { parseDuration } from '@quorate/protocol-api/text/units'
 import { catalogue } from '@quorate/protocols'
-import { Recorder, type Recording } from '@quorate/recording'
 import { Experiment, planOf } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
 import { firstComparison, settingsFor, withDefaultWorld } from '../compare/compared-settings.ts'

@@ -1,4 +1,4 @@
-import { FirstPass } from '@quorate/recording/first-pass'
+import { FirstPass } from '@quorate/lab-recorder/first-pass'
 import { planOf } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { recordRun } from '../families/testing/record-run.ts'

@@ -1,8 +1,8 @@
+import type { FaultInterval, Outcome } from '@quorate/lab-recorder'
 import type { Micros } from '@quorate/protocol-api'
 import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
 import { nonceLabel } from '@quorate/protocol-api/contract/transaction-nonce'
 import { capitalize } from '@quorate/protocol-api/text/caption-text'
-import type { FaultInterval, Outcome } from '@quorate/recording'
 import { submitCommandParts } from '@quorate/simulator/experiments/scenario/submit-command'
 import type { SettingText } from '../setting-texts.ts'
 

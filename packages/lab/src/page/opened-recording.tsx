@@ -1,4 +1,4 @@
-import type { Recording } from '@quorate/recording'
+import type { Recording } from '@quorate/lab-recorder'
 import { Run } from '../state/run.ts'
 import { useOwned } from '../ui/use-owned.ts'
 import { RunViews } from './run-views.tsx'

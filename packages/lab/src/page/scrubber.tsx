@@ -1,7 +1,7 @@
 import { useSignalEffect } from '@preact/signals'
+import type { Outline } from '@quorate/lab-recorder'
 import type { Micros } from '@quorate/protocol-api'
 import { type NodeRoles, nodeName } from '@quorate/protocol-api/contract/roles'
-import type { Outline } from '@quorate/recording'
 import { useRef } from 'preact/hooks'
 import type { Player } from '../state/player.ts'
 import { toneOf } from '../ui/period-tone.ts'

@@ -1,4 +1,4 @@
-import type { RecordedMark } from '@quorate/recording'
+import type { RecordedMark } from '@quorate/lab-recorder'
 import type { Player } from '../state/player.ts'
 import { seconds } from '../ui/time-text.ts'
 import { isNarrow } from '../ui/viewport.ts'

@@ -1,5 +1,5 @@
 import { useComputed } from '@preact/signals'
-import type { RecordedVerdict } from '@quorate/recording'
+import type { RecordedVerdict } from '@quorate/lab-recorder'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Player } from '../state/player.ts'

@@ -1,4 +1,4 @@
-import type { RecordedVerdict } from '@quorate/recording'
+import type { RecordedVerdict } from '@quorate/lab-recorder'
 import type { Player } from '../state/player.ts'
 import { VerdictMark } from '../ui/verdict-mark.tsx'
 

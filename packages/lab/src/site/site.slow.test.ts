@@ -1,7 +1,11 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { chromiumFound, launchChromium, unlessFound } from '@quorate/platform/testing/chromium'
+import {
+  chromiumFound,
+  launchChromium,
+  unlessFound,
+} from '@quorate/operating-system/testing/chromium'
 import type { Browser, BrowserContextOptions } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { introductionPath, labPath, landingSource, pathOf } from '../../site/paths.ts'

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import type { RecordedProtocol } from '@quorate/recording'
+import type { RecordedProtocol } from '@quorate/lab-recorder'
 
 /** The protocols and networks that can be run. */
 export interface Catalogue {

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import type { Recording } from '@quorate/recording'
+import type { Recording } from '@quorate/lab-recorder'
 import { errorText } from '../error-text.ts'
 import { localFileSetting, recordingSetting } from '../served-files.ts'
 import { textOf } from '../setting-texts.ts'

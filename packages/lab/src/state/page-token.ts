@@ -1,4 +1,4 @@
-import { keepToken } from '@quorate/platform/browser-token'
+import { keepToken } from '@quorate/operating-system/browser-token'
 
 /** The token with which `quorate lab` serves the user's files. The book and a saved run have no token. */
 export let pageToken: string | undefined

@@ -1,5 +1,4 @@
 import { batch, computed, type Signal, signal } from '@preact/signals'
-import { type Micros, maxOf, type NodeId } from '@quorate/protocol-api'
 import {
   emptyRecording,
   type FaultInterval,
@@ -9,7 +8,8 @@ import {
   type RecordedMark,
   type RecordedVerdict,
   type Recording,
-} from '@quorate/recording'
+} from '@quorate/lab-recorder'
+import { type Micros, maxOf, type NodeId } from '@quorate/protocol-api'
 import { cutAt, hasMoment, hasTime, indexAt, inFlightAt } from '../ui/recording-at.ts'
 import { timeScaleOf } from './time-scale.ts'
 

@@ -1,11 +1,11 @@
 import { batch, computed, signal } from '@preact/signals'
-import type { Micros } from '@quorate/protocol-api'
 import {
   emptyRecording,
   type Outcome,
   type RecordedVerdict,
   type Recording,
-} from '@quorate/recording'
+} from '@quorate/lab-recorder'
+import type { Micros } from '@quorate/protocol-api'
 import type { Explanation } from '@quorate/reports/explanation/explanation'
 import { errorText } from '../error-text.ts'
 import type { SettingText } from '../setting-texts.ts'

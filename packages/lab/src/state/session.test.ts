@@ -1,4 +1,4 @@
-import { emptyRecording, type Outcome, type Recording } from '@quorate/recording'
+import { emptyRecording, type Outcome, type Recording } from '@quorate/lab-recorder'
 import { afterEach, expect, test, vi } from 'vitest'
 import { settingsOf, textOf } from '../setting-texts.ts'
 import type { RunUpdate, WindowRequest } from '../worker/messages.ts'

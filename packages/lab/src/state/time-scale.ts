@@ -1,5 +1,5 @@
+import type { RecordedMessage, Recording } from '@quorate/lab-recorder'
 import type { Micros } from '@quorate/protocol-api'
-import type { RecordedMessage, Recording } from '@quorate/recording'
 import { hasTime, lastIndexWhere } from '../ui/recording-at.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { launchChromium } from '@quorate/platform/testing/chromium'
+import { launchChromium } from '@quorate/operating-system/testing/chromium'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
 import { type BuiltPage, buildAndServe } from './built-page.ts'

@@ -1,5 +1,5 @@
+import type { FaultInterval, RecordedLog, RecordedVerdict, Recording } from '@quorate/lab-recorder'
 import type { LogCell, Micros } from '@quorate/protocol-api'
-import type { FaultInterval, RecordedLog, RecordedVerdict, Recording } from '@quorate/recording'
 
 /** Queries on a recording at one point in time. Its lists are chronological, so they use binary search. */
 

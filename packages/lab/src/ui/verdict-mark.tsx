@@ -1,4 +1,4 @@
-import type { RecordedVerdict } from '@quorate/recording'
+import type { RecordedVerdict } from '@quorate/lab-recorder'
 
 /** A tick means held, a dotted ring means undecided, and a boxed cross means violated. */
 export function VerdictMark({

@@ -1,4 +1,4 @@
-import type { Recording } from '@quorate/recording'
+import type { Recording } from '@quorate/lab-recorder'
 
 /** A window of a long run, compressed to about 45 bytes per event. */
 export interface CompressedWindow extends Pick<Recording, 'fromMicros' | 'toMicros' | 'isOver'> {

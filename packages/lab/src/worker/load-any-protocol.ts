@@ -1,6 +1,6 @@
+import { plainName } from '@quorate/jobs/settings'
 import { loadProtocol } from '@quorate/protocols'
-import { protocolFile } from '@quorate/protocols/user-protocols/registry'
-import { plainName } from '@quorate/runner/settings'
+import { protocolFile } from '@quorate/protocols/define-protocol/registry'
 import { exampleCoin } from '../example-coin.ts'
 
 /**

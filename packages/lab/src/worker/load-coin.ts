@@ -1,5 +1,5 @@
 import type { DefinedProtocol } from '@quorate/protocol-api'
-import { registerProtocol } from '@quorate/protocols/user-protocols/registry'
+import { registerProtocol } from '@quorate/protocols/define-protocol/registry'
 
 type Loader = () => Promise<{ readonly default: DefinedProtocol }>
 

@@ -1,5 +1,5 @@
+import type { Outcome, Outline, Recording } from '@quorate/lab-recorder'
 import type { Micros } from '@quorate/protocol-api'
-import type { Outcome, Outline, Recording } from '@quorate/recording'
 import type { SettingText } from '../setting-texts.ts'
 import type { CompressedWindow } from './compressed-window.ts'
 

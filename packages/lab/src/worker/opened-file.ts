@@ -9,14 +9,14 @@ import {
 } from '@quorate/histories/readers/read-history'
 import type { RecordedHistory } from '@quorate/histories/readers/recorded-history'
 import { underBothOrders } from '@quorate/histories/readers/sorted-lines'
+import { type Recording, recordCounterexample, recordHistory } from '@quorate/lab-recorder'
 import { decodeCounterexample, replayCounterexample } from '@quorate/model-checker'
 import { looksLikeCounterexample } from '@quorate/model-checker/counterexample/counterexample'
 import { referenceModels } from '@quorate/model-checker/models/reference-models'
-import { decodeText } from '@quorate/platform/decode-text'
+import { decodeText } from '@quorate/operating-system/decode-text'
 import { repeatedKey } from '@quorate/primitives/repeated-key'
 import { HistoryError } from '@quorate/properties/history'
 import { checkLinearizability } from '@quorate/properties/linearizability'
-import { type Recording, recordCounterexample, recordHistory } from '@quorate/recording'
 import { decodeTraceFile, Experiment, planOf } from '@quorate/simulator/experiments'
 import {
   scenarioOfFile,

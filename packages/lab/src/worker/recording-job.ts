@@ -1,8 +1,8 @@
-import type { Micros } from '@quorate/protocol-api'
 // By file, because the folder's index would add the model checker to the worker's first download.
-import { type Outline, outlineOf } from '@quorate/recording/outline'
-import { Recorder } from '@quorate/recording/recorder'
-import { SeekableRecording } from '@quorate/recording/seekable-recording'
+import { type Outline, outlineOf } from '@quorate/lab-recorder/outline'
+import { Recorder } from '@quorate/lab-recorder/recorder'
+import { SeekableRecording } from '@quorate/lab-recorder/seekable-recording'
+import type { Micros } from '@quorate/protocol-api'
 import type { Plan } from '@quorate/simulator/experiments'
 import { type CompressedWindow, compress } from './compressed-window.ts'
 import type { RunUpdate } from './messages.ts'

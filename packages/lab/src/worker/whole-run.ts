@@ -1,4 +1,4 @@
-import { Recorder, type Recording } from '@quorate/recording'
+import { Recorder, type Recording } from '@quorate/lab-recorder'
 import { Experiment, planOf, type RunReport } from '@quorate/simulator/experiments'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
 

@@ -17,7 +17,7 @@ import {
   needsTimelyMessages,
   signerSizesOf,
   withChainAssumptions,
-} from '@quorate/protocols/user-protocols/chain-assumptions'
+} from '@quorate/protocols/define-protocol/chain-assumptions'
 import { toleratedTwins } from './deep-worlds.ts'
 
 /** What a world contains, besides blocks, timeouts and transactions. */

@@ -1,6 +1,6 @@
 import { goalsOf } from '@quorate/properties/specification/goals'
 import { type AnyNode, type Micros, minOf, Random } from '@quorate/protocol-api'
-import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
+import { userProtocolNamed } from '@quorate/protocols/define-protocol/registry'
 import { GoalConditions } from '../liveness/goal-conditions.ts'
 import { highestDraw } from '../node/draws.ts'
 import type { SharedWorld } from '../node/shared-world.ts'

@@ -1,7 +1,7 @@
 import type { AnyNode, CheckWorld, NodeId } from '@quorate/protocol-api'
 import { machine, natural, text, union } from '@quorate/protocol-api'
 import type { Channels } from '@quorate/protocol-api/contract/channels'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
+import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
 import { expect, test } from 'vitest'
 import { type ExploreOptions, explore, worldOptions } from '../index.ts'
 import { DepthFirst } from '../search/depth-first.ts'

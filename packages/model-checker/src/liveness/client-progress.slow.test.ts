@@ -4,7 +4,7 @@ import {
   TicketOffice,
   ticketOffice,
   ticketSessions,
-} from '@quorate/protocols/user-protocols/testing/ticket-office'
+} from '@quorate/protocols/define-protocol/testing/ticket-office'
 import { expect, test } from 'vitest'
 import { replayViolation } from '../counterexample/counterexample-replay.ts'
 import { DeepSearch } from '../deep/deep-search.ts'

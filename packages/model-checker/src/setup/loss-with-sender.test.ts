@@ -14,7 +14,7 @@ import {
 import {
   defineProtocol,
   type ProtocolDeclaration,
-} from '@quorate/protocols/user-protocols/define-protocol'
+} from '@quorate/protocols/define-protocol/define-protocol'
 import { describe, expect, test } from 'vitest'
 import { decodeCounterexample, encodeCounterexample } from '../counterexample/counterexample.ts'
 import { replayCounterexample } from '../counterexample/counterexample-replay.ts'

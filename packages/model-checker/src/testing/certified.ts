@@ -11,7 +11,7 @@ import {
   struct,
   union,
 } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 
 const Signed = struct({ node: nodeId, signature: bytes })
 const Message = union({

@@ -15,7 +15,7 @@ import {
   struct,
   union,
 } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 
 const Configuration = struct({ voters: list(nodeId), version: natural, term: natural })
 type Configuration = Infer<typeof Configuration>

@@ -4,7 +4,7 @@ import {
   TicketOffice,
   ticketOffice,
   ticketSessions,
-} from '@quorate/protocols/user-protocols/testing/ticket-office'
+} from '@quorate/protocols/define-protocol/testing/ticket-office'
 import { expect, test } from 'vitest'
 import { decodeCounterexample, encodeCounterexample } from '../counterexample/counterexample.ts'
 import { replayCounterexample } from '../counterexample/counterexample-replay.ts'

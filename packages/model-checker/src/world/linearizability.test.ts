@@ -1,6 +1,6 @@
 import { type CheckWorld, encode, type RequestId } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
-import { PrimaryCopy } from '@quorate/protocols/user-protocols/testing/primary-copy'
+import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
+import { PrimaryCopy } from '@quorate/protocols/define-protocol/testing/primary-copy'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { explore, worldOptions } from '../index.ts'

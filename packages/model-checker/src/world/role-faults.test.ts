@@ -1,6 +1,6 @@
 import type { CheckWorld, NodeId, Roles } from '@quorate/protocol-api'
 import { bool, machine, membersOf, nodeSet, roleOf, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
+import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
 import { expect, test } from 'vitest'
 import { DeepSearch } from '../deep/deep-search.ts'
 import { GoalCheck } from '../liveness/goal-check.ts'

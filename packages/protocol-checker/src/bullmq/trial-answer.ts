@@ -5,11 +5,11 @@ import {
   replayCounterexample,
 } from '@quorate/model-checker'
 import { checkShape, type JsonShape } from '@quorate/primitives/json-shape'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { faultWords } from '@quorate/protocol-api/system-model/declared-faults'
-import { UsageError } from '@quorate/runner/usage-error'
-import { linesNeverRunShape } from '@quorate/runner/user-files/lines-never-run'
-import { version } from '@quorate/runner/version'
 import { count, text } from '@quorate/simulator/sweep-rows/row-shape'
+import { linesNeverRunShape } from '@quorate/user-code/loader/lines-never-run'
+import { version } from '@quorate/user-code/version'
 import type { TrialResult, TrialTask } from '../trial-task.ts'
 
 type Fields = { readonly [name: string]: JsonShape }

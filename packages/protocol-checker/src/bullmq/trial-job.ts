@@ -1,7 +1,7 @@
 import { checkShape, type JsonShape } from '@quorate/primitives/json-shape'
 import { protocolErrorText } from '@quorate/protocol-api'
-import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
 import { count, text } from '@quorate/simulator/sweep-rows/row-shape'
+import { isCodeStopped } from '@quorate/user-code/watchdog/code-stopped'
 import type { TrialResult, TrialTask } from '../trial-task.ts'
 
 /** A trial, as it waits in Redis. */

@@ -1,5 +1,5 @@
 import { encode, machine, natural, type RequestId, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { run } from '@quorate/simulator/run/run'
 import { describe, expect, test } from 'vitest'
 import { check } from '../check.ts'

@@ -1,6 +1,6 @@
 import { formatInteger, pluralize, wallTime } from '@quorate/primitives/quantity'
 import type { DetailRow, DetailSection } from '@quorate/reports/output/details'
-import { linesNeverRunText } from '@quorate/runner/user-files/lines-never-run'
+import { linesNeverRunText } from '@quorate/user-code/loader/lines-never-run'
 import type { CheckReport } from '../check-report.ts'
 import type { CheckSubject } from '../check-subject.ts'
 import { whileDownText } from '../condition-text.ts'

@@ -1,5 +1,5 @@
 import { detailSections, summaryPage } from '@quorate/reports/pages/summary-page'
-import { version } from '@quorate/runner/version'
+import { version } from '@quorate/user-code/version'
 import type { CheckReport } from '../check-report.ts'
 import type { CheckSubject } from '../check-subject.ts'
 import { checkDetails } from './check-details.ts'

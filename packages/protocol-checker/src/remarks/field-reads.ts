@@ -1,5 +1,5 @@
 import { isPlainObject } from '@quorate/primitives/realms'
-import { factsOfFunction } from '@quorate/runner/user-files/syntax/cached-facts'
+import { factsOfFunction } from '@quorate/user-code/loader/syntax/cached-facts'
 
 /** The fields that a monitor or a goal has read from events, by their paths, such as `output.value.term`. */
 export class FieldReads {

@@ -3,7 +3,7 @@ import { MonitorChecker } from '@quorate/properties/specification/monitor-checke
 import type { Checker, GoalView, LivenessGoal, Monitor } from '@quorate/protocol-api'
 import { observerMethods } from '@quorate/protocol-api/contract/specification'
 import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
-import { InvariantChecker } from '@quorate/protocols/user-protocols/invariant-checker'
+import { InvariantChecker } from '@quorate/protocols/define-protocol/invariant-checker'
 import type { Plan } from '@quorate/simulator/experiments'
 import { isSelected, membersOf } from '@quorate/simulator/experiments/verdict/properties'
 import { FieldReads } from './field-reads.ts'

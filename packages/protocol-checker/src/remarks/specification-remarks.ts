@@ -6,10 +6,10 @@
 import { goalsOf } from '@quorate/properties/specification/goals'
 import type { Protocol, Type } from '@quorate/protocol-api'
 import { listText } from '@quorate/protocol-api/text/caption-text'
-import { compiledCode } from '@quorate/runner/user-files/job-files'
-import { type LinesNeverRun, linesNeverRunText } from '@quorate/runner/user-files/lines-never-run'
-import { specificationFunctionsOf } from '@quorate/runner/user-files/specification-functions'
-import { factsOf, factsOfFunction } from '@quorate/runner/user-files/syntax/cached-facts'
+import { compiledCode } from '@quorate/user-code/loader/job-files'
+import { type LinesNeverRun, linesNeverRunText } from '@quorate/user-code/loader/lines-never-run'
+import { specificationFunctionsOf } from '@quorate/user-code/loader/specification-functions'
+import { factsOf, factsOfFunction } from '@quorate/user-code/loader/syntax/cached-facts'
 import type { PropertyBehaviour } from './specification-probe.ts'
 
 /** A sign that a property of the user's own specification is mistaken, so that it holds for the wrong reason. */

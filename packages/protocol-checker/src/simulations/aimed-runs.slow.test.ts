@@ -1,6 +1,6 @@
 import { bool, machine, type RequestId, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
-import { floodSet } from '@quorate/protocols/user-protocols/testing/flood-set'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
+import { floodSet } from '@quorate/protocols/define-protocol/testing/flood-set'
 import { Experiment, planOf, type Scenario, shrink } from '@quorate/simulator/experiments'
 import { hasLostWithSender } from '@quorate/simulator/experiments/verdict/lost-with-sender'
 import { expect, test } from 'vitest'

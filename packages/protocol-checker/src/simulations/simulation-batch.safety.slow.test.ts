@@ -1,5 +1,5 @@
 import { bytes, type Infer, machine, natural, type RequestId, union } from '@quorate/protocol-api'
-import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/user-protocols'
+import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/define-protocol'
 import { Experiment, planOf, type Scenario, shrink } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
 import { drawScenario } from './scenarios.ts'

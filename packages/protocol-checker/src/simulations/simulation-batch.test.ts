@@ -1,5 +1,5 @@
 import { bytes, type Infer, machine, option, type RequestId, union } from '@quorate/protocol-api'
-import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/user-protocols'
+import { defineProtocol, type ProtocolDeclaration } from '@quorate/protocols/define-protocol'
 import { expect, test } from 'vitest'
 import { SimulationBatch } from './simulation-batch.ts'
 

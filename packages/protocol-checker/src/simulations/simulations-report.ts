@@ -1,9 +1,9 @@
+import type { Job } from '@quorate/jobs/job'
 import { formatInteger } from '@quorate/primitives/quantity'
 import type { Protocol } from '@quorate/protocol-api'
 import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
 import { checkedName } from '@quorate/protocol-api/contract/checked-name'
 import { minimalSets } from '@quorate/protocol-api/system-model/needed-nodes'
-import type { Job } from '@quorate/runner/job'
 import {
   replayCommand,
   type Scenario,

@@ -4,7 +4,7 @@ import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
 import { blockIntervalOf } from '@quorate/protocol-api/system-model/block-interval'
 import { formatDuration } from '@quorate/protocol-api/text/units'
 import { variantNamed } from '@quorate/protocols'
-import { mines } from '@quorate/protocols/user-protocols/chain-assumptions'
+import { mines } from '@quorate/protocols/define-protocol/chain-assumptions'
 import type { Scenario } from '@quorate/simulator/experiments'
 import { givenSettings, type SimulationSubject } from './scenarios.ts'
 

@@ -1,7 +1,7 @@
 // Compares what `defineProtocol` accepts with what the probes declare. A value is written as `clocks.maxOffsetMicros:
 // number`, `crashes: stop` or `channels: absent`.
 import type { JsonShape } from '@quorate/primitives/json-shape'
-import { declarationTable } from '@quorate/protocols/user-protocols/declaration-table'
+import { declarationTable } from '@quorate/protocols/define-protocol/declaration-table'
 import { declaredMembers } from './declared-members.ts'
 import { exemptMembers } from './exempt-members.ts'
 import type { Declaration } from './random-declaration.ts'

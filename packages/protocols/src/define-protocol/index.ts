@@ -1,4 +1,4 @@
 /** User-defined protocols. */
 export { defineProtocol, type ProtocolDeclaration } from './define-protocol.ts'
-export { registerProtocolFile } from './protocol-file.ts'
+export { registerProtocolFile } from './register-protocol-file.ts'
 export { protocolFile } from './registry.ts'

@@ -1,6 +1,6 @@
 import { machine, natural, union } from '@quorate/protocol-api'
 import { membersOf, roleOf } from '@quorate/protocol-api/contract/roles'
-import { defineProtocol } from '../user-protocols/define-protocol.ts'
+import { defineProtocol } from '../define-protocol/define-protocol.ts'
 
 const Message = union({ ping: {} })
 

@@ -1,5 +1,5 @@
+import { storeBugs } from '@quorate/jobs/settings/store-bugs'
 import { catalogue } from '@quorate/protocols/catalogue'
-import { storeBugs } from '@quorate/runner/settings/store-bugs'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import type { RunReport } from './report.ts'

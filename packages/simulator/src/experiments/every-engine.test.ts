@@ -4,7 +4,7 @@ import { membersOf, type Protocol, roleOf } from '@quorate/protocol-api'
 import {
   type OfficeDeclaration,
   ticketOffice,
-} from '@quorate/protocols/user-protocols/testing/ticket-office'
+} from '@quorate/protocols/define-protocol/testing/ticket-office'
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from './index.ts'
 

@@ -2,7 +2,7 @@ import { Exploration, worldOptions } from '@quorate/model-checker'
 import { DeepSearch } from '@quorate/model-checker/deep/deep-search'
 import { GoalCheck } from '@quorate/model-checker/liveness/goal-check'
 import { type LivenessGoal, machine, natural, type Protocol, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
+import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from './index.ts'
 

@@ -15,7 +15,7 @@ import {
   stakesOf,
   union,
 } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { describe, expect, test } from 'vitest'
 import { SweepPlan, sweepReport, sweepRun } from '../sweep-rows/index.ts'
 import { Experiment, planOf, type Scenario } from './index.ts'

@@ -1,6 +1,6 @@
-import { type SettingField, settingFrom, settings } from '@quorate/runner/settings'
-import { joinedList } from '@quorate/runner/settings/normalize-settings'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { type SettingField, settingFrom, settings } from '@quorate/jobs/settings'
+import { joinedList } from '@quorate/jobs/settings/normalize-settings'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import type { Scenario } from '../experiments/index.ts'
 import { allFaults, randomFaultNames } from '../simulation/faults/fault-names.ts'
 

@@ -1,6 +1,6 @@
+import type { Ended, Job } from '@quorate/jobs/job'
 import { formatInteger, secondsText } from '@quorate/primitives/quantity'
-import type { Ended, Job } from '@quorate/runner/job'
-import { HeapMonitor } from '@quorate/runner/process/heap-monitor'
+import { HeapMonitor } from '@quorate/user-code/threads/heap-monitor'
 import { type Experiment, type RunReport } from '../experiments/index.ts'
 
 /** Events between two checks of the clock, the terminal and the signals. */

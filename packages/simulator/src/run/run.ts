@@ -1,8 +1,8 @@
+import { jobOptionShapes, type OptionShapes, validOptions } from '@quorate/jobs/input/options'
+import { type Job, type JobOptions, runJob } from '@quorate/jobs/job'
 import type { Explanation } from '@quorate/reports/explanation/explanation'
-import { jobOptionShapes, type OptionShapes, validOptions } from '@quorate/runner/input/options'
-import { type Job, type JobOptions, runJob } from '@quorate/runner/job'
-import { optionalPart, stoppable } from '@quorate/runner/process/watchdog/watchdog'
-import { loadProtocols, pinProtocol } from '@quorate/runner/user-files/user-protocol'
+import { loadProtocols, pinProtocol } from '@quorate/user-code/loader/user-protocol'
+import { optionalPart, stoppable } from '@quorate/user-code/watchdog/watchdog'
 import {
   Experiment,
   type Plan,

@@ -1,8 +1,8 @@
+import type { Job } from '@quorate/jobs/job'
 import { formatInteger } from '@quorate/primitives/quantity'
+import { oneLine } from '@quorate/primitives/usage-error'
 import { protocolErrorText } from '@quorate/protocol-api'
-import type { Job } from '@quorate/runner/job'
-import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
-import { oneLine } from '@quorate/runner/usage-error'
+import { isCodeStopped } from '@quorate/user-code/watchdog/code-stopped'
 import {
   type Scenario,
   Shrinking,

@@ -1,5 +1,5 @@
+import { UsageError } from '@quorate/primitives/usage-error'
 import { protocolNamed } from '@quorate/protocols'
-import { UsageError } from '@quorate/runner/usage-error'
 import { type System, systems } from './systems.ts'
 
 /** A system, with its name as the user typed it. */

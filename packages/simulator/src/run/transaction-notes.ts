@@ -1,4 +1,4 @@
-import { oneLine } from '@quorate/runner/usage-error'
+import { oneLine } from '@quorate/primitives/usage-error'
 import { itemsText } from '@quorate/user-chains/state/state-words'
 import type { DrawnTransactionsReport } from '../simulation/workload/drawn-transactions.ts'
 

@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { promisify } from 'node:util'
 import { plainReason } from '@quorate/primitives/error-text'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { ScenarioError } from '../experiments/index.ts'
 import { SweepPlan, sweepFrom } from '../sweep-rows/index.ts'
 import { type Result, resultFrom } from './task.ts'

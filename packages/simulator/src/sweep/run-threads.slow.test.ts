@@ -1,4 +1,4 @@
-import { ThreadsStopped } from '@quorate/runner/process/thread-pool'
+import { ThreadsStopped } from '@quorate/user-code/threads/thread-pool'
 import { expect, onTestFinished, test } from 'vitest'
 import { RunThreads } from './run-threads.ts'
 import { outOfMemory, type Task } from './task.ts'

@@ -1,7 +1,7 @@
-import { siblingModule } from '@quorate/platform/sibling-module'
-import { ThreadPool, ThreadsStopped } from '@quorate/runner/process/thread-pool'
-import { isCodeStopped } from '@quorate/runner/process/watchdog/code-stopped'
-import { UsageError } from '@quorate/runner/usage-error'
+import { siblingModule } from '@quorate/operating-system/sibling-module'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { ThreadPool, ThreadsStopped } from '@quorate/user-code/threads/thread-pool'
+import { isCodeStopped } from '@quorate/user-code/watchdog/code-stopped'
 import { crashOf, type Result, stopOf, type Task } from './task.ts'
 
 /** The tasks that a thread runs in one go. */

@@ -5,7 +5,7 @@ import { explanationMarkup } from '@quorate/reports/pages/explanation-page'
 import { intervalChart } from '@quorate/reports/pages/interval-chart'
 import { lineChart } from '@quorate/reports/pages/line-chart'
 import { figure, figures, items, page, type Section, table } from '@quorate/reports/pages/page'
-import { linesNeverRunText } from '@quorate/runner/user-files/lines-never-run'
+import { linesNeverRunText } from '@quorate/user-code/loader/lines-never-run'
 import { sizeText } from '../experiments/index.ts'
 import {
   fieldName,

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import { UsageError } from '@quorate/runner/usage-error'
-import { type LinesNeverRun, mergeLinesNeverRun } from '@quorate/runner/user-files/lines-never-run'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { type LinesNeverRun, mergeLinesNeverRun } from '@quorate/user-code/loader/lines-never-run'
 import {
   type CrashedRun,
   hasFailed,

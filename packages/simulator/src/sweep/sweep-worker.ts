@@ -1,5 +1,5 @@
-import { answerTasks } from '@quorate/runner/process/thread-pool'
-import { loadSameBuild } from '@quorate/runner/program'
+import { loadSameBuild } from '@quorate/user-code/program'
+import { answerTasks } from '@quorate/user-code/threads/thread-pool'
 import { shrunkRun, sweepRun } from '../sweep-rows/index.ts'
 import { isCovered, RunCoverage } from './run-coverage.ts'
 import type { TaskList } from './run-threads.ts'

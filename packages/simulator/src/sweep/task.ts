@@ -1,6 +1,6 @@
 import { protocolErrorText } from '@quorate/protocol-api'
-import type { CodeStopped, StopCause } from '@quorate/runner/process/watchdog/code-stopped'
-import { type LinesNeverRun, linesNeverRunShape } from '@quorate/runner/user-files/lines-never-run'
+import { type LinesNeverRun, linesNeverRunShape } from '@quorate/user-code/loader/lines-never-run'
+import type { CodeStopped, StopCause } from '@quorate/user-code/watchdog/code-stopped'
 import { type Scenario, ScenarioError, type ShrinkOptions } from '../experiments/index.ts'
 import { checkData } from '../experiments/scenario/scenario.ts'
 import {

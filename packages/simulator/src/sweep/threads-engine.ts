@@ -1,4 +1,4 @@
-import { loadedFiles } from '@quorate/runner/user-files/user-protocol'
+import { loadedFiles } from '@quorate/user-code/loader/user-protocol'
 import type { Engine, ResultSink } from './engine.ts'
 import { RunThreads } from './run-threads.ts'
 import type { Task } from './task.ts'

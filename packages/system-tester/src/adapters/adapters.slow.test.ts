@@ -10,7 +10,7 @@ import { Random } from '@quorate/protocol-api'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { SimulatedDisk } from '../disk/simulated-disk.ts'
 import type { LockstepProgram } from '../index.ts'
-import type { FileOperation, FileTree } from '../protocol/files.ts'
+import type { FileOperation, FileTree } from '../messages/files.ts'
 import { lockstepProgramOf } from './lockstep-program.ts'
 import { neverAborted, programOf, transcriptOf } from './testing/scripted-node.ts'
 

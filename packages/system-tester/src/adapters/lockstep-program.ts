@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
-import { jobCode } from '@quorate/runner/job-code'
+import { jobCode } from '@quorate/user-code/job-code'
 import type { LoadedSystem } from '../system-files/system-file.ts'
 import { type GoSource, goSourceAt } from './go/go-build.ts'
 import { goModuleOf } from './go/go-module.ts'

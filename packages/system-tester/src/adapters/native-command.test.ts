@@ -1,7 +1,7 @@
 import { symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
-import { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
+import { ProgramBuilds } from '@quorate/user-code/loader/program-builds'
 import { expect, onTestFinished, test } from 'vitest'
 import { nativeCommandOf } from './native-command.ts'
 

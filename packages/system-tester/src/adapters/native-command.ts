@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
-import { UsageError } from '@quorate/runner/usage-error'
-import type { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
+import { UsageError } from '@quorate/primitives/usage-error'
+import type { ProgramBuilds } from '@quorate/user-code/loader/program-builds'
 import { buildGo, goSourceAt } from './go/go-build.ts'
 import { nodeCommandOf } from './javascript/node-command.ts'
 import {

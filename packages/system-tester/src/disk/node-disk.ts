@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
 import { equalBytes } from '@quorate/protocol-api'
-import type { FileOperation, FileTree, NodeFiles } from '../protocol/files.ts'
+import type { FileOperation, FileTree, NodeFiles } from '../messages/files.ts'
 import { type FileSystem, SimulatedDisk } from './simulated-disk.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { Random } from '@quorate/primitives/random'
 import { expect, test } from 'vitest'
-import type { FileOperation, FileTree } from '../protocol/files.ts'
+import type { FileOperation, FileTree } from '../messages/files.ts'
 import { SimulatedDisk } from './simulated-disk.ts'
 
 const bytesOf = (text: string) => Uint8Array.from(text, (letter) => letter.charCodeAt(0))

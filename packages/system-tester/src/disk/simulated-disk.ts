@@ -1,5 +1,5 @@
 import type { Random } from '@quorate/primitives/random'
-import type { FileOperation, FileTree } from '../protocol/files.ts'
+import type { FileOperation, FileTree } from '../messages/files.ts'
 import { SimulatedFile } from './simulated-file.ts'
 
 export type FileSystem = 'posix' | 'ext4'

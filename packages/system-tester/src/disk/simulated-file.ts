@@ -1,5 +1,5 @@
 import type { Random } from '@quorate/primitives/random'
-import type { ByteRange } from '../protocol/files.ts'
+import type { ByteRange } from '../messages/files.ts'
 
 type Change = { readonly offset: number; readonly data: Uint8Array } | { readonly size: number }
 

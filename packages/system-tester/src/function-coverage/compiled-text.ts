@@ -1,5 +1,5 @@
 import { SourceMap } from 'node:module'
-import { factsOf } from '@quorate/runner/user-files/syntax/cached-facts'
+import { factsOf } from '@quorate/user-code/loader/syntax/cached-facts'
 import type { CoverageFact } from './coverage-facts.ts'
 import type { RecordedFunction } from './function-recorder.ts'
 

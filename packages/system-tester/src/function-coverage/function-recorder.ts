@@ -1,7 +1,7 @@
 // Hosts load this module too, so it gets Node.js's modules with `getBuiltinModule`.
 
 import type { Profiler, Session } from 'node:inspector'
-import { isLibraryFile } from '@quorate/runner/user-files/library-name'
+import { isLibraryFile } from '@quorate/user-code/loader/library-name'
 
 /** What V8 knows of one of the user's files. It leaves out the functions within a function that has not run. */
 export interface ScriptFunctions {

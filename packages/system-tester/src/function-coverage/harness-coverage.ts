@@ -5,9 +5,9 @@
 
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { isTypeScript } from '@quorate/runner/user-files/file-kinds'
-import { compiledCode, jobFiles } from '@quorate/runner/user-files/job-files'
-import { copyQuery } from '@quorate/runner/user-files/module-copies'
+import { isTypeScript } from '@quorate/user-code/loader/file-kinds'
+import { compiledCode, jobFiles } from '@quorate/user-code/loader/job-files'
+import { copyQuery } from '@quorate/user-code/loader/module-copies'
 import { CompiledText } from './compiled-text.ts'
 import type { CoverageFact } from './coverage-facts.ts'
 import { FunctionRecorder, type RecordedFunction } from './function-recorder.ts'

@@ -1,5 +1,5 @@
 import { microsPerSecond } from '@quorate/protocol-api'
-import type { HistoryEvent, Invocation, Workload } from '../protocol/workload.ts'
+import type { HistoryEvent, Invocation, Workload } from '../messages/workload.ts'
 import { probingMicrosOf } from './backoff.ts'
 import type { Facts } from './facts.ts'
 import type { FaultInjector } from './fault-injector.ts'

@@ -1,6 +1,6 @@
 import type { Micros } from '@quorate/protocol-api'
 import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
-import { type JsonObject, jsonText } from '../protocol/json.ts'
+import { type JsonObject, jsonText } from '../messages/json.ts'
 import { excerptOf, isClient, type Message } from './message.ts'
 import type { Timeline, Timer } from './timeline.ts'
 

@@ -1,6 +1,6 @@
-import type { FileOperation } from '../protocol/files.ts'
-import type { SystemHosts } from '../protocol/workload.ts'
-import { servicesOf } from '../protocol/workload.ts'
+import type { FileOperation } from '../messages/files.ts'
+import type { SystemHosts } from '../messages/workload.ts'
+import { servicesOf } from '../messages/workload.ts'
 import { type HostOutput, withoutIds } from './connections/sent-words.ts'
 import type { TestFault } from './test-fault.ts'
 

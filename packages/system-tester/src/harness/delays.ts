@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
 import type { Micros } from '@quorate/protocol-api'
-import { type WorkDelays, workKinds } from '../protocol/lockstep.ts'
+import { type WorkDelays, workKinds } from '../messages/lockstep.ts'
 import type { Timeline } from './timeline.ts'
 
 /** `poll`: a host reads its sockets late, and finds several ready. `split`: a read ends within a write. */

@@ -1,5 +1,5 @@
 import { type Micros, maxOf, microsPerSecond } from '@quorate/protocol-api'
-import { type Invocation, maxLeaseMicros, type Workload } from '../protocol/workload.ts'
+import { type Invocation, maxLeaseMicros, type Workload } from '../messages/workload.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import type { Holders } from './holders/holders.ts'
 import { awaitStalledRequests, hasStalledRequests, type StalledParts } from './stalled-requests.ts'

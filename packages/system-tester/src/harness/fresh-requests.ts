@@ -1,6 +1,6 @@
 import { Random } from '@quorate/primitives/random'
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
+import type { HistoryEvent, Invocation } from '../messages/workload.ts'
 import { type Attempts, type Before, controlPlans, differs } from './control-runs.ts'
 import { type FinalParts, recoveryLimitMicros } from './final-rounds.ts'
 import type { SystemTestPlan } from './system-test-plan.ts'

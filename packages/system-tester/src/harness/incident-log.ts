@@ -1,5 +1,5 @@
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import type { HostError, Incident } from '../protocol/incidents.ts'
+import type { HostError, Incident } from '../messages/incidents.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import type { Timeline } from './timeline.ts'
 

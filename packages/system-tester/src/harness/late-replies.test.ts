@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { operationsOf } from '../history/operations.ts'
-import type { HistoryEvent, Workload } from '../protocol/workload.ts'
+import type { HistoryEvent, Workload } from '../messages/workload.ts'
 import { firstViolation } from '../results/report.ts'
 import { registerWorkload, type TestSettings, workloadNamed } from './settings.ts'
 import { drawPlan } from './system-test-plan.ts'

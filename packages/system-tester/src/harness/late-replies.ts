@@ -1,5 +1,5 @@
 import { errorCodes, RequestFailed } from '../maelstrom/errors.ts'
-import type { HistoryEvent } from '../protocol/workload.ts'
+import type { HistoryEvent } from '../messages/workload.ts'
 
 /**
  * The history as the clients saw it, with a timeout in place of each late reply. Progress and availability are judged by

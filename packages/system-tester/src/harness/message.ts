@@ -1,8 +1,8 @@
 import { shortened } from '@quorate/primitives/shortened-text'
 import type { Micros } from '@quorate/protocol-api'
-import { isObject, type JsonObject, parseJson } from '../protocol/json.ts'
+import { isObject, type JsonObject, parseJson } from '../messages/json.ts'
 
-import type { SocketEvent } from '../protocol/sockets.ts'
+import type { SocketEvent } from '../messages/sockets.ts'
 import type { SegmentWords } from './connections/segment-words.ts'
 
 interface SegmentOfMessage {

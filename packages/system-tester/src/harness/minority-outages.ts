@@ -1,6 +1,6 @@
 import { type Micros, microsPerSecond, minOf } from '@quorate/protocol-api'
 import { errorCodes } from '../maelstrom/errors.ts'
-import type { HistoryEvent, Workload } from '../protocol/workload.ts'
+import type { HistoryEvent, Workload } from '../messages/workload.ts'
 import type { Facts } from './facts.ts'
 import type { FaultInjector, FaultSpan } from './fault-injector.ts'
 import { withoutLateReplies } from './late-replies.ts'

@@ -1,5 +1,5 @@
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import type { FailureCause, HostOrder } from '../protocol/lockstep.ts'
+import type { FailureCause, HostOrder } from '../messages/lockstep.ts'
 import { joinWaitingData, turnsOf } from './connections/waiting-data.ts'
 import type { DelaySchedule } from './delays.ts'
 import { factIn, factMarker } from './fact-lines.ts'

@@ -1,6 +1,6 @@
 import { microsPerSecond } from '@quorate/protocol-api'
 import { errorCodes, MalformedReply, RequestFailed } from '../maelstrom/errors.ts'
-import type { JsonObject } from '../protocol/json.ts'
+import type { JsonObject } from '../messages/json.ts'
 import type { ClientCalls } from './client-calls.ts'
 import type { Facts } from './facts.ts'
 import type { OperatorKind } from './test-fault.ts'

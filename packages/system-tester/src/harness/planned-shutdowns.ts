@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
 import type { Micros } from '@quorate/protocol-api'
-import { servicesOf } from '../protocol/workload.ts'
+import { servicesOf } from '../messages/workload.ts'
 import { between, holder, targetOf, timingOf } from './planned-faults.ts'
 import { hostsInRoleOf, restartableHosts } from './role-faults.ts'
 import { hostsOf, type TestSettings, workloadNamed } from './settings.ts'

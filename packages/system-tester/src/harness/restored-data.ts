@@ -1,6 +1,6 @@
 import { timeText } from '@quorate/primitives/quantity'
 import type { Micros } from '@quorate/protocol-api'
-import type { LoadedData } from '../protocol/lockstep.ts'
+import type { LoadedData } from '../messages/lockstep.ts'
 import type { TestTrace } from './test-trace.ts'
 import type { Timeline } from './timeline.ts'
 

@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
 import { type Micros, minOf, type NodeId } from '@quorate/protocol-api'
-import { type HostDeployment, servicesOf } from '../protocol/workload.ts'
+import { type HostDeployment, servicesOf } from '../messages/workload.ts'
 import { hostsOf, nodeRolesOf, numberOf, type TestSettings, workloadNamed } from './settings.ts'
 import { aimsAtHolder, isOnNetwork, parseTestFault, type TestFault } from './test-fault.ts'
 

@@ -1,5 +1,5 @@
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import type { Invocation } from '../protocol/workload.ts'
+import type { Invocation } from '../messages/workload.ts'
 import { type FinalParts, repeatFinalRequests } from './final-rounds.ts'
 import { hasPassMarks, workloadNamed } from './settings.ts'
 import type { SystemTestPlan } from './system-test-plan.ts'

@@ -1,8 +1,8 @@
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
-import { Registry } from '@quorate/protocols/user-protocols/registry'
+import { Registry } from '@quorate/protocols/define-protocol/registry'
 import { workloads } from '../maelstrom/workloads/workloads.ts'
-import type { SystemHosts, Workload, WorkloadSettings } from '../protocol/workload.ts'
+import type { SystemHosts, Workload, WorkloadSettings } from '../messages/workload.ts'
 
 export const latencyDistributions = ['constant', 'uniform', 'exponential'] as const
 export const basicFaultKinds = ['partition', 'kill', 'pause', 'power-loss'] as const

@@ -1,5 +1,5 @@
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import { endedWithoutListener } from '../protocol/lockstep.ts'
+import { endedWithoutListener } from '../messages/lockstep.ts'
 import type { NodeUnderTest } from './node-under-test.ts'
 import { hostsInRoleOf } from './role-faults.ts'
 import type { SystemSupervisor } from './system-supervisor.ts'

@@ -1,6 +1,6 @@
 import { Random } from '@quorate/primitives/random'
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import type { Invocation } from '../protocol/workload.ts'
+import type { Invocation } from '../messages/workload.ts'
 import { type Delays, drawDelays } from './delays.ts'
 import { drawRandomFaults, plannedFaults } from './planned-faults.ts'
 import { drawShutdowns } from './planned-shutdowns.ts'

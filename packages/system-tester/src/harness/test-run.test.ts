@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { LockstepProgram } from '../protocol/lockstep.ts'
+import type { LockstepProgram } from '../messages/lockstep.ts'
 import { testReportOf } from '../results/report.ts'
 import type { TestSettings } from './settings.ts'
 import { drawPlan } from './system-test-plan.ts'

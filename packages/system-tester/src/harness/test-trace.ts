@@ -1,7 +1,7 @@
 import { shortened } from '@quorate/primitives/shortened-text'
 import { type Micros, mixText } from '@quorate/protocol-api'
 import { eventCode, Trace } from '@quorate/simulator/simulation/trace'
-import type { HostOrder, WorkKind } from '../protocol/lockstep.ts'
+import type { HostOrder, WorkKind } from '../messages/lockstep.ts'
 import { withoutColours } from './colours.ts'
 import type { Message } from './message.ts'
 import type { TestFault } from './test-fault.ts'

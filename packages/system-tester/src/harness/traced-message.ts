@@ -1,5 +1,5 @@
 import type { Micros } from '@quorate/protocol-api'
-import { type JsonObject, jsonText } from '../protocol/json.ts'
+import { type JsonObject, jsonText } from '../messages/json.ts'
 import type { SegmentWords } from './connections/segment-words.ts'
 import { excerptOf, isClient, type Message, typeOf } from './message.ts'
 

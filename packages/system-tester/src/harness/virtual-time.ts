@@ -2,14 +2,14 @@ import { Random } from '@quorate/primitives/random'
 import type { Micros } from '@quorate/protocol-api'
 import { Clock } from '@quorate/simulator/simulation/node/clock'
 import { NodeDisk } from '../disk/node-disk.ts'
-import type { ReportedOperation } from '../protocol/files.ts'
+import type { ReportedOperation } from '../messages/files.ts'
 import {
   type LockstepNode,
   type LockstepProgram,
   openedSocket,
   type StepOutput,
   type WorkKind,
-} from '../protocol/lockstep.ts'
+} from '../messages/lockstep.ts'
 import { delayName } from './delays.ts'
 import type { NodeProcess, NodeUnderTest } from './node-under-test.ts'
 import { defaultWallStartMicros, faultsOf, type SystemTestPlan } from './system-test-plan.ts'

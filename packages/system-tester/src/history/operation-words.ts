@@ -2,7 +2,7 @@ import { shortened } from '@quorate/primitives/shortened-text'
 import { plainValueWords } from '@quorate/properties/specification/request-text'
 import { truncated } from '@quorate/reports/diagram/value-words'
 import type { WordedOperation } from '@quorate/reports/explanation/explained-operations'
-import { isObject, type Json, jsonText } from '../protocol/json.ts'
+import { isObject, type Json, jsonText } from '../messages/json.ts'
 import type { Operation } from './operations.ts'
 
 /** An operation's request, and its result if it succeeded. */

@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../protocol/workload.ts'
+import type { HistoryEvent } from '../messages/workload.ts'
 
 /** An invocation and the event that completed it. */
 export interface Operation {

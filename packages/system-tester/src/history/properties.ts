@@ -4,7 +4,7 @@ import {
   findingOf,
   judge,
 } from '@quorate/protocol-api/contract/verdict'
-import type { PropertyResult } from '../protocol/workload.ts'
+import type { PropertyResult } from '../messages/workload.ts'
 import { isOk, type Operation } from './operations.ts'
 
 /** A sentence that says what went wrong, and the operations that show it. */

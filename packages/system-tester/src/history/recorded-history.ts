@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../protocol/workload.ts'
+import type { HistoryEvent } from '../messages/workload.ts'
 
 type NewEvent = Omit<HistoryEvent, 'index'>
 

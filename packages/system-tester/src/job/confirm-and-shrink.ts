@@ -1,6 +1,6 @@
+import type { Job } from '@quorate/jobs/job'
 import { pluralize, wallTime } from '@quorate/primitives/quantity'
-import type { Job } from '@quorate/runner/job'
-import { optionalPart } from '@quorate/runner/process/watchdog/watchdog'
+import { optionalPart } from '@quorate/user-code/watchdog/watchdog'
 import {
   type CheckedRun,
   EscapedAdapter,

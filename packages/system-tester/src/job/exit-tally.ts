@@ -1,7 +1,7 @@
 import { pluralize } from '@quorate/primitives/quantity'
 import type { ProcessExit } from '../harness/system-supervisor.ts'
 import type { TestRun } from '../index.ts'
-import { endedWithoutListener } from '../protocol/lockstep.ts'
+import { endedWithoutListener } from '../messages/lockstep.ts'
 
 /** How the processes of one role have ended, where that was no violation. Kills and power losses do not count. */
 export interface RoleExits {

@@ -1,4 +1,4 @@
-import { commaSeparated, type OptionType, splitAtCommas } from '@quorate/runner/input/option-types'
+import { commaSeparated, type OptionType, splitAtCommas } from '@quorate/jobs/input/option-types'
 import { allFaults, randomFaultKinds } from '@quorate/simulator/simulation/faults/fault-names'
 import { type FaultKind, faultKinds } from '../index.ts'
 

@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import { isAbsolute, join, relative, resolve, sep, toNamespacedPath } from 'node:path'
 import { maxOf } from '@quorate/protocol-api'
-import type { FileTree, NodeFiles } from '../protocol/files.ts'
+import type { FileTree, NodeFiles } from '../messages/files.ts'
 
 /** The working directory of one node. */
 export class NodeDirectory implements NodeFiles {

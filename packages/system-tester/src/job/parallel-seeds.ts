@@ -1,6 +1,6 @@
-import { siblingModule } from '@quorate/platform/sibling-module'
-import type { Job } from '@quorate/runner/job'
-import { ThreadPool } from '@quorate/runner/process/thread-pool'
+import type { Job } from '@quorate/jobs/job'
+import { siblingModule } from '@quorate/operating-system/sibling-module'
+import { ThreadPool } from '@quorate/user-code/threads/thread-pool'
 import type { SeedOutcome } from './seed-runs.ts'
 import type { TestOptions } from './test-options.ts'
 

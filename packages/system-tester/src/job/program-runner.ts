@@ -1,9 +1,9 @@
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
-import { similarFile } from '@quorate/runner/similar-file'
-import { UsageError } from '@quorate/runner/usage-error'
-import { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
+import { similarFile } from '@quorate/operating-system/similar-file'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { ProgramBuilds } from '@quorate/user-code/loader/program-builds'
 import type { NativeCommand } from '../adapters/launch/launch.ts'
 import { asNodeCommand } from '../adapters/launch/node-options.ts'
 import {

@@ -1,8 +1,8 @@
 import type { ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
 import { plainReason } from '@quorate/primitives/error-text'
-import { deferred } from '@quorate/runner/process/deferred'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { deferred } from '@quorate/user-code/threads/deferred'
 import type { NativeCommand } from '../adapters/launch/launch.ts'
 import {
   type NodeProcess,
@@ -11,7 +11,7 @@ import {
   type SystemTestPlan,
   TestRun,
 } from '../index.ts'
-import { endOfProcess } from '../protocol/lockstep.ts'
+import { endOfProcess } from '../messages/lockstep.ts'
 import { emptyDirectory, NodeDirectory } from './node-directory.ts'
 import { ProcessGroups } from './process-groups.ts'
 

@@ -1,8 +1,8 @@
 // A thread of a search. It has a runner of its own, and runs the seeds that it is sent.
 
 import { workerData } from 'node:worker_threads'
-import { answerTasks } from '@quorate/runner/process/thread-pool'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { answerTasks } from '@quorate/user-code/threads/thread-pool'
 import { EscapedAdapter, type SystemTestPlan, testReportOf } from '../index.ts'
 import { loadSystem } from '../system-files/system-file.ts'
 import { ProgramRunner } from './program-runner.ts'

@@ -1,6 +1,6 @@
 import { pluralize } from '@quorate/primitives/quantity'
 import { Random } from '@quorate/primitives/random'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** One of the parts into which the seeds of a test are divided. */
 export interface Shard {

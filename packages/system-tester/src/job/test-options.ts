@@ -4,7 +4,7 @@ import {
   tableDefaults,
   tableShapes,
   withoutAliases,
-} from '@quorate/runner/input/option-table'
+} from '@quorate/jobs/input/option-table'
 import {
   commaSeparated,
   decimal,
@@ -16,12 +16,12 @@ import {
   repeatedText,
   text,
   wholeNumber,
-} from '@quorate/runner/input/option-types'
-import { validOptions } from '@quorate/runner/input/options'
-import { timeBudget } from '@quorate/runner/input/time-budget'
-import { numberOf, secondsAsTime, timeMicros, timeWithin } from '@quorate/runner/input/time-options'
-import { seedRangeIn } from '@quorate/runner/settings/seed-range'
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+} from '@quorate/jobs/input/option-types'
+import { validOptions } from '@quorate/jobs/input/options'
+import { timeBudget } from '@quorate/jobs/input/time-budget'
+import { numberOf, secondsAsTime, timeMicros, timeWithin } from '@quorate/jobs/input/time-options'
+import { seedRangeIn } from '@quorate/jobs/settings/seed-range'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import { randomFaultsOf } from '@quorate/simulator/simulation/faults/fault-names'
 import { defaultFaultsOfSystem, fileSystems } from '../harness/settings.ts'
 import { type FaultKind, latencyDistributions, type TestSettings, workloads } from '../index.ts'

@@ -1,4 +1,4 @@
-import { UsageError, withUsageErrors } from '@quorate/runner/usage-error'
+import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
 import { allFaults } from '@quorate/simulator/simulation/faults/fault-names'
 import { deploymentOf } from '../harness/role-faults.ts'
 import { withRoomForGivenFaults } from '../harness/room-for-faults.ts'

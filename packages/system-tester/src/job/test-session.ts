@@ -1,8 +1,8 @@
+import type { Job } from '@quorate/jobs/job'
 import { pluralize, secondsText, wallTime } from '@quorate/primitives/quantity'
 import { addAll } from '@quorate/protocol-api'
 import { examined } from '@quorate/protocol-api/contract/verdict'
-import type { Job } from '@quorate/runner/job'
-import { optionalPart } from '@quorate/runner/process/watchdog/watchdog'
+import { optionalPart } from '@quorate/user-code/watchdog/watchdog'
 import { propertyResult } from '../history/properties.ts'
 import {
   type CheckedRun,

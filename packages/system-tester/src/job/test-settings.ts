@@ -1,7 +1,7 @@
+import { flagName, type ValueOf } from '@quorate/jobs/input/option-table'
+import { text, wholeNumber } from '@quorate/jobs/input/option-types'
 import type { JsonShape } from '@quorate/primitives/json-shape'
-import { flagName, type ValueOf } from '@quorate/runner/input/option-table'
-import { text, wholeNumber } from '@quorate/runner/input/option-types'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { type TestSettings, workloadNamed } from '../index.ts'
 import { type TestEntry, type TestOptions, testOptions, withDefaults } from './test-options.ts'
 

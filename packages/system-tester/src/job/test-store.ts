@@ -1,8 +1,8 @@
 import { lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { renameWithRetrySync } from '@quorate/platform/rename'
+import { renameWithRetrySync } from '@quorate/operating-system/rename'
 import { plainReason } from '@quorate/primitives/error-text'
-import { UsageError } from '@quorate/runner/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { type HistoryEvent, jsonText, type TestRun } from '../index.ts'
 import type { Shard } from './shard.ts'
 

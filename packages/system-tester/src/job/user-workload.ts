@@ -1,10 +1,10 @@
 import { basename, extname } from 'node:path'
 import { checkDeclared, type JsonShape } from '@quorate/primitives/json-shape'
+import { oneLine, UsageError } from '@quorate/primitives/usage-error'
 import { type Random, thrownText } from '@quorate/protocol-api'
 import { examined } from '@quorate/protocol-api/contract/verdict'
-import { oneLine, UsageError } from '@quorate/runner/usage-error'
-import { isSourceCode } from '@quorate/runner/user-files/file-kinds'
-import { exportsOf } from '@quorate/runner/user-files/user-protocol'
+import { isSourceCode } from '@quorate/user-code/loader/file-kinds'
+import { exportsOf } from '@quorate/user-code/loader/user-protocol'
 import { registerWorkload } from '../harness/settings.ts'
 import { isOk, type Operation, operationsOf } from '../history/operations.ts'
 import { propertyResult } from '../history/properties.ts'
@@ -13,8 +13,8 @@ import type {
   WorkloadOperation,
   WorkloadRequest,
   WorkloadViolation,
-} from '../protocol/user-operations.ts'
-import type { Invocation, PropertyResult, Workload } from '../protocol/workload.ts'
+} from '../messages/user-operations.ts'
+import type { Invocation, PropertyResult, Workload } from '../messages/workload.ts'
 
 export type { WorkloadOperation, WorkloadRequest, WorkloadViolation }
 

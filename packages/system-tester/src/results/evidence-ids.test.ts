@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Operation } from '../history/operations.ts'
-import type { Json } from '../protocol/json.ts'
+import type { Json } from '../messages/json.ts'
 import { idsOf, mentions } from './evidence-ids.ts'
 
 function operationOf(request: Json, reply: Json): Operation {

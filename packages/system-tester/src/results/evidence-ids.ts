@@ -1,6 +1,6 @@
 import { textOf } from '../harness/connections/segment-words.ts'
 import type { Operation } from '../history/operations.ts'
-import type { Json } from '../protocol/json.ts'
+import type { Json } from '../messages/json.ts'
 
 /** A value that more operations have is a key, an amount or a status, and not an id. */
 const maxOperationsPerId = 4

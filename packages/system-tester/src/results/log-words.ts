@@ -1,5 +1,5 @@
 import { truncated } from '@quorate/reports/diagram/value-words'
-import { isObject, jsonText, parseJson } from '../protocol/json.ts'
+import { isObject, jsonText, parseJson } from '../messages/json.ts'
 
 const maxLength = 100
 /** Loggers such as pino, bunyan and winston put these into every line. A diagram has the time and the host already. */

@@ -10,7 +10,7 @@ import {
 import { hostsOf } from '../harness/settings.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { propertyResult } from '../history/properties.ts'
-import { servicesOf } from '../protocol/workload.ts'
+import { servicesOf } from '../messages/workload.ts'
 import type { TestProperty } from './test-property.ts'
 
 const name = 'a majority makes progress during the faults'

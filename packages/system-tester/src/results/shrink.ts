@@ -15,8 +15,8 @@ import {
 } from '../harness/test-fault.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import { type Operation, operationsOf } from '../history/operations.ts'
-import { canonicalText, type Json } from '../protocol/json.ts'
-import type { HistoryEvent, Invocation } from '../protocol/workload.ts'
+import { canonicalText, type Json } from '../messages/json.ts'
+import type { HistoryEvent, Invocation } from '../messages/workload.ts'
 import { firstViolation, type TestReport, testReportOf } from './report.ts'
 import { mainOutageOf, withShorterOutage } from './shorter-outage.ts'
 

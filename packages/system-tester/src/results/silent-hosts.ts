@@ -5,7 +5,7 @@ import { isClient } from '../harness/message.ts'
 import type { TestRun } from '../harness/test-run.ts'
 import type { TraceEvent } from '../harness/test-trace.ts'
 import type { TracedMessage } from '../harness/traced-message.ts'
-import { servicesOf } from '../protocol/workload.ts'
+import { servicesOf } from '../messages/workload.ts'
 import { isControl, isSetUp } from './routine-events.ts'
 
 /** A host that has stopped doing something. Such a cause leaves no chain of messages that leads to it. */

@@ -1,4 +1,4 @@
-import type { PropertyResult } from '../protocol/workload.ts'
+import type { PropertyResult } from '../messages/workload.ts'
 
 export interface TestProperty extends PropertyResult {
   /** The node whose log may explain the violation. */

@@ -1,7 +1,3 @@
-import type { Micros } from '@quorate/protocol-api'
-import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
-import { beforeViolation } from '@quorate/protocol-api/contract/verdict'
-import { capitalize } from '@quorate/protocol-api/text/caption-text'
 import {
   emptyRecording,
   type FaultInterval,
@@ -10,7 +6,11 @@ import {
   type RecordedVerdict,
   type Recording,
   type RecordingStep,
-} from '@quorate/recording/recording'
+} from '@quorate/lab-recorder/recording'
+import type { Micros } from '@quorate/protocol-api'
+import type { NodeRoles } from '@quorate/protocol-api/contract/roles'
+import { beforeViolation } from '@quorate/protocol-api/contract/verdict'
+import { capitalize } from '@quorate/protocol-api/text/caption-text'
 import { singleRowsOf } from '@quorate/reports/diagram/diagram-rows'
 import { rowWords } from '@quorate/reports/diagram/row-words'
 import { isClient } from '../harness/message.ts'

@@ -1,6 +1,6 @@
 /** The setup errors that end a process. */
 
-import { adviceFor } from '@quorate/runner/user-files/load-error'
+import { adviceFor } from '@quorate/user-code/loader/load-error'
 import type { NodeUnderTest } from '../harness/node-under-test.ts'
 import type { TestRun } from '../index.ts'
 import { withoutFullStop } from '../results/event-words.ts'

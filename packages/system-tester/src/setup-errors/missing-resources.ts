@@ -1,10 +1,10 @@
 /** What the hosts of a run have looked for, although the test has no such thing. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { adviceFor } from '@quorate/runner/user-files/load-error'
+import { adviceFor } from '@quorate/user-code/loader/load-error'
 import type { Logged } from '../harness/incident-log.ts'
 import type { TestRun } from '../index.ts'
-import type { Incident, MissingResource } from '../protocol/incidents.ts'
+import type { Incident, MissingResource } from '../messages/incidents.ts'
 import { HostNames } from '../results/host-names.ts'
 
 /** One time that a host has looked for something. */

@@ -1,6 +1,6 @@
 /** The setup errors with which a system keeps running, but does not do its work. */
 
-import { adviceFor } from '@quorate/runner/user-files/load-error'
+import { adviceFor } from '@quorate/user-code/loader/load-error'
 import { isOk, type Operation, operationsOf } from '../history/operations.ts'
 import { type TestRun, testReportOf } from '../index.ts'
 import { errorCodes } from '../maelstrom/errors.ts'

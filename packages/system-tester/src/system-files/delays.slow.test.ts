@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { test as testProgram } from '../job/test.ts'
 import type { TestOptions } from '../job/test-options.ts'

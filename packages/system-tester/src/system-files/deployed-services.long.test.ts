@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
+import { redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
 import { expect, test } from 'vitest'
 import { test as testProgram } from '../job/test.ts'
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
+import { redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
-import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { test as testProgram } from '../job/test.ts'
 

@@ -1,5 +1,5 @@
 import { defaultDeployment } from '../harness/role-faults.ts'
-import type { HostDeployment } from '../protocol/workload.ts'
+import type { HostDeployment } from '../messages/workload.ts'
 import type { HostContext, Role, SystemDefinition } from '../system/index.ts'
 import { persistenceOf } from './redis-persistence.ts'
 

@@ -3,8 +3,8 @@ import { constants } from 'node:fs'
 import { devNull, tmpdir } from 'node:os'
 import { dirname, sep } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { UsageError } from '@quorate/runner/usage-error'
-import { cacheFolderPath } from '@quorate/runner/user-files/cache-folder'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { cacheFolderPath } from '@quorate/user-code/loader/cache-folder'
 import {
   binding,
   isRequest,

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { siblingModule } from '@quorate/platform/sibling-module'
+import { siblingModule } from '@quorate/operating-system/sibling-module'
 import type { Host, HostContext, Role, SystemDefinition } from '../system/index.ts'
 import { persistenceWords } from './redis-persistence.ts'
 

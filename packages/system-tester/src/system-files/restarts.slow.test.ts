@@ -1,5 +1,5 @@
-import { runJob } from '@quorate/runner/job'
-import { UsageError } from '@quorate/runner/usage-error'
+import { runJob } from '@quorate/jobs/job'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { describe, expect, test } from 'vitest'
 import { testProgram } from '../job/test.ts'
 import { testResult } from '../job/test-document.ts'

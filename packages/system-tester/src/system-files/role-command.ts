@@ -1,8 +1,8 @@
 /** Finds the script in the command of a role, which users often copy from a script of their `package.json`. */
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
-import { similarFile } from '@quorate/runner/similar-file'
-import { completedFile, isFile } from '@quorate/runner/user-files/complete-specifier'
+import { similarFile } from '@quorate/operating-system/similar-file'
+import { completedFile, isFile } from '@quorate/user-code/loader/complete-specifier'
 import type { ScriptLaunch } from '../adapters/launch/launch.ts'
 import { asNodeCommand, scriptIndexIn } from '../adapters/launch/node-options.ts'
 

@@ -6,7 +6,7 @@
 import type { Random } from '@quorate/primitives/random'
 import type { Literals, Unchecked } from '@quorate/protocol-api/contract/specification'
 import type { FaultKind } from '../harness/settings.ts'
-import type { WorkloadOperation, WorkloadViolation } from '../protocol/user-operations.ts'
+import type { WorkloadOperation, WorkloadViolation } from '../messages/user-operations.ts'
 
 export { acquired, elected, type FencingToken, type Holder, type Leader } from './holders.ts'
 

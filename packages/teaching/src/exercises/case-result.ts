@@ -1,7 +1,7 @@
-import type { Replay } from '@quorate/check/check-counterexample'
-import type { Recording } from '@quorate/recording'
+import type { Job } from '@quorate/jobs/job'
+import type { Recording } from '@quorate/lab-recorder'
+import type { Replay } from '@quorate/protocol-checker/check-counterexample'
 import type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
-import type { Job } from '@quorate/runner/job'
 import type { Exercise } from './exercise.ts'
 import type { UnmetExpectation } from './expectations.ts'
 

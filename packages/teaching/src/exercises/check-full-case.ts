@@ -1,7 +1,7 @@
-import { foundCounterexample } from '@quorate/check/check-counterexample'
-import { checkWorlds } from '@quorate/check/check-stages'
-import { protocolSubject } from '@quorate/check/check-subject'
-import { searchChoice } from '@quorate/check/search-choice'
+import { foundCounterexample } from '@quorate/protocol-checker/check-counterexample'
+import { checkWorlds } from '@quorate/protocol-checker/check-stages'
+import { protocolSubject } from '@quorate/protocol-checker/check-subject'
+import { searchChoice } from '@quorate/protocol-checker/search-choice'
 import { type CaseContext, type CaseResult, nothingChecked } from './case-result.ts'
 import type { FullCheckCase } from './exercise.ts'
 

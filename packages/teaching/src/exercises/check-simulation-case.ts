@@ -1,5 +1,5 @@
+import { Recorder, type Recording } from '@quorate/lab-recorder'
 import { formatInteger } from '@quorate/primitives/quantity'
-import { Recorder, type Recording } from '@quorate/recording'
 import { diagramOfRun } from '@quorate/simulator/diagram/run-diagram'
 import { advanceTo } from '@quorate/simulator/diagram/run-effects'
 import {

@@ -1,5 +1,5 @@
-import type { Job } from '@quorate/runner/job'
-import { UsageError } from '@quorate/runner/usage-error'
+import type { Job } from '@quorate/jobs/job'
+import { UsageError } from '@quorate/primitives/usage-error'
 import {
   type CaseContext,
   type CaseFailure,

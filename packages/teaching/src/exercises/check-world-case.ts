@@ -1,12 +1,12 @@
-import { foundCounterexample } from '@quorate/check/check-counterexample'
-import { checkReport } from '@quorate/check/check-report'
-import { type CheckedWorld, protocolSubject } from '@quorate/check/check-subject'
-import { searchChoice } from '@quorate/check/search-choice'
-import { searchWorld } from '@quorate/check/search-world'
 import { ImpossibleOpening } from '@quorate/model-checker'
 import { pluralize } from '@quorate/primitives/quantity'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { CheckWorld } from '@quorate/protocol-api'
-import { UsageError } from '@quorate/runner/usage-error'
+import { foundCounterexample } from '@quorate/protocol-checker/check-counterexample'
+import { checkReport } from '@quorate/protocol-checker/check-report'
+import { type CheckedWorld, protocolSubject } from '@quorate/protocol-checker/check-subject'
+import { searchChoice } from '@quorate/protocol-checker/search-choice'
+import { searchWorld } from '@quorate/protocol-checker/search-world'
 import {
   type CaseContext,
   type CaseResult,

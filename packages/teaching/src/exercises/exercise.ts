@@ -1,13 +1,13 @@
 import { existsSync, statSync } from 'node:fs'
-import type { SearchOptions } from '@quorate/check/search-choice'
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { AnyNode, CheckWorld } from '@quorate/protocol-api'
+import type { SearchOptions } from '@quorate/protocol-checker/search-choice'
 import { protocolNamed } from '@quorate/protocols'
-import { displayName } from '@quorate/protocols/user-protocols/display-name'
-import type { ExerciseEvent, ExerciseRule } from '@quorate/protocols/user-protocols/exercise-rule'
-import { UsageError } from '@quorate/runner/usage-error'
-import { fileHint } from '@quorate/runner/user-files/file-hint'
-import { exportsOf, loadProtocols } from '@quorate/runner/user-files/user-protocol'
+import { displayName } from '@quorate/protocols/define-protocol/display-name'
+import type { ExerciseEvent, ExerciseRule } from '@quorate/protocols/define-protocol/exercise-rule'
 import type { Scenario } from '@quorate/simulator/experiments'
+import { fileHint } from '@quorate/user-code/loader/file-hint'
+import { exportsOf, loadProtocols } from '@quorate/user-code/loader/user-protocol'
 
 /** What the file `stages.ts` of an exercise exports besides its protocol. */
 export interface Exercise {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { AnyNode, NodeId } from '@quorate/protocol-api'
-import type { ExerciseRule, ExerciseStep } from '@quorate/protocols/user-protocols/exercise-rule'
+import type { ExerciseRule, ExerciseStep } from '@quorate/protocols/define-protocol/exercise-rule'
 import { literalText } from './value-text.ts'
 
 /** What a step did with a timer. One that has `stopped` was cancelled, or has fired. */

@@ -1,5 +1,5 @@
 import type { NodeId } from '@quorate/protocol-api'
-import type { ExerciseEvent } from '@quorate/protocols/user-protocols/exercise-rule'
+import type { ExerciseEvent } from '@quorate/protocols/define-protocol/exercise-rule'
 import { type MonitoredRun, RunProblem } from './monitored-run.ts'
 
 /** Many times what correct nodes need. */

@@ -1,11 +1,11 @@
+import { recordPath } from '@quorate/lab-recorder/counterexample-recording'
 import type { Counterexample, ReplayedStep } from '@quorate/model-checker'
 import { withCommandLists } from '@quorate/model-checker/diagram/command-lists'
 import { diagramOfPath } from '@quorate/model-checker/diagram/path-diagram'
 import type { AnyNode, NodeId } from '@quorate/protocol-api'
-import { recordPath } from '@quorate/recording/counterexample-recording'
 import type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
 import { NodeEffects } from '@quorate/reports/diagram/node-effects'
-import { version } from '@quorate/runner/version'
+import { version } from '@quorate/user-code/version'
 import type { CaseFailure, Problem } from './case-result.ts'
 import type { MonitoredRun } from './monitored-run.ts'
 

@@ -8,9 +8,9 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { UsageError } from '../usage-error.ts'
 import { cacheFolder } from './cache-folder.ts'
 
 const modeOf = (path: string) => statSync(path).mode & 0o777

@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { isAbsolute, join, resolve } from 'node:path'
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 const maxUnusedMs = 24 * 60 * 60 * 1000
 const trimIntervalMs = 60 * 60 * 1000

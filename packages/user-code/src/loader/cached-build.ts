@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Build, BuildRequest } from './build.ts'
+import type { Build, BuildRequest } from './build-types.ts'
 import { CachedFile } from './cached-file.ts'
 import { compile } from './compiler/compile.ts'
 import { changedInput, type Input, Inputs } from './compiler/inputs.ts'

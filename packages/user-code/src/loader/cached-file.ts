@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
-import { writeAndRename } from '@quorate/platform/write-and-rename'
+import { writeAndRename } from '@quorate/operating-system/write-and-rename'
 import { cacheFolderPath, userCacheFolder } from './cache-folder.ts'
 
 export class CachedFile {

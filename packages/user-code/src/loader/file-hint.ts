@@ -1,5 +1,5 @@
 import { basename, dirname, isAbsolute, join } from 'node:path'
-import { namesIn } from '../similar-file.ts'
+import { namesIn } from '@quorate/operating-system/similar-file'
 import { isFile } from './complete-specifier.ts'
 import { isSourceCode } from './file-kinds.ts'
 

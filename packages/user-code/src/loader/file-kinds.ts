@@ -1,6 +1,6 @@
 import { extname } from 'node:path'
 import { compileFunction } from 'node:vm'
-import type { ModuleFormat } from './build.ts'
+import type { ModuleFormat } from './build-types.ts'
 
 export function isTypeScript(path: string): boolean {
   return /\.([cm]?ts|tsx)$/i.test(path)

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { folderWith } from '@quorate/platform/testing/folder-with'
+import { folderWith } from '@quorate/operating-system/testing/folder-with'
 import { expect, test } from 'vitest'
 import { importFile } from './import-file.ts'
 

@@ -1,7 +1,7 @@
 /** The compiled files of the jobs in this thread. */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { type CompiledFile, type CompiledFiles, codeOf } from './build.ts'
+import { type CompiledFile, type CompiledFiles, codeOf } from './build-types.ts'
 import { buildOf, type CachedBuild } from './cached-build.ts'
 import { changedInput } from './compiler/inputs.ts'
 import { ownConditions } from './conditions.ts'

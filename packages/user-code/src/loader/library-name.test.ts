@@ -8,7 +8,7 @@ const manifest = JSON.parse(
 
 test.for(Object.keys(manifest.exports))('the entry point %s leads to its source', (path) => {
   const url = new URL(libraryName(`quorate${path.slice(1)}`) ?? '')
-  expect(url.href).toContain(`/library/src/${path.slice(2) || 'index'}.ts`)
+  expect(url.href).toContain(`/public-api/src/${path.slice(2) || 'index'}.ts`)
   expect(existsSync(url)).toBe(true)
 })
 

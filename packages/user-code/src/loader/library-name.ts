@@ -26,7 +26,7 @@ const entryPoints = new Map([
 export function libraryName(specifier: string): string | undefined {
   const name = entryPoints.get(specifier)
   // The modules of a bundle lie in one folder.
-  const path = isCheckout ? `../../../library/src/${name}.ts` : `${name}.js`
+  const path = isCheckout ? `../../../public-api/src/${name}.ts` : `${name}.js`
   return name && new URL(path, import.meta.url).href
 }
 

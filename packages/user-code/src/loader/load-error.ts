@@ -2,8 +2,8 @@
 
 import { basename } from 'node:path'
 import { isError } from '@quorate/primitives/realms'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { thrownText } from '@quorate/protocol-api'
-import { UsageError } from '../usage-error.ts'
 
 /** What to do about errors whose own message does not say. */
 const advice: readonly (readonly [RegExp, string])[] = [

@@ -12,7 +12,7 @@ import module, {
 import { dirname, isAbsolute, relative, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { MessagePort } from 'node:worker_threads'
-import { type CompiledFile, type CompiledFiles, codeOf } from './build.ts'
+import { type CompiledFile, type CompiledFiles, codeOf } from './build-types.ts'
 import { completeSpecifier, isRelative } from './complete-specifier.ts'
 import { formatBySyntax, hasFormatBySyntax, isTypeScript } from './file-kinds.ts'
 import { isCheckout, isLibraryFile, libraryName } from './library-name.ts'

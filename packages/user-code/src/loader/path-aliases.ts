@@ -1,7 +1,7 @@
 /** The aliases of a `tsconfig.json`, for the specifiers that TypeScript does not resolve. */
 import { isBuiltin } from 'node:module'
 import { isAbsolute } from 'node:path'
-import type { PathAliases } from './build.ts'
+import type { PathAliases } from './build-types.ts'
 import { completedFile, isRelative } from './complete-specifier.ts'
 import { isTypeScript } from './file-kinds.ts'
 

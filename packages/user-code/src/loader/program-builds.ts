@@ -3,8 +3,8 @@
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { writeAndRename } from '@quorate/platform/write-and-rename'
-import type { Build, BuildRequest } from './build.ts'
+import { writeAndRename } from '@quorate/operating-system/write-and-rename'
+import type { Build, BuildRequest } from './build-types.ts'
 import { buildOf } from './cached-build.ts'
 import { buildName } from './program-files.ts'
 

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Build, BuildRequest, CompiledFile, CompiledFiles } from './build.ts'
+import type { Build, BuildRequest, CompiledFile, CompiledFiles } from './build-types.ts'
 import { isCheckout } from './library-name.ts'
 import { realSpawnSync } from './real-spawn.ts'
 

@@ -3,7 +3,7 @@
  * The query of this module's URL has the loader's settings.
  */
 import { pathToFileURL } from 'node:url'
-import { useSourceMapsOf } from './build.ts'
+import { useSourceMapsOf } from './build-types.ts'
 import { isLibraryFile } from './library-name.ts'
 import { addModuleHooks } from './module-hooks.ts'
 import { type ProgramScope, programFiles } from './program-files.ts'

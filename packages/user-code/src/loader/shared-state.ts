@@ -1,7 +1,7 @@
+import { UsageError } from '@quorate/primitives/usage-error'
 import type { Protocol } from '@quorate/protocol-api'
 import { listText } from '@quorate/protocol-api/text/caption-text'
 import { catalogue } from '@quorate/protocols'
-import { UsageError } from '../usage-error.ts'
 import { specificationFunctionsOf } from './specification-functions.ts'
 import { factsOfFunction } from './syntax/cached-facts.ts'
 

@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os'
 import { parentPort, type Worker, type WorkerOptions } from 'node:worker_threads'
 import { threadWithCode } from '../job-code.ts'
+import { errorOfThread } from '../watchdog/code-stopped.ts'
 import { type Deferred, deferred } from './deferred.ts'
 import { threadArguments } from './thread-arguments.ts'
-import { errorOfThread } from './watchdog/code-stopped.ts'
 
 type Command<Task> = { readonly kind: 'run'; readonly task: Task } | { readonly kind: 'stop' }
 

@@ -1,5 +1,5 @@
+import { UsageError } from '@quorate/primitives/usage-error'
 import { parseDuration } from '@quorate/protocol-api/text/units'
-import { UsageError } from '../../usage-error.ts'
 
 /** The watchdog's samples are too far apart for a lower limit. */
 const minMicros = 100_000

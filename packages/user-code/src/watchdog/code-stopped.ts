@@ -1,4 +1,4 @@
-import { UsageError } from '../../usage-error.ts'
+import { UsageError } from '@quorate/primitives/usage-error'
 
 /** Why the watchdog stops a thread's code. */
 export type StopCause =

@@ -3,7 +3,7 @@
 import { basename } from 'node:path'
 import { getHeapStatistics } from 'node:v8'
 import { removeTraps } from '@quorate/user-chains/state/traps'
-import { jobCode } from '../../job-code.ts'
+import { jobCode } from '../job-code.ts'
 import { type CodeStopped, codeStopped, type StopCause, type StopLocation } from './code-stopped.ts'
 import { keepCoverage, keepsCoverage } from './coverage-keeper.ts'
 import { authorOf, pathOf, usersCallIn } from './stack-frames.ts'

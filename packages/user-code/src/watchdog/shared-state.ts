@@ -1,4 +1,4 @@
-import type { JobWatch } from '../../job-code.ts'
+import type { JobWatch } from '../job-code.ts'
 
 /** The indices of the numbers that the watchdog shares with the threads that it watches. */
 export const cells = {

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { parseProcStat } from '@quorate/platform/proc-stat'
+import { parseProcStat } from '@quorate/operating-system/proc-stat'
 
 const linuxStatistics = '/proc/thread-self/stat'
 

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
-import { siblingModule } from '@quorate/platform/sibling-module'
-import { threadArguments } from '../thread-arguments.ts'
+import { siblingModule } from '@quorate/operating-system/sibling-module'
+import { threadArguments } from '../threads/thread-arguments.ts'
 import { cells, type WatchdogData } from './shared-state.ts'
 import { interruptibleLoops } from './v8-flags.ts'
 

@@ -3,9 +3,9 @@
 
 import { setImmediate, setInterval } from 'node:timers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { type JobWatch, jobCode } from '../../job-code.ts'
-import { oneLine } from '../../usage-error.ts'
-import { deferred } from '../deferred.ts'
+import { oneLine } from '@quorate/primitives/usage-error'
+import { type JobWatch, jobCode } from '../job-code.ts'
+import { deferred } from '../threads/deferred.ts'
 import { type CodeStopped, isCodeStopped } from './code-stopped.ts'
 import { installProbe } from './probe.ts'
 import { cells } from './shared-state.ts'

@@ -1,4 +1,4 @@
-import { launchChromium } from '@quorate/platform/testing/chromium'
+import { launchChromium } from '@quorate/operating-system/testing/chromium'
 import axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'

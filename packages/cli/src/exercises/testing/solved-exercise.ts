@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { type Exercise, loadExercise, type StageCase } from '@quorate/teaching/exercises/exercise'
 import { type ExerciseName, writeExercise } from '../write-exercise.ts'
 import { type Edit, edited } from './edits.ts'

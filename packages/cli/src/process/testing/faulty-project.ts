@@ -1,4 +1,4 @@
-import { folderWith } from '@quorate/platform/testing/folder-with'
+import { folderWith } from '@quorate/operating-system/testing/folder-with'
 import { bundled } from '../../testing/command.ts'
 
 /** What the user's code does wrong. Each is one line of `mistake.mjs`. */

@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { RedisServer } from '@quorate/runner/testing/redis-server'
+import { RedisServer } from '@quorate/jobs/testing/redis-server'
 import { solvedExercise } from '../../exercises/testing/solved-exercise.ts'
 import { start } from '../../testing/command.ts'
 import { firstOfFreePorts } from '../../testing/consecutive-ports.ts'

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import type { TestResult } from '@quorate/system-tester/job/test-document'
 import { type Result, start } from '../../testing/command.ts'
 

@@ -1,5 +1,5 @@
 /** A node and a server, to which a test adds its own files. */
-import { type Files, folderWith } from '@quorate/platform/testing/folder-with'
+import { type Files, folderWith } from '@quorate/operating-system/testing/folder-with'
 import { quorateIn } from '../../testing/command.ts'
 
 const echoNode = {

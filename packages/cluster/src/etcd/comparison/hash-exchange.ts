@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { inSlices } from '@quorate/platform/time-slices'
+import { inSlices } from '@quorate/operating-system/time-slices'
 import {
   DecodeError,
   decode,

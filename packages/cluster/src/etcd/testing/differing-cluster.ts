@@ -1,4 +1,4 @@
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { EtcdStore } from '@quorate/state-machines/etcd'
 import { expect } from 'vitest'
 import type { NodeOptions } from '../../config/node-options.ts'

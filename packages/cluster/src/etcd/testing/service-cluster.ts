@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { freePorts } from '@quorate/platform/free-ports'
+import { freePorts } from '@quorate/operating-system/free-ports'
 import { onTestFinished } from 'vitest'
 import { parseNodeOptions } from '../../config/node-options.ts'
 import { ClusterNode } from '../../node/cluster-node.ts'

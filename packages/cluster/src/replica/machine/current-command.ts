@@ -1,4 +1,4 @@
-import { secureRandom } from '@quorate/platform/secure-random'
+import { secureRandom } from '@quorate/operating-system/secure-random'
 import { Random } from '@quorate/protocol-api'
 
 /**

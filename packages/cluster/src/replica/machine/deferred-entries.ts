@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { sliceMs } from '@quorate/platform/time-slices'
+import { sliceMs } from '@quorate/operating-system/time-slices'
 import { encodeAnswer, Refusal } from '@quorate/state-machines/etcd'
 import { PendingResult } from '../../etcd/pending-result.ts'
 import { failures } from '../../wire/method.ts'

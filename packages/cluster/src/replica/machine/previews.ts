@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { types } from 'node:util'
-import { inSlices } from '@quorate/platform/time-slices'
+import { inSlices } from '@quorate/operating-system/time-slices'
 import { withoutPauses } from '@quorate/state-machines/pieces'
 import { replicaClosed } from '../local-route.ts'
 import { copying } from '../values/decode.ts'

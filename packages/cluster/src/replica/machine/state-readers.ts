@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { sliceMs } from '@quorate/platform/time-slices'
+import { sliceMs } from '@quorate/operating-system/time-slices'
 import { withoutPauses } from '@quorate/state-machines/pieces'
 
 /** A computation that reads the whole state, in steps. */

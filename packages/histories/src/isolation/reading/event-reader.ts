@@ -1,7 +1,7 @@
 import { shortened } from '@quorate/primitives/shortened-text'
 import { HistoryError } from '@quorate/properties/history'
 import { plainDatum } from '../../readers/datum.ts'
-import { EdnReader } from '../../readers/edn-reader.ts'
+import { EdnReader } from '../../readers/edn-syntax.ts'
 import { jepsenEventIn } from '../../readers/jepsen-log.ts'
 import { jsonMistakeOf, parsedOrError } from '../../readers/json-values.ts'
 import type { TransactionEvent } from '../event-recorder.ts'

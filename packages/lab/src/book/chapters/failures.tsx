@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import { durationText } from '@quorate/primitives/quantity'
-import type { Recording } from '@quorate/recording'
 import { useState } from 'preact/hooks'
 import { Plot } from '../../ui/plot.tsx'
 import { Choice, Controls, Narration, Slider } from '../controls.tsx'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { chromiumFound, unlessFound } from '@quorate/platform/testing/chromium'
+import { chromiumFound, unlessFound } from '@quorate/operating-system/testing/chromium'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
 import { labInBrowser } from '../../testing/lab-in-browser.ts'

@@ -1,5 +1,5 @@
+import { Recorder, type Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId } from '@quorate/protocol-api'
-import { Recorder, type Recording } from '@quorate/recording'
 import { planOf } from '@quorate/simulator/experiments'
 import { chainAt } from '../../families/chain/chain-at.ts'
 import { latestAt } from '../../families/playback.ts'

@@ -1,5 +1,5 @@
+import type { RecordedBallot } from '@quorate/lab-recorder'
 import type { Micros, NodeId } from '@quorate/protocol-api'
-import type { RecordedBallot } from '@quorate/recording'
 
 /** The state of a ballot at one time. */
 export interface BallotAt extends Omit<RecordedBallot, 'promised' | 'accepted'> {

@@ -1,5 +1,5 @@
+import type { RecordedBlock, RecordedTip, Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId } from '@quorate/protocol-api'
-import type { RecordedBlock, RecordedTip, Recording } from '@quorate/recording'
 import type { Tone } from '../../ui/period-tone.ts'
 import { tonesOfHeads } from '../head-tones.ts'
 import { isByzantineAt, latestAt } from '../playback.ts'

@@ -1,4 +1,4 @@
-import type { RecordedChain } from '@quorate/recording'
+import type { RecordedChain } from '@quorate/lab-recorder'
 import { type ChainDeclaration } from '@quorate/user-chains/declaration'
 import { defineChain } from '@quorate/user-chains/define-chain'
 import { expect, test } from 'vitest'

@@ -1,5 +1,5 @@
+import type { ReversalRisk } from '@quorate/lab-recorder'
 import type { NodeId } from '@quorate/protocol-api'
-import type { ReversalRisk } from '@quorate/recording'
 import type { BlockAt, ChainAt } from './chain-at.ts'
 
 /** Why a block has no probability of reversal. Undefined if it has one. */

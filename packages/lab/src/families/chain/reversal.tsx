@@ -1,6 +1,6 @@
+import type { ReversalRisk } from '@quorate/lab-recorder'
 import { percentText } from '@quorate/primitives/quantity'
 import { nodesText } from '@quorate/protocol-api/text/caption-text'
-import type { ReversalRisk } from '@quorate/recording'
 import { Plot } from '../../ui/plot.tsx'
 import type { Playback } from '../playback.ts'
 import type { BlockAt, ChainAt } from './chain-at.ts'

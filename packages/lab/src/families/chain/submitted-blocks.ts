@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import type { BlockAt, ChainAt } from './chain-at.ts'
 
 /** The number of the reader's transactions in each block that has any. The block of the latest transaction is first. */

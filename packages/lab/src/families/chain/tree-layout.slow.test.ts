@@ -1,5 +1,5 @@
+import { Recorder, type Recording } from '@quorate/lab-recorder'
 import { scaled } from '@quorate/primitives/testing/scaled'
-import { Recorder, type Recording } from '@quorate/recording'
 import { planOf, type Scenario } from '@quorate/simulator/experiments'
 import { defineChain } from '@quorate/user-chains/define-chain'
 import fc from 'fast-check'

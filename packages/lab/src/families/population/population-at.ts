@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Choice, Micros, NodeId, Opinion, Sample } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import { indexAt } from '../../ui/recording-at.ts'
 import { isCorrectAt } from '../playback.ts'
 

@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId, Opinion, Sample } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import { useRef, useState } from 'preact/hooks'
 import { toneOf } from '../../ui/period-tone.ts'
 import { useSize } from '../../ui/use-size.ts'

@@ -1,5 +1,5 @@
+import type { RecordedOrder } from '@quorate/lab-recorder'
 import type { Micros, NodeId } from '@quorate/protocol-api'
-import type { RecordedOrder } from '@quorate/recording'
 
 /** The order received along one path, and the other generals' reports of it. */
 export interface RelayNode extends Omit<RecordedOrder, 'atMicros'> {

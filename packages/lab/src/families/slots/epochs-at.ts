@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId, SlotsPosition } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import { chainOf, knownBlocks } from './slots-at.ts'
 
 type Checkpoint = NonNullable<SlotsPosition['checkpoints']>[number]

@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId, SlotsBlock, SlotsPosition } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import type { Tone } from '../../ui/period-tone.ts'
 import { tonesOfHeads } from '../head-tones.ts'
 import { itemsAt } from '../picture-at.ts'

@@ -1,4 +1,4 @@
-import { Recorder, type Recording } from '@quorate/recording'
+import { Recorder, type Recording } from '@quorate/lab-recorder'
 import { planOf, type Scenario } from '@quorate/simulator/experiments'
 
 /** Records a whole run. */

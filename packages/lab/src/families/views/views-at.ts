@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId, PictureItems } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import { indexAt } from '../../ui/recording-at.ts'
 import { itemsAt } from '../picture-at.ts'
 

@@ -1,5 +1,5 @@
+import type { RecordedVotes } from '@quorate/lab-recorder'
 import type { Micros, NodeId, VotesSummary } from '@quorate/protocol-api'
-import type { RecordedVotes } from '@quorate/recording'
 import { latestAt } from '../playback.ts'
 
 /** The labels of a nil vote, and of a vote whose value is unknown. */

@@ -1,5 +1,5 @@
+import type { ClientMessage, FieldRecording } from '@quorate/lab-recorder/field-recording'
 import { nodeName } from '@quorate/protocol-api/contract/roles'
-import type { ClientMessage, FieldRecording } from '@quorate/recording/field-recording'
 import type { Player } from '../../state/player.ts'
 import { FieldList } from './field-list.tsx'
 import { clientsAt } from './fields-at.ts'

@@ -1,4 +1,4 @@
-import type { RecordedField } from '@quorate/recording/field-recording'
+import type { RecordedField } from '@quorate/lab-recorder/field-recording'
 import { valueAt } from './fields-at.ts'
 
 /** The reader could not find the difference between two longer values. The step's panel shows that difference. */

@@ -2,7 +2,7 @@ import type {
   ClientMessage,
   FieldRecording,
   RecordedField,
-} from '@quorate/recording/field-recording'
+} from '@quorate/lab-recorder/field-recording'
 import { expect, test } from 'vitest'
 import { clientsAt, usedFields, valueAt } from './fields-at.ts'
 

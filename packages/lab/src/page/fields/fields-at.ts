@@ -2,7 +2,7 @@ import type {
   ClientMessage,
   FieldRecording,
   RecordedField,
-} from '@quorate/recording/field-recording'
+} from '@quorate/lab-recorder/field-recording'
 import { lastIndexWhere } from '../../ui/recording-at.ts'
 
 /** The value of a field after a step, and its value before if that step changed it. */

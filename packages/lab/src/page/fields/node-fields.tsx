@@ -1,5 +1,5 @@
+import type { FieldRecording } from '@quorate/lab-recorder/field-recording'
 import { nodeName } from '@quorate/protocol-api/contract/roles'
-import type { FieldRecording } from '@quorate/recording/field-recording'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { Player } from '../../state/player.ts'
 import { isNarrow } from '../../ui/viewport.ts'

@@ -1,5 +1,5 @@
+import type { RecordedNodeState } from '@quorate/lab-recorder'
 import type { MessageSummary, NodeSummary } from '@quorate/protocol-api'
-import type { RecordedNodeState } from '@quorate/recording'
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { Dialog } from '../../ui/dialog.tsx'

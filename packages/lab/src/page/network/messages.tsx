@@ -1,5 +1,5 @@
 import { effect } from '@preact/signals'
-import type { RecordedMessage } from '@quorate/recording'
+import type { RecordedMessage } from '@quorate/lab-recorder'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { Player } from '../../state/player.ts'
 import { usePalette } from '../../ui/palette.ts'

@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals'
+import type { RecordedNodeState } from '@quorate/lab-recorder'
 import type { NodeId } from '@quorate/protocol-api'
-import type { RecordedNodeState } from '@quorate/recording'
 import { useMemo } from 'preact/hooks'
 import type { Player } from '../../state/player.ts'
 import { toneOf } from '../../ui/period-tone.ts'

@@ -1,4 +1,4 @@
-import type { RecordedNodeState } from '@quorate/recording'
+import type { RecordedNodeState } from '@quorate/lab-recorder'
 import { toneOf } from '../../ui/period-tone.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { RecordedMessage } from '@quorate/recording'
+import type { RecordedMessage } from '@quorate/lab-recorder'
 import type { Player } from '../../state/player.ts'
 import type { Palette } from '../../ui/palette.ts'
 import { toneOf } from '../../ui/period-tone.ts'

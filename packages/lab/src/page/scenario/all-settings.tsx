@@ -5,7 +5,7 @@ import {
   type SettingField,
   settingFields,
   settings as table,
-} from '@quorate/runner/settings'
+} from '@quorate/jobs/settings'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { SettingText as GivenSetting } from '../../setting-texts.ts'
 import type { Edits } from '../../state/edits.ts'

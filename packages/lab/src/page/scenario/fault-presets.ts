@@ -1,6 +1,6 @@
+import type { RecordedProtocol } from '@quorate/lab-recorder'
 import { nodeName } from '@quorate/protocol-api/contract/roles'
 import { formatDuration } from '@quorate/protocol-api/text/units'
-import type { RecordedProtocol } from '@quorate/recording'
 import { exampleCoin } from '../../example-coin.ts'
 import { fragmentOf, type SettingText } from '../../setting-texts.ts'
 import { inWords } from '../../state/catalogue.ts'

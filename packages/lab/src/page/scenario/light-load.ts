@@ -1,4 +1,4 @@
-import type { RecordedProtocol } from '@quorate/recording'
+import type { RecordedProtocol } from '@quorate/lab-recorder'
 import { exampleCoin } from '../../example-coin.ts'
 import { type SettingText, settingsOf } from '../../setting-texts.ts'
 

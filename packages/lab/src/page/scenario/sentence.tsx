@@ -1,4 +1,4 @@
-import type { RecordedProtocol } from '@quorate/recording'
+import type { RecordedProtocol } from '@quorate/lab-recorder'
 import { useState } from 'preact/hooks'
 import { exampleCoin } from '../../example-coin.ts'
 import { textOf, withSetting } from '../../setting-texts.ts'

@@ -1,4 +1,4 @@
-import { emptyRecording, outlineOf } from '@quorate/recording'
+import { emptyRecording, outlineOf } from '@quorate/lab-recorder'
 import { expect, test } from 'vitest'
 import { runFile, type SavedRun } from './run-file.ts'
 

@@ -1,5 +1,5 @@
+import type { Outcome, Outline } from '@quorate/lab-recorder'
 import type { Micros } from '@quorate/protocol-api'
-import type { Outcome, Outline } from '@quorate/recording'
 import type { Explanation } from '@quorate/reports/explanation/explanation'
 import type { CompressedWindow } from '../../worker/compressed-window.ts'
 

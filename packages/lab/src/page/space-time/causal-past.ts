@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import { addAll } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 
 /** If every message is a reply to another, the causal chain goes back to the start. The recent part is enough. */
 const maxMessages = 40

@@ -1,5 +1,5 @@
+import type { Recording, RecordingStep } from '@quorate/lab-recorder'
 import type { Micros } from '@quorate/protocol-api'
-import type { Recording, RecordingStep } from '@quorate/recording'
 import type { Palette } from '../../ui/palette.ts'
 import type { Lanes } from './lanes.ts'
 

@@ -1,5 +1,5 @@
+import type { FaultInterval, Recording } from '@quorate/lab-recorder'
 import type { NodeId } from '@quorate/protocol-api'
-import type { FaultInterval, Recording } from '@quorate/recording'
 
 /** The positions of the diagram's lanes, in pixels from its left edge. */
 export interface Lanes {

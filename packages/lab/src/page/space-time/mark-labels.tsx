@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals'
+import type { RecordedMark } from '@quorate/lab-recorder'
 import type { Micros } from '@quorate/protocol-api'
-import type { RecordedMark } from '@quorate/recording'
 import { useMemo } from 'preact/hooks'
 import type { Player } from '../../state/player.ts'
 import { faultEdges, indexAt } from '../../ui/recording-at.ts'

@@ -1,6 +1,6 @@
+import type { ClientMessage } from '@quorate/lab-recorder/field-recording'
 import { fitted } from '@quorate/primitives/shortened-text'
 import type { Micros } from '@quorate/protocol-api'
-import type { ClientMessage } from '@quorate/recording/field-recording'
 import type { DiagramLayout } from './diagram-layout.ts'
 import { paintHead } from './paint-head.ts'
 

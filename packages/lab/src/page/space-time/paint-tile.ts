@@ -1,10 +1,10 @@
-import type { Micros, NodeId } from '@quorate/protocol-api'
 import type {
   RecordedMark,
   RecordedMessage,
   RecordedNodeState,
   Recording,
-} from '@quorate/recording'
+} from '@quorate/lab-recorder'
+import type { Micros, NodeId } from '@quorate/protocol-api'
 import { toneOf } from '../../ui/period-tone.ts'
 import { indexAt, lastIndexWhere } from '../../ui/recording-at.ts'
 import { causalPast } from './causal-past.ts'

@@ -1,6 +1,6 @@
+import type { RecordedNodeState, RecordedProtocol, Recording } from '@quorate/lab-recorder'
 import type { NodeId } from '@quorate/protocol-api'
 import { nodeName } from '@quorate/protocol-api/contract/roles'
-import type { RecordedNodeState, RecordedProtocol, Recording } from '@quorate/recording'
 import { indexAt, type LogAt, logAt } from '../../ui/recording-at.ts'
 
 /** One fact about a node, in the words of its protocol's presentation. */

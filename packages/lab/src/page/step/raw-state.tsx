@@ -1,4 +1,4 @@
-import type { RecordedChange } from '@quorate/recording'
+import type { RecordedChange } from '@quorate/lab-recorder'
 
 /** The fields that a step changed, under their names in the protocol's source. */
 export default function RawState({ changes }: { readonly changes: readonly RecordedChange[] }) {

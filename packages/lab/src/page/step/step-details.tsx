@@ -1,6 +1,6 @@
+import type { RecordedMessage, Recording, RecordingStep } from '@quorate/lab-recorder'
 import { nodeName } from '@quorate/protocol-api/contract/roles'
 import { capitalize } from '@quorate/protocol-api/text/caption-text'
-import type { RecordedMessage, Recording, RecordingStep } from '@quorate/recording'
 import { useState } from 'preact/hooks'
 import type { Player } from '../../state/player.ts'
 import { lazy } from '../../ui/lazy.tsx'

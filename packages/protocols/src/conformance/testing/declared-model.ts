@@ -1,6 +1,6 @@
+import { scenarioVersion } from '@quorate/jobs/settings/settings'
 import { Random } from '@quorate/primitives/random'
 import type { BrokenAssumption, DefinedProtocol } from '@quorate/protocol-api'
-import { scenarioVersion } from '@quorate/runner/settings/settings'
 import { Experiment } from '@quorate/simulator/experiments/experiment'
 import { planOf } from '@quorate/simulator/experiments/plan/plan-of'
 import type { RunReport } from '@quorate/simulator/experiments/report'

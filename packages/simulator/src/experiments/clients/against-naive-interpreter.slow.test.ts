@@ -11,7 +11,7 @@ import {
   type Protocol,
   union,
 } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
+import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { CommandWorkload } from '../../simulation/workload/commands.ts'

@@ -4,7 +4,7 @@ import {
   type TicketOffice,
   ticketOffice,
   ticketSessions,
-} from '@quorate/protocols/user-protocols/testing/ticket-office'
+} from '@quorate/protocols/define-protocol/testing/ticket-office'
 import { describe, expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'

@@ -1,5 +1,5 @@
-import type { ProtocolDeclaration } from '@quorate/protocols/user-protocols/define-protocol'
-import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
+import type { ProtocolDeclaration } from '@quorate/protocols/define-protocol/define-protocol'
+import { userProtocolNamed } from '@quorate/protocols/define-protocol/registry'
 import { defineProtocol } from '#define-protocol'
 import { type Scenario, scenarioFrom, within } from '../scenario/scenario.ts'
 import { upgradeScenario } from '../scenario/upgrade-scenario.ts'

@@ -1,5 +1,5 @@
 import type { Checker } from '@quorate/protocol-api'
-import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
+import { userProtocolNamed } from '@quorate/protocols/define-protocol/registry'
 import { KeyValueStore } from '@quorate/state-machines/key-value-store'
 import { SharedCommands } from '@quorate/state-machines/shared-commands'
 import type { OnContent, SentMessage } from '../../simulation/causes.ts'

@@ -1,5 +1,5 @@
 import { variantNamed } from '@quorate/protocols/catalogue'
-import { displayName } from '@quorate/protocols/user-protocols/display-name'
+import { displayName } from '@quorate/protocols/define-protocol/display-name'
 import { type Scenario, within } from './scenario.ts'
 
 /**

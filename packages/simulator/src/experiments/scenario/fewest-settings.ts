@@ -1,4 +1,4 @@
-import { nameOf, settingFields } from '@quorate/runner/settings/settings'
+import { nameOf, settingFields } from '@quorate/jobs/settings/settings'
 import { withDrawnSettings } from './drawn-settings.ts'
 import { fingerprint } from './fingerprint.ts'
 import { flagWords, isGiven } from './flag-words.ts'

@@ -1,6 +1,6 @@
+import { settingTexts } from '@quorate/jobs/settings/setting-text'
+import { nameOf, settingFields } from '@quorate/jobs/settings/settings'
 import { shellWord } from '@quorate/primitives/shell-word'
-import { settingTexts } from '@quorate/runner/settings/setting-text'
-import { nameOf, settingFields } from '@quorate/runner/settings/settings'
 import { sourceOf } from './network-source.ts'
 import type { Scenario } from './scenario.ts'
 

@@ -1,5 +1,5 @@
 import { machine, natural, union } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
+import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
 import { expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'

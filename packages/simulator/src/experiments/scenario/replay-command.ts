@@ -1,7 +1,7 @@
+import { settingFields } from '@quorate/jobs/settings/settings'
 import { shellWord } from '@quorate/primitives/shell-word'
 import { visibleText } from '@quorate/primitives/visible-text'
 import { variantNamed } from '@quorate/protocols/catalogue'
-import { settingFields } from '@quorate/runner/settings/settings'
 import { byzantineOf } from '../plan/derived-settings.ts'
 import { planOf } from '../plan/plan-of.ts'
 import { withDrawnSettings } from './drawn-settings.ts'

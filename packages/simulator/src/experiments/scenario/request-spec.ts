@@ -1,7 +1,7 @@
+import { wholeNumberIn } from '@quorate/jobs/settings/setting-text'
 import type { Protocol } from '@quorate/protocol-api'
 import { minNonce, type TextWithNonce } from '@quorate/protocol-api/contract/transaction-nonce'
 import { rolesOfNodes } from '@quorate/protocol-api/system-model/role-assignment'
-import { wholeNumberIn } from '@quorate/runner/settings/setting-text'
 import type { Target } from '../../simulation/faults/fault.ts'
 import { formatTarget, parseNodes, parseTarget } from '../../simulation/faults/target-spec.ts'
 import {

@@ -1,4 +1,4 @@
-import { comparisonOnlyShapes } from '@quorate/runner/settings/comparison-only'
+import { comparisonOnlyShapes } from '@quorate/jobs/settings/comparison-only'
 import { scenarioSchema } from './scenario.ts'
 
 const { required: _, properties, ...rest } = scenarioSchema

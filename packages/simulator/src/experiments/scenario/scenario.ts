@@ -1,8 +1,8 @@
+import { comparisonOnlyField } from '@quorate/jobs/settings/comparison-only'
+import { type Setting, scenarioVersion, settings, shapeOf } from '@quorate/jobs/settings/settings'
 import type { JsonShape } from '@quorate/primitives/json-shape'
 import { checkShape } from '@quorate/primitives/json-shape'
 import { visibleText } from '@quorate/primitives/visible-text'
-import { comparisonOnlyField } from '@quorate/runner/settings/comparison-only'
-import { type Setting, scenarioVersion, settings, shapeOf } from '@quorate/runner/settings/settings'
 
 /**
  * The description of one simulated run as you write it, before `planOf` validates it and turns it into a `Plan`.

@@ -1,4 +1,4 @@
-import { floodSet } from '@quorate/protocols/user-protocols/testing/flood-set'
+import { floodSet } from '@quorate/protocols/define-protocol/testing/flood-set'
 import { expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'

@@ -1,10 +1,10 @@
 // What scenarios meant up to Quorate 0.8, stated as today's settings.
 
+import { scenarioVersion } from '@quorate/jobs/settings/settings'
 import type { Attack } from '@quorate/protocol-api'
 import { chainStateOf } from '@quorate/protocol-api/contract/chain-state'
 import { hasExactClocksByDefault } from '@quorate/protocol-api/system-model/default-clocks'
 import { isBuiltOn, variantNamed } from '@quorate/protocols/catalogue'
-import { scenarioVersion } from '@quorate/runner/settings/settings'
 import { completePlan } from '../plan/complete-plan.ts'
 import { byzantineOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'

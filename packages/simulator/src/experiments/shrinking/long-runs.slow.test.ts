@@ -8,8 +8,8 @@ import {
   type RequestId,
   union,
 } from '@quorate/protocol-api'
-import { defineProtocol } from '@quorate/protocols/user-protocols/define-protocol'
-import { registerProtocol } from '@quorate/protocols/user-protocols/registry'
+import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
+import { registerProtocol } from '@quorate/protocols/define-protocol/registry'
 import { expect, test } from 'vitest'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type Shrunk, shrink } from './shrinking.ts'

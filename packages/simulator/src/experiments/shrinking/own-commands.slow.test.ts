@@ -3,7 +3,7 @@ import {
   SoldOutOffice,
   ticketOffice,
   ticketSessions,
-} from '@quorate/protocols/user-protocols/testing/ticket-office'
+} from '@quorate/protocols/define-protocol/testing/ticket-office'
 import { describe, expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'

@@ -4,7 +4,7 @@ import {
   protocolErrorText,
   thrownLocationOf,
 } from '@quorate/protocol-api/contract/protocol-error'
-import { userProtocolNamed } from '@quorate/protocols/user-protocols/registry'
+import { userProtocolNamed } from '@quorate/protocols/define-protocol/registry'
 import { Experiment } from '../experiment.ts'
 import { statedScenario } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'

@@ -1,4 +1,4 @@
-import { type StoreBug, storeBugs } from '@quorate/runner/settings/store-bugs'
+import { type StoreBug, storeBugs } from '@quorate/jobs/settings/store-bugs'
 import { type Answer, decodeAnswer } from '@quorate/state-machines/etcd/answer'
 import type { LeaseClock } from '@quorate/state-machines/etcd/lease-clock'
 import type { Event } from '@quorate/state-machines/etcd/messages'

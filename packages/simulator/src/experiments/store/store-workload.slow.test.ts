@@ -1,4 +1,4 @@
-import { type StoreBug, storeBugs } from '@quorate/runner/settings/store-bugs'
+import { type StoreBug, storeBugs } from '@quorate/jobs/settings/store-bugs'
 import { expect, test } from 'vitest'
 import { campaignRun } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'

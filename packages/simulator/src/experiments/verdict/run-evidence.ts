@@ -5,7 +5,7 @@ import {
   witnesses,
 } from '@quorate/protocol-api/contract/evidence'
 import { hasDelayBound } from '@quorate/protocol-api/system-model/delay-bound'
-import { InvariantChecker } from '@quorate/protocols/user-protocols/invariant-checker'
+import { InvariantChecker } from '@quorate/protocols/define-protocol/invariant-checker'
 import { ConflictingMessages } from '../../simulation/conflicting-messages.ts'
 import { SeenChannelFaults } from '../../simulation/network/seen-channel-faults.ts'
 import { defaultDelayBound } from '../../simulation/network/synchrony.ts'

@@ -2,7 +2,7 @@
  * Stands in for `sweep-worker`: run 2 kills the thread, and run 4 fails as Node.js does when memory
  * runs out.
  */
-import { answerTasks } from '@quorate/runner/process/thread-pool'
+import { answerTasks } from '@quorate/user-code/threads/thread-pool'
 import type { TaskList } from '../run-threads.ts'
 
 answerTasks(({ tasks, current }: TaskList) =>

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { cacheFolder } from '@quorate/runner/user-files/cache-folder'
+import { cacheFolder } from '@quorate/user-code/loader/cache-folder'
 
 /** A main package of Go. */
 export interface GoSource {

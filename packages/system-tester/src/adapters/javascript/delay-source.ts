@@ -1,4 +1,4 @@
-import type { WorkKind } from '../../protocol/lockstep.ts'
+import type { WorkKind } from '../../messages/lockstep.ts'
 import type { NodeSettings } from '../lockstep/adapter.ts'
 import { SeededRandom } from '../lockstep/seeded-random.ts'
 import type { HarnessLink } from './harness-link.ts'

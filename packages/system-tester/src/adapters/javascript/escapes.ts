@@ -1,5 +1,5 @@
-import { realSpawnSync } from '@quorate/runner/user-files/real-spawn'
-import { openedSocket } from '../../protocol/lockstep.ts'
+import { realSpawnSync } from '@quorate/user-code/loader/real-spawn'
+import { openedSocket } from '../../messages/lockstep.ts'
 import { callSite, type HarnessLink } from './harness-link.ts'
 import { whenLoaded } from './module-loading.ts'
 import { define } from './wrapping.ts'

@@ -1,6 +1,6 @@
 import type { FunctionRecorder } from '../../function-coverage/function-recorder.ts'
 import type { StepInput } from '../../index.ts'
-import type { Incident, MissingResource } from '../../protocol/incidents.ts'
+import type { Incident, MissingResource } from '../../messages/incidents.ts'
 import { PollingCost } from '../lockstep/polling-cost.ts'
 import { Reporter, type StepReport, type Wait } from '../lockstep/step-report.ts'
 import { killProcess } from './blocking-pipe.ts'

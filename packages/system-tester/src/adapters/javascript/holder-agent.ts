@@ -1,4 +1,4 @@
-import type { HolderReport } from '../../protocol/holder-reports.ts'
+import type { HolderReport } from '../../messages/holder-reports.ts'
 import { type HolderAgent, holderAgentKey } from '../../system/holders.ts'
 import type { Leader } from '../../system/index.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'

@@ -1,7 +1,7 @@
 // Turns the errors of a program into data. What the program logs, and in which words, decides nothing.
 
-import type { CompileErrorKind } from '@quorate/runner/user-files/build'
-import type { HostError } from '../../protocol/incidents.ts'
+import type { CompileErrorKind } from '@quorate/user-code/loader/build-types'
+import type { HostError } from '../../messages/incidents.ts'
 import { locationIn, oneLine } from '../../setup-errors/error-words.ts'
 import { topName } from './files/top-name.ts'
 import type { HarnessLink } from './harness-link.ts'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
-import { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
+import { ProgramBuilds } from '@quorate/user-code/loader/program-builds'
 import { HostCoverage } from '../../function-coverage/host-coverage.ts'
 import { HostTexts } from '../../function-coverage/host-texts.ts'
 import { ProcessGroups } from '../../job/process-groups.ts'

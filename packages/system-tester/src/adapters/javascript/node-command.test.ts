@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { type Files, folderWith } from '@quorate/platform/testing/folder-with'
-import { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
+import { type Files, folderWith } from '@quorate/operating-system/testing/folder-with'
+import { ProgramBuilds } from '@quorate/user-code/loader/program-builds'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeCommandOf } from './node-command.ts'
 

@@ -1,4 +1,4 @@
-import { endedWithoutListener } from '../../protocol/lockstep.ts'
+import { endedWithoutListener } from '../../messages/lockstep.ts'
 import type { HarnessLink } from './harness-link.ts'
 import { define, wrapFunction } from './wrapping.ts'
 

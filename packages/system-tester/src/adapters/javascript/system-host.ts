@@ -1,11 +1,11 @@
-import { defaultExportOf } from '@quorate/runner/user-files/default-export'
+import { defaultExportOf } from '@quorate/user-code/loader/default-export'
 import {
   type HostOrder,
   maxStartMicros,
   type StartReply,
   type StartRequest,
-} from '../../protocol/lockstep.ts'
-import type { SocketEvent } from '../../protocol/sockets.ts'
+} from '../../messages/lockstep.ts'
+import type { SocketEvent } from '../../messages/sockets.ts'
 import type { SystemClient, SystemDefinition } from '../../system/index.ts'
 import type { HostSettings } from '../lockstep/adapter.ts'
 import type { HarnessLink } from './harness-link.ts'

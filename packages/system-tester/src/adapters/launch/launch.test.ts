@@ -1,4 +1,4 @@
-import { ProgramBuilds } from '@quorate/runner/user-files/program-builds'
+import { ProgramBuilds } from '@quorate/user-code/loader/program-builds'
 import { expect, test } from 'vitest'
 import { nativeCommandOf } from '../native-command.ts'
 import { commandFor, neverAborted } from '../testing/scripted-node.ts'

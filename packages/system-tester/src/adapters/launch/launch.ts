@@ -9,8 +9,8 @@ import {
   statSync,
 } from 'node:fs'
 import { basename, delimiter, extname, join, resolve } from 'node:path'
-import { UsageError } from '@quorate/runner/usage-error'
-import { isSourceCode } from '@quorate/runner/user-files/file-kinds'
+import { UsageError } from '@quorate/primitives/usage-error'
+import { isSourceCode } from '@quorate/user-code/loader/file-kinds'
 import { asNodeCommand, nodeOptionWithValue } from './node-options.ts'
 
 /** The user's `--bin`, as an absolute path, with its arguments and the parent of the nodes' working directories. */

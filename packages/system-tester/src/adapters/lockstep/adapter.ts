@@ -1,6 +1,6 @@
 import type { CoverageFact } from '../../function-coverage/coverage-facts.ts'
 import type { LockstepProgram } from '../../index.ts'
-import type { WorkDelays } from '../../protocol/lockstep.ts'
+import type { WorkDelays } from '../../messages/lockstep.ts'
 import type { HostContext } from '../../system/index.ts'
 
 /** A program that is ready to start nodes in virtual time. */

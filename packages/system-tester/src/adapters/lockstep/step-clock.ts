@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { parseProcStat } from '@quorate/platform/proc-stat'
+import { parseProcStat } from '@quorate/operating-system/proc-stat'
 
 /**
  * Counts the seconds for which a program has computed or has blocked. It leaves out the time in which the program waits

@@ -1,6 +1,6 @@
 import type { ScriptFunctions } from '../../function-coverage/function-recorder.ts'
 import type { StepOutput } from '../../index.ts'
-import type { FileOperation, ReportedOperation } from '../../protocol/files.ts'
+import type { FileOperation, ReportedOperation } from '../../messages/files.ts'
 
 /**
  * What an adapter sends to the harness. A step has any number of reports with only output, and then

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, utimesSync }
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { cacheFolder } from '@quorate/runner/user-files/cache-folder'
+import { cacheFolder } from '@quorate/user-code/loader/cache-folder'
 import type { Unsupported } from '../lockstep/adapter.ts'
 
 const sourceFolder = fileURLToPath(new URL('./preload', import.meta.url))

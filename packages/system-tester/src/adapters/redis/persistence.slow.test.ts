@@ -4,8 +4,8 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
-import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
+import { redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
 import { test as testProgram } from '../../job/test.ts'
 import { type Contents, type Group, groups, resultOf } from './testing/persistence-cases.ts'

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import { redisFound, unlessRedis } from '@quorate/runner/testing/redis-server'
+import { redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ScriptedServer } from './testing/scripted-server.ts'
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Random } from '@quorate/primitives/random'
-import type { LoadedData, OwnDisk } from '../../protocol/lockstep.ts'
+import type { LoadedData, OwnDisk } from '../../messages/lockstep.ts'
 import type { Persistence } from '../../system-files/redis-persistence.ts'
 
 /** The share of power losses that keep nothing unsynced, which is the case that most bugs need. */

@@ -1,6 +1,6 @@
 import type { StepInput } from '../../index.ts'
-import type { HostOrder, LoadedData } from '../../protocol/lockstep.ts'
-import type { SocketEvent } from '../../protocol/sockets.ts'
+import type { HostOrder, LoadedData } from '../../messages/lockstep.ts'
+import type { SocketEvent } from '../../messages/sockets.ts'
 import { persistenceOf } from '../../system-files/redis-persistence.ts'
 import type { RedisHost } from '../../system-files/system-file.ts'
 import type { AdapterLink } from '../lockstep/remote-node.ts'

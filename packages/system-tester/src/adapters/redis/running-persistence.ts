@@ -1,4 +1,4 @@
-import type { HostOrder } from '../../protocol/lockstep.ts'
+import type { HostOrder } from '../../messages/lockstep.ts'
 import type { Role } from '../../system/index.ts'
 import {
   directiveIn,

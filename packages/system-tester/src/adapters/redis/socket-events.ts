@@ -1,4 +1,4 @@
-import type { SocketEvent } from '../../protocol/sockets.ts'
+import type { SocketEvent } from '../../messages/sockets.ts'
 import { addressOf, localhost } from '../javascript/sockets/addresses.ts'
 
 /** It separates the events of one step. */

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
-import { parseProcStat } from '@quorate/platform/proc-stat'
+import { parseProcStat } from '@quorate/operating-system/proc-stat'
 import { ProcessGroups } from '../../job/process-groups.ts'
 import { isExecutable, type NodeCommand } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, Unsupported } from '../lockstep/adapter.ts'

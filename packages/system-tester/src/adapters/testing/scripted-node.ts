@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { onTestFinished } from 'vitest'
 import type { LockstepProgram, StepOutput } from '../../index.ts'
-import type { ReportedOperation } from '../../protocol/files.ts'
+import type { ReportedOperation } from '../../messages/files.ts'
 import { lockstepProgramOf } from '../lockstep-program.ts'
 
 /** 1 January 2030. */

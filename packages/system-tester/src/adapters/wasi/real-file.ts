@@ -1,5 +1,5 @@
 import { constants, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs'
-import type { FileOperation } from '../../protocol/files.ts'
+import type { FileOperation } from '../../messages/files.ts'
 
 export type NoteOperation = (operation: FileOperation<string>) => void
 

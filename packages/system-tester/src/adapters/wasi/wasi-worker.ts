@@ -1,7 +1,7 @@
 // A thread that runs one node after another, each as a new instance of the same WebAssembly module.
 
 import { parentPort, workerData } from 'node:worker_threads'
-import type { openedSocket } from '../../protocol/lockstep.ts'
+import type { openedSocket } from '../../messages/lockstep.ts'
 import type { NodeSettings } from '../lockstep/adapter.ts'
 import { SeededRandom } from '../lockstep/seeded-random.ts'
 import { clockCalls } from './clock-calls.ts'

@@ -1,5 +1,5 @@
 import { pluralize } from '@quorate/primitives/quantity'
-import type { SocketEvent } from '../../protocol/sockets.ts'
+import type { SocketEvent } from '../../messages/sockets.ts'
 import { Http2Words } from './http2-words.ts'
 import { RedisWords } from './redis-words.ts'
 import type { Placement } from './segment-queue.ts'

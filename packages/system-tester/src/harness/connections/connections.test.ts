@@ -1,7 +1,7 @@
 import { Random } from '@quorate/primitives/random'
 import type { FaultAction } from '@quorate/simulator/simulation/faults/fault'
 import { describe, expect, test } from 'vitest'
-import type { SocketCall, SocketEvent } from '../../protocol/sockets.ts'
+import type { SocketCall, SocketEvent } from '../../messages/sockets.ts'
 import { DelaySchedule, type Delays } from '../delays.ts'
 import type { TestSettings } from '../settings.ts'
 import { TestNetwork } from '../test-network.ts'

@@ -4,7 +4,7 @@ import {
   type SocketCall,
   type SocketErrorCode,
   type SocketEvent,
-} from '../../protocol/sockets.ts'
+} from '../../messages/sockets.ts'
 import type { CrashPoints } from '../crash-points.ts'
 import type { DelaySchedule } from '../delays.ts'
 import type { Message } from '../message.ts'

@@ -1,5 +1,5 @@
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import type { SocketEvent } from '../../protocol/sockets.ts'
+import type { SocketEvent } from '../../messages/sockets.ts'
 import type { LostBecause } from '../test-trace.ts'
 import type { Timeline, Timer } from '../timeline.ts'
 

@@ -1,6 +1,6 @@
 import { type Micros, maxOf, microsPerSecond } from '@quorate/protocol-api'
-import type { HolderReport } from '../../protocol/holder-reports.ts'
-import type { Leases } from '../../protocol/workload.ts'
+import type { HolderReport } from '../../messages/holder-reports.ts'
+import type { Leases } from '../../messages/workload.ts'
 import type { Message } from '../message.ts'
 import type { NodeUnderTest } from '../node-under-test.ts'
 import type { HolderTrigger } from '../test-fault.ts'

@@ -1,7 +1,7 @@
 import type { Random } from '@quorate/primitives/random'
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { Target } from '@quorate/simulator/simulation/faults/fault'
-import { maxLeaseMicros } from '../../protocol/workload.ts'
+import { maxLeaseMicros } from '../../messages/workload.ts'
 import { type CrashPoint, newPoint, type PointSide } from '../crash-points.ts'
 import { between, holder, instantMicros, nodeFault, targetOf } from '../planned-faults.ts'
 import { crashKindsOf, hostsToCrash, hostsToStrike } from '../role-faults.ts'

@@ -1,5 +1,5 @@
 import { microsPerSecond } from '@quorate/protocol-api'
-import { type Leases, maxLeaseMicros } from '../../protocol/workload.ts'
+import { type Leases, maxLeaseMicros } from '../../messages/workload.ts'
 import { limitMicrosOf, workloadNamed } from '../settings.ts'
 import { type SystemTestPlan, withoutFaults } from '../system-test-plan.ts'
 import type { TestRun } from '../test-run.ts'

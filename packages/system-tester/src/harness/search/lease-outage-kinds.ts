@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
 import type { Target } from '@quorate/simulator/simulation/faults/fault'
-import { servicesOf } from '../../protocol/workload.ts'
+import { servicesOf } from '../../messages/workload.ts'
 import { holder, nodeFault, targetOf } from '../planned-faults.ts'
 import { crashKindsOf, hostsToCrash, mayRestart } from '../role-faults.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'

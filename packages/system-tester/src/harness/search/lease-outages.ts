@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import { type Leases, maxLeaseMicros } from '../../protocol/workload.ts'
+import { type Leases, maxLeaseMicros } from '../../messages/workload.ts'
 import { between } from '../planned-faults.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'

@@ -1,6 +1,6 @@
 import { Random } from '@quorate/primitives/random'
 import { type Micros, microsPerSecond, minOf } from '@quorate/protocol-api'
-import { servicesOf } from '../../protocol/workload.ts'
+import { servicesOf } from '../../messages/workload.ts'
 import { minLongOutageMicros } from '../minority-outages.ts'
 import {
   between,

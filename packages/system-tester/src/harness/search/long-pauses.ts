@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import { servicesOf } from '../../protocol/workload.ts'
+import { servicesOf } from '../../messages/workload.ts'
 import { between, nodeFault, targetOf } from '../planned-faults.ts'
 import { hostsOf, type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'

@@ -1,6 +1,6 @@
 import type { Micros } from '@quorate/protocol-api'
-import type { JsonObject } from '../../protocol/json.ts'
-import type { LockstepProgram } from '../../protocol/lockstep.ts'
+import type { JsonObject } from '../../messages/json.ts'
+import type { LockstepProgram } from '../../messages/lockstep.ts'
 import { testReportOf } from '../../results/report.ts'
 import type { SystemTestPlan } from '../system-test-plan.ts'
 import { runInVirtualTime } from '../virtual-time.ts'

@@ -1,5 +1,5 @@
-import { canonicalText, type Json, type JsonObject, jsonText } from '../../protocol/json.ts'
-import type { Service } from '../../protocol/workload.ts'
+import { canonicalText, type Json, type JsonObject, jsonText } from '../../messages/json.ts'
+import type { Service } from '../../messages/workload.ts'
 import { errorCodes } from '../errors.ts'
 
 /** A valid request. Any JSON value can be a key, so `key` is its canonical text. */

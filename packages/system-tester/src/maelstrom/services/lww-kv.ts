@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
-import type { Json } from '../../protocol/json.ts'
-import type { Service } from '../../protocol/workload.ts'
+import type { Json } from '../../messages/json.ts'
+import type { Service } from '../../messages/workload.ts'
 import { effectOf, keyValueService } from './key-value-service.ts'
 
 interface Version {

@@ -1,7 +1,7 @@
 import { Random } from '@quorate/primitives/random'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Json, JsonObject } from '../../protocol/json.ts'
+import type { Json, JsonObject } from '../../messages/json.ts'
 import { newServices } from './services.ts'
 
 function serviceNamed(name: string, seed = 1) {

@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
-import type { Json } from '../../protocol/json.ts'
-import type { Service } from '../../protocol/workload.ts'
+import type { Json } from '../../messages/json.ts'
+import type { Service } from '../../messages/workload.ts'
 import { effectOf, errorReply, keyValueService } from './key-value-service.ts'
 import { newLwwKv } from './lww-kv.ts'
 import { newSeqKv } from './seq-kv.ts'

@@ -2,7 +2,7 @@ import { pluralize } from '@quorate/primitives/quantity'
 import { examined } from '@quorate/protocol-api/contract/verdict'
 import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
 import { missingFinalRead, propertyResult, type Violation } from '../../history/properties.ts'
-import type { HistoryEvent, Invocation, Workload, WorkloadResult } from '../../protocol/workload.ts'
+import type { HistoryEvent, Invocation, Workload, WorkloadResult } from '../../messages/workload.ts'
 import { call, integer } from './replies.ts'
 
 const read: Invocation = { f: 'read', value: null }

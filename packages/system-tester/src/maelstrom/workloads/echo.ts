@@ -1,8 +1,8 @@
 import { examined } from '@quorate/protocol-api/contract/verdict'
 import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
 import { propertyResult, type Violation } from '../../history/properties.ts'
-import { canonicalText } from '../../protocol/json.ts'
-import type { Workload } from '../../protocol/workload.ts'
+import { canonicalText } from '../../messages/json.ts'
+import type { Workload } from '../../messages/workload.ts'
 import { anyValue, briefText, call } from './replies.ts'
 
 export const echo: Workload = {

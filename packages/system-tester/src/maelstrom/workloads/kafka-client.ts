@@ -1,5 +1,5 @@
-import type { Json, JsonObject } from '../../protocol/json.ts'
-import type { Client } from '../../protocol/workload.ts'
+import type { Json, JsonObject } from '../../messages/json.ts'
+import type { Client } from '../../messages/workload.ts'
 import { MalformedReply } from '../errors.ts'
 import { call, integer, listOf, objectOf, type Reader, tuple } from './replies.ts'
 

@@ -1,6 +1,6 @@
 import { isOk, type Operation } from '../../history/operations.ts'
 import type { Violation } from '../../history/properties.ts'
-import type { Json } from '../../protocol/json.ts'
+import type { Json } from '../../messages/json.ts'
 import type { Entry, Offset, Polled, Sent } from './kafka-client.ts'
 import { briefText } from './replies.ts'
 

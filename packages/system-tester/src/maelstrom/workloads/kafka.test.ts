@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Json } from '../../protocol/json.ts'
+import type { Json } from '../../messages/json.ts'
 import { kafka } from './kafka.ts'
 import { checkKafka } from './kafka-checker.ts'
 import type { Entry, Offset } from './kafka-client.ts'

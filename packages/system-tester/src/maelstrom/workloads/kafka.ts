@@ -4,7 +4,7 @@ import type {
   Invocation,
   Workload,
   WorkloadSettings,
-} from '../../protocol/workload.ts'
+} from '../../messages/workload.ts'
 import { checkKafka } from './kafka-checker.ts'
 import { kafkaClient, type Offset, type Sent } from './kafka-client.ts'
 import { KeyPool } from './key-pool.ts'

@@ -1,5 +1,5 @@
 import type { Random } from '@quorate/primitives/random'
-import type { WorkloadSettings } from '../../protocol/workload.ts'
+import type { WorkloadSettings } from '../../messages/workload.ts'
 
 /**
  * The keys that transactions and logs currently use. Each is half as popular as the one before it. A key is

@@ -14,13 +14,13 @@ import { linearizabilityEvidence } from '@quorate/reports/explanation/explained-
 import { type OperationWords, wordedOperation } from '../../history/operation-words.ts'
 import { type Operation, operationsOf } from '../../history/operations.ts'
 import { propertyResult, type Violation } from '../../history/properties.ts'
-import { canonicalText, type Json, type JsonObject } from '../../protocol/json.ts'
+import { canonicalText, type Json, type JsonObject } from '../../messages/json.ts'
 import type {
   HistoryEvent,
   Invocation,
   Workload,
   WorkloadSettings,
-} from '../../protocol/workload.ts'
+} from '../../messages/workload.ts'
 import { errorCodes, RequestFailed } from '../errors.ts'
 import { anyValue, briefText, call } from './replies.ts'
 

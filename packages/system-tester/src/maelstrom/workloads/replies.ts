@@ -1,6 +1,6 @@
 import { fitted } from '@quorate/primitives/shortened-text'
 import { listText } from '@quorate/protocol-api/text/caption-text'
-import { isObject, type Json, type JsonObject, jsonText } from '../../protocol/json.ts'
+import { isObject, type Json, type JsonObject, jsonText } from '../../messages/json.ts'
 import { MalformedReply } from '../errors.ts'
 
 /** Reads a value of a reply. `path` names it in the message of a `MalformedReply`. */

@@ -2,8 +2,8 @@ import { pluralize } from '@quorate/primitives/quantity'
 import { examined } from '@quorate/protocol-api/contract/verdict'
 import { isOk, type Operation, operationsOf } from '../../history/operations.ts'
 import { missingFinalRead, propertyResult, type Violation } from '../../history/properties.ts'
-import type { Json } from '../../protocol/json.ts'
-import type { HistoryEvent, WorkloadResult } from '../../protocol/workload.ts'
+import type { Json } from '../../messages/json.ts'
+import type { HistoryEvent, WorkloadResult } from '../../messages/workload.ts'
 import { briefText } from './replies.ts'
 
 /** What a workload calls its elements, and the past participle for adding one. */

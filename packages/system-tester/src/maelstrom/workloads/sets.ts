@@ -1,5 +1,5 @@
 import type { Random } from '@quorate/primitives/random'
-import type { Invocation, Workload } from '../../protocol/workload.ts'
+import type { Invocation, Workload } from '../../messages/workload.ts'
 import { call, list } from './replies.ts'
 import { checkSet } from './set-checker.ts'
 import { topologyOf } from './topologies.ts'

@@ -1,4 +1,4 @@
-import type { Workload } from '../../protocol/workload.ts'
+import type { Workload } from '../../messages/workload.ts'
 import { gCounter, pnCounter } from './counters.ts'
 import { echo } from './echo.ts'
 import { kafka } from './kafka.ts'

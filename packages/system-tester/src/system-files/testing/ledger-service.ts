@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryFolder } from '@quorate/platform/testing/temporary-folder'
+import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 
 interface Parts {
   /** Code that runs when a worker starts. It sees `append(word)`, which resolves to all words so far, and `fs`. */

@@ -1,8 +1,8 @@
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { type Files, folderWith } from '@quorate/platform/testing/folder-with'
+import { type Files, folderWith } from '@quorate/operating-system/testing/folder-with'
 import { describe, expect, test } from 'vitest'
-import type { BuildRequest } from '../build.ts'
+import type { BuildRequest } from '../build-types.ts'
 import { compile } from './compile.ts'
 import { changedInput, Inputs } from './inputs.ts'
 

@@ -1,8 +1,8 @@
 /** Compiles a user's program with TypeScript, and with the options of the user's project. */
 import { isBuiltin } from 'node:module'
 import { dirname } from 'node:path'
-import { UsageError } from '../../usage-error.ts'
-import type { Build, BuildRequest, CompiledFile } from '../build.ts'
+import { UsageError } from '@quorate/primitives/usage-error'
+import type { Build, BuildRequest, CompiledFile } from '../build-types.ts'
 import { isInstalled, isTypeScript } from '../file-kinds.ts'
 import { compilerPath } from './choose-compiler.ts'
 import { emitterOf } from './emit.ts'

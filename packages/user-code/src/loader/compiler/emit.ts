@@ -2,7 +2,7 @@
 import { isBuiltin } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { CompilerHost, CompilerOptions, Program } from 'typescript'
-import type { CompiledFile, UnusedImports } from '../build.ts'
+import type { CompiledFile, UnusedImports } from '../build-types.ts'
 import { isTypeScript } from '../file-kinds.ts'
 import { libraryName } from '../library-name.ts'
 import { keepImports, unusedImportsOf } from './kept-imports.ts'

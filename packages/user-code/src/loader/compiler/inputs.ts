@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { decodeText, EncodingError } from '@quorate/platform/decode-text'
+import { decodeText, EncodingError } from '@quorate/operating-system/decode-text'
 import { isInstalled } from '../file-kinds.ts'
 
 const questions = {

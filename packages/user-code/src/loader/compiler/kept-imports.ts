@@ -7,7 +7,7 @@ import type {
   TransformerFactory,
   TypeChecker,
 } from 'typescript'
-import type { UnusedImports } from '../build.ts'
+import type { UnusedImports } from '../build-types.ts'
 import { isRelative } from '../complete-specifier.ts'
 import { isTypeScript } from '../file-kinds.ts'
 import type { Compiler } from './load-compiler.ts'

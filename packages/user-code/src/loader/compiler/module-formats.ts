@@ -4,7 +4,7 @@
  * The formats are those that the project's own tools would give, if all of the program's files can have them. A
  * program that would fail with them, for example for its top-level `await`, gets the formats that its syntax suggests.
  */
-import type { ModuleFormat } from '../build.ts'
+import type { ModuleFormat } from '../build-types.ts'
 import { formatBySyntax, isInstalled, isSourceCode } from '../file-kinds.ts'
 import type { Compiler } from './load-compiler.ts'
 import { moduleSyntaxOf, parse } from './module-syntax.ts'

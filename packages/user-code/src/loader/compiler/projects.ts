@@ -1,7 +1,7 @@
 /** Finds and reads the `tsconfig.json` of each file. */
 import { dirname, join, relative, resolve } from 'node:path'
 import type { CompilerOptions, ParsedCommandLine, TsConfigSourceFile } from 'typescript'
-import type { BuildRequest, PathAliases } from '../build.ts'
+import type { BuildRequest, PathAliases } from '../build-types.ts'
 import { isRelative } from '../complete-specifier.ts'
 import { installedTypeScript } from './choose-compiler.ts'
 import type { Inputs } from './inputs.ts'

@@ -1,5 +1,5 @@
+import type { RecordedBlock } from '@quorate/lab-recorder'
 import { percentText } from '@quorate/primitives/quantity'
-import type { RecordedBlock } from '@quorate/recording'
 import type { FunctionComponent } from 'preact'
 import { useRef } from 'preact/hooks'
 import { type BlockAt, chainAt } from '../../../families/chain/chain-at.ts'

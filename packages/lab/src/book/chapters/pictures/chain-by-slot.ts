@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import { isByzantineAt } from '../../../families/playback.ts'
 import { type BlockAt, positionsAt, slotsAt } from '../../../families/slots/slots-at.ts'
 

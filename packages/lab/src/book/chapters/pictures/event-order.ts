@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 
 /** An event in a run of Lamport's clocks. */
 export interface DiagramEvent {

@@ -1,5 +1,5 @@
+import type { Recording } from '@quorate/lab-recorder'
 import type { Micros, NodeId } from '@quorate/protocol-api'
-import type { Recording } from '@quorate/recording'
 import { type FamilyProps, latestAt } from '../../../families/playback.ts'
 import { toneOf } from '../../../ui/period-tone.ts'
 import { cutAt, indexAt, logAt } from '../../../ui/recording-at.ts'

@@ -1,5 +1,5 @@
 import type { FileHandle } from 'node:fs/promises'
-import type { FileOperation } from '../../../protocol/files.ts'
+import type { FileOperation } from '../../../messages/files.ts'
 
 const fs = process.getBuiltinModule('node:fs')
 const { tmpdir } = process.getBuiltinModule('node:os')

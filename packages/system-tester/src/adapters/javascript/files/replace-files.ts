@@ -1,4 +1,4 @@
-import type { FileOperation } from '../../../protocol/files.ts'
+import type { FileOperation } from '../../../messages/files.ts'
 import type { NodeSettings } from '../../lockstep/adapter.ts'
 import type { NodeState } from '../node-state.ts'
 import { scheduleFileWork } from '../thread-pool/file-work.ts'

@@ -1,4 +1,4 @@
-import type { FileOperation } from '../../../protocol/files.ts'
+import type { FileOperation } from '../../../messages/files.ts'
 import { observe, observeOpens, type Path } from './binding.ts'
 import { absolute } from './node-directories.ts'
 

@@ -1,4 +1,4 @@
-import type { localhost as protocolLocalhost } from '../../../protocol/sockets.ts'
+import type { localhost as protocolLocalhost } from '../../../messages/sockets.ts'
 
 // Importing the value would load another package at each start of a node.
 export const localhost: typeof protocolLocalhost = 'localhost'

@@ -1,4 +1,4 @@
-import type { SocketCall, SocketEvent } from '../../../protocol/sockets.ts'
+import type { SocketCall, SocketEvent } from '../../../messages/sockets.ts'
 import type { Endpoint } from './addresses.ts'
 
 /** What the sockets of a host need from its adapter. */

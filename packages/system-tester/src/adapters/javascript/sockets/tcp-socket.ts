@@ -1,4 +1,4 @@
-import type { SocketCall, SocketErrorCode, SocketEvent } from '../../../protocol/sockets.ts'
+import type { SocketCall, SocketErrorCode, SocketEvent } from '../../../messages/sockets.ts'
 import { addressOf, type Endpoint, hostAt, isIpv6, localhost, mappedToIpv6 } from './addresses.ts'
 import type { ErrorCode } from './bindings.ts'
 import type { HostSockets } from './host-sockets.ts'

@@ -1,7 +1,7 @@
 // For work that has no effect but its result. The real function starts at once, and has finished before the next virtual
 // event. The simulated work is submitted with the call, since the moment of the real completion is not deterministic.
 
-import type { WorkKind } from '../../../protocol/lockstep.ts'
+import type { WorkKind } from '../../../messages/lockstep.ts'
 import { wrapFunction } from '../wrapping.ts'
 import type { ThreadPool } from './thread-pool.ts'
 

@@ -1,4 +1,4 @@
-import type { WorkKind } from '../../../protocol/lockstep.ts'
+import type { WorkKind } from '../../../messages/lockstep.ts'
 import type { DelaySource } from '../delay-source.ts'
 import type { HarnessLink } from '../harness-link.ts'
 

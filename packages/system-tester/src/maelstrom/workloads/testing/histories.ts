@@ -1,5 +1,5 @@
-import type { Json, JsonObject } from '../../../protocol/json.ts'
-import type { HistoryEvent, Workload, WorkloadSettings } from '../../../protocol/workload.ts'
+import type { Json, JsonObject } from '../../../messages/json.ts'
+import type { HistoryEvent, Workload, WorkloadSettings } from '../../../messages/workload.ts'
 
 export const settings: WorkloadSettings = {
   nodeIds: ['n0', 'n1'],
