@@ -62,7 +62,7 @@ export default defineConfig({
       // A protocol's class calls functions in the files beside it, and they take that class as a parameter.
       files: ['packages/protocols/src/*/**'],
       excludeFiles: [
-        'packages/protocols/src/{bft-log,chains,conformance,members,testing,user-protocols}/**',
+        'packages/protocols/src/{bft-log,chains,conformance,members,testing,define-protocol}/**',
       ],
       rules: { 'import/no-cycle': ['error', { ignoreTypes: true }] },
     },
@@ -182,7 +182,7 @@ export default defineConfig({
     },
     {
       files: ['packages/{protocols,state-machines}/src/**/*.ts'],
-      excludeFiles: ['packages/protocols/src/{members,user-protocols}/**', ...tests],
+      excludeFiles: ['packages/protocols/src/{members,define-protocol}/**', ...tests],
       rules: {
         'quorate/plain-state': 'error',
       },

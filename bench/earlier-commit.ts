@@ -72,7 +72,7 @@ function extract(commit: string, folder: string): void {
   for (const path of globSync('packages/*/package.json', { cwd: partial }).map(dirname)) {
     const { name } = JSON.parse(readFileSync(join(partial, path, 'package.json'), 'utf8'))
     symlinkSync(join(folder, path), join(partial, 'node_modules', name))
-    // A package can need another version than the root has, as `runner` does of TypeScript.
+    // A package can need another version than the root has, as `user-code` does of TypeScript.
     const ownModules = join(path, 'node_modules')
     if (existsSync(join(root, ownModules))) linkToThisCheckout(ownModules)
   }

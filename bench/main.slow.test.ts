@@ -21,8 +21,8 @@ test.runIf(head)(
   () => {
     const checkout = checkoutOf(head)
     const resolved = (path: string) => realpathSync(join(checkout, path))
-    expect(resolved('node_modules/quorate')).toBe(resolved('packages/library'))
-    const typescript = 'packages/runner/node_modules/typescript'
+    expect(resolved('node_modules/quorate')).toBe(resolved('packages/public-api'))
+    const typescript = 'packages/user-code/node_modules/typescript'
     expect(resolved(typescript)).toBe(realpathSync(join(import.meta.dirname, '..', typescript)))
   },
 )

@@ -3,7 +3,7 @@
  * memory per node.
  */
 import { formatInteger } from '@quorate/primitives/quantity'
-import { type Scenario } from '@quorate/simulator/experiments'
+import type { Scenario } from '@quorate/simulator/experiments'
 import { heapBytesOf, measure, show } from './simulated-run.ts'
 import { sized } from './size.ts'
 

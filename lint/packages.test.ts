@@ -8,7 +8,7 @@ const names = readdirSync(packages)
 
 function importedBy(name: string): string[] {
   return dependenciesOf(join(packages, name))
-    .map((one) => (one === 'quorate' ? 'library' : one.replace('@quorate/', '')))
+    .map((one) => (one === 'quorate' ? 'public-api' : one.replace('@quorate/', '')))
     .filter((one) => names.includes(one))
 }
 

@@ -1,4 +1,4 @@
-import { type Compared } from '@quorate/comparison/measurements/compared'
+import type { Compared } from '@quorate/comparison/measurements/compared'
 import { compared } from '@quorate/comparison/measurements/comparison'
 import {
   type ComparisonSettings,

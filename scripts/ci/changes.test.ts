@@ -12,7 +12,7 @@ test('a test file chooses only its own stage', () => {
 test('a package chooses the stages that import it, and not those that it imports', () => {
   expect(stagesFor('packages/primitives/src/any.ts')).toEqual(stageNames)
   const chosen = stagesFor('packages/bitcoin/src/any.ts')
-  expect(chosen).toEqual(expect.arrayContaining(['bitcoin', 'library', 'cli', 'bench', 'tests']))
+  expect(chosen).toEqual(expect.arrayContaining(['bitcoin', 'public-api', 'cli', 'bench', 'tests']))
   expect(chosen).not.toContain('bitcoin-rules')
 })
 
@@ -20,7 +20,7 @@ test.for([
   ['simulator', 'protocols', 'import it'],
   ['simulator', 'histories', "may import another package's testing code, which imports it"],
   ['cli', 'system-tester', 'start the command'],
-  ['library', 'incentives', 'load an example'],
+  ['public-api', 'incentives', 'load an example'],
 ])('%s chooses %s, whose tests %s', ([changed, stage]) => {
   expect(stagesFor(`packages/${changed}/src/any.ts`)).toContain(stage)
 })

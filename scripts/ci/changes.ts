@@ -56,7 +56,7 @@ function usesOf(stage: string, testCode: readonly string[]) {
   const packages = new Set(manifests.has(stage) ? [stage] : manifests.keys())
   if (/cli\/(bin|bundle)/.test(text)) packages.add('cli')
   // The examples, and the users' files that tests write, import the library.
-  if (/\bexamples\/|['"]quorate['"/]/.test(text)) packages.add('library')
+  if (/\bexamples\/|['"]quorate['"/]/.test(text)) packages.add('public-api')
   // The loop also visits the packages that it adds.
   for (const name of packages) for (const imported of importsOf(name)) packages.add(imported)
   return { packages, readsPages: /(\.\.\/|['"`])docs['/]|\.md'/.test(text) }

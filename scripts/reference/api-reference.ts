@@ -21,24 +21,28 @@ const root = join(import.meta.dirname, '../..')
 const partsOfMain = [
   {
     name: 'declarations',
-    files: /model\/protocol\.ts|user-protocols\//,
+    files: /contract\/protocol\.ts|define-protocol\/(?!display-name)/,
     about: 'What a protocol declares about itself.',
   },
   { name: 'chains', files: /user-chains\//, about: 'The rules of a blockchain.' },
   {
     name: 'properties',
-    files: /model\/(check|goal|trigger)/,
+    files: /contract\/(check|goal|trigger)/,
     about: 'Properties, checkers and worlds.',
   },
   {
     name: 'presentation',
-    files: /model\/(presentation|caption)/,
+    files: /contract\/(presentation|caption)/,
     about: 'How the lab draws a protocol.',
   },
-  { name: 'schemas', files: /model\/schema\//, about: 'The types of messages, records and state.' },
+  {
+    name: 'schemas',
+    files: /contract\/schema\//,
+    about: 'The types of messages, records and state.',
+  },
   {
     name: 'nodes',
-    files: /(base|model)\//,
+    files: /(primitives|contract)\//,
     about: 'A protocol’s class, and the host that runs it.',
   },
 ]

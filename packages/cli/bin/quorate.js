@@ -29,7 +29,7 @@ if (cache !== undefined) process.env.NODE_COMPILE_CACHE ??= cache
 const source = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 const bundle = new URL('../bundle/main.js', import.meta.url)
 // Bun keeps the sources of a git dependency, but installs nothing for them.
-const workspaceLink = new URL('../../../node_modules/@quorate/runner', import.meta.url)
+const workspaceLink = new URL('../../../node_modules/@quorate/user-code', import.meta.url)
 const isInstalled = import.meta.url.includes('/node_modules/')
 
 if (existsSync(source) && !existsSync(workspaceLink)) {

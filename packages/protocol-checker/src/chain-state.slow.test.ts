@@ -1,6 +1,6 @@
 import { explanationLines } from '@quorate/reports/explanation/explanation-text'
 import { run } from '@quorate/simulator/run/run'
-import { type ChainDeclaration } from '@quorate/user-chains/declaration'
+import type { ChainDeclaration } from '@quorate/user-chains/declaration'
 import { defineChain } from '@quorate/user-chains/define-chain'
 import { describe, expect, test } from 'vitest'
 import { check } from './check.ts'

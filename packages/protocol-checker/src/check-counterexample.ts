@@ -5,7 +5,7 @@ import {
 } from '@quorate/model-checker'
 import { diagramOfCounterexample } from '@quorate/model-checker/diagram/counterexample-diagram'
 import type { View } from '@quorate/protocol-api'
-import { type MessageDiagram } from '@quorate/reports/diagram/message-diagram'
+import type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
 import type { Explanation } from '@quorate/reports/explanation/explanation'
 import { shortCommand } from '@quorate/reports/output/explanation-report'
 import { OutputFile } from '@quorate/reports/output/output-file'

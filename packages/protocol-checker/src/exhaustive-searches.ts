@@ -7,7 +7,7 @@ import {
 } from '@quorate/model-checker/setup/world-sizes'
 import { UsageError } from '@quorate/primitives/usage-error'
 import type { Protocol } from '@quorate/protocol-api'
-import { type CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
 import { ClusterSizes } from '@quorate/protocol-api/system-model/cluster-sizes'
 import { isDerived } from '@quorate/protocol-api/system-model/derived-members'
 import { worldsWithAllProposals } from '@quorate/protocols/define-protocol/default-worlds'

@@ -5,7 +5,7 @@
 
 export { type ModelledHistory, objectHistory } from '@quorate/histories/readers/modelled-history'
 export { type HistoryFormat, readHistory } from '@quorate/histories/readers/read-history'
-export { type RecordedHistory } from '@quorate/histories/readers/recorded-history'
+export type { RecordedHistory } from '@quorate/histories/readers/recorded-history'
 export {
   type History,
   HistoryError,

@@ -27,6 +27,6 @@ test('the hash depends on the code, but not on its tests', () => {
   expect(hash()).not.toBe(first)
   write('quorum.ts', 'export const quorum = 2')
   expect(hash()).toBe(first)
-  write('../../check/src/trial.ts', 'export const steps = 1')
+  write('../../protocol-checker/src/trial.ts', 'export const steps = 1')
   expect(hash()).not.toBe(first)
 })

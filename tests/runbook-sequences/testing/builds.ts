@@ -59,7 +59,7 @@ export function bundleCommit(commit: string, folder: string): Build {
     const manifest = JSON.parse(readFileSync(join(own, 'package.json'), 'utf8'))
     symlinkSync(own, join(folder, 'node_modules', manifest.name))
     // Up to 0.8, the package that needs TypeScript 6 was `engines`.
-    const modules = join(root, 'packages', name === 'engines' ? 'runner' : name, 'node_modules')
+    const modules = join(root, 'packages', name === 'engines' ? 'user-code' : name, 'node_modules')
     if (existsSync(modules)) symlinkSync(modules, join(own, 'node_modules'))
   }
   bundle(folder)

@@ -6,7 +6,7 @@ import {
   roundTripWarnings,
   systemDefaultsSentences,
 } from '@quorate/comparison/compare/system-sentences'
-import { type Comparison } from '@quorate/comparison/measurements/comparison'
+import type { Comparison } from '@quorate/comparison/measurements/comparison'
 import { defaultComparison } from '@quorate/comparison/measurements/comparison-settings'
 import { OutputFile } from '@quorate/reports/output/output-file'
 import { columnsOf } from '@quorate/reports/output/text-layout'

@@ -1,5 +1,5 @@
 import { reproductions } from '@quorate/comparison/published-results'
-import { type Effort, type Reproduction } from '@quorate/comparison/published-results/reproduction'
+import type { Effort, Reproduction } from '@quorate/comparison/published-results/reproduction'
 import { reproduceAll } from '@quorate/comparison/reproduce/reproduce-all'
 import type { Reproduced } from '@quorate/comparison/reproduce/reproduced'
 import { reproductionPage } from '@quorate/comparison/reproduce/reproduction-page'

@@ -11,7 +11,7 @@ import { nodesText, placedNodesOf } from '@quorate/comparison/compare/placed-nod
 import { placementAdvice } from '@quorate/comparison/compare/placement-advice'
 import { isAboutPlacement, regionWarnings } from '@quorate/comparison/compare/region-sentences'
 import { systemDefaultsSentences } from '@quorate/comparison/compare/system-sentences'
-import { type Comparison } from '@quorate/comparison/measurements/comparison'
+import type { Comparison } from '@quorate/comparison/measurements/comparison'
 import {
   byteCount,
   durationText,

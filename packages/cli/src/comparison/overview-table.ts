@@ -6,8 +6,8 @@ import {
   perSecondText,
   sideSizes,
 } from '@quorate/comparison/compare/comparison-rows'
-import { type Compared } from '@quorate/comparison/measurements/compared'
-import { type Comparison } from '@quorate/comparison/measurements/comparison'
+import type { Compared } from '@quorate/comparison/measurements/compared'
+import type { Comparison } from '@quorate/comparison/measurements/comparison'
 import { durationText, formatInteger, percentText } from '@quorate/primitives/quantity'
 
 /** A cell that may need a footnote. */

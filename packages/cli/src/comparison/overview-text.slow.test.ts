@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import { conclusions } from '@quorate/comparison/compare/conclusions'
-import { type Compared } from '@quorate/comparison/measurements/compared'
+import type { Compared } from '@quorate/comparison/measurements/compared'
 import { columnOf, comparisonOf } from '@quorate/comparison/measurements/comparison'
 import { defaultComparison } from '@quorate/comparison/measurements/comparison-settings'
 import { beforeAll, expect, test } from 'vitest'

@@ -2,7 +2,7 @@ import { formatInteger, percentText, pluralize } from '@quorate/primitives/quant
 import { addAll } from '@quorate/protocol-api'
 import type { CausalOrder, EventOrder, PairCount } from '@quorate/simulator/causality'
 import type { SentMessage } from '@quorate/simulator/causality/causal-order'
-import { type Experiment, type Plan } from '@quorate/simulator/experiments'
+import type { Experiment, Plan } from '@quorate/simulator/experiments'
 import type { TraceEvent } from '@quorate/simulator/simulation'
 import { eventLines, eventNamesOfPlan, eventText } from './event-text.ts'
 

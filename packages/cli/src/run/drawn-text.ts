@@ -1,5 +1,5 @@
 import { columnsOf, labelled } from '@quorate/reports/output/text-layout'
-import { type Scenario } from '@quorate/simulator/experiments'
+import type { Scenario } from '@quorate/simulator/experiments'
 import type { Sweep } from '@quorate/simulator/sweep-rows'
 import { fieldName, SweepPlan, valueText } from '@quorate/simulator/sweep-rows'
 

@@ -3,11 +3,7 @@ import { unexercisedText } from '@quorate/properties/specification/declared-chec
 import { examined, statusOf } from '@quorate/protocol-api/contract/verdict'
 import { type SummaryItem, type SummaryOf, shortList } from '@quorate/reports/output/summary'
 import { cutAtWord } from '@quorate/reports/output/text-layout'
-import {
-  type Experiment,
-  type PropertyReport,
-  type RunReport,
-} from '@quorate/simulator/experiments'
+import type { Experiment, PropertyReport, RunReport } from '@quorate/simulator/experiments'
 import { outcomeOf } from '@quorate/simulator/experiments/verdict/verdict'
 import { transactionNotes } from '@quorate/simulator/run/transaction-notes'
 import { notTriedRows } from './not-tried.ts'

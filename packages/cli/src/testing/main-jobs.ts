@@ -5,7 +5,7 @@ import { freePorts } from '@quorate/operating-system/free-ports'
 import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { expect, type TestOptions, test } from 'vitest'
 import { breakPace } from './broken-pace.ts'
-import { type quorateIn, type Result } from './command.ts'
+import type { quorateIn, Result } from './command.ts'
 import { firstOfFreePorts } from './consecutive-ports.ts'
 
 /** Runs the command in a folder, from the bundle or from the sources. */

@@ -14,7 +14,7 @@ import {
 } from '@quorate/jobs/queue/queue-keys'
 import { redisCluster } from '@quorate/jobs/testing/redis-cluster'
 import { RedisServer, redisFound, unlessRedis } from '@quorate/jobs/testing/redis-server'
-import { type Scenario } from '@quorate/simulator/experiments'
+import type { Scenario } from '@quorate/simulator/experiments'
 import { BullmqEngine } from '@quorate/simulator/sweep/bullmq/bullmq-engine'
 import { batchFrom, jobName, tasksOf } from '@quorate/simulator/sweep/bullmq/sweep-queue'
 import type { Engine } from '@quorate/simulator/sweep/engine'

@@ -7,8 +7,8 @@ import {
   timeSpan,
 } from '@quorate/primitives/quantity'
 import { listText } from '@quorate/protocol-api/text/caption-text'
-import { type Compared } from '../measurements/compared.ts'
-import { type Comparison } from '../measurements/comparison.ts'
+import type { Compared } from '../measurements/compared.ts'
+import type { Comparison } from '../measurements/comparison.ts'
 import { afterIdleText, isChain } from './comparison-rows.ts'
 import { countsText, nodesText, placedNodesOf } from './placed-nodes.ts'
 import { systemDefaultsSentences } from './system-sentences.ts'

@@ -1,6 +1,6 @@
 import { pluralize } from '@quorate/primitives/quantity'
 import { listText } from '@quorate/protocol-api/text/caption-text'
-import { type Comparison } from '../measurements/comparison.ts'
+import type { Comparison } from '../measurements/comparison.ts'
 
 /** The nodes in one location of the network, by their role. */
 export interface PlacedNodes {

@@ -1,6 +1,6 @@
 import { pluralize } from '@quorate/primitives/quantity'
-import { type Compared } from '../measurements/compared.ts'
-import { type Comparison } from '../measurements/comparison.ts'
+import type { Compared } from '../measurements/compared.ts'
+import type { Comparison } from '../measurements/comparison.ts'
 import { isChain } from './comparison-rows.ts'
 
 const halts = ({ losses }: Compared, kind: 'zone' | 'region') =>

@@ -1,5 +1,5 @@
 import { formatInteger } from '@quorate/primitives/quantity'
-import { type Reproduction, type Row } from '../published-results/reproduction.ts'
+import type { Reproduction, Row } from '../published-results/reproduction.ts'
 
 /** A published result, and what was measured for it. */
 export interface Reproduced {

@@ -1,4 +1,4 @@
-import { type CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
 import { worldFrom } from '@quorate/protocol-api/worlds/world-shape'
 import { variantNamed } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'

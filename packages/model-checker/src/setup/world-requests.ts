@@ -7,7 +7,7 @@ import type { CheckWorld, WorldCommand } from '@quorate/protocol-api/contract/ch
 import { clientSigner, signedRequest } from '@quorate/protocol-api/contract/client-signature'
 import type { RequestId } from '@quorate/protocol-api/contract/identity'
 import type { Protocol } from '@quorate/protocol-api/contract/protocol'
-import { type Type } from '@quorate/protocol-api/contract/schema'
+import type { Type } from '@quorate/protocol-api/contract/schema'
 import { storedTransaction } from '@quorate/protocol-api/contract/transaction-nonce'
 import { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
 import { serversOf } from '@quorate/protocol-api/system-model/role-assignment'

@@ -1,4 +1,4 @@
-import { type MessageDiagram } from '../diagram/message-diagram.ts'
+import type { MessageDiagram } from '../diagram/message-diagram.ts'
 import { svgDiagram } from '../diagram/svg-diagram.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { type DiagramPage, diagramPage } from './diagram-page.ts'

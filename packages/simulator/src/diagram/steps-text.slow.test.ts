@@ -2,7 +2,7 @@ import { type Counterexample, replayCounterexample, type Step } from '@quorate/m
 import { diagramOfCounterexample } from '@quorate/model-checker/diagram/counterexample-diagram'
 import { memoized } from '@quorate/primitives/testing/memoized'
 import { DiagramBuilder } from '@quorate/reports/diagram/diagram-builder'
-import { type MessageDiagram } from '@quorate/reports/diagram/message-diagram'
+import type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
 import { textDiagram } from '@quorate/reports/diagram/text-diagram'
 import { describe, expect, test } from 'vitest'
 import { Experiment, planOf, type Scenario } from '../experiments/index.ts'

@@ -1,7 +1,7 @@
 import type { Ended, Job } from '@quorate/jobs/job'
 import { formatInteger, secondsText } from '@quorate/primitives/quantity'
 import { HeapMonitor } from '@quorate/user-code/threads/heap-monitor'
-import { type Experiment, type RunReport } from '../experiments/index.ts'
+import type { Experiment, RunReport } from '../experiments/index.ts'
 
 /** Events between two checks of the clock, the terminal and the signals. */
 const eventsPerSlice = 4_000

@@ -1,6 +1,6 @@
 import type { Job } from '@quorate/jobs/job'
 import { durationText, formatInteger, formatNumber, pluralize } from '@quorate/primitives/quantity'
-import { type SweepPlan } from '../sweep-rows/index.ts'
+import type { SweepPlan } from '../sweep-rows/index.ts'
 import type { Engine } from './engine.ts'
 import type { SweepResults } from './sweep-results.ts'
 

@@ -1,7 +1,7 @@
-import { type Estimate } from '@quorate/primitives/intervals'
+import type { Estimate } from '@quorate/primitives/intervals'
 import { formatInteger, percentText, pluralize } from '@quorate/primitives/quantity'
 import { shortNumber } from '@quorate/reports/pages/number-text'
-import { type MeasureName, type PointReport, type SweepReport } from '../sweep-rows/index.ts'
+import type { MeasureName, PointReport, SweepReport } from '../sweep-rows/index.ts'
 
 /** A column of the table of points: the measure, its title, and the estimate that is shown. */
 export interface Column {

@@ -1,4 +1,4 @@
-import { type Estimate } from '@quorate/primitives/intervals'
+import type { Estimate } from '@quorate/primitives/intervals'
 import { type Cell, csvText } from '@quorate/reports/output/csv'
 import { fieldName, type SweepReport, valueText } from '../sweep-rows/index.ts'
 import { allColumns } from './sweep-columns.ts'

@@ -1,4 +1,4 @@
-import { type Estimate } from '@quorate/primitives/intervals'
+import type { Estimate } from '@quorate/primitives/intervals'
 import { formatInteger, pluralize } from '@quorate/primitives/quantity'
 import { maxOf, minOf } from '@quorate/protocol-api'
 import { explanationMarkup } from '@quorate/reports/pages/explanation-page'

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
 
 /** The folder of all packages in a checkout, or else the folder of the bundle. */
-const ownFolder = pathOf(import.meta.url.replace(/(?:runner\/src\/process\/watchdog\/)?[^/]*$/, ''))
+const ownFolder = pathOf(import.meta.url.replace(/(?:user-code\/src\/watchdog\/)?[^/]*$/, ''))
 /** A bundle contains its dependencies, and a checkout has them beside its packages. */
 const dependencies = ownFolder.replace(/packages([\\/])$/, 'node_modules$1')
 /** Quorate may compile a user's files with the TypeScript of the user's project. */

@@ -1,5 +1,5 @@
 import type { RecordedChain } from '@quorate/lab-recorder'
-import { type ChainDeclaration } from '@quorate/user-chains/declaration'
+import type { ChainDeclaration } from '@quorate/user-chains/declaration'
 import { defineChain } from '@quorate/user-chains/define-chain'
 import { expect, test } from 'vitest'
 import { recordRun } from '../testing/record-run.ts'

@@ -8,7 +8,7 @@ import {
   timeSpan,
 } from '@quorate/primitives/quantity'
 import { maxOf } from '@quorate/protocol-api'
-import { type ChainReport, type RunReport } from '@quorate/simulator/experiments'
+import type { ChainReport, RunReport } from '@quorate/simulator/experiments'
 
 export interface Figure {
   readonly value: string

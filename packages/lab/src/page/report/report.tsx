@@ -1,6 +1,6 @@
 import { formatInteger, percentText, timeSpan } from '@quorate/primitives/quantity'
 import { maxOf } from '@quorate/protocol-api'
-import { type PropertyReport, type RunReport } from '@quorate/simulator/experiments'
+import type { PropertyReport, RunReport } from '@quorate/simulator/experiments'
 import { outcomeOf } from '@quorate/simulator/experiments/verdict/verdict'
 import type { LatencyRange } from '@quorate/simulator/simulation'
 import { exampleCoin, withCoinFile } from '../../example-coin.ts'

@@ -12,7 +12,7 @@ import {
   testShortestCounterexamples,
   testWorlds,
 } from '@quorate/model-checker/testing/world-tests'
-import { type CheckWorld } from '@quorate/protocol-api/contract/check-world'
+import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
 import { describe, expect, test } from 'vitest'
 import { raft } from '../raft.protocol.ts'
 import { Raft } from '../raft.ts'

@@ -1,5 +1,5 @@
 import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
-import { type InFlight, type ScriptedCluster } from './scripted-cluster.ts'
+import type { InFlight, ScriptedCluster } from './scripted-cluster.ts'
 
 export const S1 = 0
 export const S2 = 1

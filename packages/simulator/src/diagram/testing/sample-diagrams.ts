@@ -2,7 +2,7 @@ import { type ExploreOptions, explore, replay } from '@quorate/model-checker'
 import { diagramOfPath } from '@quorate/model-checker/diagram/path-diagram'
 import { atMostOneElected, type Vote, VotesTwice } from '@quorate/model-checker/testing/vote'
 import { variantNamed } from '@quorate/protocols/catalogue'
-import { type MessageDiagram } from '@quorate/reports/diagram/message-diagram'
+import type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
 import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
 import { diagramOfRun } from '../run-diagram.ts'
 

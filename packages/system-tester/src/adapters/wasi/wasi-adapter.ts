@@ -1,5 +1,5 @@
-import { extname } from 'node:path'
 import { Worker } from 'node:worker_threads'
+import { siblingModule } from '@quorate/operating-system/sibling-module'
 import type { Adapter, AdapterSettings, NodeSettings, Unsupported } from '../lockstep/adapter.ts'
 import { type AdapterLink, remoteProgram } from '../lockstep/remote-node.ts'
 import { isLastOfStep, type StepReport } from '../lockstep/step-report.ts'
@@ -9,7 +9,7 @@ import type { WorkerCommand } from './thread-link.ts'
 import type { WasiWorkerData } from './wasi-worker.ts'
 import { type CompiledModule, wasiModuleName, webAssembly } from './web-assembly.ts'
 
-const workerFile = new URL(`./wasi-worker${extname(import.meta.url)}`, import.meta.url)
+const workerFile = siblingModule(import.meta.url, 'wasi-worker')
 /** Go's goroutines have their own stacks, but each call also takes a frame of the thread's stack. */
 const stackSizeMb = 64
 /** The harness blocks for a step this long at most. Then it waits in its event loop, where it can notice Ctrl-C. */
