@@ -1,7 +1,7 @@
 import type { Micros } from '@quorate/protocol-api'
 import { Experiment, type Plan, type RunReport } from '@quorate/simulator/experiments'
-import { explicitFaultsOf } from '@quorate/simulator/experiments/shrinking/explicit-scenario'
 import type { MissedFault } from '@quorate/simulator/experiments/verdict/missed-faults'
+import { explicitFaultsOf } from '@quorate/simulator/shrinking/explicit-scenario'
 import type { LatencyRange } from '@quorate/simulator/simulation'
 import { formatFault } from '@quorate/simulator/simulation/faults/fault-spec'
 import { whyMissed } from '@quorate/simulator/simulation/faults/missed-fault'

@@ -1,7 +1,7 @@
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import type { Invariant, NodeId } from '@quorate/protocol-api'
 import type { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
-import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.protocol'
+import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.declaration'
 import { describe, expect, test } from 'vitest'
 import { type ExploreOptions, explore, replay } from './index.ts'
 import { naiveModelCheck } from './testing/naive-model-checker.ts'

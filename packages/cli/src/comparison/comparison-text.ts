@@ -8,7 +8,7 @@ import {
 } from '@quorate/comparison/compare/comparison-rows'
 import { conclusions, leftOutSentences } from '@quorate/comparison/compare/conclusions'
 import { nodesText, placedNodesOf } from '@quorate/comparison/compare/placed-nodes'
-import { placementAdvice } from '@quorate/comparison/compare/placement-advice'
+import { placementAdvice } from '@quorate/comparison/compare/placement-hints'
 import { isAboutPlacement, regionWarnings } from '@quorate/comparison/compare/region-sentences'
 import { systemDefaultsSentences } from '@quorate/comparison/compare/system-sentences'
 import type { Comparison } from '@quorate/comparison/measurements/comparison'

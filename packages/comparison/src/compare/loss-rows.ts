@@ -3,7 +3,7 @@ import { maxOf } from '@quorate/protocol-api'
 import { noBreakSpace } from '@quorate/reports/output/text-layout'
 import type { Compared, Loss } from '../measurements/compared.ts'
 import type { Comparison } from '../measurements/comparison.ts'
-import { isBetterAfterSomeLoss } from '../measurements/placement-order.ts'
+import { isBetterAfterSomeLoss } from '../placement/placement-order.ts'
 
 /** A head, and its rows. */
 export type Table = readonly [head: readonly string[], ...rows: (readonly string[])[]]

@@ -2,6 +2,7 @@ import { didYouMean } from '@quorate/primitives/nearest-name'
 import type { Protocol } from '@quorate/protocol-api'
 import { variantNamed } from '@quorate/protocols/catalogue'
 import { ScenarioError, within } from '@quorate/simulator/experiments/scenario/scenario'
+import { placementProblemOf } from '../placement/placement-problem.ts'
 import { checkRoles } from './check-roles.ts'
 import type { ComparisonSettings } from './comparison-settings.ts'
 import { fullSizePlan } from './deployed-plan.ts'
@@ -13,7 +14,6 @@ import {
   withLeaderIn,
 } from './deployment.ts'
 import { hasStableLeader } from './placed-leader.ts'
-import { placementProblemOf } from './placement-problem.ts'
 import { zonesOf } from './zones.ts'
 
 /** An all-to-all protocol sends a million messages per request at this size. */

@@ -1,5 +1,5 @@
 import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
-import { pbft } from '@quorate/protocols/pbft/pbft.protocol'
+import { pbft } from '@quorate/protocols/pbft/pbft.declaration'
 import { describe, expect, test } from 'vitest'
 import { defaultComparison } from './comparison-settings.ts'
 import { deploymentOf, withLeaderIn } from './deployment.ts'

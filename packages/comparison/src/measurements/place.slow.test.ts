@@ -1,11 +1,11 @@
 import { Random } from '@quorate/primitives/random'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { describe, expect, test } from 'vitest'
+import { placementProblemOf } from '../placement/placement-problem.ts'
+import { rankPlacements } from '../placement/placement-search.ts'
 import { checkComparison } from './check-comparison.ts'
 import { type ComparisonSettings, defaultComparison } from './comparison-settings.ts'
 import { place } from './place.ts'
-import { placementProblemOf } from './placement-problem.ts'
-import { rankPlacements } from './placement-search.ts'
 
 /** Round trips that follow no geography, so that no shortcut of the search is safe by accident. */
 function tableOf(size: number, random: Random) {

@@ -1,20 +1,20 @@
 import { ScenarioError } from '@quorate/simulator/experiments/scenario/scenario'
+import { optimalPlacements } from '../placement/placement-exact-search.ts'
+import type { PlacementFormula } from '../placement/placement-formula.ts'
+import {
+  bestAfterLosses,
+  equallyFastGroups,
+  isBetterAfterSomeLoss,
+  type Placement,
+} from '../placement/placement-order.ts'
+import { placementProblemOf } from '../placement/placement-problem.ts'
+import { rankPlacements } from '../placement/placement-search.ts'
 import type { ComparisonSettings } from './comparison-settings.ts'
 import { type Deployment, deploymentOf, withLeaderIn } from './deployment.ts'
 import { chooseLeader, measureLatency } from './latency.ts'
 import { type LossCase, lossCasesOf } from './loss-cases.ts'
 import { type LatencyAfterLoss, latenciesAfter } from './loss-latency.ts'
 import { hasStableLeader } from './placed-leader.ts'
-import { optimalPlacements } from './placement-exact-search.ts'
-import type { PlacementFormula } from './placement-formula.ts'
-import {
-  bestAfterLosses,
-  equallyFastGroups,
-  isBetterAfterSomeLoss,
-  type Placement,
-} from './placement-order.ts'
-import { placementProblemOf } from './placement-problem.ts'
-import { rankPlacements } from './placement-search.ts'
 import { type Zones, zonesOf } from './zones.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { Random } from '@quorate/primitives/random'
 import { minOf } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
-import { defaultComparison } from './comparison-settings.ts'
+import { defaultComparison } from '../measurements/comparison-settings.ts'
 import { optimalPlacements } from './placement-exact-search.ts'
 import { placementProblemOf } from './placement-problem.ts'
 

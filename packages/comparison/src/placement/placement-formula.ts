@@ -1,10 +1,10 @@
 import { maxOf, minOf, type Protocol } from '@quorate/protocol-api'
 import { type LatencyModel, meanLatency } from '@quorate/simulator/simulation/network/latency'
 import type { NetworkProfile } from '@quorate/simulator/simulation/network/profile'
-import type { ClientShare } from './client-regions.ts'
-import { hasStableLeader } from './placed-leader.ts'
+import type { ClientShare } from '../measurements/client-regions.ts'
+import { hasStableLeader } from '../measurements/placed-leader.ts'
+import { regionOfLocation, type Zones } from '../measurements/zones.ts'
 import type { Placement } from './placement-order.ts'
-import { regionOfLocation, type Zones } from './zones.ts'
 
 /**
  * Estimates the clients' mean latency from the network's delays alone, in milliseconds. It is exact for a stable leader

@@ -2,10 +2,10 @@ import type { Protocol } from '@quorate/protocol-api'
 import { variantNamed } from '@quorate/protocols/catalogue'
 import { wholeNetworkOf } from '@quorate/simulator/experiments/plan/plan-network'
 import { ScenarioError, within } from '@quorate/simulator/experiments/scenario/scenario'
-import { parseRegionList } from './client-regions.ts'
-import type { ComparisonSettings } from './comparison-settings.ts'
+import { parseRegionList } from '../measurements/client-regions.ts'
+import type { ComparisonSettings } from '../measurements/comparison-settings.ts'
+import { type Zones, zonesOf } from '../measurements/zones.ts'
 import { PlacementFormula } from './placement-formula.ts'
-import { type Zones, zonesOf } from './zones.ts'
 
 /** Every run has clients in each of their regions, and a placement takes dozens of runs. */
 const maxClientRegions = 100

@@ -1,10 +1,10 @@
 import type { AnyNode, Goal } from '@quorate/protocol-api'
 import { paxosTermination } from '@quorate/protocols/paxos/checks/paxos.invariants'
 import { Paxos } from '@quorate/protocols/paxos/paxos'
-import { paxos } from '@quorate/protocols/paxos/paxos.protocol'
+import { paxos } from '@quorate/protocols/paxos/paxos.declaration'
 import { raftProgress } from '@quorate/protocols/raft/checks/raft.invariants'
 import { Raft } from '@quorate/protocols/raft/raft'
-import { raft } from '@quorate/protocols/raft/raft.protocol'
+import { raft } from '@quorate/protocols/raft/raft.declaration'
 import { describe, expect, test } from 'vitest'
 import {
   checkLiveness,

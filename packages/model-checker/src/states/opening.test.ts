@@ -1,7 +1,7 @@
 import type { CheckWorld } from '@quorate/protocol-api'
 import { worldFrom } from '@quorate/protocol-api/worlds/world-shape'
-import { byzantineGenerals } from '@quorate/protocols/byzantine-generals/byzantine-generals.protocol'
-import { raft } from '@quorate/protocols/raft/raft.protocol'
+import { byzantineGenerals } from '@quorate/protocols/byzantine-generals/byzantine-generals.declaration'
+import { raft } from '@quorate/protocols/raft/raft.declaration'
 import { describe, expect, test } from 'vitest'
 import { explore, replay, worldOptions } from '../index.ts'
 

@@ -1,5 +1,5 @@
 import type { CheckWorld } from '@quorate/protocol-api'
-import { raft } from '@quorate/protocols/raft/raft.protocol'
+import { raft } from '@quorate/protocols/raft/raft.declaration'
 import { describe, expect, test } from 'vitest'
 import { explore, worldOptions } from '../index.ts'
 

@@ -14,8 +14,8 @@ import {
   ScenarioError,
 } from '@quorate/simulator/experiments'
 import { faultsEndOf, progressBoundOf } from '@quorate/simulator/experiments/plan/derived-settings'
-import { explicitScenario } from '@quorate/simulator/experiments/shrinking/explicit-scenario'
 import { mainViolation } from '@quorate/simulator/experiments/verdict/verdict'
+import { explicitScenario } from '@quorate/simulator/shrinking/explicit-scenario'
 import type { BacklogSummary } from '@quorate/simulator/simulation/network/backlog'
 import { delayPatternOf } from '@quorate/simulator/simulation/network/synchrony'
 import {

@@ -1,5 +1,5 @@
 import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
-import { benOr } from './ben-or.protocol.ts'
+import { benOr } from './ben-or.declaration.ts'
 import { ByzantineBenOr } from './byzantine-ben-or.ts'
 import { benOrInvariants, byzantineBenOrCheckers } from './checks/ben-or.invariants.ts'
 import { byzantineBenOrSwarmSettings } from './checks/ben-or.swarm.ts'

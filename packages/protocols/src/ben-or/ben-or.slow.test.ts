@@ -2,9 +2,9 @@ import { explore, replay, type Step } from '@quorate/model-checker'
 import type { ExploredCommand } from '@quorate/model-checker/node/shared-world'
 import { type Output, toHex } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import { benOr } from './ben-or.protocol.ts'
+import { benOr } from './ben-or.declaration.ts'
 import { type BenOr, type Bit, bitIn, bytesOf } from './ben-or.ts'
-import { byzantineBenOr } from './ben-or-byzantine.protocol.ts'
+import { byzantineBenOr } from './ben-or-byzantine.declaration.ts'
 
 /** Node 0 is asked to propose the first bit, node 1 the second, and so on. */
 function proposals(values: string): ExploredCommand[] {

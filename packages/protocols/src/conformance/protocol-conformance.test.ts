@@ -8,7 +8,7 @@ import {
   censusParameters,
   censusSchema,
   censusUnderTest,
-} from './testing/census.protocol.ts'
+} from './testing/census.declaration.ts'
 import { protocolConformance } from './testing/protocol-conformance.ts'
 import type { Effort, ProtocolUnderTest } from './testing/protocol-under-test.ts'
 

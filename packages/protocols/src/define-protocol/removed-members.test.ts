@@ -5,7 +5,7 @@ import { checkLinearizability, registerModel } from '@quorate/properties/lineari
 import { diagramOfRun } from '@quorate/simulator/diagram/run-diagram'
 import { Experiment, planOf, shrink } from '@quorate/simulator/experiments'
 import { expect, test } from 'vitest'
-import { raft } from '../raft/raft.protocol.ts'
+import { raft } from '../raft/raft.declaration.ts'
 import { Raft } from '../raft/raft.ts'
 import { defineProtocol } from './define-protocol.ts'
 import { FirstCome } from './testing/first-come.ts'

@@ -8,9 +8,9 @@ import {
 } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
 import { detectorInvariants } from './checks/failure-detector.invariants.ts'
-import { failureDetector } from './failure-detector.protocol.ts'
+import { failureDetector } from './failure-detector.declaration.ts'
 import type { FailureDetector } from './failure-detector.ts'
-import { perfectFailureDetector } from './perfect-failure-detector.protocol.ts'
+import { perfectFailureDetector } from './perfect-failure-detector.declaration.ts'
 import { certainTimeoutTicks } from './perfect-failure-detector.ts'
 
 function ran(scenario: Scenario): Experiment {

@@ -6,9 +6,9 @@ import { ClockCondition } from './checks/clock-condition.ts'
 import { EventDurability } from './checks/event-durability.ts'
 import { ObservedHistory } from './checks/observed-history.ts'
 import { StrongClockCondition } from './checks/strong-clock-condition.ts'
-import { lamportClocks } from './lamport-clocks.protocol.ts'
+import { lamportClocks } from './lamport-clocks.declaration.ts'
 import { LamportClocks } from './lamport-clocks.ts'
-import { vectorClocks } from './vector-clocks.protocol.ts'
+import { vectorClocks } from './vector-clocks.declaration.ts'
 import { VectorClocks, vectorLess } from './vector-clocks.ts'
 
 /** Runs the protocol with other properties than its own. */

@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { multiPaxosInvariants } from './checks/multi-paxos.invariants.ts'
 import { multiPaxosMutants } from './checks/multi-paxos.mutants.ts'
-import { multiPaxos } from './multi-paxos.protocol.ts'
+import { multiPaxos } from './multi-paxos.declaration.ts'
 import type { MultiPaxos } from './multi-paxos.ts'
 import { MultiPaxosScript } from './testing/multi-paxos-script.ts'
 

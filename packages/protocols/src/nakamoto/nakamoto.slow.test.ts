@@ -4,13 +4,13 @@ import { Experiment, planOf } from '@quorate/simulator/experiments'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { nakamotoInvariants } from './checks/nakamoto.invariants.ts'
+import { nakamoto } from './nakamoto.declaration.ts'
 import { NakamotoMessage, NakamotoRecord } from './nakamoto.messages.ts'
 import {
   expectedHashes,
   initialHashesPerSecond,
   nakamotoParameters,
 } from './nakamoto.parameters.ts'
-import { nakamoto } from './nakamoto.protocol.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { RandomSchedule } from './testing/random-schedule.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'

@@ -1,6 +1,6 @@
 import { among } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { describe, expect, test } from 'vitest'
-import { paxos } from './paxos.protocol.ts'
+import { paxos } from './paxos.declaration.ts'
 import type { Paxos, PaxosMessage } from './paxos.ts'
 import { Script, type ScriptOptions } from './testing/script.ts'
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { multiPaxos } from '../multi-paxos/multi-paxos.protocol.ts'
+import { multiPaxos } from '../multi-paxos/multi-paxos.declaration.ts'
 import { MultiPaxosScript } from '../multi-paxos/testing/multi-paxos-script.ts'
-import { paxos } from './paxos.protocol.ts'
+import { paxos } from './paxos.declaration.ts'
 import { Script } from './testing/script.ts'
 
 describe.for([

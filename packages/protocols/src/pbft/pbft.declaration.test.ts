@@ -1,7 +1,7 @@
 import { parameterValues } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
+import { pbft } from './pbft.declaration.ts'
 import { checkPbftParameters, defaultPbftParameters, pbftParameters } from './pbft.parameters.ts'
-import { pbft } from './pbft.protocol.ts'
 
 test('inconsistent parameters are rejected with a message that gives the valid range', () => {
   const check = (given: { [name: string]: number }) => () =>

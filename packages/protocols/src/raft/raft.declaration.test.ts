@@ -1,7 +1,7 @@
 import { parameterValues } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
+import { raft } from './raft.declaration.ts'
 import { raftParameters } from './raft.parameters.ts'
-import { raft } from './raft.protocol.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'
 
 test('every parameter’s default is within its limits', () => {

@@ -3,7 +3,7 @@ import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiment
 import { describe, expect, test } from 'vitest'
 import { holderAt } from './polls.ts'
 import { snowmanParameters } from './snow.parameters.ts'
-import { snowball } from './snowball.protocol.ts'
+import { snowball } from './snowball.declaration.ts'
 import type { Snowball } from './snowball.ts'
 import {
   addChoice,

@@ -1,7 +1,7 @@
 import { parameterValues } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
+import { tendermint } from './tendermint.declaration.ts'
 import { tendermintParameters } from './tendermint.parameters.ts'
-import { tendermint } from './tendermint.protocol.ts'
 import { ScriptedValidators } from './testing/scripted-validators.ts'
 
 test('an idle validator sends its status no more often than a stalled one', () => {

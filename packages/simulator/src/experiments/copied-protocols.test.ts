@@ -1,7 +1,7 @@
 import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
 import type { BlockEntry } from '@quorate/protocols/nakamoto/block-index'
 import { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
-import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.protocol'
+import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.declaration'
 import { expect, test } from 'vitest'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'

@@ -2,13 +2,13 @@ import { Random } from '@quorate/primitives/random'
 import { scaled } from '@quorate/primitives/testing/scaled'
 import { RelayFastPath } from '@quorate/protocols/nakamoto/fast-path/relay-fast-path'
 import { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
-import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.protocol'
+import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.declaration'
 import { afterEach, describe, expect, test, vi } from 'vitest'
+import { shrink } from '../shrinking/shrinking.ts'
 import type { Disk } from '../simulation/node/disk.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'
-import { shrink } from './shrinking/shrinking.ts'
 
 afterEach(() => vi.restoreAllMocks())
 

@@ -1,3 +1,5 @@
+export { sizeText } from '../shrinking/run-size.ts'
+export { Shrinking, type ShrinkOptions, type Shrunk, shrink } from '../shrinking/shrinking.ts'
 export {
   campaignRun,
   campaignScenario,
@@ -14,8 +16,6 @@ export { withDrawnSettings } from './scenario/drawn-settings.ts'
 export { rememberSource } from './scenario/network-source.ts'
 export { replayCommand } from './scenario/replay-command.ts'
 export { type Scenario, ScenarioError, scenarioFrom, scenarioSchema } from './scenario/scenario.ts'
-export { sizeText } from './shrinking/run-size.ts'
-export { Shrinking, type ShrinkOptions, type Shrunk, shrink } from './shrinking/shrinking.ts'
 export { type EventNames, eventNamesOf } from './trace-file/event-names.ts'
 export {
   decodeTraceFile,

@@ -1,11 +1,11 @@
 import { catalogue } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'
+import { shrink } from '../shrinking/shrinking.ts'
 import { faultKinds } from '../simulation/faults/fault-kinds.ts'
 import type { TraceEvent } from '../simulation/trace.ts'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'
-import { shrink } from './shrinking/shrinking.ts'
 
 /** An election on a WAN: node 2 requests votes, and is elected. */
 const election: Scenario = { protocol: 'raft', nodes: 5, network: 'wan', for: '3s' }

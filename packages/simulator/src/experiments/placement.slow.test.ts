@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { withoutNodes } from '../shrinking/fewer-nodes.ts'
+import { shrink } from '../shrinking/shrinking.ts'
 import { type Sweep, SweepPlan } from '../sweep-rows/sweep.ts'
 import { sweepReport } from '../sweep-rows/sweep-report.ts'
 import { Experiment } from './experiment.ts'
@@ -6,8 +8,6 @@ import { planOf } from './plan/plan-of.ts'
 import { withDrawnSettings } from './scenario/drawn-settings.ts'
 import { replayCommand } from './scenario/replay-command.ts'
 import type { Scenario } from './scenario/scenario.ts'
-import { withoutNodes } from './shrinking/fewer-nodes.ts'
-import { shrink } from './shrinking/shrinking.ts'
 
 const own = {
   network: 'wan',

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
+import { explicitScenario } from '../shrinking/explicit-scenario.ts'
+import { shrink } from '../shrinking/shrinking.ts'
 import { formatFault } from '../simulation/faults/fault-spec.ts'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'
-import { explicitScenario } from './shrinking/explicit-scenario.ts'
-import { shrink } from './shrinking/shrinking.ts'
 
 const regions = ['EU (Frankfurt) eu-central-1', 'Paris, France', '東京', 'leader', 'Oslo', 'Lima']
 const network = {

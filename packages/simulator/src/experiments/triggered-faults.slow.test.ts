@@ -1,5 +1,7 @@
 import { catalogue, protocolNamed } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'
+import { explicitScenario } from '../shrinking/explicit-scenario.ts'
+import { shrink } from '../shrinking/shrinking.ts'
 import type { InjectedFault } from '../simulation/faults/fault-driver.ts'
 import { formatFault } from '../simulation/faults/fault-spec.ts'
 import { Experiment } from './experiment.ts'
@@ -9,8 +11,6 @@ import { campaignScenario, withDrawnSettings } from './scenario/drawn-settings.t
 import { replayCommand } from './scenario/replay-command.ts'
 import type { Scenario } from './scenario/scenario.ts'
 import { toleratesTriggeredChaos } from './scenario/triggered-chaos.ts'
-import { explicitScenario } from './shrinking/explicit-scenario.ts'
-import { shrink } from './shrinking/shrinking.ts'
 
 const raft = {
   protocol: 'raft',

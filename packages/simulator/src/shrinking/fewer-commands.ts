@@ -1,5 +1,5 @@
-import type { ListedCommand } from '../../simulation/workload/listed-commands.ts'
-import { formatListedCommand } from '../scenario/command-spec.ts'
+import { formatListedCommand } from '../experiments/scenario/command-spec.ts'
+import type { ListedCommand } from '../simulation/workload/listed-commands.ts'
 import {
   type Candidate,
   edited,

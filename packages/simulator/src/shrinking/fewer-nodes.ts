@@ -1,18 +1,18 @@
 import type { NodeId } from '@quorate/protocol-api'
-import type { Fault, FaultAction } from '../../simulation/faults/fault.ts'
-import { formatFault } from '../../simulation/faults/fault-spec.ts'
-import { formatRegions } from '../../simulation/network/regions.ts'
-import type { Step } from '../../simulation/steps/step.ts'
-import { formatStep } from '../../simulation/steps/step-spec.ts'
-import { byzantineOf } from '../plan/derived-settings.ts'
-import type { Plan } from '../plan/plan.ts'
-import { formatListedCommand } from '../scenario/command-spec.ts'
+import { byzantineOf } from '../experiments/plan/derived-settings.ts'
+import type { Plan } from '../experiments/plan/plan.ts'
+import { formatListedCommand } from '../experiments/scenario/command-spec.ts'
 import {
   formatScriptedRequest,
   isSubmission,
   type ScriptedRequest,
-} from '../scenario/request-spec.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+} from '../experiments/scenario/request-spec.ts'
+import type { Scenario } from '../experiments/scenario/scenario.ts'
+import type { Fault, FaultAction } from '../simulation/faults/fault.ts'
+import { formatFault } from '../simulation/faults/fault-spec.ts'
+import { formatRegions } from '../simulation/network/regions.ts'
+import type { Step } from '../simulation/steps/step.ts'
+import { formatStep } from '../simulation/steps/step-spec.ts'
 import { withoutEmptySettings } from './explicit-scenario.ts'
 
 /**

@@ -8,8 +8,8 @@ import { splitNonce } from '@quorate/protocol-api/contract/transaction-nonce'
 import { formatDuration } from '@quorate/protocol-api/text/units'
 import type { ChainCommand } from '@quorate/protocols/chains/chain-node'
 import { textOf } from '@quorate/user-chains/state/state-transition'
-import { Experiment } from '../experiment.ts'
-import { submitCommand } from '../scenario/submit-command.ts'
+import { Experiment } from '../experiments/experiment.ts'
+import { submitCommand } from '../experiments/scenario/submit-command.ts'
 import { edited, type FailingRun, type Reductions, type Search } from './reduction.ts'
 
 /** A longer list would make each trial slow, and the command that repeats the run too long. */

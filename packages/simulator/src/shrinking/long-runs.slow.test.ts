@@ -11,7 +11,7 @@ import {
 import { defineProtocol } from '@quorate/protocols/define-protocol/define-protocol'
 import { registerProtocol } from '@quorate/protocols/define-protocol/registry'
 import { expect, test } from 'vitest'
-import type { Scenario } from '../scenario/scenario.ts'
+import type { Scenario } from '../experiments/scenario/scenario.ts'
 import { type Shrunk, shrink } from './shrinking.ts'
 
 /** Node 0 serves all requests, but none after a restart. It pings all nodes for each request. */

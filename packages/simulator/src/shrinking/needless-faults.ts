@@ -1,5 +1,5 @@
-import type { Fault } from '../../simulation/faults/fault.ts'
-import { formatFault } from '../../simulation/faults/fault-spec.ts'
+import type { Fault } from '../simulation/faults/fault.ts'
+import { formatFault } from '../simulation/faults/fault-spec.ts'
 import {
   type Candidate,
   edited,

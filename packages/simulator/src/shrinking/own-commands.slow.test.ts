@@ -5,9 +5,9 @@ import {
   ticketSessions,
 } from '@quorate/protocols/define-protocol/testing/ticket-office'
 import { describe, expect, test } from 'vitest'
-import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan-of.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import { Experiment } from '../experiments/experiment.ts'
+import { planOf } from '../experiments/plan/plan-of.ts'
+import type { Scenario } from '../experiments/scenario/scenario.ts'
 import { type Shrunk, shrink } from './shrinking.ts'
 
 /** The office forgets its tickets in a crash. The other faults only disturb the clients. */

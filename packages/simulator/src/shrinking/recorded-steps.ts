@@ -1,11 +1,11 @@
 import { mixNumber } from '@quorate/protocol-api'
-import { classOf } from '../../simulation/adversary.ts'
-import type { JournalRequest } from '../../simulation/steps/journal.ts'
-import type { Step } from '../../simulation/steps/step.ts'
-import type { TraceEvent } from '../../simulation/trace.ts'
-import { formatCommandName } from '../../simulation/workload/command-names.ts'
-import { clientsOf } from '../clients/clients.ts'
-import type { Experiment } from '../experiment.ts'
+import { clientsOf } from '../experiments/clients/clients.ts'
+import type { Experiment } from '../experiments/experiment.ts'
+import { classOf } from '../simulation/adversary.ts'
+import type { JournalRequest } from '../simulation/steps/journal.ts'
+import type { Step } from '../simulation/steps/step.ts'
+import type { TraceEvent } from '../simulation/trace.ts'
+import { formatCommandName } from '../simulation/workload/command-names.ts'
 
 /** A step, and its event in the trace. */
 export interface RecordedStep {

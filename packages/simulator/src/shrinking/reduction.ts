@@ -1,11 +1,11 @@
 import { DeltaDebugger } from '@quorate/primitives/delta-debugging'
 import { type Micros, maxOf } from '@quorate/protocol-api'
 import { formatDuration } from '@quorate/protocol-api/text/units'
-import type { Experiment } from '../experiment.ts'
-import { faultsEndOf, progressBoundOf } from '../plan/derived-settings.ts'
-import type { Plan } from '../plan/plan.ts'
-import type { PropertyReport } from '../report.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import type { Experiment } from '../experiments/experiment.ts'
+import { faultsEndOf, progressBoundOf } from '../experiments/plan/derived-settings.ts'
+import type { Plan } from '../experiments/plan/plan.ts'
+import type { PropertyReport } from '../experiments/report.ts'
+import type { Scenario } from '../experiments/scenario/scenario.ts'
 import { withoutEmptySettings } from './explicit-scenario.ts'
 
 /** A run to try. */

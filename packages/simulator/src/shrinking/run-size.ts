@@ -1,5 +1,5 @@
 import { pluralize } from '@quorate/primitives/quantity'
-import type { Experiment } from '../experiment.ts'
+import type { Experiment } from '../experiments/experiment.ts'
 
 /** The size of a run. */
 export interface RunSize {

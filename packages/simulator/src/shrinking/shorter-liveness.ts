@@ -1,8 +1,8 @@
 import { goalsOf } from '@quorate/properties/specification/goals'
 import { formatDuration } from '@quorate/protocol-api/text/units'
-import type { Experiment } from '../experiment.ts'
-import { faultsEndOf, progressBoundOf } from '../plan/derived-settings.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import type { Experiment } from '../experiments/experiment.ts'
+import { faultsEndOf, progressBoundOf } from '../experiments/plan/derived-settings.ts'
+import type { Scenario } from '../experiments/scenario/scenario.ts'
 import type { FailingRun } from './reduction.ts'
 import { edited, lengthOf, type Reductions, type Search } from './reduction.ts'
 

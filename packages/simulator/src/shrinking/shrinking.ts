@@ -5,14 +5,14 @@ import {
   thrownLocationOf,
 } from '@quorate/protocol-api/contract/protocol-error'
 import { userProtocolNamed } from '@quorate/protocols/define-protocol/registry'
-import { Experiment } from '../experiment.ts'
-import { statedScenario } from '../plan/derived-settings.ts'
-import type { Plan } from '../plan/plan.ts'
-import { planOf } from '../plan/plan-of.ts'
-import type { PropertyReport } from '../report.ts'
-import { type Scenario, ScenarioError, scenarioSchema } from '../scenario/scenario.ts'
-import { upgradeScenario } from '../scenario/upgrade-scenario.ts'
-import { mainViolation } from '../verdict/verdict.ts'
+import { Experiment } from '../experiments/experiment.ts'
+import { statedScenario } from '../experiments/plan/derived-settings.ts'
+import type { Plan } from '../experiments/plan/plan.ts'
+import { planOf } from '../experiments/plan/plan-of.ts'
+import type { PropertyReport } from '../experiments/report.ts'
+import { type Scenario, ScenarioError, scenarioSchema } from '../experiments/scenario/scenario.ts'
+import { upgradeScenario } from '../experiments/scenario/upgrade-scenario.ts'
+import { mainViolation } from '../experiments/verdict/verdict.ts'
 import { AllowedRuns, type KeptSettings } from './allowed-runs.ts'
 import {
   type Candidate,

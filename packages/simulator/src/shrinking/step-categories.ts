@@ -1,5 +1,5 @@
 import type { Micros } from '@quorate/protocol-api'
-import type { Step } from '../../simulation/steps/step.ts'
+import type { Step } from '../simulation/steps/step.ts'
 
 /** Whether a step belongs to a category. */
 type StepCategory = (step: Step) => boolean

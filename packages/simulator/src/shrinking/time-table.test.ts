@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { planOf } from '../plan/plan-of.ts'
+import { planOf } from '../experiments/plan/plan-of.ts'
 import { TimeTable } from './time-table.ts'
 
 const plan = planOf({

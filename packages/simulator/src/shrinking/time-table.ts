@@ -1,11 +1,11 @@
 import type { Micros } from '@quorate/protocol-api'
 import { formatDuration } from '@quorate/protocol-api/text/units'
-import type { Fault, FaultAction } from '../../simulation/faults/fault.ts'
-import { formatFault } from '../../simulation/faults/fault-spec.ts'
-import type { Step } from '../../simulation/steps/step.ts'
-import { formatStep } from '../../simulation/steps/step-spec.ts'
-import type { Plan } from '../plan/plan.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import type { Plan } from '../experiments/plan/plan.ts'
+import type { Scenario } from '../experiments/scenario/scenario.ts'
+import type { Fault, FaultAction } from '../simulation/faults/fault.ts'
+import { formatFault } from '../simulation/faults/fault-spec.ts'
+import type { Step } from '../simulation/steps/step.ts'
+import { formatStep } from '../simulation/steps/step-spec.ts'
 
 const millisecond = 1_000
 

@@ -1,5 +1,5 @@
 import { mix, mixText } from '@quorate/protocol-api/contract/schema/hash'
-import type { Scenario } from '../scenario/scenario.ts'
+import type { Scenario } from '../experiments/scenario/scenario.ts'
 
 /**
  * The scenarios that did not reproduce the violation, each with its event limit. They need not be tried again

@@ -1,8 +1,8 @@
 import { replayCommand } from '../experiments/scenario/replay-command.ts'
 import type { Scenario } from '../experiments/scenario/scenario.ts'
 import { checkData, scenarioFrom } from '../experiments/scenario/scenario.ts'
-import type { RunSize } from '../experiments/shrinking/run-size.ts'
-import { type ShrinkOptions, shrink } from '../experiments/shrinking/shrinking.ts'
+import type { RunSize } from '../shrinking/run-size.ts'
+import { type ShrinkOptions, shrink } from '../shrinking/shrinking.ts'
 import { count, record, text } from './row-shape.ts'
 
 /** The result of shrinking a failing run of a sweep. */

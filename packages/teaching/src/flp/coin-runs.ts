@@ -1,7 +1,7 @@
 import { Random } from '@quorate/primitives/random'
 import { maxOf } from '@quorate/protocol-api'
 import type { BenOr } from '@quorate/protocols/ben-or/ben-or'
-import { benOr } from '@quorate/protocols/ben-or/ben-or.protocol'
+import { benOr } from '@quorate/protocols/ben-or/ben-or.declaration'
 import { Adversary } from './adversary.ts'
 import { AsynchronousSystem } from './asynchronous-system.ts'
 import { isBivalent } from './initial-configurations.ts'

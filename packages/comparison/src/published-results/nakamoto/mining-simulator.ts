@@ -1,6 +1,6 @@
 import { parameterValues } from '@quorate/protocol-api'
 import { Nakamoto } from '@quorate/protocols/nakamoto/nakamoto'
-import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.protocol'
+import { nakamoto } from '@quorate/protocols/nakamoto/nakamoto.declaration'
 import type { NetworkProfile } from '@quorate/simulator/simulation/network/profile'
 import { noCosts } from '@quorate/simulator/simulation/node/costs'
 import { instantDisk } from '@quorate/simulator/simulation/node/disk'

@@ -5,8 +5,8 @@ import {
 } from '@quorate/model-checker/testing/small-worlds'
 import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe, expect, test } from 'vitest'
-import { benOr } from '../ben-or.protocol.ts'
-import { byzantineBenOr } from '../ben-or-byzantine.protocol.ts'
+import { benOr } from '../ben-or.declaration.ts'
+import { byzantineBenOr } from '../ben-or-byzantine.declaration.ts'
 
 const counts = [
   [

@@ -1,8 +1,8 @@
 import type { Mutant } from '@quorate/protocol-api'
 import { hunt } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { benOr } from '../ben-or.protocol.ts'
-import { byzantineBenOr } from '../ben-or-byzantine.protocol.ts'
+import { benOr } from '../ben-or.declaration.ts'
+import { byzantineBenOr } from '../ben-or-byzantine.declaration.ts'
 
 describe.each([benOr, byzantineBenOr])(
   'chaos finds the planted bugs of $title',

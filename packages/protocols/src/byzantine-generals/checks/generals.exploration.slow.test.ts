@@ -2,8 +2,8 @@ import { explore, worldOptions } from '@quorate/model-checker'
 import type { WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe, expect, test } from 'vitest'
-import { byzantineGenerals } from '../byzantine-generals.protocol.ts'
-import { signedGenerals } from '../signed-generals.protocol.ts'
+import { byzantineGenerals } from '../byzantine-generals.declaration.ts'
+import { signedGenerals } from '../signed-generals.declaration.ts'
 import { oralWorlds } from './generals.worlds.ts'
 
 const oralCounts = [

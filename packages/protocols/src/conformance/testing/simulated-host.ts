@@ -5,7 +5,7 @@ import { noCosts } from '@quorate/simulator/simulation/node/costs'
 import { defaultDisk } from '@quorate/simulator/simulation/node/disk'
 import { Simulator } from '@quorate/simulator/simulation/simulator'
 import type { HostConfig, HostListener, HostUnderTest, SystemUnderTest } from './host-under-test.ts'
-import { probeProtocol } from './probe.protocol.ts'
+import { probeProtocol } from './probe.declaration.ts'
 
 /** Every message takes about this long, with enough jitter to distinguish seeds. Links are FIFO. */
 function networkOf(linkMicros: Micros): NetworkProfile {

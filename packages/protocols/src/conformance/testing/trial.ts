@@ -8,7 +8,7 @@ import {
   type RequestId,
 } from '@quorate/protocol-api'
 import type { HostConfig, HostUnderTest, SystemUnderTest } from './host-under-test.ts'
-import { type Observation, Probe, type ProbeAction, Report } from './probe.protocol.ts'
+import { type Observation, Probe, type ProbeAction, Report } from './probe.declaration.ts'
 
 /** An entry in a trial's log of observations and actions. */
 export type Entry =

@@ -1,7 +1,7 @@
 import type { WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { dls } from '../dls.protocol.ts'
+import { dls } from '../dls.declaration.ts'
 
 const counts = [
   [

@@ -6,8 +6,8 @@ import {
 } from '@quorate/model-checker/testing/small-worlds'
 import { testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe, expect, test } from 'vitest'
-import { failureDetector } from '../failure-detector.protocol.ts'
-import { perfectFailureDetector } from '../perfect-failure-detector.protocol.ts'
+import { failureDetector } from '../failure-detector.declaration.ts'
+import { perfectFailureDetector } from '../perfect-failure-detector.declaration.ts'
 
 const counts = [
   ['two processes, a crash, five ticks', { uniqueStates: 759, generatedStates: 1_785, depth: 10 }],

@@ -1,6 +1,6 @@
 import { testInsertionOrder, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { gasper } from '../gasper.protocol.ts'
+import { gasper } from '../gasper.declaration.ts'
 
 describe('Gasper, every interleaving', () => {
   testWorlds(

@@ -1,7 +1,7 @@
 import { campaignScenario, Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { huntFromKnownSeed } from '@quorate/simulator/experiments/testing/known-seeds'
 import { describe, expect, test } from 'vitest'
-import { gasper } from '../gasper.protocol.ts'
+import { gasper } from '../gasper.declaration.ts'
 import type { Gasper } from '../gasper.ts'
 
 test.each(gasper.mutants)(

@@ -1,7 +1,7 @@
 import type { WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { lamportClocks } from '../lamport-clocks.protocol.ts'
+import { lamportClocks } from '../lamport-clocks.declaration.ts'
 
 const counts = [
   [

@@ -1,7 +1,7 @@
 import type { WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { vectorClocks } from '../vector-clocks.protocol.ts'
+import { vectorClocks } from '../vector-clocks.declaration.ts'
 
 const counts = [
   [

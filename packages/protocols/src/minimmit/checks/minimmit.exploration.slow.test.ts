@@ -1,6 +1,6 @@
 import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { minimmit } from '../minimmit.protocol.ts'
+import { minimmit } from '../minimmit.declaration.ts'
 
 describe('Minimmit, every interleaving', () => {
   testWorlds(

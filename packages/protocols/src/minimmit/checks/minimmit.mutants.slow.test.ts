@@ -1,4 +1,4 @@
 import { testPlantedBugs } from '../../simplex/testing/protocol-tests.ts'
-import { minimmit } from '../minimmit.protocol.ts'
+import { minimmit } from '../minimmit.declaration.ts'
 
 testPlantedBugs(minimmit)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { outcomeOf, testRuns } from '../../simplex/testing/protocol-tests.ts'
-import { minimmit } from '../minimmit.protocol.ts'
+import { minimmit } from '../minimmit.declaration.ts'
 
 testRuns(minimmit)
 

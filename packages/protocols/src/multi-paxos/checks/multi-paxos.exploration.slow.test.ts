@@ -5,7 +5,7 @@ import {
   testWorlds,
 } from '@quorate/model-checker/testing/world-tests'
 import { describe, expect, test } from 'vitest'
-import { multiPaxos } from '../multi-paxos.protocol.ts'
+import { multiPaxos } from '../multi-paxos.declaration.ts'
 
 const counts = [
   [

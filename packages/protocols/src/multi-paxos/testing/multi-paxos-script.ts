@@ -1,7 +1,7 @@
 import { decode, encode, type NodeId, text } from '@quorate/protocol-api'
 import { among, type MessageInFlight } from '@quorate/simulator/simulation/scripted/scripted-nodes'
 import { Script, type ScriptOptions } from '../../paxos/testing/script.ts'
-import { multiPaxos } from '../multi-paxos.protocol.ts'
+import { multiPaxos } from '../multi-paxos.declaration.ts'
 import type { Message, MultiPaxos, MultiPaxosMessage } from '../multi-paxos.ts'
 
 type Sent = MessageInFlight<MultiPaxosMessage>

@@ -1,6 +1,6 @@
 import { testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { mysticeti } from '../mysticeti.protocol.ts'
+import { mysticeti } from '../mysticeti.declaration.ts'
 
 describe('Mysticeti, every interleaving', () => {
   testWorlds(

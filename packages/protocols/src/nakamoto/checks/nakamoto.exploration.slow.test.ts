@@ -1,7 +1,7 @@
 import type { WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { nakamoto } from '../nakamoto.protocol.ts'
+import { nakamoto } from '../nakamoto.declaration.ts'
 
 const counts = [
   ['two nodes, two blocks', { uniqueStates: 113, generatedStates: 169, depth: 8 }],

@@ -5,7 +5,7 @@ import {
   testWorlds,
 } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { paxos } from '../paxos.protocol.ts'
+import { paxos } from '../paxos.declaration.ts'
 
 const counts = [
   ['one proposer', { uniqueStates: 503, generatedStates: 1_260, depth: 10 }],

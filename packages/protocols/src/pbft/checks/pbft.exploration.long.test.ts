@@ -1,7 +1,7 @@
 import { exploreWorld } from '@quorate/model-checker/testing/small-worlds'
 import { testShortestCounterexamples } from '@quorate/model-checker/testing/world-tests'
 import { describe, expect, test } from 'vitest'
-import { pbft } from '../pbft.protocol.ts'
+import { pbft } from '../pbft.declaration.ts'
 import { equivocatingBackup, equivocatingPrimary } from './pbft.worlds.ts'
 
 test.for([

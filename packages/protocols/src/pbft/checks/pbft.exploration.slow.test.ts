@@ -6,7 +6,7 @@ import {
   testWorlds,
 } from '@quorate/model-checker/testing/world-tests'
 import { describe, expect, test } from 'vitest'
-import { pbft } from '../pbft.protocol.ts'
+import { pbft } from '../pbft.declaration.ts'
 import { pastDenied, twoHaveExecuted } from './pbft.worlds.ts'
 
 const counts = [

@@ -1,6 +1,6 @@
 import { Experiment, planOf, type Scenario } from '@quorate/simulator/experiments'
 import { describe, expect, test } from 'vitest'
-import { praos } from '../praos.protocol.ts'
+import { praos } from '../praos.declaration.ts'
 import type { GrindsNonce } from './praos.attacks.ts'
 
 function run(settings: Omit<Scenario, 'protocol'>) {

@@ -4,7 +4,7 @@ import {
   testWorlds,
 } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { praos } from '../praos.protocol.ts'
+import { praos } from '../praos.declaration.ts'
 
 describe('Ouroboros Praos, every interleaving', () => {
   testWorlds(praos, [

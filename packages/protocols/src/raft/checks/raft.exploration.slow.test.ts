@@ -14,7 +14,7 @@ import {
 } from '@quorate/model-checker/testing/world-tests'
 import type { CheckWorld } from '@quorate/protocol-api/contract/check-world'
 import { describe, expect, test } from 'vitest'
-import { raft } from '../raft.protocol.ts'
+import { raft } from '../raft.declaration.ts'
 import { Raft } from '../raft.ts'
 import { membershipWorlds } from './membership.worlds.ts'
 import { raftProgress } from './raft.invariants.ts'

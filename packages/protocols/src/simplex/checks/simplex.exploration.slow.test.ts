@@ -1,6 +1,6 @@
 import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { simplex } from '../simplex.protocol.ts'
+import { simplex } from '../simplex.declaration.ts'
 
 describe('Simplex, every interleaving', () => {
   testWorlds(

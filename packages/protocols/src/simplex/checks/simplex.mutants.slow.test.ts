@@ -1,4 +1,4 @@
-import { simplex } from '../simplex.protocol.ts'
+import { simplex } from '../simplex.declaration.ts'
 import { testPlantedBugs } from '../testing/protocol-tests.ts'
 
 testPlantedBugs(simplex)

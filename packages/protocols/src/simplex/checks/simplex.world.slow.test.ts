@@ -1,4 +1,4 @@
-import { simplex } from '../simplex.protocol.ts'
+import { simplex } from '../simplex.declaration.ts'
 import { testRuns } from '../testing/protocol-tests.ts'
 
 testRuns(simplex)

@@ -6,8 +6,8 @@ import {
 } from '@quorate/model-checker/testing/world-tests'
 import type { CheckWorld } from '@quorate/protocol-api'
 import { describe, expect, test } from 'vitest'
-import { snowball } from '../snowball.protocol.ts'
-import { snowman } from '../snowman.protocol.ts'
+import { snowball } from '../snowball.declaration.ts'
+import { snowman } from '../snowman.declaration.ts'
 import { snowballWorlds } from './snow.worlds.ts'
 
 describe('Snowball, every interleaving', () => {

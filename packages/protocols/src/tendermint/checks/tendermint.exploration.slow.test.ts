@@ -1,7 +1,7 @@
 import type { WorldCounts } from '@quorate/model-checker/testing/small-worlds'
 import { testShortestCounterexamples, testWorlds } from '@quorate/model-checker/testing/world-tests'
 import { describe } from 'vitest'
-import { tendermint } from '../tendermint.protocol.ts'
+import { tendermint } from '../tendermint.declaration.ts'
 
 const counts = [
   [

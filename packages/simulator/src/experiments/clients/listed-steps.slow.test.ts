@@ -1,14 +1,14 @@
 import { Random } from '@quorate/primitives/random'
 import { scaled } from '@quorate/primitives/testing/scaled'
 import { expect, test } from 'vitest'
+import { explicitScenario, withoutEmptySettings } from '../../shrinking/explicit-scenario.ts'
+import { recordedSteps } from '../../shrinking/recorded-steps.ts'
 import type { Step } from '../../simulation/steps/step.ts'
 import { formatStep } from '../../simulation/steps/step-spec.ts'
 import { campaignScenario } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { explicitScenario, withoutEmptySettings } from '../shrinking/explicit-scenario.ts'
-import { recordedSteps } from '../shrinking/recorded-steps.ts'
 
 /** Protocols that stay safe if messages and timeouts are late, although they may lose liveness. */
 const asynchronousEnough = [

@@ -1,10 +1,10 @@
 import { defineChain } from '@quorate/user-chains/define-chain'
 import { expect, test } from 'vitest'
+import { Shrinking } from '../../shrinking/shrinking.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { scenarioOfFile, upgradeScenario } from '../scenario/upgrade-scenario.ts'
-import { Shrinking } from '../shrinking/shrinking.ts'
 import { decodeTraceFile, encodeTraceFile } from '../trace-file/trace-file.ts'
 
 /** The texts that the rule `apply` has seen. */

@@ -1,4 +1,4 @@
-import { raft } from '@quorate/protocols/raft/raft.protocol'
+import { raft } from '@quorate/protocols/raft/raft.declaration'
 import { expect, test } from 'vitest'
 import { checkFaults, parseByzantine } from './byzantine-spec.ts'
 import { formatStrategy } from './format-strategy.ts'

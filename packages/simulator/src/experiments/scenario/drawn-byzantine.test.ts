@@ -1,6 +1,6 @@
 import type { Protocol } from '@quorate/protocol-api'
-import { pbft } from '@quorate/protocols/pbft/pbft.protocol'
-import { raft } from '@quorate/protocols/raft/raft.protocol'
+import { pbft } from '@quorate/protocols/pbft/pbft.declaration'
+import { raft } from '@quorate/protocols/raft/raft.declaration'
 import { expect, test } from 'vitest'
 import { planOf } from '../plan/plan-of.ts'
 import { brokenAssumptionsOf } from '../verdict/broken-assumptions.ts'

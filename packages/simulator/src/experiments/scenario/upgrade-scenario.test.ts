@@ -1,8 +1,8 @@
 import { floodSet } from '@quorate/protocols/define-protocol/testing/flood-set'
 import { expect, test } from 'vitest'
+import { shrink } from '../../shrinking/shrinking.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
-import { shrink } from '../shrinking/shrinking.ts'
 import type { Scenario } from './scenario.ts'
 import { scenarioOfFile, upgradeScenario } from './upgrade-scenario.ts'
 

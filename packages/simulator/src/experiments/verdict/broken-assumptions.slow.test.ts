@@ -1,12 +1,12 @@
 import { catalogue } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'
+import { shrink } from '../../shrinking/shrinking.ts'
 import { faultKinds } from '../../simulation/faults/fault-kinds.ts'
 import { sweepRun } from '../../sweep-rows/run-row.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 import type { RunReport } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { shrink } from '../shrinking/shrinking.ts'
 import { brokenAssumption } from './broken-assumptions.ts'
 
 /** Protocols grouped by what they assume. */

@@ -8,7 +8,7 @@ import {
   union,
 } from '@quorate/protocol-api'
 import { completeProtocol } from '@quorate/protocol-api/contract/complete-protocol'
-import { paxos } from '@quorate/protocols/paxos/paxos.protocol'
+import { paxos } from '@quorate/protocols/paxos/paxos.declaration'
 
 /**
  * Every process broadcasts its proposal and waits for all the others. All then have the same proposals, and

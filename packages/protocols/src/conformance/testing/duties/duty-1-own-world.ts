@@ -1,7 +1,7 @@
 import { sha256 } from '@quorate/primitives/sha256'
 import type { NodeId } from '@quorate/protocol-api'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
-import type { ProbeTimer } from '../probe.protocol.ts'
+import type { ProbeTimer } from '../probe.declaration.ts'
 import { defaultHostConfig, mustEqual, mustHold, shortMicros, Trial } from '../trial.ts'
 
 /** The difficulty of Bitcoin's regtest network, at which a block takes two hashes on average. */

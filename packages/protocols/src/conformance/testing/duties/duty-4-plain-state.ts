@@ -1,6 +1,6 @@
 import type { FieldObject } from '@quorate/protocol-api'
 import type { DutyTest, HostUnderTest } from '../host-under-test.ts'
-import { Probe } from '../probe.protocol.ts'
+import { Probe } from '../probe.declaration.ts'
 import { defaultHostConfig, mustEqual, mustHold, Trial } from '../trial.ts'
 
 const { state } = Probe

@@ -1,5 +1,5 @@
 import type { DutyTest, HostConfig, HostUnderTest } from '../host-under-test.ts'
-import { everythingSeen } from '../probe.protocol.ts'
+import { everythingSeen } from '../probe.declaration.ts'
 import {
   defaultHostConfig,
   longMicros,
