@@ -256,7 +256,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, () => {
 
   test('it loads at most 60 kB of scripts before the first picture, and 300 kB with Raft and its checkers', async () => {
     const { firstPicture, withCheckers, files } = await downloadSizes(lab.browser, lab.site.url)
-    expect(files.join().match(/[\w-]+\.protocol/g)).toEqual(['raft.protocol'])
+    expect(files.join().match(/[\w-]+\.declaration/g)).toEqual(['raft.declaration'])
     expect(firstPicture).toBeLessThanOrEqual(60_000)
     expect(withCheckers).toBeLessThanOrEqual(300_000)
   })

@@ -12,8 +12,8 @@ type ViteMeta = ImportMeta & { glob(pattern: string): { [path: string]: () => Pr
 
 /** Vite replaces the call of `glob` by a dynamic import of each file. */
 export const loaders: ReadonlyMap<string, () => Promise<DefinedProtocol>> = new Map(
-  Object.entries((import.meta as ViteMeta).glob('./*/*.protocol.ts')).map(([path, load]) => {
-    const name = path.replace(/.*\/|\.protocol\.ts$/g, '')
+  Object.entries((import.meta as ViteMeta).glob('./*/*.declaration.ts')).map(([path, load]) => {
+    const name = path.replace(/.*\/|\.declaration\.ts$/g, '')
     return [name, () => load().then((module) => add(module, name))]
   }),
 )

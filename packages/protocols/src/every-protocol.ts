@@ -23,7 +23,7 @@ import { snowball } from './snow/snowball.declaration.ts'
 import { snowman } from './snow/snowman.declaration.ts'
 import { tendermint } from './tendermint/tendermint.declaration.ts'
 
-/** All built-in protocols. A new one needs a line here, and a file `NAME.protocol.ts` by which the lab finds it. */
+/** All built-in protocols. A new one needs a line here, and a file `NAME.declaration.ts` by which the lab finds it. */
 export const everyProtocol: DefinedProtocol[] = [
   lamportClocks,
   vectorClocks,

@@ -17,8 +17,8 @@ test('the error for an unknown name lists the known ones', async () => {
 })
 
 test('each protocol has a file of its name, by which the lab finds it', () => {
-  const files = globSync('*/*.protocol.ts', { cwd: import.meta.dirname })
-  expect(files.map((file) => basename(file, '.protocol.ts')).sort()).toEqual(
+  const files = globSync('*/*.declaration.ts', { cwd: import.meta.dirname })
+  expect(files.map((file) => basename(file, '.declaration.ts')).sort()).toEqual(
     protocolNames.toSorted(),
   )
 })

@@ -512,10 +512,10 @@ test.runIf(etcdLogs.every(({ text }) => text))(
 )
 
 describe('a log that may have been sorted by time', () => {
-  const timedLog = (...millis: number[]) =>
+  const timedLog = (...timesMs: number[]) =>
     file(
       ['0 :invoke :read nil', '0 :ok :read 1', '1 :invoke :write 1', '1 :ok :write 1']
-        .map((event, i) => `INFO [2026-01-31 12:00:00,${millis[i]}] jepsen.util - ${event}`)
+        .map((event, i) => `INFO [2026-01-31 12:00:00,${timesMs[i]}] jepsen.util - ${event}`)
         .join('\n'),
     )
   const ownModel = () => {
