@@ -21,6 +21,7 @@ import { replayCommand, triggersOf } from '@quorate/simulator/experiments'
 import { faultKinds, networkProfiles } from '@quorate/simulator/simulation'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
+import { jsonText } from '../output/json-text.ts'
 import { boundText, overviewText } from '../output/protocol-overview.ts'
 import { systemModelRows } from '../output/system-model-rows.ts'
 import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
@@ -39,13 +40,9 @@ export function addList(program: Command): void {
     )
     .action(async (name: string | undefined, flags: { json?: boolean }) => {
       if (name !== undefined) await loadNamedProtocols([name])
-      process.stdout.write(flags.json ? json(listed(name)) : text(name))
+      process.stdout.write(flags.json ? jsonText(listed(name)) : text(name))
       process.exitCode = exitCodes.held
     })
-}
-
-function json(document: unknown): string {
-  return `${JSON.stringify(document, null, 2)}\n`
 }
 
 function listed(name: string | undefined) {

@@ -20,6 +20,7 @@ import {
   wantsDiagram,
 } from '../counterexample/trace-diagram.ts'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
+import { jsonText } from '../output/json-text.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 import {
@@ -169,7 +170,7 @@ async function replayAll(path: string, recorded: RecordedRun, flags: ReplayFlags
   const text = explanation
     ? `${explanationText(explanation, { ascii: flags.ascii ?? false })}\n${violatedRunText(report, experiment)}`
     : runText(report, experiment)
-  process.stdout.write(flags.json ? json({ ...report, explanation }) : text + same)
+  process.stdout.write(flags.json ? jsonText({ ...report, explanation }) : text + same)
   return interrupted ? exitCodes.interrupted : exitCodeOf(report)
 }
 
@@ -181,14 +182,10 @@ async function moment(recorded: RecordedRun, to: string, flags: ReplayFlags): Pr
   const { protocol, nodes } = run.experiment.plan
   process.stdout.write(
     flags.json
-      ? json(document)
+      ? jsonText(document)
       : momentText(document, rolesOfNodes(protocol, nodes), columnsOf(process.stdout)),
   )
   return run.interrupted ? exitCodes.interrupted : exitCodes.held
-}
-
-function json(document: unknown): string {
-  return `${JSON.stringify(document, null, 2)}\n`
 }
 
 async function listEvents(recorded: RecordedRun, range: string, asJson: boolean): Promise<number> {
@@ -221,13 +218,13 @@ async function causality(recorded: RecordedRun, flags: ReplayFlags): Promise<num
   const order = causalOrderOf(experiment.world)
   if (past !== undefined) {
     const document = pastOf(experiment, order, past)
-    process.stdout.write(flags.json ? json(document) : pastText(document, experiment))
+    process.stdout.write(flags.json ? jsonText(document) : pastText(document, experiment))
   } else if (pair) {
     const document = orderOf(experiment, order, pair)
-    process.stdout.write(flags.json ? json(document) : orderText(document, experiment))
+    process.stdout.write(flags.json ? jsonText(document) : orderText(document, experiment))
   } else {
     const document = concurrencyOf(experiment, order)
-    process.stdout.write(flags.json ? json(document) : concurrencyText(document))
+    process.stdout.write(flags.json ? jsonText(document) : concurrencyText(document))
   }
   return exitCodes.held
 }

@@ -13,6 +13,7 @@ import { explainCounterexample } from '@quorate/protocol-checker/explanation/exp
 import { writeDiagram } from '@quorate/reports/pages/diagram-files'
 import { diagramOfCounterexample, type MessageDiagram } from 'quorate/diagram'
 import { exitCodes } from '../exit-codes.ts'
+import { jsonText } from '../output/json-text.ts'
 import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 import { explanationText } from '../run/explanation-text.ts'
 import { wholeDiagramText, worldName } from './counterexample-text.ts'
@@ -61,12 +62,12 @@ export async function showCounterexample(
     const moment = stepMoment(found, replayed, to)
     const { protocol, nodes } = replayed.options
     const roles = protocol && rolesOfNodes(protocol, nodes)
-    process.stdout.write(flags.json ? json(moment) : stepMomentText(moment, roles))
+    process.stdout.write(flags.json ? jsonText(moment) : stepMomentText(moment, roles))
     return exitCodes.held
   }
   const { ascii = false } = flags
   if (flags.json)
-    process.stdout.write(json({ ...documentOf(found, replayed, diagram), explanation }))
+    process.stdout.write(jsonText({ ...documentOf(found, replayed, diagram), explanation }))
   else if (flags.diagram)
     process.stdout.write(`${diagram.title}\n${wholeDiagramText(diagram, ascii)}`)
   else process.stdout.write(explanationText(explanation, { ascii }))
@@ -124,8 +125,4 @@ function stepCount(text: string, { steps }: Counterexample): number {
       `--to '${text}': the counterexample has the steps 1 to ${steps.length}, and 0 is the start`,
     )
   return step
-}
-
-function json(document: unknown): string {
-  return `${JSON.stringify(document, null, 2)}\n`
 }

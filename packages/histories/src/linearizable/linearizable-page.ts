@@ -1,4 +1,5 @@
 import { pluralize, secondsText } from '@quorate/primitives/quantity'
+import { capitalize } from '@quorate/protocol-api/text/caption-text'
 import { element, escaped } from '@quorate/reports/diagram/markup'
 import { page, type Section, table } from '@quorate/reports/pages/page'
 import { operationText } from '../readers/history-text.ts'
@@ -26,7 +27,7 @@ export function linearizablePage(report: HistoryReport): string {
       ...drawn.flatMap((part) => partSections(report, part)),
       {
         title: 'The check',
-        text: `${sentence(contentText(report))}. ${sentence(report.examined.text)} examined. ${pluralize(outcome.states, 'state')} searched in ${secondsText(report.seconds * 1e6, { decimals: 2 })}.`,
+        text: `${capitalize(contentText(report))}. ${capitalize(report.examined.text)} examined. ${pluralize(outcome.states, 'state')} searched in ${secondsText(report.seconds * 1e6, { decimals: 2 })}.`,
         content: [`Certainty: ${certaintyText(report)}.`, ...doubtsOf(report).map(doubtSentence)]
           .map((text) => element('p', {}, escaped(text)))
           .join(''),
@@ -90,9 +91,9 @@ function partSections(report: HistoryReport, part: DrawnPart): Section[] {
   const layout = historyLayout(part)
   const { outcome } = report
   const isLocated = outcome.verdict === 'violated' && outcome.unplaced !== undefined
-  const title = isLocated ? `Where it fails: ${part.name}` : sentence(part.name)
+  const title = isLocated ? `Where it fails: ${part.name}` : capitalize(part.name)
   const what = isLocated
-    ? `${sentence(whyUnplaced(report, outcome))}.`
+    ? `${capitalize(whyUnplaced(report, outcome))}.`
     : `${pluralize(part.operations.length, 'operation')}.`
   return [
     {
@@ -154,8 +155,4 @@ function tableOf({ name, order, unplaced }: DrawnPart, { bars }: HistoryLayout):
 
 function doubtSentence(doubt: string): string {
   return `Unless: ${doubt}.`
-}
-
-function sentence(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1)
 }

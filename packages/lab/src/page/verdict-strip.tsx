@@ -1,5 +1,6 @@
 import { useComputed } from '@preact/signals'
 import type { RecordedVerdict } from '@quorate/lab-recorder'
+import { capitalize } from '@quorate/protocol-api/text/caption-text'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Player } from '../state/player.ts'
@@ -127,7 +128,7 @@ function Held({ verdicts }: { readonly verdicts: readonly RecordedVerdict[] }) {
       <ul class="holding">
         {held.map(({ property }) => (
           <li key={property}>
-            <VerdictMark status="held" /> {sentence(property)}
+            <VerdictMark status="held" /> {capitalize(property)}
           </li>
         ))}
       </ul>
@@ -139,7 +140,7 @@ function Held({ verdicts }: { readonly verdicts: readonly RecordedVerdict[] }) {
       <ul>
         {open.slice(0, 2).map(({ property, status, detail }) => (
           <li key={property} title={detail}>
-            <VerdictMark status={status} /> {sentence(property)} <small>{status}</small>
+            <VerdictMark status={status} /> {capitalize(property)} <small>{status}</small>
           </li>
         ))}
       </ul>
@@ -158,8 +159,4 @@ function latestVerdictMicros({ verdicts, shownMicros }: Player): number {
     (latest, { atMicros }) => (atMicros <= now ? Math.max(latest, atMicros) : latest),
     0,
   )
-}
-
-function sentence(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1)
 }

@@ -78,7 +78,7 @@ function only(values: Values, isKept: (name: string, value: number) => boolean):
   return Object.fromEntries(Object.entries(values).filter(([name, value]) => isKept(name, value)))
 }
 
-function unlessRefused<T>(compute: () => T): T | undefined {
+export function unlessRefused<T>(compute: () => T): T | undefined {
   try {
     return compute()
   } catch (error) {

@@ -12,6 +12,7 @@ import type { OpeningEvent } from '@quorate/protocol-api/contract/check-world'
 import { assumptions } from '@quorate/protocol-api/system-model/assumptions'
 import { brokenInWorld } from '@quorate/protocol-api/system-model/broken-in-world'
 import { worldFaultsOf } from '@quorate/protocol-api/system-model/world-faults'
+import { unlessRefused } from '@quorate/protocol-api/worlds/world-parameters'
 import { worldFrom } from '@quorate/protocol-api/worlds/world-shape'
 import { neededIn, type Removal } from '@quorate/reports/explanation/needed-assumptions'
 
@@ -40,7 +41,7 @@ export function assumptionsNeededByPath(
             lasso: keptOf(path.steps.slice(0, path.lasso)).length,
           }),
         }
-        return unlessImpossible(() => {
+        return unlessRefused(() => {
           const options = worldOptions(protocol, other.world, replay.options.nodeClass)
           const again = replayViolation(options, { ...other, property: found.property })
           return again.broken && { ...other, replay: again }
@@ -76,23 +77,13 @@ function pathInLockstep(protocol: Protocol, path: Path, property: string): Path 
     states: maxLockstepStates,
   } as const
   const world = { ...path.world, ...lockstep, bounds, properties: [property] }
-  return unlessImpossible(() => {
+  return unlessRefused(() => {
     const options = worldOptions(protocol, world, path.replay.options.nodeClass)
     const { violation } = explore(options)
     if (violation?.property !== property) return undefined
     const steps = violation.path
     return { world, steps, replay: replayViolation(options, { property, steps }) }
   })
-}
-
-/** Undefined if a step, the opening or a setting of the world is impossible without the fault. */
-function unlessImpossible(attempt: () => Path | undefined): Path | undefined {
-  try {
-    return attempt()
-  } catch (error) {
-    if (error instanceof RangeError) return undefined
-    throw error
-  }
 }
 
 /** Removes one fault from a path. */

@@ -10,7 +10,7 @@ import { drawnByShare, peerGraph } from './peer-graph.ts'
 import { PeerLinks } from './peer-links.ts'
 import { placed } from './placement.ts'
 import type { NetworkProfile } from './profile.ts'
-import { delayPatternOf, MessageScheduler, type Synchrony } from './synchrony.ts'
+import { checkedMicros, delayPatternOf, MessageScheduler, type Synchrony } from './synchrony.ts'
 
 /** A node, or a client: clients have the numbers after the last node. */
 export type Endpoint = number
@@ -346,11 +346,6 @@ function microsPerByte(bitsPerSecond: readonly number[], regions: Int32Array): F
 function checkedProbability(what: string, probability: number): number {
   if (probability >= 0 && probability <= 1) return probability
   throw new RangeError(`${what} ${probability}: must be a probability from 0 to 1`)
-}
-
-function checkedMicros(what: string, micros: Micros): Micros {
-  if (Number.isSafeInteger(micros) && micros >= 0) return micros
-  throw new RangeError(`${what} ${micros}: must be an integer of microseconds from 0`)
 }
 
 function haveCommon(one: ReadonlySet<number>, other: ReadonlySet<number>): boolean {

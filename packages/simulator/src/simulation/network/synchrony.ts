@@ -116,7 +116,7 @@ export class MessageScheduler {
   }
 }
 
-function checkedMicros(what: string, micros: number): number {
+export function checkedMicros(what: string, micros: number): number {
   if (Number.isSafeInteger(micros) && micros >= 0) return micros
   throw new RangeError(`${what} ${micros}: must be an integer of microseconds from 0`)
 }
