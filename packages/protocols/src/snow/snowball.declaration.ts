@@ -6,7 +6,7 @@ import { snowballSwarmSettings } from './checks/snow.swarm.ts'
 import { snowballWorlds } from './checks/snow.worlds.ts'
 import { snowballCheckers, snowballInvariants } from './checks/snowball.invariants.ts'
 import { snowballPresentation } from './presentation/snowball.presentation.ts'
-import { snowDeclaration } from './snow.declaration.ts'
+import { snowDeclaration } from './shared-declaration.ts'
 import { colours, Snowball } from './snowball.ts'
 
 export const snowball = completeProtocol<Snowball>({

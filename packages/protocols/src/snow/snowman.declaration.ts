@@ -7,7 +7,7 @@ import { snowmanSwarmSettings } from './checks/snow.swarm.ts'
 import { snowmanWorlds } from './checks/snow.worlds.ts'
 import { snowmanCheckers, snowmanInvariants } from './checks/snowman.invariants.ts'
 import { snowmanPresentation } from './presentation/snowman.presentation.ts'
-import { snowDeclaration } from './snow.declaration.ts'
+import { snowDeclaration } from './shared-declaration.ts'
 import { maxClockOffsetMicros, type SnowmanParameters } from './snow.parameters.ts'
 import { Snowman } from './snowman.ts'
 
