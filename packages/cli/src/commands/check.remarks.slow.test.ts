@@ -77,6 +77,21 @@ test('each mistaken property gets a remark, and the verdict stays', async () => 
   })
 })
 
+test('the lines of a planted bug do not count as lines that never ran', async () => {
+  const { stdout } = await check(
+    `mutants: [{ name: 'forgets', bug: 'it forgets', breaks: ['height'], node: class extends Stack {
+      propose() { this.plates = 0 }
+    } }],
+    monitors: [{ property: 'height', replied: (_, { result }) => result.plates < 0 ? 'it is negative' : undefined }],
+    invariants: [{ property: 'guard', broken(nodes) {
+      if (!nodes.has(7)) return undefined
+      return nodes.get(7).plates > 0 ? { nodes: [7], message: 'it has plates' } : undefined
+    } }],`,
+    '--json',
+  )
+  expect(JSON.parse(stdout).linesNeverRun).toEqual({ 'stack.mjs': [23] })
+})
+
 test('a monitor that returns false ends the check with exit code 2', async () => {
   const { exitCode, stderr } = await check(
     `monitors: [{ property: 'height', replied: (_, { result }) => result.plates < 0 && 'it is negative' }],`,

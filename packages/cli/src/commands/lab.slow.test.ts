@@ -297,6 +297,24 @@ describe("the token of the user's files", () => {
     },
   )
 
+  test.skipIf(!chromiumFound)(
+    `a browser says how to find an endless loop in a protocol${unlessFound}`,
+    async () => {
+      const page = await (await newProfile()).newPage()
+      await page.clock.install()
+      const folder = folderWithFiles()
+      const look = async (url: URL) => {
+        writeFileSync(join(folder, 'few.ts'), 'export const few = 3\nfor (;;);')
+        await page.goto(url.href)
+        await page.getByText('Simulating the run').first().waitFor()
+        const advice = page.getByText('quorate run FILE names the line')
+        while ((await advice.count()) === 0) await page.clock.fastForward(20_000)
+        expect(await advice.first().isVisible()).toBe(true)
+      }
+      await withLab(['./mine.ts'], look, folder)
+    },
+  )
+
   test.skipIf(!chromiumFound || process.platform !== 'linux')(
     `the browser's arguments have a private file instead of the token${unlessFound} (needs Linux)`,
     async () => {

@@ -463,7 +463,7 @@ describe('a custom model', () => {
     expect(await refused(lock.replace('step(', 'async step('))).toContain('returns a promise')
     expect(
       await refused(`${lock.slice(0, -1)} describe() { throw new Error('no text') } }`),
-    ).toContain('describe throws Error: no text')
+    ).toContain('describe throws Error: no text, at model.ts:7')
     expect(
       await refused(lock.replace("'acquire') return", "'acquire') return state.holder = value,")),
     ).toContain(

@@ -1,4 +1,5 @@
-import { isPromise } from '@quorate/primitives/realms'
+import { isError, isPromise } from '@quorate/primitives/realms'
+import { thrownText } from '@quorate/protocol-api/contract/protocol-error'
 import type { History, Operation } from '../history.ts'
 import { impossible, type SequentialModel, type Specification } from './model.ts'
 import { frozen, PlainDataError, plainCopy, plainText } from './plain-data.ts'
@@ -71,6 +72,10 @@ export function sequentialModel<State, Command, Result>(
   }
 }
 
+function thrown(error: unknown): string {
+  return isError(error) ? `${error.name}: ${thrownText(error)}` : String(error)
+}
+
 function partOf<Command>(
   { partition }: Pick<ModelDefinition<unknown, Command, unknown>, 'partition'>,
   command: Command,
@@ -80,7 +85,7 @@ function partOf<Command>(
     part = partition?.(command)
   } catch (error) {
     if (namesItsCause(error)) throw error
-    throw new ModelError(`partition throws ${String(error)}`)
+    throw new ModelError(`partition throws ${thrown(error)}`)
   }
   return asPlain(() => plainText(part, 'what partition returns'))
 }
@@ -123,7 +128,7 @@ class DataStates<State, Command, Result> implements Specification {
     try {
       return String(describe(this.states[state] as State))
     } catch (error) {
-      throw new ModelError(`describe throws ${String(error)} for ${this.texts[state]}`)
+      throw new ModelError(`for ${this.texts[state]}, describe throws ${thrown(error)}`)
     }
   }
 
@@ -215,7 +220,7 @@ class DataStates<State, Command, Result> implements Specification {
             )
     } catch (error) {
       if (namesItsCause(error)) throw error
-      throw new ModelError(`${what()} throws ${String(error)}`)
+      throw new ModelError(`${what()} throws ${thrown(error)}`)
     }
     if (isPromise(next)) {
       throw new ModelError(

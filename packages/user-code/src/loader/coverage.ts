@@ -11,7 +11,7 @@ import type { LinesNeverRun } from './lines-never-run.ts'
 import { coveredQuery } from './module-copies.ts'
 import { specificationFunctionsOf } from './specification-functions.ts'
 import { factsOf, functionsIn } from './syntax/cached-facts.ts'
-import { covers } from './syntax/syntax-tree.ts'
+import { covers, type Span } from './syntax/syntax-tree.ts'
 import { exportsOf, loadedFiles, ownFilesOf } from './user-protocol.ts'
 
 /** A line with code, and the offsets of its words in the text that V8 compiled. */
@@ -110,7 +110,7 @@ function notRunIn(
   return lines.filter(({ offsets }) => !offsets.some((offset) => ran[offset]))
 }
 
-/** The lines that have more than punctuation, comments, types, empty methods and a specification's optional code. */
+/** The lines that have more than punctuation, comments, types, empty methods, planted bugs and a specification's optional code. */
 function codeLinesOf(path: string): CodeLine[] {
   const code = compiledCode(path)
   const optional = loadedFiles()
@@ -118,12 +118,27 @@ function codeLinesOf(path: string): CodeLine[] {
     .flatMap(({ source, purpose }) =>
       functionsIn(code, source).flatMap((one) => one.optional[purpose]),
     )
-  const words = factsOf(code).words.filter((word) => !covers(optional, word))
+  const skipped = [...optional, ...plantedBugsIn(code)]
+  const words = factsOf(code).words.filter((word) => !covers(skipped, word))
   let [end, next] = [0, 0]
   return code.split('\n').flatMap((line, index) => {
     end += line.length + 1
     const first = next
     while ((words[next] ?? end) < end) next += 1
     return next > first ? [{ number: index + 1, offsets: words.slice(first, next) }] : []
+  })
+}
+
+/** The classes of planted bugs, which cannot run in a check of the protocol itself. */
+function plantedBugsIn(code: string): Span[] {
+  return loadedFiles().flatMap((file) => {
+    const { node: correct, mutants = [] } = userProtocolNamed(file) ?? {}
+    return mutants.flatMap(({ node }): Span[] => {
+      // A planted bug may also be the protocol's own class with other parameters, or a class that it extends.
+      if (node === correct || correct?.prototype instanceof node) return []
+      const source = String(node)
+      const start = code.indexOf(source)
+      return start < 0 ? [] : [[start, start + source.length]]
+    })
   })
 }
