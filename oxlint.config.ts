@@ -188,6 +188,24 @@ export default defineConfig({
       },
     },
     {
+      files: ['scripts/**/*.ts'],
+      excludeFiles: ['scripts/testing/**'],
+      rules: {
+        'no-restricted-imports': [
+          'error',
+          {
+            patterns: [
+              {
+                regex: '^quorate(/|$)',
+                message:
+                  'Here this name leads to the bundle, which may be missing or old: import from @quorate.',
+              },
+            ],
+          },
+        ],
+      },
+    },
+    {
       // These stay as their authors wrote them, since they are the inputs of a benchmark.
       files: ['bench/bugs/*/*.ts'],
       rules: { 'typescript/switch-exhaustiveness-check': 'off', 'long-lists/no-spread': 'off' },

@@ -111,6 +111,13 @@ plant(
   "export { toHex } from '@quorate/protocol-api'",
 )
 
+plant(
+  'scripts',
+  'a script may not import the bundle',
+  "import 'quorate/protocols'",
+  restrictedImport,
+)
+
 const upwards = 'layers(only-from-below)'
 plant(inSimulator, 'a folder may not import a higher layer', "import '../run/run.ts'", upwards)
 plant(
@@ -299,7 +306,7 @@ async function lintPlanted(): Promise<Map<number, string[]>> {
     const oxlint = join(repository, 'node_modules/oxlint/bin/oxlint')
     const { stdout } = await promisify(execFile)(
       process.execPath,
-      [oxlint, '--format', 'json', 'packages'],
+      [oxlint, '--format', 'json', 'packages', 'scripts'],
       { cwd: copy },
     ).catch((failure: { stdout: string }) => failure)
     const { diagnostics } = JSON.parse(stdout) as {

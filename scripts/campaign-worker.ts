@@ -1,3 +1,5 @@
+import { checkLiveness, Exploration, worldOptions } from '@quorate/model-checker'
+import { variantNamed } from '@quorate/protocols'
 import {
   campaignRun,
   hunt,
@@ -6,8 +8,6 @@ import {
   shrink,
   sizeText,
 } from '@quorate/simulator/experiments'
-import { checkLiveness, Exploration, worldOptions } from 'quorate/model-checker'
-import { variantNamed } from 'quorate/protocols'
 import { answerTasks } from '../packages/user-code/src/threads/thread-pool.ts'
 
 /** A task for a worker: some runs of a protocol without bugs, or the search for a planted bug. */

@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import { variantNamed } from 'quorate/protocols'
+import { variantNamed } from '@quorate/protocols'
 import { mutantsOf, sampleOf, withCounters } from './mutation/mutants.ts'
 import { mutantText, reportText, type TestedMutant } from './mutation/report.ts'
 import { sourceFilesOf } from './mutation/source-files.ts'

@@ -9,18 +9,18 @@ const pages = await cachedApiPages()
 
 /** These imports also tell knip that the public names are used, although our own code may not need them. */
 const modules = {
-  quorate: await import('quorate'),
-  'quorate/bitcoin': await import('@quorate/bitcoin'),
-  'quorate/causality': await import('quorate/causality'),
-  'quorate/checkers': await import('quorate/checkers'),
-  'quorate/cluster': await import('@quorate/cluster'),
-  'quorate/diagram': await import('quorate/diagram'),
-  'quorate/engines': await import('quorate/engines'),
-  'quorate/machines': await import('quorate/machines'),
-  'quorate/model-checker': await import('quorate/model-checker'),
-  'quorate/protocols': await import('quorate/protocols'),
-  'quorate/system': await import('quorate/system'),
-  'quorate/transactions': await import('quorate/transactions'),
+  quorate: await import('../../packages/public-api/src/index.ts'),
+  'quorate/bitcoin': await import('../../packages/public-api/src/bitcoin.ts'),
+  'quorate/causality': await import('../../packages/public-api/src/causality.ts'),
+  'quorate/checkers': await import('../../packages/public-api/src/checkers.ts'),
+  'quorate/cluster': await import('../../packages/public-api/src/cluster.ts'),
+  'quorate/diagram': await import('../../packages/public-api/src/diagram.ts'),
+  'quorate/engines': await import('../../packages/public-api/src/engines.ts'),
+  'quorate/machines': await import('../../packages/public-api/src/machines.ts'),
+  'quorate/model-checker': await import('../../packages/public-api/src/model-checker.ts'),
+  'quorate/protocols': await import('../../packages/public-api/src/protocols.ts'),
+  'quorate/system': await import('../../packages/public-api/src/system.ts'),
+  'quorate/transactions': await import('../../packages/public-api/src/transactions.ts'),
 }
 
 /** The page `quorate.cluster.md` belongs to `quorate/cluster`. The pages without an entry point are parts of `quorate`. */

@@ -1,14 +1,14 @@
-import { DeepSearch, sampleSettings } from '@quorate/model-checker/deep/deep-search'
-import type { Protocol } from '@quorate/protocol-api'
-import { campaignRun } from '@quorate/simulator/experiments'
 import {
   type CheckWorld,
   checkLiveness,
   Exploration,
   ImpossibleOpening,
   worldOptions,
-} from 'quorate/model-checker'
-import { variantNamed } from 'quorate/protocols'
+} from '@quorate/model-checker'
+import { DeepSearch, sampleSettings } from '@quorate/model-checker/deep/deep-search'
+import type { Protocol } from '@quorate/protocol-api'
+import { variantNamed } from '@quorate/protocols'
+import { campaignRun } from '@quorate/simulator/experiments'
 
 /** One world of the model checker, by its name, or one chaos run, by its seed. */
 export type SearchName = { readonly world: string } | { readonly seed: number }

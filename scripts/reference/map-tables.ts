@@ -1,6 +1,6 @@
 import { type DesignAxes, designAxes } from '@quorate/protocol-api'
+import { catalogue } from '@quorate/protocols'
 import { realSystems } from '@quorate/protocols/real-systems'
-import { catalogue } from 'quorate/protocols'
 import { table } from './markdown-table.ts'
 
 const axes = Object.keys(designAxes) as (keyof DesignAxes)[]

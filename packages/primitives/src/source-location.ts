@@ -22,7 +22,9 @@ export function sourceLocationOf(error: Error): string | undefined {
   const isSlip = error instanceof TypeError || error instanceof ReferenceError
   const isUsers = ({ file }: Frame) =>
     file.startsWith(library)
-      ? isSlip && file.startsWith(`${library}protocols/`) && !file.includes('/define-protocol/')
+      ? isSlip &&
+        file.startsWith(`${library}protocols/`) &&
+        !/\/(define-protocol|members)\//.test(file)
       : !/^node:|^<anonymous>|^eval at |\/node_modules\//.test(file)
   // The program that started the run is on the stack too, but it is not the cause.
   const isCaller = ({ file, line }: Frame) =>

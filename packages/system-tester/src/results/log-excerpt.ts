@@ -8,7 +8,7 @@ function withoutRuntimeFrames(log: string): string {
   return log
     .slice(-50_000)
     .replace(
-      /^ +at .*(\bnode:|packages[\\/](cli[\\/]bundle|(user-code|system-tester)[\\/]src)).*\n/gm,
+      /^ +at .*(\bnode:|packages[\\/](cli[\\/]bundle|user-code[\\/]src[\\/]loader|system-tester[\\/]src)).*\n/gm,
       '',
     )
 }

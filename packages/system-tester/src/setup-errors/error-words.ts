@@ -3,7 +3,7 @@
 const maxLength = 300
 /** `noop.js` is what Node.js calls the importer of a preload. */
 const notTheUsers =
-  /node_modules|packages[\\/](cli[\\/]bundle|(user-code|system-tester)[\\/]src)|noop\.js$/
+  /node_modules|packages[\\/](cli[\\/]bundle|user-code[\\/]src[\\/]loader|system-tester[\\/]src)|noop\.js$/
 
 /** The innermost of the user's files in a stack, with its line: `server.ts:12`. */
 export function locationIn(text: string): string | undefined {
