@@ -544,4 +544,28 @@ describe('a log that may have been sorted by time', () => {
       ).toBe(1)
     },
   )
+
+  test('says that its lines show a violation if the check by time does not finish', async () => {
+    // Within one second, 8 clients append 200 values. A later read lacks the first one.
+    const event = (process: number, type: string, f: string, value: string, time: number) =>
+      `{:process ${process} :type :${type} :f :${f} :key "k" :value ${value} :time ${time}}`
+    const values = Array.from({ length: 200 }, (_, i) => 'ab'[i % 2] as string)
+    const lines = [
+      ...values.flatMap((value, i) =>
+        ['invoke', 'ok'].map((type) => event(i % 8, type, 'append', `"${value}"`, 1)),
+      ),
+      event(0, 'invoke', 'get', 'nil', 2),
+      event(0, 'ok', 'get', `"${values.slice(1).join('')}"`, 2),
+    ]
+    const { exitCode, stdout } = await quorate(
+      'linearizable',
+      file(lines.join('\n')),
+      '--limit-states',
+      '2000',
+    )
+    expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+      /the order of the lines shows a violation.*remove the timestamps/,
+    )
+    expect(exitCode).toBe(3)
+  })
 })

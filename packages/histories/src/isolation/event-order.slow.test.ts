@@ -3,6 +3,7 @@ import { scaled } from '@quorate/primitives/testing/scaled'
 import { HistoryError } from '@quorate/properties/history'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import type { TransactionEvent } from './event-recorder.ts'
 import { EventReader } from './reading/event-reader.ts'
 import { hasExecution } from './testing/executions.ts'
 import { concurrent, sequential, session } from './testing/notation.ts'
@@ -223,6 +224,18 @@ test.each(['list-append', 'rw-register'] as const)(
     expect(changedByClock).toBeGreaterThan(0)
   },
 )
+
+test('with linearizable keys, a process sees its own write although the times are equal', () => {
+  const events = [
+    { type: 'invoke', value: [['w', 1, 2]], time: 1 },
+    { type: 'ok', value: [['w', 1, 2]], time: 3 },
+    { type: 'invoke', value: [['r', 1, null]], time: 3 },
+    { type: 'ok', value: [['r', 1, null]], time: 4 },
+  ].map((event) => ({ ...event, process: 1, f: 'txn' })) as TransactionEvent[]
+  const verdict = (linearizableKeys: boolean) =>
+    checkTransactions(events, { consistencyModels: ['serializable'], linearizableKeys }).verdict
+  expect([verdict(true), verdict(false)]).toEqual(['violated', 'held'])
+})
 
 describe('lines that may have been sorted by time', () => {
   const at = (...times: number[]) => checkText(edn(withFields(appendFirst, 'time', times)))

@@ -24,7 +24,7 @@ import {
   readSortedHistory,
 } from '../readers/read-history.ts'
 import type { RecordedHistory } from '../readers/recorded-history.ts'
-import { underBothOrders } from '../readers/sorted-lines.ts'
+import { maxStatesByTime, underBothOrders } from '../readers/sorted-lines.ts'
 import { decidedInProcess } from './custom-model-process.ts'
 import { type Decided, liveLine, type TimeLimit, unfinished } from './decision.ts'
 import { historyText } from './history-file.ts'
@@ -142,13 +142,14 @@ async function decidedInBothOrders(
   asChosen: ModelledHistory<unknown, unknown>,
   search: Search,
 ) {
-  const { text, format, model, options } = search
+  const { text, format, model, options, limits } = search
   const first = await decidedInOrder(byLines, asChosen, false, search)
   const byTime = first.outcome.verdict === 'violated' && readSortedHistory(text, format)
   if (!byTime) return first
-  return underBothOrders(
-    await decidedInOrder(byTime, modelledHistory(model, byTime, options), true, search),
-  )
+  const maxStates = Math.min(limits.maxStates, maxStatesByTime(first))
+  const modelled = modelledHistory(model, byTime, options)
+  const bounded = { ...search, limits: { ...limits, maxStates } }
+  return underBothOrders(await decidedInOrder(byTime, modelled, true, bounded))
 }
 
 async function decidedInOrder(

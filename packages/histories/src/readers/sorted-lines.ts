@@ -23,22 +23,30 @@ export function mayBeSorted(events: Iterable<LineEvent>): boolean {
   return hasTie
 }
 
-export const restsOnEqualTimes =
-  'the violation depends on the order of lines with equal timestamps, which is arbitrary if the file was sorted; if the lines are in the order of the events, remove the timestamps'
+const advice = 'if the lines are in the order of the events, remove the timestamps'
+
+export const restsOnEqualTimes = `the violation depends on the order of lines with equal timestamps, which is arbitrary if the file was sorted; ${advice}`
 
 interface Checked {
   readonly outcome: {
     readonly verdict: 'linearizable' | 'violated' | 'inconclusive'
     readonly states: number
+    readonly reason?: string
   }
+}
+
+/** Coarse timestamps make so many operations concurrent that the second search could take minutes, and still not end. */
+export function maxStatesByTime({ outcome }: Checked): number {
+  return 200_000 + 10 * outcome.states
 }
 
 /** The result for a history that its lines show to be violated, given its check in the order of its timestamps. */
 export function underBothOrders<ByTime extends Checked>(byTime: ByTime) {
-  const { verdict, states } = byTime.outcome
-  if (verdict !== 'linearizable') return byTime
-  return {
-    ...byTime,
-    outcome: { verdict: 'inconclusive', states, reason: restsOnEqualTimes } as const,
-  }
+  const { verdict, states, reason: why } = byTime.outcome
+  if (verdict === 'violated') return byTime
+  const reason =
+    verdict === 'linearizable'
+      ? restsOnEqualTimes
+      : `the order of the lines shows a violation, but the file may have been sorted, and the check by its timestamps is undecided (${why}); ${advice}`
+  return { ...byTime, outcome: { verdict: 'inconclusive', states, reason } as const }
 }

@@ -8,7 +8,7 @@ import {
   readSortedHistory,
 } from '@quorate/histories/readers/read-history'
 import type { RecordedHistory } from '@quorate/histories/readers/recorded-history'
-import { underBothOrders } from '@quorate/histories/readers/sorted-lines'
+import { maxStatesByTime, underBothOrders } from '@quorate/histories/readers/sorted-lines'
 import { type Recording, recordCounterexample, recordHistory } from '@quorate/lab-recorder'
 import { decodeCounterexample, replayCounterexample } from '@quorate/model-checker'
 import { looksLikeCounterexample } from '@quorate/model-checker/counterexample/counterexample'
@@ -86,7 +86,9 @@ function history(text: string): Opened {
     const format = guessedFormat(text)
     const first = checked(readHistory(text, format), format)
     const byTime = first.outcome.verdict === 'violated' && readSortedHistory(text, format)
-    const { modelled, outcome } = byTime ? underBothOrders(checked(byTime, format)) : first
+    const { modelled, outcome } = byTime
+      ? underBothOrders(checked(byTime, format, Math.min(limits.maxStates, maxStatesByTime(first))))
+      : first
     const parts = modelled.model.partition(modelled.history)
     return { recording: recordHistory({ origins: modelled.recorded, parts, outcome }) }
   } catch (error) {
@@ -95,10 +97,13 @@ function history(text: string): Opened {
   }
 }
 
-function checked(recorded: RecordedHistory, format: HistoryFormat) {
+function checked(recorded: RecordedHistory, format: HistoryFormat, maxStates = limits.maxStates) {
   const check = (nilReadUnknown: boolean) => {
     const modelled = objectHistory(guessedObject(recorded), recorded, { nilReadUnknown })
-    return { modelled, outcome: checkLinearizability(modelled.history, modelled.model, limits) }
+    return {
+      modelled,
+      outcome: checkLinearizability(modelled.history, modelled.model, { ...limits, maxStates }),
+    }
   }
   const first = check(false)
   return mayRestOnNilReads(first, format) ? underBothReadings(first, check(true)) : first
