@@ -29,7 +29,7 @@ const brokenAssumption = 'assumption'
 /** Blocks differ in difficulty, but no single one outweighs this many. */
 const minBlocksAboveOne = 3
 
-/** The safety properties of chains, as `checkers/chain` defines them. */
+/** The safety properties of chains, as `properties/src/chain` defines them. */
 export function chainOutputsHistory(
   protocol: Protocol,
   requests: readonly Operation[],
