@@ -193,7 +193,9 @@ function checkPayments(
 
 function checkEnd({ payments, exit, log }: Answers): string[] {
   const violations: string[] = []
-  if (![0, 2, 'SIGKILL'].includes(exit) || /^\s+at /m.test(log))
+  // Our SIGINT can reach a node that has said why it stops and is exiting. Node.js has removed its handlers by then.
+  const wasExiting = exit === 'SIGINT' && /^quorate: /m.test(log)
+  if (!(wasExiting || [0, 2, 'SIGKILL'].includes(exit)) || /^\s+at /m.test(log))
     violations.push(`the node ended with ${exit}, and not with one line: ${log}`)
   if (exit === 0 && [...payments.values()].some(({ outcome }) => outcome === 'unknown'))
     violations.push('the outcome of a payment was unknown, but the node did not stop')
