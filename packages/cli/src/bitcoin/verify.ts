@@ -15,6 +15,7 @@ import { formatInteger, secondsText } from '@quorate/primitives/quantity'
 import { UsageError } from '@quorate/primitives/usage-error'
 import { columnsOf } from '@quorate/reports/output/text-layout'
 import { exitCodes } from '../exit-codes.ts'
+import { jsonText } from '../output/json-text.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { verifyDocument, verifyText } from './verify-output.ts'
 
@@ -46,9 +47,7 @@ export async function verify(file: string, flags: VerifyFlags): Promise<number> 
   }
   const document = verifyDocument(verified)
   process.stdout.write(
-    flags.json
-      ? `${JSON.stringify(document, null, 2)}\n`
-      : verifyText(verified, columnsOf(process.stdout)),
+    flags.json ? jsonText(document) : verifyText(verified, columnsOf(process.stdout)),
   )
   return exitCodes[ended.interrupted ? 'interrupted' : document.verdict]
 }

@@ -28,6 +28,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { layOutHelp } from '../input/help-layout.ts'
 import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
 import { foundViolation, showFound } from '../lab/found.ts'
+import { jsonText } from '../output/json-text.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { warnOfImpureState } from '../protocol-arguments/named-protocols.ts'
 import { checkEngine } from '../sweep/engine-flags.ts'
@@ -137,7 +138,7 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
     )
     process.stdout.write(
       flags.json
-        ? `${JSON.stringify(withExplanation(report, found), null, 2)}\n`
+        ? jsonText(withExplanation(report, found))
         : checkText(report, subject, found, typedWords(), flags.details ?? false),
     )
     if (found) files.write(found)
@@ -227,7 +228,7 @@ async function listWorlds(name: string, asJson: boolean): Promise<number> {
   const { protocol } = variant
   const worlds = worldsFor(variant)
   if (asJson) {
-    process.stdout.write(`${JSON.stringify({ schema: 'quorate.worlds/2', worlds }, null, 2)}\n`)
+    process.stdout.write(jsonText({ schema: 'quorate.worlds/2', worlds }))
   } else {
     for (const [i, world] of worlds.entries()) {
       process.stdout.write(

@@ -23,6 +23,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { layOutHelp } from '../input/help-layout.ts'
 import { addFlags, givenOptions } from '../input/table-flags.ts'
 import { csvOption } from '../output/csv-flag.ts'
+import { jsonText } from '../output/json-text.ts'
 import { withNpx } from '../output/with-npx.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, withProgress } from '../process/terminal-job.ts'
@@ -146,7 +147,7 @@ async function compare(
 }
 
 function resultOf(comparison: Comparison, { json, csv, details }: Output): string {
-  if (json) return `${JSON.stringify(comparison, null, 2)}\n`
+  if (json) return jsonText(comparison)
   return csv
     ? comparisonCsv(comparison)
     : (details ? detailedText : briefText)(comparison, columnsOf(process.stdout))

@@ -3,6 +3,7 @@ import { FlpDemonstration, flpSettings } from '@quorate/teaching/flp'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { flpText } from '../flp/flp-text.ts'
+import { jsonText } from '../output/json-text.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { loadNamedProtocols } from '../protocol-arguments/named-protocols.ts'
 import { integerFlag } from '../run/run-flags.ts'
@@ -70,6 +71,6 @@ export async function flp(flags: FlpFlags): Promise<number> {
     ),
   )
   const report = demonstration.report(wallSeconds)
-  process.stdout.write(flags.json ? `${JSON.stringify(report, null, 2)}\n` : flpText(report))
+  process.stdout.write(flags.json ? jsonText(report) : flpText(report))
   return interrupted ? exitCodes.interrupted : exitCodes[report.verdict]
 }

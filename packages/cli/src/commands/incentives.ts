@@ -9,6 +9,7 @@ import { numbersOf } from '../check/world-flags.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { answerText, limitsText } from '../incentives/incentives-summary.ts'
 import { detailsText } from '../incentives/incentives-text.ts'
+import { jsonText } from '../output/json-text.ts'
 import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, printResult, withProgress } from '../process/terminal-job.ts'
 import { collect, integerFlag } from '../run/run-flags.ts'
@@ -101,7 +102,7 @@ async function incentives(
       }),
     )
     const textOf = details ? detailsText : limitsText
-    process.stdout.write(json ? `${JSON.stringify(report, null, 2)}\n` : textOf(report, columns))
+    process.stdout.write(json ? jsonText(report) : textOf(report, columns))
     file?.write(Buffer.from(incentivesPage(report)))
     if (file && !json) process.stderr.write(`The page is in ${html}\n`)
     if (report.violation) return exitCodes.violated

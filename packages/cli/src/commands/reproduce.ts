@@ -10,6 +10,7 @@ import { columnsOf } from '@quorate/reports/output/text-layout'
 import type { Command } from 'commander'
 import { exitCodes } from '../exit-codes.ts'
 import { csvOption } from '../output/csv-flag.ts'
+import { jsonText } from '../output/json-text.ts'
 import { withProgress } from '../process/terminal-job.ts'
 import { reproductionText } from '../reproduction/reproduction-text.ts'
 
@@ -55,7 +56,7 @@ async function reproduce(names: readonly string[], flags: ReproduceFlags): Promi
     const started = performance.now()
     const results = await withProgress((job) => reproduceAll(chosen, effort, job))
     const wallSeconds = (performance.now() - started) / 1000
-    const json = () => `${JSON.stringify(documentOf(results, effort, wallSeconds), null, 2)}\n`
+    const json = () => jsonText(documentOf(results, effort, wallSeconds))
     const text = () => reproductionText(results, wallSeconds, columnsOf(process.stdout))
     if (flags.json) process.stdout.write(json())
     else process.stdout.write(flags.csv ? reproductionCsv(results) : text())

@@ -15,6 +15,7 @@ import type { Command } from 'commander'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
 import { layOutHelp } from '../input/help-layout.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
+import { jsonText } from '../output/json-text.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { drawnText } from '../run/drawn-text.ts'
 import { explanationText } from '../run/explanation-text.ts'
@@ -147,7 +148,7 @@ async function run(
     const isBrief = result.verdict === 'held' && !flags.details
     process.stdout.write(
       flags.json
-        ? `${JSON.stringify(report, null, 2)}\n`
+        ? jsonText(report)
         : isBrief
           ? summaryText(runSummary(report, experiment as Experiment))
           : reportText(report, experiment as Experiment) +

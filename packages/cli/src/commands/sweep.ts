@@ -11,6 +11,7 @@ import { layOutHelp } from '../input/help-layout.ts'
 import { addFlags } from '../input/table-flags.ts'
 import { type Found, showFound } from '../lab/found.ts'
 import { csvOption } from '../output/csv-flag.ts'
+import { jsonText } from '../output/json-text.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { addScenarioFlags, collect, integerFlag } from '../run/run-flags.ts'
 import { scenarioGroups } from '../run/scenario-groups.ts'
@@ -155,7 +156,7 @@ function firstFailure(plan: SweepPlan, { failures: [first] }: SweepReport): Foun
 }
 
 function resultOf(report: SweepReport, { json, csv, details }: Flags): string {
-  if (json) return `${JSON.stringify(report, null, 2)}\n`
+  if (json) return jsonText(report)
   if (csv) return sweepCsv(report)
   const isBrief = report.verdict === 'held' && report.crashed.length === 0 && !details
   return isBrief ? sweepSummaryText(report) : sweepText(report, columnsOf(process.stdout))

@@ -14,6 +14,7 @@ import { explainUnshrunk } from '@quorate/simulator/run/explained-run'
 import { runToEnd, toVerdict } from '@quorate/simulator/run/run-to-end'
 import type { MessageDiagram } from 'quorate/diagram'
 import { exitCodeOf, exitCodes } from '../exit-codes.ts'
+import { jsonText } from '../output/json-text.ts'
 import { untilInterrupted } from '../process/terminal-job.ts'
 import { compared, partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
 import { wholeDiagramText } from './counterexample-text.ts'
@@ -81,7 +82,7 @@ export async function showRunDiagram(
   })
   if (flags.json) {
     const document = { schema: 'quorate.diagram/1', diagram }
-    process.stdout.write(`${JSON.stringify(document, null, 2)}\n`)
+    process.stdout.write(jsonText(document))
   } else if (flags.diagram !== undefined) {
     process.stdout.write(`${diagram.title}\n${wholeDiagramText(diagram, flags.ascii)}`)
   }
