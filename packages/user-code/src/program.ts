@@ -66,7 +66,7 @@ function installedHash(): string {
   return isCheckout ? sourcesHash() : readFileSync(codeHashFile, 'utf8')
 }
 
-/** The code of these packages determines no result that is stored or shared. */
+/** These packages do not affect the results that a sweep stores or that workers exchange. */
 const unhashedPackages = ['bitcoin', 'cli', 'cluster', 'lab']
 
 /** Hashes the code that determines a result, without its tests. Hashing about 1,000 files takes 60 ms. */

@@ -100,7 +100,7 @@ export class EventOrder {
     if (!isSorted) order.sort(compare)
     if (!isTimed && areIndexed) this.refuseRepeatedIndex(order)
     if (!isSorted || this.isDeferring) this.recordAgain(order)
-    // Only `finishAsSorted` can still need them.
+    // In other files, `finishAsSorted` may record the kept events again.
     if (isTimed || areIndexed) this.kept.clear()
     if (isTimed) this.overlapEqualTimes(order)
     else checkLineOrder(this.timedEvents(order), areIndexed)

@@ -35,7 +35,7 @@ interface Checked {
   }
 }
 
-/** Coarse timestamps make so many operations concurrent that the second search could take minutes, and still not end. */
+/** Limits the check by timestamps. Coarse timestamps make so many operations concurrent that it may never finish. */
 export function maxStatesByTime({ outcome }: Checked): number {
   return 200_000 + 10 * outcome.states
 }

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks'
 import type { Run } from '../state/run.ts'
 import { Loading } from '../ui/loading.tsx'
 
-/** A page cannot tell a loop from a slow device, so after this time it only gives advice. */
+/** The page cannot tell an endless loop from a slow device, so it gives advice and keeps waiting. */
 const maxSilenceMs = 15_000
 
 /** Shows the progress of the simulator while the page waits for it. */
@@ -18,7 +18,7 @@ function Progress({ share }: { readonly share: number }) {
     return () => clearTimeout(timer)
   }, [share])
   const text = isStalled
-    ? 'Simulating the run makes no progress.\nIf a protocol of yours loops,\nquorate run FILE names the line.'
+    ? 'Simulating the run is taking unusually long.\nIf your protocol has an endless loop,\nquorate run FILE names the line.'
     : 'Simulating the run…'
   return <Loading text={text} share={share} />
 }

@@ -125,7 +125,7 @@ export class VersionOrder {
   private assumes(rule: number): boolean {
     const { wfrKeys, sequentialKeys, linearizableKeys } = this.options
     if (rule === rules.wfr) return wfrKeys === true
-    // Real time orders the transactions of a process, but equal times do not show that.
+    // Linearizable keys imply the order within a process, which real-time edges miss if the times are equal.
     if (rule === rules.process && linearizableKeys && this.analysis.table.hasEqualTimes) return true
     if (rule === rules.process) return sequentialKeys === true
     return rule !== rules.realtime || linearizableKeys === true
