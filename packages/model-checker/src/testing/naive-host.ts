@@ -1,18 +1,19 @@
 import { toHex } from '@quorate/primitives/hex'
 import { sha256 } from '@quorate/primitives/sha256'
-import type { AnyNode, AnyNodeClass, Host, NodeId, Outcome, RequestId } from '@quorate/protocol-api'
+import type {
+  AnyNode,
+  Host,
+  NodeId,
+  Outcome,
+  Output,
+  Reply,
+  RequestId,
+} from '@quorate/protocol-api'
 import { encode } from '@quorate/protocol-api'
 import { CommandList } from '../world/command-list.ts'
-import { type Envelope, type NaiveNode, type NaiveWorld, text } from './naive-world.ts'
+import type { Envelope, NaiveNode, NaiveOptions } from './naive-world.ts'
 
-/** The exploration options that a host needs. */
-interface HostOptions {
-  readonly nodeClass: AnyNodeClass
-  readonly positions: 'renewed' | 'counted'
-  readonly roles?: readonly { readonly name: string }[]
-}
-
-/** The host of one node in one step, writing straight into the world. */
+/** The host of one node in one step, which changes the node in place and collects what it sends. */
 export class NaiveHost implements Host<unknown, unknown, string> {
   readonly self: NodeId
   readonly nodes: readonly NodeId[]
@@ -22,33 +23,34 @@ export class NaiveHost implements Host<unknown, unknown, string> {
   readonly application = this.machine
   readonly arena = new Map<string, unknown>()
   readonly node: NaiveNode
+  readonly sent: Envelope[] = []
+  readonly outputs: Output[] = []
+  readonly replies: Reply[] = []
   drewTooMuch = false
-  readonly #options: HostOptions
-  readonly #world: NaiveWorld
+  readonly #options: NaiveOptions
   readonly #script: readonly number[]
   readonly #minted: Set<string>
   #drawn = 0
 
   constructor(
-    options: HostOptions,
-    world: NaiveWorld,
+    options: NaiveOptions,
     self: NodeId,
+    node: NaiveNode,
     script: readonly number[],
     minted: Set<string>,
   ) {
     this.self = self
-    this.nodes = world.nodes.map((_, node) => node)
-    this.peers = this.nodes.filter((node) => node !== self)
+    this.nodes = Array.from({ length: options.nodes }, (_, id) => id)
+    this.peers = this.nodes.filter((id) => id !== self)
     this.roles = options.roles?.map(({ name }) => name)
-    this.node = world.nodes[self] as NaiveNode
+    this.node = node
     this.#options = options
-    this.#world = world
     this.#script = script
     this.#minted = minted
   }
 
   now(): number {
-    return 0
+    return this.node.clock
   }
 
   /** If the scripted draws run out, the step is aborted and rerun once for each possible next draw. */
@@ -65,15 +67,16 @@ export class NaiveHost implements Host<unknown, unknown, string> {
   }
 
   sendEagerly(to: NodeId, message: unknown): void {
-    this.#world.envelopes.push(this.#envelope(to, message))
+    this.sent.push(this.#envelope(to, message))
   }
 
-  setTimer(timer: string): void {
-    if (!this.node.timers.includes(timer)) this.node.timers.push(timer)
+  setTimer(timer: string, delay: number): void {
+    const { clock = 'still' } = this.#options
+    this.node.deadlines[timer] = clock === 'still' ? 0 : this.node.clock + delay
   }
 
   cancelTimer(timer: string): void {
-    this.node.timers = this.node.timers.filter((armed) => armed !== timer)
+    delete this.node.deadlines[timer]
   }
 
   persist(record: unknown): number {
@@ -88,9 +91,7 @@ export class NaiveHost implements Host<unknown, unknown, string> {
     const count = all ? node.unsynced.length : 1
     node.durable.push(...node.unsynced.splice(0, count))
     for (const waiting of node.waiting) waiting.behind -= count
-    for (const { behind, envelope } of node.waiting) {
-      if (behind <= 0 && typeof envelope !== 'string') this.#world.envelopes.push(envelope)
-    }
+    for (const { behind, item } of node.waiting) if (behind <= 0) this.#release(item)
     node.waiting = node.waiting.filter(({ behind }) => behind > 0)
     live.durable(node.position - node.unsynced.length)
     if (this.#options.positions === 'renewed' && node.unsynced.length === 0) node.position = 0
@@ -125,22 +126,31 @@ export class NaiveHost implements Host<unknown, unknown, string> {
     return this.#minted.has(id)
   }
 
-  output(): void {}
-
-  reply(request: RequestId, outcome: Outcome): void {
-    this.#leave(text({ request, outcome }))
+  output(output: Output): void {
+    this.outputs.push(output)
   }
 
-  replyEagerly(): void {}
+  reply(request: RequestId, outcome: Outcome): void {
+    this.#leave({ request, outcome })
+  }
+
+  replyEagerly(request: RequestId, outcome: Outcome): void {
+    this.replies.push({ request, outcome })
+  }
 
   #envelope(to: NodeId, message: unknown): Envelope {
     const type = this.#options.nodeClass.schema.message
-    return { from: this.self, to, message: encode(type, message as never) }
+    return { from: this.self, to, message: toHex(encode(type, message as never)) }
   }
 
-  #leave(envelope: Envelope | string): void {
+  #leave(item: Envelope | Reply): void {
     const behind = this.node.unsynced.length
-    if (behind > 0) this.node.waiting.push({ behind, envelope })
-    else if (typeof envelope !== 'string') this.#world.envelopes.push(envelope)
+    if (behind > 0) this.node.waiting.push({ behind, item })
+    else this.#release(item)
+  }
+
+  #release(item: Envelope | Reply): void {
+    if ('request' in item) this.replies.push(item)
+    else this.sent.push(item)
   }
 }

@@ -1,4 +1,4 @@
-import type { AnyNodeClass, NodeId, RequestId } from '@quorate/protocol-api'
+import type { AnyNode, AnyNodeClass, NodeId, RequestId } from '@quorate/protocol-api'
 import { durable, machine, natural, nodeId, nodeSet, option, union } from '@quorate/protocol-api'
 import { finish, mix } from '@quorate/protocol-api/contract/schema/hash'
 
@@ -10,6 +10,12 @@ interface RandomTraits {
   readonly throws?: boolean
   /** A message that has no energy left may still cause one other message, so that a run may loop forever. */
   readonly forwards?: boolean
+  /** A node may send a message to itself. */
+  readonly sendsToSelf?: boolean
+  /** The timers have different delays, and what a node does depends on its clock. */
+  readonly timed?: boolean
+  /** Some steps draw a random number. */
+  readonly tosses?: boolean
 }
 
 const schema = {
@@ -26,6 +32,18 @@ const schema = {
   parameters: {},
 } as const
 
+/** What a property can read of a node of a random protocol. */
+export interface RandomNode extends AnyNode {
+  readonly phase: number
+  readonly kept: number
+  readonly heard: ReadonlySet<NodeId>
+  readonly favourite: NodeId | undefined
+  readonly hasKept: boolean
+  hasHeardFavourite(): boolean
+  /** The node's clock in phase 1, and -1 in other phases. */
+  timeOfPhaseOne(): number
+}
+
 const phases = 3
 const words = 2
 /** The energy of a start, a timer or a command: how long a chain of further messages it may cause. */
@@ -40,8 +58,21 @@ const events: readonly Event[] = ['start', 'timeout', 'propose', 'receive']
  * like any other protocol: it sends, arms and cancels timers, writes records, reports decisions, and ignores
  * many events. Its state space is finite if timeouts and crashes are bounded.
  */
-export function randomProtocol({ seed, symmetric, throws, forwards }: RandomTraits): AnyNodeClass {
+export function randomProtocol(traits: RandomTraits): AnyNodeClass {
+  const { seed, symmetric, throws, forwards, sendsToSelf, timed, tosses } = traits
   class Senseless extends machine(schema) {
+    get hasKept(): boolean {
+      return this.kept > 0
+    }
+
+    hasHeardFavourite(): boolean {
+      return this.favourite !== undefined && this.heard.has(this.favourite)
+    }
+
+    timeOfPhaseOne(): number {
+      return this.phase === 1 ? this.host.now() : -1
+    }
+
     start(): void {
       this.react('start', 0, undefined, firstEnergy, undefined)
     }
@@ -76,6 +107,7 @@ export function randomProtocol({ seed, symmetric, throws, forwards }: RandomTrai
     ): void {
       const who = symmetric ? 0 : this.host.self + 1
       const situation = [who, this.phase, this.kept, events.indexOf(event), detail]
+      if (timed) situation.push(this.host.now() % 2)
       const base = situation.reduce(mix, mix(0, seed))
       let left = energy
       for (let i = 0; i < maxActions; i += 1) {
@@ -102,7 +134,7 @@ export function randomProtocol({ seed, symmetric, throws, forwards }: RandomTrai
         case 3:
           return this.say(draw, from, energy)
         case 4:
-          this.host.setTimer(timer, 1)
+          this.host.setTimer(timer, timed && timer === 'late' ? 3 : 1)
           return energy
         case 5:
           this.host.cancelTimer(timer)
@@ -125,6 +157,9 @@ export function randomProtocol({ seed, symmetric, throws, forwards }: RandomTrai
         case 11:
           if (request) this.host.reply(request, { kind: 'done', result: Uint8Array.of(draw % 2) })
           return energy
+        case 12:
+          if (!tosses || this.host.random() < 0.5) return energy
+          return this.act(draw % 8, draw >>> 3, from, energy, request)
         default:
           return energy
       }
@@ -138,10 +173,10 @@ export function randomProtocol({ seed, symmetric, throws, forwards }: RandomTrai
       if (how === 0 && !mayForward) this.broadcast(message)
       else {
         const to = how === 1 ? from : this.favourite
-        const { peers } = this.host
+        const peers = sendsToSelf ? this.host.nodes : this.host.peers
         const other = symmetric ? from : peers[(draw >>> 6) % peers.length]
         const chosen = to ?? other
-        if (chosen === undefined || chosen === this.host.self) return energy
+        if (chosen === undefined || (chosen === this.host.self && !sendsToSelf)) return energy
         if (how === 3) this.host.sendEagerly(chosen, message)
         else this.host.send(chosen, message)
       }
