@@ -7,10 +7,11 @@ import type { ExploredNode } from '../node/explored-node.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { type SearchSetup, searchSetupOf } from '../setup/search-setup.ts'
 import { SeenSignatures } from '../states/forgery.ts'
+import { Recipients } from '../states/recipients.ts'
 import { StateSpace } from '../states/state-space.ts'
 import { envelopeView } from '../states/step-view.ts'
+import type { ActorStates } from '../world/actor-states.ts'
 import type { HistoryVariable } from '../world/history.ts'
-import { layoutOf } from '../world/state-layout.ts'
 import { describeStep, type Step, type StepEffects } from '../world/step.ts'
 
 /** A replayed step, its effects, and the state after it. */
@@ -224,14 +225,10 @@ function withEnvelope<N extends AnyNode>(
   state: number,
   envelope: number,
 ): number {
-  const { states } = space
-  const start = states.start(state)
-  const vector = [
-    ...states.wordsOf(state).subarray(start, start + layoutOf(setup).envelopeWords),
-    ...setup.world.links.sort([...space.inFlight(state), envelope]),
-  ]
-  states.reserve(vector.length).set(vector, states.end)
-  return states.enter(vector.length)
+  const slot = new Recipients(setup).of(envelope)
+  const vector = space.vector(state)
+  vector[slot] = (setup.actors[slot] as ActorStates).withEnvelope(vector[slot] as number, envelope)
+  return space.intern(vector)
 }
 
 /** The nodes that are up. A twin is represented by its first copy. */

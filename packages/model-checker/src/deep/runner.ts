@@ -11,7 +11,6 @@ import { Lockstep } from '../states/lockstep.ts'
 import { Recipients } from '../states/recipients.ts'
 import type { LinkFault } from '../states/step-view.ts'
 import type { Budget } from '../world/bounds.ts'
-import { layoutOf } from '../world/state-layout.ts'
 import { delivered, envelopeOf, type Packet, packetOf, Run } from './run.ts'
 import { type Broken, RunProperties } from './run-properties.ts'
 
@@ -62,7 +61,7 @@ export class Runner<N extends AnyNode> {
     this.recipients = new Recipients(setup)
     this.properties = new RunProperties(setup)
     this.#ownEvents = new BoundedEvents(setup)
-    this.#lockstep = setup.timing === 'lockstep' ? new Lockstep(setup) : undefined
+    this.#lockstep = setup.timing === 'lockstep' ? new Lockstep(setup.nodes) : undefined
     this.#maxDepth = setup.bounds.depth ?? defaultMaxDepth
     this.#isCorrect = setup.nodes.map(({ self }) => !setup.byzantine.includes(self))
     const requests = setup.world.commands.map(({ request }) => request)
@@ -80,7 +79,7 @@ export class Runner<N extends AnyNode> {
     run.pending = first.inFlight.map((one) => packetOf(one, this.setup.world.envelopes.from(one)))
     run.history = first.history
     run.submitted = first.put
-    run.used = Array.from({ length: this.setup.budgets.words }, () => 0)
+    run.used = this.setup.budgets.limits.map(() => 0)
     run.isOver = this.#maxDepth === 0
     return this.properties.ofNodes(run) ?? this.properties.ofHistory(run.history)
   }
@@ -120,10 +119,10 @@ export class Runner<N extends AnyNode> {
   /** The timeouts, syncs, crashes and other internal events that may happen at a slot now. */
   ownEvents(run: Run, slot: number): LocalEvent[] {
     const lockstep = this.#lockstep
-    if (lockstep) {
-      const inFlight = run.pending.some((packet) => packet !== delivered) ? 1 : 0
-      lockstep.selectState(run.locals, 0, layoutOf(this.setup).envelopeWords + inFlight)
-    }
+    lockstep?.selectState(
+      run.locals,
+      run.pending.every((packet) => packet === delivered),
+    )
     return this.#ownEvents
       .of(slot, run.locals[slot] as number)
       .filter((event) => this.isLeft(run, this.#ownEvents.budgetOf(slot, event)))
@@ -205,7 +204,7 @@ export class Runner<N extends AnyNode> {
     if (outcome.thrown !== undefined) return this.#end(run, thrownBy(node.self, outcome.thrown))
     if (kind !== 'deliver') this.#account(run, slot, event)
     run.locals[slot] = outcome.next
-    setup.globalClock?.advance(setup.nodes, run.locals, 0, slot, local)
+    setup.globalClock?.advance(setup.nodes, run.locals, slot, local)
     for (const envelope of outcome.sent) run.pending.push(packetOf(envelope, slot))
     run.isOver = run.depth >= this.#maxDepth
     const { history } = run

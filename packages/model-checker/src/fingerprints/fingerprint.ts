@@ -6,6 +6,8 @@ import { Writer } from '@quorate/protocol-api/contract/schema/writer'
 import { writePlain } from '@quorate/protocol-api/plain-data/plain-content'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
+import { withRoom } from '../tables/with-room.ts'
+import type { ActorStates } from '../world/actor-states.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 
 /** The size of a fingerprint in bits. */
@@ -15,34 +17,34 @@ const parts = { node: 0, envelope: 1, history: 2 } as const
 const lowSeed = 0x243f6a88
 const highSeed = 0x85a308d3
 
+/** A hash of two words. */
+type Hash = readonly [low: number, high: number]
+
 /** Caches the hashes of interned values by id, two words each. */
 class HashCache {
-  #words = new Int32Array(2048)
+  #words: Int32Array = new Int32Array(2048)
   #count = 0
-  readonly #bytesOf: (id: number) => Uint8Array
+  readonly #hashOf: (id: number) => Hash
 
-  constructor(bytesOf: (id: number) => Uint8Array) {
-    this.#bytesOf = bytesOf
+  constructor(hashOf: (id: number) => Hash) {
+    this.#hashOf = hashOf
   }
 
   /** Returns the hashes of all ids up to this one. */
   upTo(id: number): Int32Array {
-    while (this.#count <= id) this.#hashNext()
+    for (; this.#count <= id; this.#count += 1) {
+      this.#words = withRoom(this.#words, 2 * this.#count + 2)
+      this.#words.set(this.#hashOf(this.#count), 2 * this.#count)
+    }
     return this.#words
   }
+}
 
-  #hashNext(): void {
-    const at = 2 * this.#count
-    if (at === this.#words.length) {
-      const larger = new Int32Array(2 * at)
-      larger.set(this.#words)
-      this.#words = larger
-    }
-    const digest = new DataView(sha256(this.#bytesOf(this.#count)).buffer)
-    this.#words[at] = digest.getInt32(0)
-    this.#words[at + 1] = digest.getInt32(4)
-    this.#count += 1
-  }
+function cacheOfDigests(bytesOf: (id: number) => Uint8Array): HashCache {
+  return new HashCache((id) => {
+    const digest = new DataView(sha256(bytesOf(id)).buffer)
+    return [digest.getInt32(0), digest.getInt32(4)]
+  })
 }
 
 /**
@@ -51,8 +53,8 @@ class HashCache {
  *
  * The parts are the local states (each with its node), the envelopes and the history. Each part is encoded
  * and hashed once with SHA-256. The hashes are added rather than XORed, so that two equal parts do not cancel
- * out (Bellare and Micciancio, A New Paradigm for Collision-Free Hashing, 1997). A state therefore costs one
- * addition per word, and similar states are no more likely to collide than others.
+ * out (Bellare and Micciancio, A New Paradigm for Collision-Free Hashing, 1997). The sum for each actor state is
+ * cached too. A state therefore costs one addition per word, and similar states are no more likely to collide than others.
  */
 export class Fingerprints<N extends AnyNode> {
   /** The lower half of the latest fingerprint; never 0. */
@@ -62,50 +64,63 @@ export class Fingerprints<N extends AnyNode> {
   readonly #setup: SearchSetup<N>
   readonly #layout: StateLayout
   readonly #locals: readonly HashCache[]
-  readonly #envelopes = new HashCache((id) => this.#envelopeBytes(id))
-  readonly #histories = new HashCache((id) => this.#historyBytes(id))
+  readonly #actors: readonly HashCache[]
+  readonly #envelopes = cacheOfDigests((id) => this.#envelopeBytes(id))
+  readonly #histories = cacheOfDigests((id) => this.#historyBytes(id))
   readonly #writer = new Writer()
 
   constructor(setup: SearchSetup<N>) {
     this.#setup = setup
     this.#layout = layoutOf(setup)
-    this.#locals = setup.nodes.map((_, node) => new HashCache((id) => this.#localBytes(node, id)))
+    this.#locals = setup.nodes.map((_, node) => cacheOfDigests((id) => this.#localBytes(node, id)))
+    this.#actors = setup.nodes.map((_, slot) => new HashCache((id) => this.#actorHash(slot, id)))
   }
 
-  /** Sets `low` and `high` to the fingerprint of the state in these words. */
-  take(words: Int32Array, start: number, length: number): void {
-    const { budgetWords, historyWord, envelopeWords } = this.#layout
+  /** Sets `low` and `high` to the fingerprint of the state with this vector. */
+  take(vector: Int32Array): void {
+    const { budgetWords, historyWord, length } = this.#layout
     let low = 0
     let high = 0
     for (let node = 0; node < budgetWords; node += 1) {
-      const id = words[start + node] as number
-      const known = (this.#locals[node] as HashCache).upTo(id)
+      const id = vector[node] as number
+      const known = (this.#actors[node] as HashCache).upTo(id)
       const at = 2 * id
       low = (low + (known[at] as number)) | 0
       high = (high + (known[at + 1] as number)) | 0
     }
     for (let word = budgetWords; word < historyWord; word += 1) {
-      const value = words[start + word] as number
+      const value = vector[word] as number
       low = (low + finish(mix(mix(lowSeed, word), value))) | 0
       high = (high + finish(mix(mix(highSeed, word), value))) | 0
     }
-    if (historyWord < envelopeWords) {
-      const at = 2 * (words[start + historyWord] as number)
+    if (historyWord < length) {
+      const at = 2 * (vector[historyWord] as number)
       const known = this.#histories.upTo(at >> 1)
       low = (low + (known[at] as number)) | 0
       high = (high + (known[at + 1] as number)) | 0
     }
-    const known = this.#envelopes.upTo(this.#setup.world.envelopes.count - 1)
-    const { links } = this.#setup.world
-    const first = start + envelopeWords
+    this.low = low === 0 ? 1 : low
+    this.high = high === 0 ? 1 : high
+  }
+
+  #actorHash(slot: number, actor: number): Hash {
+    const { actors, world } = this.#setup
+    const { links } = world
+    const states = actors[slot] as ActorStates
+    const local = states.localOf(actor)
+    const ofLocals = (this.#locals[slot] as HashCache).upTo(local)
+    let low = ofLocals[2 * local] as number
+    let high = ofLocals[2 * local + 1] as number
+    const known = this.#envelopes.upTo(world.envelopes.count - 1)
+    const inbox = states.envelopesOf(actor)
     let position = 0
-    for (let word = first; word < start + length; word += 1) {
-      const envelope = words[word] as number
+    for (let i = 0; i < inbox.length; i += 1) {
+      const envelope = inbox[i] as number
       let ownLow = known[2 * envelope] as number
       let ownHigh = known[2 * envelope + 1] as number
       if (links.areOrdered) {
         // A sum ignores the order of its terms, so each term covers the envelope's position in its link.
-        const follows = word > first && links.of(words[word - 1] as number) === links.of(envelope)
+        const follows = i > 0 && links.of(inbox[i - 1] as number) === links.of(envelope)
         position = follows ? position + 1 : 0
         ownLow = finish(mix(mix(lowSeed, ownLow), position))
         ownHigh = finish(mix(mix(highSeed, ownHigh), position))
@@ -113,8 +128,7 @@ export class Fingerprints<N extends AnyNode> {
       low = (low + ownLow) | 0
       high = (high + ownHigh) | 0
     }
-    this.low = low === 0 ? 1 : low
-    this.high = high === 0 ? 1 : high
+    return [low, high]
   }
 
   #localBytes(node: number, id: number): Uint8Array {

@@ -145,7 +145,7 @@ export class FairRun<N extends AnyNode> {
     const hasEffect = next !== before || sent.length + outputs.length + replies.length > 0
     this.thrown = outcome.thrown
     this.locals[slot] = next
-    this.#setup.globalClock?.advance(this.#setup.nodes, this.locals, 0, slot, before)
+    this.#setup.globalClock?.advance(this.#setup.nodes, this.locals, slot, before)
     addAll(this.#queue, sent)
     const { specification, histories } = this.#setup
     if (specification && histories && this.thrown === undefined) {

@@ -13,6 +13,8 @@ import type { SearchSetup } from '../setup/search-setup.ts'
 import { BoundedEvents } from '../states/bounded-events.ts'
 import { isTransition } from '../states/is-transition.ts'
 import { Recipients } from '../states/recipients.ts'
+import { inFlightIn } from '../states/state-vector.ts'
+import type { ActorStates } from '../world/actor-states.ts'
 import type { Budget } from '../world/bounds.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 
@@ -53,9 +55,8 @@ export class FutureInterference<N extends AnyNode> {
   readonly #recipients: Recipients
 
   // The state being analysed.
-  #words: Int32Array = new Int32Array(0)
-  #start = 0
-  #stop = 0
+  #vector: Int32Array = new Int32Array(0)
+  #inFlight: readonly number[] = []
 
   // By slot: the local states that the node could reach, and the events that could happen to it.
   #question = 0
@@ -85,11 +86,9 @@ export class FutureInterference<N extends AnyNode> {
     this.#eventsDone = setup.nodes.map(() => 0)
   }
 
-  /** Selects the state whose vector is in `words`. */
-  selectState(words: Int32Array, start: number, stop: number): void {
-    this.#words = words
-    this.#start = start
-    this.#stop = stop
+  selectState(vector: Int32Array): void {
+    this.#vector = vector
+    this.#inFlight = inFlightIn(this.#setup, vector)
   }
 
   /** Counts the enabled transitions of the node in `slot`, and adds their resources to `demands`. */
@@ -219,9 +218,7 @@ export class FutureInterference<N extends AnyNode> {
 
   /** Whether a message would be a new event for the excluded node. */
   #isNewMessage(envelope: number): boolean {
-    for (let at = this.#start + this.#layout.envelopeWords; at < this.#stop; at += 1) {
-      if (this.#words[at] === envelope) return false
-    }
+    if (this.#inFlight.includes(envelope)) return false
     if (this.#setup.ignored === 'consumed' || this.#isDisturbed()) return true
     const node = this.#setup.nodes[this.#left] as ExploredNode<N>
     const local = this.#localOf(this.#left)
@@ -284,20 +281,19 @@ export class FutureInterference<N extends AnyNode> {
   }
 
   #localOf(slot: number): number {
-    return this.#words[this.#start + slot] as number
+    return (this.#setup.actors[slot] as ActorStates).localOf(this.#vector[slot] as number)
   }
 
   #eachInFlight(visit: (envelope: number, recipient: number) => void): void {
     let previous = absent
-    for (let at = this.#start + this.#layout.envelopeWords; at < this.#stop; at += 1) {
-      const envelope = this.#words[at] as number
+    for (const envelope of this.#inFlight) {
       if (envelope !== previous) visit(envelope, this.#recipients.of(envelope))
       previous = envelope
     }
   }
 
   #isOpen(command: number, slot: number): boolean {
-    const put = this.#words[this.#start + this.#layout.commandWord] as number
+    const put = this.#vector[this.#layout.commandWord] as number
     if ((put & (1 << command)) !== 0) return false
     const { node, copy } = this.#setup.commands[command] as SearchSetup<N>['commands'][number]
     if (node === undefined) return true
@@ -306,7 +302,7 @@ export class FutureInterference<N extends AnyNode> {
 
   #isLeft({ limit, word }: Budget): boolean {
     if (word === undefined) return limit > 0
-    return (this.#words[this.#start + this.#layout.budgetWords + word] as number) < limit
+    return (this.#vector[this.#layout.budgetWords + word] as number) < limit
   }
 }
 

@@ -1,6 +1,7 @@
 import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { SearchSetup } from '../setup/search-setup.ts'
+import { emptySleepSet } from '../states/sleep-set.ts'
 import type { StateSpace } from '../states/state-space.ts'
 import type { Visitor } from '../states/visitor.ts'
 import { IntList } from '../tables/int-list.ts'
@@ -100,13 +101,13 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
    */
   #expandOnly(state: number, slot: number): boolean {
     this.#latest = -1
-    this.#space.expand(state, this, slot)
+    this.#space.expand(state, this, emptySleepSet, slot)
     return this.#latest > state
   }
 
   #expandOthers(state: number, explored: readonly number[]): void {
     for (let slot = 0; slot < this.#slotCount; slot += 1) {
-      if (!explored.includes(slot)) this.#space.expand(state, this, slot)
+      if (!explored.includes(slot)) this.#space.expand(state, this, emptySleepSet, slot)
     }
   }
 }

@@ -1,17 +1,15 @@
 import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { AnyNode } from '@quorate/protocol-api/contract/machine'
-import { Fingerprints } from '../fingerprints/fingerprint.ts'
 import { FingerprintTable } from '../fingerprints/fingerprint-table.ts'
 import type { Visited } from '../fingerprints/visited-set.ts'
 import { evidenceIn } from '../setup/evidence.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { unreducedSetupOf } from '../setup/unreduced-setup.ts'
-import { CommutingDeliveries } from '../states/commuting-deliveries.ts'
+import { allowsSleepSets, emptySleepSet, type SleepSet } from '../states/sleep-set.ts'
 import { StateSpace } from '../states/state-space.ts'
 import type { Visitor } from '../states/visitor.ts'
 import { type Tally, tallied } from './combined-result.ts'
-import { CommutingOnStack } from './commuting-on-stack.ts'
 import type { ExplorationResult, ExploredViolation, SearchProgress } from './exploration.ts'
 import { type Finding, PropertyChecker } from './property-checker.ts'
 import { expanded, left, SearchStack, waiting } from './search-stack.ts'
@@ -36,13 +34,14 @@ export interface SharedSearch {
  * within the bound only by the shorter path would be missed.
  */
 export class DepthFirst<N extends AnyNode> implements Visitor {
-  readonly commuting: CommutingOnStack | undefined
   readonly #options: ExploreOptions<N>
   readonly #setup: SearchSetup<N>
   readonly #visited: Visited
   readonly #stack: SearchStack<N>
   readonly #space: StateSpace<N>
   readonly #checker: PropertyChecker<N>
+  /** By stack index. Undefined if the search takes every move. */
+  readonly #sleepSets: SleepSet[] | undefined
   readonly #depthLimit: number
   readonly #stateLimit: number
   #unique = 0
@@ -68,9 +67,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     this.#stateLimit = this.#setup.bounds.states ?? Number.POSITIVE_INFINITY
     this.#visited = shared?.visited ?? new FingerprintTable(this.#depthLimit)
     const { begins } = shared ?? { begins: true }
-    this.#stack = new SearchStack(new Fingerprints(this.#setup), (low, high, depth) =>
-      this.#admits(low, high, depth),
-    )
+    this.#stack = new SearchStack(this.#setup, (low, high, depth) => this.#admits(low, high, depth))
     this.#space = new StateSpace(this.#setup, this.#stack)
     this.#checker = new PropertyChecker(
       this.#setup,
@@ -79,10 +76,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     )
     // With a depth bound or a lossy visited set, the other path to a state may not be taken.
     const isWhole = !Number.isFinite(this.#depthLimit) && this.#visited instanceof FingerprintTable
-    this.commuting =
-      isWhole && CommutingDeliveries.holdIn(this.#setup)
-        ? new CommutingOnStack(this.#stack)
-        : undefined
+    this.#sleepSets = isWhole && allowsSleepSets(this.#setup) ? [] : undefined
     if (begins) this.#space.begin(this)
     else this.#beginWithNothing()
   }
@@ -147,6 +141,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     const { statuses, depths } = this.#stack
     const depth = depths[next] as number
     if (depth > this.#depth) this.#depth = depth
+    if (this.#sleepSets && depth > 0) this.#sleepSets[next] = this.#space.sleepSetBySlot()
     if (!this.#checker.check(next) || depth >= this.#depthLimit) statuses[next] = left
     if (next < this.#noneWaitingBelow) this.#noneWaitingBelow = next
   }
@@ -184,7 +179,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       if (!this.#follow(from, way[i] as number, way[i + 1] as number)) {
         throw new Error(`a state was handed over that cannot be reached: step ${i / 2}`)
       }
-      this.commuting?.addForeign()
+      if (this.#sleepSets) this.#sleepSets[stack.count - 1] = emptySleepSet
     }
   }
 
@@ -244,8 +239,8 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     statuses[state] = expanded
     this.#counting = expansion === 'first'
     this.#stack.parent = state
-    this.commuting?.goTo(state)
-    const moved = this.#space.expand(state, this)
+    const moved = this.#space.expand(state, this, this.#sleepSets?.[state])
+    this.#generated += this.#space.skipped
     if (!moved) this.#checker.checkSettled(state)
   }
 

@@ -7,14 +7,17 @@ import { ReducedExpansion } from '../partial-order/reduced-expansion.ts'
 import { evidenceIn } from '../setup/evidence.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { type SearchSetup, searchSetupOf } from '../setup/search-setup.ts'
-import { CommutingDeliveries } from '../states/commuting-deliveries.ts'
+import { makesProgress, throws } from '../states/move-lists.ts'
+import { SleepQueue } from '../states/sleep-queue.ts'
+import { allowsSleepSets, emptySleepSet } from '../states/sleep-set.ts'
 import type { StateGraph } from '../states/state-graph.ts'
 import { StateSpace } from '../states/state-space.ts'
 import { BitSet } from '../tables/bit-set.ts'
 import { IntList } from '../tables/int-list.ts'
-import { VectorTable } from '../tables/vector-table.ts'
+import { StateTable } from '../tables/state-table.ts'
 import type { Bounds } from '../world/bounds.ts'
 import type { ExaminedProperties } from '../world/history.ts'
+import { layoutOf } from '../world/state-layout.ts'
 import type { Step } from '../world/step.ts'
 import { PropertyChecker } from './property-checker.ts'
 import { pathThroughOrbits } from './symmetric-path.ts'
@@ -124,6 +127,8 @@ export interface SearchProgress {
   readonly depth: number
 }
 
+/** The successors of this many states are looked up together. */
+const statesPerBatch = 64
 /** The number of states between memory checks. */
 const statesPerMemoryCheck = 1024
 /** Memory per cached step, including its new local state and envelopes. Measured at 750 bytes. */
@@ -135,13 +140,11 @@ const maxHeapBytes = 1.5 * 2 ** 30
  * A breadth-first search that runs in increments, so that the caller can show its progress and stop it. See `explore`.
  */
 export class Exploration<N extends AnyNode> {
-  /** @internal */
-  readonly commuting: CommutingDeliveries | undefined
   readonly #setup: SearchSetup<N>
   readonly #depthLimit: number
   readonly #stateLimit: number
   readonly #byteLimit: number
-  readonly #states = new VectorTable()
+  readonly #states: StateTable
   readonly #space: StateSpace<N>
   readonly #checker: PropertyChecker<N>
   /** By state: its parent in the search tree. */
@@ -150,6 +153,13 @@ export class Exploration<N extends AnyNode> {
   readonly #outside = new BitSet()
   /** Undefined without partial-order reduction. */
   readonly #reduced: ReducedExpansion<N> | undefined
+  readonly #sleepSets = new SleepQueue()
+  readonly #hasSleepSets: boolean
+  // For each state of the batch: the number of candidates up to its last, its skipped moves, and the flags of its moves.
+  readonly #candidateEnds = new Int32Array(statesPerBatch)
+  readonly #skipped = new Int32Array(statesPerBatch)
+  readonly #flags = new Int32Array(statesPerBatch)
+  #nextMemoryCheck = 0
   #generated = 0
   #isOutOfMemory = false
   /** The state to expand next. */
@@ -166,21 +176,24 @@ export class Exploration<N extends AnyNode> {
     this.#depthLimit = bounds.depth ?? Number.POSITIVE_INFINITY
     this.#stateLimit = bounds.states ?? Number.POSITIVE_INFINITY
     this.#byteLimit = this.#setup.memoryBytes
+    this.#states = new StateTable(layoutOf(this.#setup).length)
     this.#space = new StateSpace(this.#setup, this.#states)
     this.#checker = new PropertyChecker(this.#setup, this.#space, (state) => this.#depthOf(state))
     this.#reduced =
       reduction === 'partial-order' ? new ReducedExpansion(this.#setup, this.#space) : undefined
-    this.commuting = CommutingDeliveries.holdIn(this.#setup) ? new CommutingDeliveries() : undefined
+    this.#hasSleepSets = allowsSleepSets(this.#setup)
     this.#space.begin(this)
     this.#levelEnd = this.#space.states.count
   }
 
   /** Expands up to this many more states. Returns whether work remains. */
   advance(states: number): boolean {
-    for (let expanded = 0; expanded < states; expanded += 1) {
-      if (!this.#finished()) this.#expandNext()
-      else if (this.#hasToReview()) this.#review()
-      else return false
+    for (let left = states; left > 0; ) {
+      if (!this.#finished()) left -= this.#expandNext(left)
+      else if (this.#hasToReview()) {
+        this.#review()
+        left -= 1
+      } else return false
     }
     return !this.#finished() || this.#hasToReview()
   }
@@ -247,8 +260,8 @@ export class Exploration<N extends AnyNode> {
   reached(next: number, added: boolean): void {
     this.#generated += 1
     if (!added) return
-    this.#parents.push(this.#expanding)
-    if (!this.#checker.check(next)) this.#outside.add(next)
+    this.#sleepSets.add(emptySleepSet)
+    this.#admit(next, this.#expanding)
   }
 
   /** @internal */
@@ -266,32 +279,96 @@ export class Exploration<N extends AnyNode> {
     return depth >= this.#depthLimit
   }
 
-  #expandNext(): void {
-    const state = this.#next
-    if (state === this.#levelEnd) {
+  /** Expands at least one state and at most this many, all of the same depth. Returns their number. */
+  #expandNext(max: number): number {
+    const first = this.#next
+    if (first === this.#levelEnd) {
       this.#depth += 1
-      this.#levelEnd = this.#space.states.count
+      this.#levelEnd = this.#states.count
     }
-    this.#next += 1
-    if (state % statesPerMemoryCheck === 0) this.#checkMemory()
-    if (this.#outside.has(state)) return
+    if (first >= this.#nextMemoryCheck) this.#checkMemory()
+    this.#sleepSets.release(first)
+    const stop = Math.min(first + Math.min(Math.ceil(max), statesPerBatch), this.#levelEnd)
+    const size = this.#reduced ? 0 : this.#appendSuccessors(first, stop)
+    if (size > 0) this.#enterSuccessors(first, size)
+    else this.#expandAlone(first)
+    return this.#next - first
+  }
+
+  /**
+   * Appends the successors of some states to the table's candidates, and returns the number of those states. It stops
+   * before a state in which the protocol throws, since only a visitor is told the step.
+   */
+  #appendSuccessors(first: number, stop: number): number {
+    const { vectors, count } = this.#states
+    const sleepSets = this.#sleepSets
+    for (let state = first; state < stop; state += 1) {
+      const i = state - first
+      const { length } = vectors
+      const isOutside = this.#outside.has(state)
+      const sleepSet = this.#hasSleepSets ? sleepSets.at(state) : emptySleepSet
+      const flags = isOutside ? makesProgress : this.#space.expandInto(state, sleepSets, sleepSet)
+      if (flags & throws) {
+        vectors.length = length
+        sleepSets.length = length
+        return i
+      }
+      this.#candidateEnds[i] = vectors.length - count
+      this.#skipped[i] = isOutside ? 0 : this.#space.skipped
+      this.#flags[i] = flags
+    }
+    return stop - first
+  }
+
+  /** Ends after the same state as a search that expands one state at a time. */
+  #enterSuccessors(first: number, size: number): void {
+    const states = this.#states
+    const firstCandidate = states.count
+    states.prefetch()
+    let candidate = 0
+    let skipped = 0
+    let i = 0
+    do {
+      for (const end = this.#candidateEnds[i] as number; candidate < end; candidate += 1) {
+        const next = states.enterCandidate(candidate)
+        if (!states.added) continue
+        this.#sleepSets.copy(firstCandidate + candidate, next)
+        this.#admit(next, first + i)
+      }
+      skipped += this.#skipped[i] as number
+      if (((this.#flags[i] as number) & makesProgress) === 0) this.#checker.checkSettled(first + i)
+      i += 1
+    } while (i < size && !this.#checker.finding && states.count < this.#stateLimit)
+    this.#next = first + i
+    this.#generated += candidate + skipped
+    states.vectors.length = states.count
+    this.#sleepSets.length = states.count
+  }
+
+  #expandAlone(state: number): void {
+    this.#next = state + 1
     this.#expanding = state
-    if (this.#reduced) return this.#reduced.expand(state, this)
-    this.commuting?.advance()
-    const moved = this.#space.expand(state, this)
-    if (!moved) this.#checker.checkSettled(state)
+    if (this.#reduced) this.#reduced.expand(state, this)
+    else if (!this.#space.expand(state, this)) this.#checker.checkSettled(state)
+  }
+
+  #admit(state: number, parent: number): void {
+    this.#parents.push(parent)
+    if (!this.#checker.check(state)) this.#outside.add(state)
   }
 
   /** Ends the search if there may not be enough memory until the next check. */
   #checkMemory(): void {
     const { nodes, histories } = this.#setup
+    this.#nextMemoryCheck = this.#next + statesPerMemoryCheck
     const remembered = nodes.reduce((sum, node) => sum + node.runs, histories?.count ?? 0)
     const heap = remembered * bytesPerRun
     const tables =
       this.#parents.bytes +
       this.#outside.bytes +
       this.#checker.bytesSoon +
-      (this.commuting?.bytes ?? 0) +
+      this.#sleepSets.bytes +
+      this.#space.bytes +
       (this.#reduced?.bytes ?? 0)
     const all = heap + tables + this.#states.bytesSoon
     this.#isOutOfMemory = heap > maxHeapBytes || all > this.#byteLimit
@@ -318,19 +395,12 @@ export class Exploration<N extends AnyNode> {
   /** Like `#pathTo`, for a search whose states are orbits. */
   #realPath(state: number, permutation: number | undefined, last: Step | undefined): Step[] {
     const { symmetry } = this.#setup
-    const orbits = this.#statesTo(state).map((id) => this.#vector(id))
+    const orbits = this.#statesTo(state).map((id) => this.#space.vector(id))
     const end = orbits.at(-1) as Int32Array
-    const wanted = end.slice()
-    if (permutation !== undefined) {
-      symmetry?.permutations[permutation]?.writeImage(end, 0, end.length, wanted)
-    }
+    const wanted =
+      permutation === undefined ? end : symmetry?.permutations[permutation]?.imageOf(end)
     const destination = { state: last ? undefined : wanted, throws: last !== undefined }
     return pathThroughOrbits(this.#setup, orbits, destination)
-  }
-
-  #vector(id: number): Int32Array {
-    const { states } = this.#space
-    return states.wordsOf(id).slice(states.start(id), states.stop(id))
   }
 
   /** The events on the shortest path to a state. Each is recovered by expanding the state before it again. */

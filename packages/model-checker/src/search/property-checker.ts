@@ -2,15 +2,19 @@ import type { Invariant } from '@quorate/protocol-api/contract/checker'
 import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { ExploredNode } from '../node/explored-node.ts'
-import { none } from '../node/local-state.ts'
 import type { Sometimes, WorldView } from '../setup/options.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateSpace } from '../states/state-space.ts'
+import { inFlightIn } from '../states/state-vector.ts'
 import { BitSet } from '../tables/bit-set.ts'
-import { VectorTable } from '../tables/vector-table.ts'
+import { StateTable } from '../tables/state-table.ts'
+import { withRoom } from '../tables/with-room.ts'
+import type { ActorStates } from '../world/actor-states.ts'
+import type { Histories } from '../world/history.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 import type { Step } from '../world/step.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
+import { NodeProjections } from './node-projections.ts'
 
 /** A violation whose path is not known yet. */
 export interface Finding {
@@ -25,8 +29,9 @@ export interface Finding {
   readonly permutation: number | undefined
 }
 
-/** A state as its vector. */
-type Vector = ArrayLike<number>
+/** The results of the check of a history; 0 if it was not checked. */
+const included = 1
+const excluded = 2
 
 /**
  * Checks the states of a search against the invariants, the state constraint, the history's invariants and
@@ -43,11 +48,17 @@ export class PropertyChecker<N extends AnyNode> {
   readonly #layout: StateLayout
   /** Whether any property looks at the nodes in every state. */
   readonly #hasNodeProperties: boolean
-  /** Invariants see only the fields of the live nodes, so each distinct combination is checked once. */
-  readonly #projections = new VectorTable()
-  readonly #projectionsOutside = new BitSet()
-  /** The number of histories checked. */
-  #historiesChecked = 0
+  /** The members of nodes that the invariants and the constraint have read. */
+  readonly #read = new Set<string>()
+  /** By slot. */
+  readonly #projections: readonly NodeProjections<N>[]
+  /** Each combination of the nodes' projections is checked once. */
+  #combinations: StateTable
+  #combinationsOutside = new BitSet()
+  /** By id: `included` or `excluded`. */
+  #histories: Int32Array = new Int32Array(64)
+  readonly #vector: Int32Array
+  readonly #combination: Int32Array
 
   /** @param depthOf returns the depth of a state */
   constructor(setup: SearchSetup<N>, space: StateSpace<N>, depthOf: (state: number) => number) {
@@ -57,38 +68,99 @@ export class PropertyChecker<N extends AnyNode> {
     this.#layout = layoutOf(setup)
     this.exampleDepths = setup.sometimes.map(() => undefined)
     this.#hasNodeProperties = setup.invariants.length > 0 || setup.constraint !== undefined
+    this.#projections = setup.nodes.map((_, slot) => new NodeProjections(setup, slot, this.#read))
+    this.#combinations = new StateTable(setup.nodes.length)
+    this.#vector = new Int32Array(this.#layout.length)
+    this.#combination = new Int32Array(setup.nodes.length)
   }
 
   /**
-   * Checks a new state. Skips the invariants if a state with the same live nodes was already checked.
+   * Checks a new state.
    * @returns whether the state satisfies the state constraint
    */
   check(state: number): boolean {
-    const { histories } = this.#setup
-    if (histories?.mayExclude && histories.isExcluded(this.#space.history(state))) return false
-    const within = !this.#hasNodeProperties || this.#checkLiveNodes(state)
-    this.#checkHistories(state)
-    this.#findExamples(state)
+    const { histories, sometimes } = this.#setup
+    const history = this.#space.history(state)
+    const known = history < this.#histories.length ? this.#histories[history] : 0
+    if (known === excluded) return false
+    if (histories && known === 0 && !this.#noteHistory(histories, history)) return false
+    const within = !this.#hasNodeProperties || this.#checkNodes(state)
+    if (histories && known === 0) this.#checkHistory(histories, state)
+    if (sometimes.length > 0) this.#findExamples(state)
     return within
-  }
-
-  #checkLiveNodes(state: number): boolean {
-    const { states } = this.#space
-    const projection = this.#projectionOf(states.wordsOf(state), states.start(state))
-    if (this.#projections.added) {
-      const { invariants, constraint, symmetry } = this.#setup
-      this.#check(invariants, state)
-      const within = constraint?.(this.#liveNodes(this.#vectorOf(state))) ?? true
-      if (!within) this.#projectionsOutside.add(projection)
-      const images = symmetry?.permutations.length ?? 0
-      for (let image = 0; image < images; image += 1) this.#checkImage(state, image, within)
-    }
-    return !this.#projectionsOutside.has(projection)
   }
 
   /** An upper bound on the bytes used while some more states are checked. */
   get bytesSoon(): number {
-    return this.#projections.bytesSoon + this.#projectionsOutside.bytes
+    return this.#combinations.bytesSoon + this.#combinationsOutside.bytes
+  }
+
+  #checkNodes(state: number): boolean {
+    this.#space.states.vectors.read(state, this.#vector)
+    const combination = this.#combinationOf(this.#vector)
+    if (this.#combinations.added) return this.#checkNewCombination(state, combination)
+    return !this.#combinationsOutside.has(combination)
+  }
+
+  #combinationOf(vector: Int32Array): number {
+    const projections = this.#projections
+    const combination = this.#combination
+    for (let slot = 0; slot < projections.length; slot += 1)
+      combination[slot] = (projections[slot] as NodeProjections<N>).of(vector[slot] as number)
+    this.#combinations.vectors.push(combination)
+    return this.#combinations.enter()
+  }
+
+  /**
+   * Also checks the other states of the orbit. Properties need not be symmetric, because every state of the orbit is
+   * reachable and is checked. A state constraint must be symmetric.
+   */
+  #checkNewCombination(state: number, combination: number): boolean {
+    const { symmetry } = this.#setup
+    const readBefore = this.#read.size
+    const within = this.#evaluate(this.#vector, combination, state, undefined)
+    for (
+      let permutation = 0;
+      permutation < (symmetry?.permutations.length ?? 0);
+      permutation += 1
+    ) {
+      const image = this.#vectorOf(state, permutation)
+      const other = this.#combinationOf(image)
+      if (this.#combinations.added && this.#evaluate(image, other, state, permutation) !== within) {
+        const message = 'symmetry: the state constraint distinguishes interchangeable nodes'
+        symmetry?.refuse(new UnsoundReduction(message))
+      }
+    }
+    if (this.#read.size > readBefore) this.#forgetCombinations()
+    return within
+  }
+
+  /** Checks the invariants, and returns whether the state constraint holds. */
+  #evaluate(
+    vector: Int32Array,
+    combination: number,
+    state: number,
+    permutation: number | undefined,
+  ): boolean {
+    const { invariants, constraint } = this.#setup
+    const projections = this.#projections
+    const live = new Map<NodeId, N>()
+    for (let slot = 0; slot < projections.length; slot += 1) {
+      const node = projections[slot] as NodeProjections<N>
+      const view = node.view(vector[slot] as number)
+      if (view) live.set(node.self, view)
+    }
+    this.#check(invariants, live, state, permutation)
+    const within = constraint?.(live) ?? true
+    if (!within) this.#combinationsOutside.add(combination)
+    return within
+  }
+
+  /** Equal combinations no longer imply equal results, once a property has read a member that they leave out. */
+  #forgetCombinations(): void {
+    for (const node of this.#projections) node.restart()
+    this.#combinations = new StateTable(this.#projections.length)
+    this.#combinationsOutside = new BitSet()
   }
 
   /** Checks a quiescent state: one in which no delivery or sync changes anything. */
@@ -99,26 +171,9 @@ export class PropertyChecker<N extends AnyNode> {
       if (found)
         this.finding ??= { property, ...found, state, last: undefined, permutation: undefined }
     }
-    this.#check(settled, state)
-    const images = settled.length > 0 ? (symmetry?.permutations.length ?? 0) : 0
-    for (let image = 0; image < images; image += 1) this.#check(settled, state, image)
-  }
-
-  /**
-   * Checks another state of the same orbit. Properties need not be symmetric, because every state of the
-   * orbit is reachable and is checked. A state constraint must be symmetric.
-   */
-  #checkImage(state: number, permutation: number, within: boolean): void {
-    const { invariants, constraint } = this.#setup
-    const image = this.#vectorOf(state, permutation)
-    const projection = this.#projectionOf(image, 0)
-    if (!this.#projections.added) return
-    this.#check(invariants, state, permutation)
-    if ((constraint?.(this.#liveNodes(image)) ?? true) !== within) {
-      const message = 'symmetry: the state constraint distinguishes interchangeable nodes'
-      this.#setup.symmetry?.refuse(new UnsoundReduction(message))
-    }
-    if (!within) this.#projectionsOutside.add(projection)
+    if (settled.length === 0) return
+    for (const permutation of [undefined, ...(symmetry?.permutations.keys() ?? [])])
+      this.#check(settled, this.#liveNodes(this.#vectorOf(state, permutation)), state, permutation)
   }
 
   /** Records that the protocol threw in a transition from this state. */
@@ -127,31 +182,25 @@ export class PropertyChecker<N extends AnyNode> {
     this.finding ??= { ...found, state, last, permutation: undefined }
   }
 
-  /** Checks the histories that are new since the last state. They arose in the transition to this one. */
-  #checkHistories(state: number): void {
-    const { histories } = this.#setup
-    if (!histories) return
-    for (; this.#historiesChecked < histories.count; this.#historiesChecked += 1) {
-      const history = histories.at(this.#historiesChecked)
-      for (const { property, broken } of histories.always) {
-        const found = broken(history)
-        if (!found || this.finding) continue
-        const permutation = this.#imageWith(state, this.#historiesChecked)
-        this.finding = { property, ...found, state, last: undefined, permutation }
-      }
-    }
+  /** Returns whether the history is included. */
+  #noteHistory(histories: Histories<unknown>, history: number): boolean {
+    this.#histories = withRoom(this.#histories, history + 1)
+    this.#histories[history] = histories.isExcluded(history) ? excluded : included
+    return this.#histories[history] === included
   }
 
-  /**
-   * The permutation that maps a state to the member of its orbit that has this history. Undefined if the
-   * state itself has it.
-   */
-  #imageWith(state: number, history: number): number | undefined {
-    if (this.#space.history(state) === history) return undefined
-    const found = this.#setup.symmetry?.permutations.findIndex(
-      (permutation) => permutation.history(this.#space.history(state)) === history,
-    )
-    return found === -1 ? undefined : found
+  /** Checks the history of a state, and those of the other states of its orbit. */
+  #checkHistory(histories: Histories<unknown>, state: number): void {
+    const own = this.#space.history(state)
+    const images = this.#setup.symmetry?.permutations.map((one) => one.history(own)) ?? []
+    for (const history of new Set([own, ...images])) {
+      for (const { property, broken } of histories.always) {
+        const found = broken(histories.at(history))
+        if (!found) continue
+        const permutation = history === own ? undefined : images.indexOf(history)
+        this.finding ??= { property, ...found, state, last: undefined, permutation }
+      }
+    }
   }
 
   #findExamples(state: number): void {
@@ -175,61 +224,49 @@ export class PropertyChecker<N extends AnyNode> {
   }
 
   /** @param permutation if given, is applied to the state first */
-  #vectorOf(state: number, permutation?: number): Vector {
-    const { states } = this.#space
-    const start = states.start(state)
-    const length = states.stop(state) - start
-    const words = states.wordsOf(state)
-    if (permutation === undefined) return words.subarray(start, start + length)
-    const image = new Int32Array(length)
-    const { symmetry } = this.#setup
-    symmetry?.permutations[permutation]?.writeImage(words, start, length, image)
-    return image
+  #vectorOf(state: number, permutation?: number): Int32Array {
+    const vector = this.#space.vector(state)
+    if (permutation === undefined) return vector
+    return this.#setup.symmetry?.permutations[permutation]?.imageOf(vector) as Int32Array
   }
 
-  #viewOf(vector: Vector): WorldView<N> {
-    const { world, histories } = this.#setup
-    const { envelopes } = world
-    const { historyWord, envelopeWords } = this.#layout
+  #viewOf(vector: Int32Array): WorldView<N> {
+    const setup = this.#setup
+    const { envelopes } = setup.world
     return {
       nodes: this.#liveNodes(vector),
-      inFlight: Array.from(vector)
-        .slice(envelopeWords)
-        .map((id) => ({
+      // Few properties read the messages, and listing them would take most of the time.
+      get inFlight() {
+        return inFlightIn(setup, vector).map((id) => ({
           from: envelopes.from(id),
           to: envelopes.to(id),
           message: envelopes.message(id),
-        })),
-      history: histories?.at(vector[historyWord] as number),
+        }))
+      },
+      history: setup.histories?.at(vector[this.#layout.historyWord] as number),
     }
   }
 
-  #projectionOf(state: Vector, start: number): number {
-    const { nodes } = this.#setup
-    const words = this.#projections.reserve(nodes.length)
-    for (let node = 0; node < nodes.length; node += 1) {
-      const fields = nodes[node]?.appearanceOf(state[start + node] as number) ?? none
-      words[this.#projections.end + node] = fields
-    }
-    return this.#projections.enter(nodes.length)
-  }
-
-  #liveNodes(vector: Vector): Map<NodeId, N> {
-    const { nodes, byzantine } = this.#setup
+  #liveNodes(vector: Int32Array): Map<NodeId, N> {
+    const { nodes, actors, byzantine } = this.#setup
     const live = new Map<NodeId, N>()
     for (let slot = 0; slot < nodes.length; slot += 1) {
       const node = nodes[slot] as ExploredNode<N>
       if (byzantine.includes(node.self)) continue
-      const fields = node.inspected(vector[slot] as number)
+      const fields = node.inspected((actors[slot] as ActorStates).localOf(vector[slot] as number))
       if (fields) live.set(node.self, fields)
     }
     return live
   }
 
-  /** @param permutation if given, is applied to the state first */
-  #check(invariants: readonly Invariant<N>[], state: number, permutation?: number): void {
-    if (this.finding || invariants.length === 0) return
-    const live = this.#liveNodes(this.#vectorOf(state, permutation))
+  /** @param permutation if given, maps `state` to the state whose nodes these are */
+  #check(
+    invariants: readonly Invariant<N>[],
+    live: ReadonlyMap<NodeId, N>,
+    state: number,
+    permutation: number | undefined,
+  ): void {
+    if (this.finding) return
     for (const invariant of invariants) {
       const broken = invariant.broken(live)
       if (!broken) continue

@@ -1,6 +1,9 @@
 import type { AnyNode } from '@quorate/protocol-api/contract/machine'
-import type { Fingerprints } from '../fingerprints/fingerprint.ts'
+import { Fingerprints } from '../fingerprints/fingerprint.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
+import { PackedVectors } from '../tables/packed-vectors.ts'
 import type { StateStore } from '../tables/state-store.ts'
+import { layoutOf } from '../world/state-layout.ts'
 
 /** The status of a state that is waiting to be expanded. */
 export const waiting = 0
@@ -19,7 +22,7 @@ const nowhere = -1
 export class SearchStack<N extends AnyNode> implements StateStore {
   count = 0
   added = false
-  end = 0
+  readonly vectors: PackedVectors
   /** By stack index: the index of the state's parent; negative for the initial state. */
   readonly parents: number[] = []
   /** By stack index: the state's depth on this path. */
@@ -31,37 +34,34 @@ export class SearchStack<N extends AnyNode> implements StateStore {
   parent = nowhere
   /** If true, no state is kept. */
   closed = false
-  #words = new Int32Array(1 << 12)
-  readonly #starts: number[] = [0]
+  readonly #vector: Int32Array
   readonly #fingerprints: Fingerprints<N>
   readonly #admits: (low: number, high: number, depth: number) => boolean
 
   /** @param admits decides whether to keep a state, given its fingerprint and depth */
   constructor(
-    fingerprints: Fingerprints<N>,
+    setup: SearchSetup<N>,
     admits: (low: number, high: number, depth: number) => boolean,
   ) {
-    this.#fingerprints = fingerprints
+    const { length } = layoutOf(setup)
+    this.vectors = new PackedVectors(length)
+    this.#vector = new Int32Array(length)
+    this.#fingerprints = new Fingerprints(setup)
     this.#admits = admits
   }
 
-  reserve(length: number): Int32Array {
-    if (this.end + length > this.#words.length) {
-      const larger = new Int32Array(Math.max(this.#words.length * 2, this.end + length))
-      larger.set(this.#words)
-      this.#words = larger
-    }
-    return this.#words
-  }
-
   /** @returns the stack index, or −1 if the state is not kept */
-  enter(length: number): number {
+  enter(): number {
     const fingerprints = this.#fingerprints
-    fingerprints.take(this.#words, this.end, length)
+    this.vectors.read(this.count, this.#vector)
+    fingerprints.take(this.#vector)
     const { low, high } = fingerprints
     const depth = this.parent === nowhere ? 0 : (this.depths[this.parent] as number) + 1
     this.added = !this.closed && this.#admits(low, high, depth)
-    if (!this.added) return nowhere
+    if (!this.added) {
+      this.vectors.length = this.count
+      return nowhere
+    }
     const index = this.count
     this.parents[index] = this.parent
     this.depths[index] = depth
@@ -69,21 +69,7 @@ export class SearchStack<N extends AnyNode> implements StateStore {
     this.lows[index] = low
     this.highs[index] = high
     this.count += 1
-    this.end += length
-    this.#starts[this.count] = this.end
     return index
-  }
-
-  wordsOf(_place: number): Int32Array {
-    return this.#words
-  }
-
-  start(index: number): number {
-    return this.#starts[index] as number
-  }
-
-  stop(index: number): number {
-    return this.#starts[index + 1] as number
   }
 
   /** Whether the state entered last, kept or not, equals the one at this index. */
@@ -95,7 +81,7 @@ export class SearchStack<N extends AnyNode> implements StateStore {
   /** Pops states until this many are left. */
   cutTo(count: number): void {
     this.count = count
-    this.end = this.#starts[count] as number
+    this.vectors.length = count
   }
 
   /** The states on the path to a state, including it and excluding the initial state. */

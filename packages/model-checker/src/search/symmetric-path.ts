@@ -48,11 +48,7 @@ function imagesThatEndIn<N extends AnyNode>(
   const last = run.at(-1) as Int32Array
   if (equalWords(last, end)) return run
   for (const permutation of symmetry.permutations) {
-    const imageOf = (state: Int32Array): Int32Array => {
-      const image = new Int32Array(state.length)
-      permutation.writeImage(state, 0, state.length, image)
-      return image
-    }
+    const imageOf = (state: Int32Array) => permutation.imageOf(state)
     if (equalWords(imageOf(last), end)) return run.map(imageOf)
   }
   throw new Error('no permutation leads from one state of an orbit to another')
@@ -60,7 +56,7 @@ function imagesThatEndIn<N extends AnyNode>(
 
 function orbitOf<N extends AnyNode>(symmetry: Symmetry<N>, state: Int32Array): Int32Array {
   const canonical = state.slice()
-  symmetry.canonise(canonical, 0, canonical.length)
+  symmetry.canonise(canonical)
   return canonical
 }
 
@@ -78,7 +74,7 @@ class Walk<N extends AnyNode> {
   }
 
   first(): Int32Array {
-    return this.#vector(0)
+    return this.#space.vector(0)
   }
 
   /** The first step from a state to one that `isWanted` accepts. */
@@ -87,10 +83,10 @@ class Walk<N extends AnyNode> {
     isWanted: (state: Int32Array) => boolean,
   ): { readonly state: Int32Array; readonly step: Step } {
     let found: { readonly state: Int32Array; readonly step: Step } | undefined
-    this.#space.expand(this.#intern(from), {
+    this.#space.expand(this.#space.intern(from), {
       reached: (next) => {
         if (found) return
-        const state = this.#vector(next)
+        const state = this.#space.vector(next)
         if (isWanted(state)) found = { state, step: this.#space.step() }
       },
       threw: () => {},
@@ -102,7 +98,7 @@ class Walk<N extends AnyNode> {
   /** The first step from a state in which the protocol throws. */
   throwing(from: Int32Array): Step {
     let step: Step | undefined
-    this.#space.expand(this.#intern(from), {
+    this.#space.expand(this.#space.intern(from), {
       reached: () => {},
       threw: () => {
         step ??= this.#space.step()
@@ -110,16 +106,5 @@ class Walk<N extends AnyNode> {
     })
     if (!step) throw new Error('no step throws here')
     return step
-  }
-
-  #vector(id: number): Int32Array {
-    const { states } = this.#space
-    return states.wordsOf(id).slice(states.start(id), states.stop(id))
-  }
-
-  #intern(state: Int32Array): number {
-    const { states } = this.#space
-    states.reserve(state.length).set(state, states.end)
-    return states.enter(state.length)
   }
 }

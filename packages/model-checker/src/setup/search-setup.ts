@@ -20,12 +20,14 @@ import {
 } from '../node/shared-world.ts'
 import type { SymmetricWorld } from '../symmetry/permutation.ts'
 import { Symmetry, type SymmetryOption } from '../symmetry/symmetry.ts'
+import { ActorStates } from '../world/actor-states.ts'
 import { type Bounds, Budgets } from '../world/bounds.ts'
 import { ByzantineNodes } from '../world/byzantine-nodes.ts'
 import { ExploredClients } from '../world/clients.ts'
 import { CommandList } from '../world/command-list.ts'
 import { GlobalClock } from '../world/global-clock.ts'
 import { Histories } from '../world/history.ts'
+import { Inboxes } from '../world/inboxes.ts'
 import { RoleFaults } from '../world/role-faults.ts'
 import type { SpecificationHistory } from '../world/specification-history.ts'
 import { layoutOf } from '../world/state-layout.ts'
@@ -50,6 +52,10 @@ export interface SearchSetup<N extends AnyNode> {
   readonly world: SharedWorld
   /** By slot: the nodes, followed by the second copies of twins. */
   readonly nodes: readonly ExploredNode<N>[]
+  /** @internal */
+  readonly inboxes: Inboxes
+  /** @internal By slot. */
+  readonly actors: readonly ActorStates[]
   readonly twins: Twins
   readonly byzantine: ByzantineNodes<N>
   /** @internal Undefined unless the protocol declares roles with counts. */
@@ -129,10 +135,13 @@ export function searchSetupOf<N extends AnyNode>(
   }
   const nodes = nodesOf(world, twins, byzantine, parts)
   const histories = historiesOf(options, world, nodes)
+  const inboxes = new Inboxes(world.links, options.network === 'set')
   const setup: SearchSetup<N> = {
     nodeClass,
     world,
     nodes,
+    inboxes,
+    actors: nodes.map(() => new ActorStates(inboxes)),
     twins,
     byzantine,
     roleFaults:

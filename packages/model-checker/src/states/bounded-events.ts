@@ -11,8 +11,6 @@ const never: Budget = { limit: 0, word: undefined }
 export class BoundedEvents<N extends AnyNode> {
   /** False in a world that has only messages and commands. */
   readonly exist: boolean
-  /** False if `mayCrash` is always true. */
-  readonly restrictsCrashes: boolean
   readonly #setup: SearchSetup<N>
   /** By slot and local state. */
   readonly #events: (readonly LocalEvent[])[][]
@@ -27,7 +25,6 @@ export class BoundedEvents<N extends AnyNode> {
       typeof setup.opening !== 'string' ||
       setup.world.disk !== 'instant' ||
       [...timeouts, crashes, blocks].some(({ limit }) => limit > 0)
-    this.restrictsCrashes = Boolean(setup.roleFaults ?? setup.toleratedCrashes?.restrictsCrashes)
     this.#events = setup.nodes.map(() => [])
   }
 
@@ -52,6 +49,14 @@ export class BoundedEvents<N extends AnyNode> {
       default:
         return unbounded
     }
+  }
+
+  /** False if `mayCrash` is always true for this slot. */
+  restrictsCrashOf(slot: number): boolean {
+    const { roleFaults, toleratedCrashes, budgets } = this.#setup
+    const isRestricted =
+      roleFaults?.mayRestart(slot) === false || toleratedCrashes?.restrictsCrashes
+    return budgets.crashes.limit > 0 && isRestricted === true
   }
 
   /** Whether the protocol's declaration lets this node crash, beside those that are down in this state. */

@@ -209,7 +209,7 @@ class Beginning<N extends AnyNode> {
     this.#onStep?.(slot, node, outcome)
     const before = this.#locals[slot]
     this.#locals[slot] = outcome.next
-    if (before !== undefined) globalClock?.advance(nodes, this.#locals, 0, slot, before)
+    if (before !== undefined) globalClock?.advance(nodes, this.#locals, slot, before)
     addAll(this.#inFlight, outcome.sent)
     if (outcome.outputs.some(({ kind }) => kind === 'decided')) this.#deciders.push(node)
     this.#history = histories?.after(this.#history, node, received, outcome) ?? 0

@@ -2,8 +2,6 @@ import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
 import { unarmed } from '../node/local-state.ts'
-import type { SearchSetup } from '../setup/search-setup.ts'
-import { layoutOf } from '../world/state-layout.ts'
 
 /** No timer may fire. */
 const notDue = -2
@@ -11,22 +9,20 @@ const notDue = -2
 /** Determines which timers may fire in a state of a world in lockstep (see `Timing`). */
 export class Lockstep<N extends AnyNode> {
   readonly #nodes: readonly ExploredNode<N>[]
-  readonly #envelopeWords: number
   /** The local states, by slot. */
   readonly #locals: number[] = []
   #due = notDue
 
-  constructor(setup: SearchSetup<N>) {
-    this.#nodes = setup.nodes
-    this.#envelopeWords = layoutOf(setup).envelopeWords
+  constructor(nodes: readonly ExploredNode<N>[]) {
+    this.#nodes = nodes
   }
 
-  /** @param words holds the state's vector, from `start` to `stop` */
-  selectState(words: ArrayLike<number>, start: number, stop: number): void {
+  /** @param isQuiet whether no message is in flight */
+  selectState(locals: ArrayLike<number>, isQuiet: boolean): void {
     let now = 0
     let earliest = Number.POSITIVE_INFINITY
     for (const [slot, node] of this.#nodes.entries()) {
-      const local = words[start + slot] as number
+      const local = locals[slot] as number
       this.#locals[slot] = local
       const { clockMicros, deadlines } = node.stateOf(local)
       now = Math.max(now, clockMicros)
@@ -34,7 +30,6 @@ export class Lockstep<N extends AnyNode> {
         if (deadline !== unarmed) earliest = Math.min(earliest, deadline)
       }
     }
-    const isQuiet = stop === start + this.#envelopeWords
     this.#due = isQuiet || earliest <= now ? earliest : notDue
   }
 

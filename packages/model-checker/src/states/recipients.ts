@@ -14,15 +14,10 @@ export class Recipients {
 
   /** The slot that an envelope is delivered to. */
   of(envelope: number): number {
-    return this.all()[envelope] as number
-  }
-
-  /** Returns the recipients of all envelopes so far. */
-  all(): readonly number[] {
     const { envelopes } = this.#world
-    for (let next = this.#slots.length; next < envelopes.count; next += 1) {
+    for (let next = this.#slots.length; next <= envelope; next += 1) {
       this.#slots.push(this.#twins.slotFor(envelopes.to(next), envelopes.from(next)))
     }
-    return this.#slots
+    return this.#slots[envelope] as number
   }
 }

@@ -1,8 +1,12 @@
-import type { LocalEvent } from '../node/local-event.ts'
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
+import type { ExploredNode } from '../node/explored-node.ts'
+import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
-
-const initialSteps = 256
-const slotWords = 3
+import type { SearchSetup } from '../setup/search-setup.ts'
+import { PairTable } from '../tables/pair-table.ts'
+import { withRoom } from '../tables/with-room.ts'
+import { isTransition } from './is-transition.ts'
+import { Recipients } from './recipients.ts'
 
 /** Stands for the next state if the protocol threw. */
 export const threw = -1
@@ -15,94 +19,74 @@ export const sentWord = 3
 export const envelopesWord = 4
 
 /**
- * The known steps of one node, packed into integers because the search looks them up constantly. At a step's
- * offset is the number of its outcomes, followed for each outcome by:
+ * The known steps of the nodes, packed into integers because the search reads them constantly. At a step's offset is
+ * the number of its outcomes that are transitions, followed for each of them by:
  * - its index in `outcomes`
- * - the node's next state, or `threw`
+ * - the node's next local state, or `threw`
  * - 1 if it is visible (may change a history), else 0
- * - the number of envelopes sent, and then their ids, sorted by link
+ * - the number of envelopes sent, and then for each the slot that receives it and its id
  */
-export class StepTable {
-  words = new Int32Array(initialSteps * 8)
+export class StepTable<N extends AnyNode> {
+  words: Int32Array = new Int32Array(1024)
   readonly outcomes: StepOutcome[] = []
   #end = 0
-  #count = 0
-  /**
-   * A hash table, at most half full. Each slot has a state, an event, and the step's offset plus one; 0 is
-   * free.
-   */
-  #slots = new Int32Array(initialSteps * 2 * slotWords)
-  #mask = initialSteps * 2 - 1
+  readonly #setup: SearchSetup<N>
+  readonly #recipients: Recipients
+  /** By slot: maps a local state and an event to the offset of the step. */
+  readonly #offsets: readonly PairTable[]
 
-  /** The offset of the step; negative if it is not known. */
-  find(local: number, event: LocalEvent): number {
-    const slots = this.#slots
-    let slot = hashOf(local, event) & this.#mask
-    for (;;) {
-      const at = slot * slotWords
-      const offset = (slots[at + 2] as number) - 1
-      if (offset < 0 || (slots[at] === local && slots[at + 1] === event)) return offset
-      slot = (slot + 1) & this.#mask
-    }
+  constructor(setup: SearchSetup<N>) {
+    this.#setup = setup
+    this.#recipients = new Recipients(setup)
+    this.#offsets = setup.nodes.map(() => new PairTable())
   }
 
-  /**
-   * Adds a new step and returns its offset.
-   * @param isVisible whether an outcome may change a history
-   */
-  add(
-    local: number,
-    event: LocalEvent,
-    outcomes: readonly StepOutcome[],
-    isVisible: (outcome: StepOutcome) => boolean,
-  ): number {
+  /** The offset of a step; negative if it has not been run. */
+  known(slot: number, local: number, event: LocalEvent): number {
+    return (this.#offsets[slot] as PairTable).get(local, event)
+  }
+
+  /** The offset of a step, which is run if it is not known. */
+  find(slot: number, local: number, event: LocalEvent): number {
+    const known = this.known(slot, local, event)
+    return known >= 0 ? known : this.#run(slot, local, event)
+  }
+
+  /** The offset of the outcome that follows the one at this offset. */
+  after(outcome: number): number {
+    return outcome + envelopesWord + 2 * (this.words[outcome + sentWord] as number)
+  }
+
+  #run(slot: number, local: number, event: LocalEvent): number {
+    const { nodes, histories, network, world, byzantine } = this.#setup
+    const node = nodes[slot] as ExploredNode<N>
+    const envelope = kindOf(event) === 'deliver' ? argumentOf(event) : -1
+    // On a set network the message stays in flight, so the search delivers it again.
+    if (network === 'set' && envelope >= 0) world.faults.add('duplication')
+    // Properties do not apply to Byzantine nodes, so an error that one throws is not a violation.
+    const counts = (one: StepOutcome) =>
+      (one.thrown === undefined || !byzantine.includes(node.self)) &&
+      isTransition(this.#setup, node.self, local, event, one)
+    const outcomes = node.step(local, event).filter(counts)
     const offset = this.#end
     this.#write(outcomes.length)
     for (const outcome of outcomes) {
+      const isComplete = outcome.thrown === undefined
       this.#write(this.outcomes.push(outcome) - 1)
-      this.#write(outcome.thrown === undefined ? outcome.next : threw)
-      this.#write(outcome.thrown === undefined && isVisible(outcome) ? 1 : 0)
+      this.#write(isComplete ? outcome.next : threw)
+      this.#write(isComplete && histories?.leavesTrace(node.self, envelope, outcome) ? 1 : 0)
       this.#write(outcome.sent.length)
-      for (const envelope of outcome.sent) this.#write(envelope)
+      for (const sent of outcome.sent) {
+        this.#write(this.#recipients.of(sent))
+        this.#write(sent)
+      }
     }
-    this.#count += 1
-    if (this.#count * 2 > this.#mask) this.#growSlots()
-    this.#fill(local, event, offset + 1)
-    return offset
+    return (this.#offsets[slot] as PairTable).add(local, event, offset)
   }
 
   #write(word: number): void {
-    if (this.#end === this.words.length) {
-      const larger = new Int32Array(this.words.length * 2)
-      larger.set(this.words)
-      this.words = larger
-    }
+    this.words = withRoom(this.words, this.#end + 1)
     this.words[this.#end] = word
     this.#end += 1
   }
-
-  #fill(local: number, event: LocalEvent, content: number): void {
-    let slot = hashOf(local, event) & this.#mask
-    while (this.#slots[slot * slotWords + 2] !== 0) slot = (slot + 1) & this.#mask
-    const at = slot * slotWords
-    this.#slots[at] = local
-    this.#slots[at + 1] = event
-    this.#slots[at + 2] = content
-  }
-
-  #growSlots(): void {
-    const before = this.#slots
-    this.#slots = new Int32Array(before.length * 2)
-    this.#mask = this.#mask * 2 + 1
-    for (let at = 0; at < before.length; at += slotWords) {
-      const content = before[at + 2] as number
-      if (content > 0) this.#fill(before[at] as number, before[at + 1] as number, content)
-    }
-  }
-}
-
-/** Every transition is looked up here, so the hash is a cheap one. */
-function hashOf(local: number, event: LocalEvent): number {
-  const product = Math.imul(Math.imul(local, 0x85ebca6b) + event, 0x9e3779b1)
-  return product ^ (product >>> 16)
 }

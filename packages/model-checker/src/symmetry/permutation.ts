@@ -2,7 +2,6 @@ import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api/contract/machi
 import type { Renaming } from '@quorate/protocol-api/contract/schema/rename'
 import type { Type } from '@quorate/protocol-api/contract/schema/type'
 import type { ExploredNode } from '../node/explored-node.ts'
-import type { Links } from '../node/links.ts'
 import {
   argumentOf,
   deliver,
@@ -12,8 +11,10 @@ import {
   propose,
 } from '../node/local-event.ts'
 import type { ExploredCommand, SharedWorld } from '../node/shared-world.ts'
+import type { ActorStates } from '../world/actor-states.ts'
 import type { ByzantineNodes } from '../world/byzantine-nodes.ts'
 import type { Histories } from '../world/history.ts'
+import type { Inboxes } from '../world/inboxes.ts'
 import type { StateLayout } from '../world/state-layout.ts'
 import type { Twins } from '../world/twins.ts'
 import type { UnsoundReduction } from '../world/unsound-reduction.ts'
@@ -25,6 +26,8 @@ export interface SymmetricWorld<N extends AnyNode> {
   readonly commandType: Type<unknown>
   readonly messageType: Type<unknown>
   readonly nodes: readonly ExploredNode<N>[]
+  readonly inboxes: Inboxes
+  readonly actors: readonly ActorStates[]
   readonly twins: Twins
   readonly byzantine: ByzantineNodes<N>
   readonly commands: readonly ExploredCommand[]
@@ -44,6 +47,7 @@ export class Permutation<N extends AnyNode> {
   readonly commands: readonly number[]
   readonly #parts: SymmetricWorld<N>
   readonly #locals: (number | undefined)[][]
+  readonly #actors: (number | undefined)[][]
   readonly #envelopes: (number | undefined)[] = []
   readonly #histories: (number | undefined)[] = []
 
@@ -59,6 +63,7 @@ export class Permutation<N extends AnyNode> {
     this.sources = slots.map((_, image) => slots.indexOf(image))
     this.commands = commands
     this.#locals = slots.map(() => [])
+    this.#actors = slots.map(() => [])
   }
 
   /** The image of the state `local` of the node in `slot`, as an id in the table of the node in `slots[slot]`. */
@@ -70,6 +75,23 @@ export class Permutation<N extends AnyNode> {
       const node = nodes[this.slots[slot] as number] as ExploredNode<N>
       image = node.renamed(nodes[slot] as ExploredNode<N>, local, this.renaming)
       known[local] = image
+    }
+    return image
+  }
+
+  /** The same for an actor state. */
+  actor(slot: number, actor: number): number {
+    const known = this.#actors[slot] as (number | undefined)[]
+    let image = known[actor]
+    if (image === undefined) {
+      const { actors, inboxes, world } = this.#parts
+      const states = actors[slot] as ActorStates
+      const envelopes = Array.from(states.envelopesOf(actor), (one) => this.envelope(one))
+      image = (actors[this.slots[slot] as number] as ActorStates).intern(
+        this.local(slot, states.localOf(actor)),
+        inboxes.intern(world.links.sort(envelopes)),
+      )
+      known[actor] = image
     }
     return image
   }
@@ -103,36 +125,20 @@ export class Permutation<N extends AnyNode> {
     }
   }
 
-  /** Writes the image of the state at `start` of `words` to the beginning of `target`. */
-  writeImage(words: Int32Array, start: number, length: number, target: Int32Array): void {
-    this.#writeLocals(words, start, target)
-    this.writeRest(words, start, length, target)
+  /** The image of the state with this vector. */
+  imageOf(vector: Int32Array): Int32Array {
+    return vector.map((_, word) => this.wordOfImage(vector, word))
   }
 
-  #writeLocals(words: Int32Array, start: number, target: Int32Array): void {
-    const { sources } = this
-    for (let image = 0; image < sources.length; image += 1) {
-      const slot = sources[image] as number
-      target[image] = this.local(slot, words[start + slot] as number)
+  wordOfImage(vector: Int32Array, word: number): number {
+    const { budgetWords, commandWord, historyWord } = this.#parts.layout
+    if (word < budgetWords) {
+      const slot = this.sources[word] as number
+      return this.actor(slot, vector[slot] as number)
     }
-  }
-
-  /** Writes the image, except for the local states. */
-  writeRest(words: Int32Array, start: number, length: number, target: Int32Array): void {
-    const { layout, histories, commands, world } = this.#parts
-    for (let i = layout.budgetWords; i < layout.commandWord; i += 1) {
-      target[i] = words[start + i] as number
-    }
-    if (commands.length > 0) {
-      target[layout.commandWord] = this.#commandBits(words[start + layout.commandWord] as number)
-    }
-    if (histories) {
-      target[layout.historyWord] = this.history(words[start + layout.historyWord] as number)
-    }
-    for (let i = layout.envelopeWords; i < length; i += 1) {
-      const image = this.envelope(words[start + i] as number)
-      insert(target, layout.envelopeWords, i, image, world.links)
-    }
+    const value = vector[word] as number
+    if (word < commandWord) return value
+    return word < historyWord ? this.#commandBits(value) : this.history(value)
   }
 
   #commandBits(bits: number): number {
@@ -142,22 +148,6 @@ export class Permutation<N extends AnyNode> {
     }
     return image
   }
-}
-
-/** Inserts an envelope at the end of its link, in the range from `first` up to but excluding `end`. */
-function insert(
-  words: Int32Array,
-  first: number,
-  end: number,
-  envelope: number,
-  links: Links,
-): void {
-  const link = links.of(envelope)
-  let at = end
-  for (; at > first && links.of(words[at - 1] as number) > link; at -= 1) {
-    words[at] = words[at - 1] as number
-  }
-  words[at] = envelope
 }
 
 /** The candidate permutations of a world, and how to fail if one turns out not to be a symmetry. */

@@ -1,7 +1,6 @@
 import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { Renaming } from '@quorate/protocol-api/contract/schema/rename'
-import type { StateLayout } from '../world/state-layout.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
 import { Permutation, type PermutationGroup, type SymmetricWorld } from './permutation.ts'
 import { renamingsOf } from './renamings.ts'
@@ -33,9 +32,7 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
   readonly #check: SymmetryCheck<N>
   /** Why the nodes turned out not to be interchangeable. If this is set, no result is valid. */
   #refusal: UnsoundReduction | undefined = undefined
-  #least = new Int32Array(64)
-  #image = new Int32Array(64)
-  readonly #layout: StateLayout
+  readonly #original: Int32Array
 
   /** @throws RangeError for nodes that do not exist, or too many */
   constructor(parts: SymmetricWorld<N>, option: Exclude<SymmetryOption, 'none'>) {
@@ -49,7 +46,7 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
         'symmetry: cannot be combined with Byzantine nodes that receive at once',
       )
     }
-    this.#layout = parts.layout
+    this.#original = new Int32Array(parts.layout.length)
     const found: Permutation<N>[] = []
     for (const renaming of renamingsOf(nodes, count, roles)) {
       const slots = parts.twins.renamedSlots(renaming)
@@ -68,14 +65,10 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
   }
 
   /** Drops the permutations that change the initial state, and checks the steps that led to that state. */
-  begin(words: Int32Array, start: number, length: number): void {
-    this.#makeRoom(length)
-    const image = this.#image
-    this.permutations = this.permutations.filter((permutation) => {
-      permutation.writeImage(words, start, length, image)
-      for (let i = 0; i < length; i += 1) if (image[i] !== words[start + i]) return false
-      return true
-    })
+  begin(vector: Int32Array): void {
+    this.permutations = this.permutations.filter((permutation) =>
+      permutation.imageOf(vector).every((word, i) => word === vector[i]),
+    )
     this.#check.begin()
   }
 
@@ -85,49 +78,24 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
     throw error
   }
 
-  /** Replaces a state by the representative of its orbit. */
-  canonise(words: Int32Array, start: number, length: number): void {
+  /** Replaces a state by the representative of its orbit. Returns whether that changed it. */
+  canonise(vector: Int32Array): boolean {
     if (this.#refusal) throw this.#refusal
-    this.#makeRoom(length)
-    for (let i = 0; i < length; i += 1) this.#least[i] = words[start + i] as number
-    let moved = false
+    const original = this.#original
+    original.set(vector)
+    let isChanged = false
     for (let i = 0; i < this.permutations.length; i += 1) {
-      if (!this.#isLess(this.permutations[i] as Permutation<N>, words, start, length)) continue
-      const least = this.#image
-      this.#image = this.#least
-      this.#least = least
-      moved = true
+      const permutation = this.permutations[i] as Permutation<N>
+      // The first few words nearly always show that an image is not less.
+      let word = 0
+      while (word < vector.length && permutation.wordOfImage(original, word) === vector[word])
+        word += 1
+      if (word === vector.length) continue
+      if (permutation.wordOfImage(original, word) > (vector[word] as number)) continue
+      for (; word < vector.length; word += 1) vector[word] = permutation.wordOfImage(original, word)
+      isChanged = true
     }
-    if (!moved) return
-    for (let i = 0; i < length; i += 1) words[start + i] = this.#least[i] as number
-  }
-
-  /**
-   * Writes the image of a state if it is less than the least so far, and returns whether it was. The local
-   * states alone usually show that it is not.
-   */
-  #isLess(permutation: Permutation<N>, words: Int32Array, start: number, length: number): boolean {
-    const image = this.#image
-    const least = this.#least
-    const { sources } = permutation
-    let order = 0
-    for (let i = 0; i < sources.length; i += 1) {
-      const slot = sources[i] as number
-      image[i] = permutation.local(slot, words[start + slot] as number)
-      if (order === 0) order = (image[i] as number) - (least[i] as number)
-      if (order > 0) return false
-    }
-    permutation.writeRest(words, start, length, image)
-    for (let i = this.#layout.budgetWords; order === 0 && i < length; i += 1) {
-      order = (image[i] as number) - (least[i] as number)
-    }
-    return order < 0
-  }
-
-  #makeRoom(length: number): void {
-    if (length <= this.#least.length) return
-    this.#least = new Int32Array(2 * length)
-    this.#image = new Int32Array(2 * length)
+    return isChanged
   }
 }
 

@@ -1,22 +1,13 @@
-/**
- * Stores the states of a search as vectors of 32-bit integers. To add one, write it at `end` in the array
- * that `reserve` returned, and then call `enter`.
- */
+import type { PackedVectors } from './packed-vectors.ts'
+
+/** Stores the states of a search. To add a state, append it to `vectors`, and then call `enter`. */
 export interface StateStore {
-  /** The number of vectors. */
+  /** By id. The vectors from `count` on are candidates, which have not been entered yet. */
+  readonly vectors: PackedVectors
+  /** The number of states. */
   readonly count: number
-  /** Whether the vector entered last was new. */
+  /** Whether the state entered last was new. */
   readonly added: boolean
-  /** The offset at which the next vector is written. */
-  readonly end: number
-  /** Makes room for a vector at `end`, and may move `end` for it. The array that it returns stays the same until the next call. */
-  reserve(length: number): Int32Array
-  /** Returns the id of the vector of this length that was written at `end`. */
-  enter(length: number): number
-  /** The array that holds the vector with this id. Read it before the next vector is added. */
-  wordsOf(id: number): Int32Array
-  /** The offset of the vector in its array. */
-  start(id: number): number
-  /** Just after the vector's last word. */
-  stop(id: number): number
+  /** Returns the id of the only candidate, and drops the candidate if it is not new. */
+  enter(): number
 }

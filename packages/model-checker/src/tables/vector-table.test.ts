@@ -56,17 +56,3 @@ test('a table keeps all vectors as it grows', () => {
     if (table.stop(id) - table.start(id) !== vector.length) expect.unreachable()
   })
 })
-
-test('reports its size, and predicts it before growing', () => {
-  const table = new VectorTable()
-  let worst = 0
-  for (let i = 0; i < 300_000; i += 50_000) {
-    const predicted = table.bytesSoon
-    for (let j = i; j < i + 50_000; j += 1) {
-      enter(table, [j, j])
-      worst = Math.max(worst, table.bytes / predicted)
-    }
-  }
-  expect(worst).toBeLessThanOrEqual(1)
-  expect(table.bytes).toBeGreaterThan(300_000 * 8)
-})

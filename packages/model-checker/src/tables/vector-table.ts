@@ -1,18 +1,13 @@
 import { finish } from '@quorate/protocol-api/contract/schema/hash'
-import type { StateStore } from './state-store.ts'
 
 /** 4 MB. A vector lies within one chunk. */
 const chunkBits = 20
 const chunkWords = 1 << chunkBits
 const firstWords = 1 << 13
 const initialVectors = 1024
-/** A vector's offset is a 32-bit word count, which is enough for 16 GB of vectors. */
-const maxWords = 2 ** 32
-/** `bytesSoon` predicts the table's size after this many more vectors. */
-const vectorsAhead = 100_000
 
 /**
- * Interns vectors of 32-bit integers: the exact visited set. Ids count up in order of insertion.
+ * Interns vectors of 32-bit integers, of any lengths. Ids count up in order of insertion.
  *
  * The vectors are stored back to back in large chunks. A hash table of ids finds them, and a hit
  * is confirmed word by word. A vector is written at `end` and then entered, so that one which is already
@@ -22,9 +17,11 @@ const vectorsAhead = 100_000
  *     words[table.end] = ...
  *     const id = table.enter(length)
  */
-export class VectorTable implements StateStore {
+export class VectorTable {
   count = 0
+  /** Whether the vector entered last was new. */
   added = false
+  /** The offset at which the next vector is written. */
   end = 0
   /** The first chunk grows, so that small tables are small. When the last chunk is full, another one begins. */
   readonly #chunks: Int32Array[] = [new Int32Array(firstWords)]
@@ -40,7 +37,7 @@ export class VectorTable implements StateStore {
   #slots = new Int32Array(initialVectors * 2 * 2)
 
   /**
-   * One word is always left free, so that every vector begins within its chunk.
+   * Makes room for a vector at `end`, and may move `end` for it. One word is always left free, so that every vector begins within its chunk.
    * @throws RangeError for a vector that does not fit into a chunk
    */
   reserve(length: number): Int32Array {
@@ -48,6 +45,7 @@ export class VectorTable implements StateStore {
     return this.#last
   }
 
+  /** The array that holds a vector, from `start` up to but excluding `stop`. */
   wordsOf(id: number): Int32Array {
     return this.#chunks[(this.#starts[id] as number) >>> chunkBits] as Int32Array
   }
@@ -90,15 +88,6 @@ export class VectorTable implements StateStore {
   get bytes(): number {
     const chunks = (this.#lastBegin + this.#last.length) * 4
     return chunks + this.#starts.byteLength + this.#slots.byteLength
-  }
-
-  /** The peak size in bytes while the table grows by `vectorsAhead`. A part that is being copied counts twice. */
-  get bytesSoon(): number {
-    if (this.#lastBegin + 2 * chunkWords > maxWords) return Number.POSITIVE_INFINITY
-    const soon = this.count + vectorsAhead
-    const starts = soon > this.#starts.length ? 2 * this.#starts.byteLength : 0
-    const slots = soon > this.#maxVectors ? 2 * this.#slots.byteLength : 0
-    return this.bytes + starts + slots + 4 * chunkWords
   }
 
   /** The number of entries at which the hash table grows. */

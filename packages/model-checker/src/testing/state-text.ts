@@ -70,10 +70,9 @@ export function stateTexts<N extends AnyNode>(
     const linkOf = (text: string) =>
       world.links.areOrdered ? text.slice(0, text.indexOf(' ')) : text
     inFlight.sort((a, b) => Number(linkOf(a) > linkOf(b)) - Number(linkOf(a) < linkOf(b)))
-    const start = space.states.start(state)
-    const words = space.states.wordsOf(state)
-    const used = words.slice(start + layout.budgetWords, start + layout.commandWord)
-    const bits = commands.length > 0 ? (words[start + layout.commandWord] as number) : 0
+    const words = space.vector(state)
+    const used = words.slice(layout.budgetWords, layout.commandWord)
+    const bits = commands.length > 0 ? (words[layout.commandWord] as number) : 0
     const put = commands.flatMap(({ command, node }, index) => {
       if ((bits & (1 << index)) === 0) return []
       const text = toHex(encode(commandType, commandType.rename(command, renaming)))

@@ -52,8 +52,8 @@ export class Budgets {
   readonly losses: Budget
   readonly duplications: Budget
   readonly blocks: Budget
-  /** The number of words. */
-  words = 0
+  /** By word: its limit. */
+  readonly limits: number[] = []
 
   /** @throws RangeError for a bound that is not a natural number, or an unknown timer */
   constructor(bounds: Bounds, timers: readonly string[]) {
@@ -85,8 +85,7 @@ export class Budgets {
   #budget(what: string, limit: number): Budget {
     checkBound(what, limit)
     if (limit === 0 || limit === Number.POSITIVE_INFINITY) return { limit, word: undefined }
-    this.words += 1
-    return { limit, word: this.words - 1 }
+    return { limit, word: this.limits.push(limit) - 1 }
   }
 }
 

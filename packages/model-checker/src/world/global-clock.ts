@@ -19,25 +19,25 @@ export class GlobalClock {
   }
 
   /**
-   * Called after the node at `slot` has taken a step.
-   * @param locals from `start` on, the states of the nodes after that step; they are updated in place
+   * Called after the node at `slot` has taken a step. Returns whether time has passed.
+   * @param locals the states of the nodes after that step; they are updated in place
    * @param before that node's state before the step
    */
   advance<N extends AnyNode>(
     nodes: readonly ExploredNode<N>[],
     locals: { [index: number]: number },
-    start: number,
     slot: number,
     before: number,
-  ): void {
+  ): boolean {
     const moved = nodes[slot] as ExploredNode<N>
-    const { clockMicros } = moved.stateOf(locals[start + slot] as number)
-    if (clockMicros === moved.stateOf(before).clockMicros) return
+    const { clockMicros } = moved.stateOf(locals[slot] as number)
+    if (clockMicros === moved.stateOf(before).clockMicros) return false
     for (const [index, node] of nodes.entries()) {
       // Rounding down could keep a lease alive for a microsecond after it has expired.
       const micros = Math.ceil(clockMicros * (this.#rate(node.self) / this.#rate(moved.self)))
-      locals[start + index] = node.advancedTo(locals[start + index] as number, micros)
+      locals[index] = node.advancedTo(locals[index] as number, micros)
     }
+    return true
   }
 
   #rate(node: number): number {

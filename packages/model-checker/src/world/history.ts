@@ -8,6 +8,8 @@ import type { ExploredNode } from '../node/explored-node.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import { type Identity, ValueTable } from '../node/value-table.ts'
+import { PairTable } from '../tables/pair-table.ts'
+import { withRoom } from '../tables/with-room.ts'
 import { UnsoundReduction } from './unsound-reduction.ts'
 
 /** A message with its sender and recipient. */
@@ -144,11 +146,10 @@ export class Histories<H> {
   readonly #hasOwnApplication: boolean
   readonly #nodes: readonly Pick<ExploredNode<AnyNode>, 'node' | 'stateOf'>[]
   readonly #table: ValueTable<H>
-  /**
-   * By outcome id: maps the id of a history to the id of the next one. Null if the outcome changes no
-   * history.
-   */
-  readonly #steps: (Map<number, number> | null | undefined)[] = []
+  /** By outcome id: 1 if the outcome may change a history, −1 if it changes none, and 0 if that is not known. */
+  #isObserved: Int32Array = new Int32Array(64)
+  /** Maps the ids of a history and of an outcome to the id of the next history. */
+  readonly #transitions = new PairTable()
   #examined: ExaminedProperties = {}
   #examinedCount = 0
 
@@ -214,21 +215,25 @@ export class Histories<H> {
    * @param envelope the id of the delivered envelope; negative if there was none
    */
   after(history: number, node: NodeId, envelope: number, outcome: StepOutcome): number {
-    const known = this.#transitions(node, envelope, outcome)
-    if (known === null) return history
-    let next = known.get(history)
-    if (next === undefined) {
-      const observation = this.#observation(node, envelope, outcome)
-      next = this.#table.intern(this.#variable.after(this.at(history), observation))
-      known.set(history, next)
-      this.onNewTransition?.(history, outcome, next)
-    }
+    if (!this.leavesTrace(node, envelope, outcome)) return history
+    const known = this.#transitions.get(history, outcome.number)
+    if (known >= 0) return known
+    const observation = this.#observation(node, envelope, outcome)
+    const next = this.#table.intern(this.#variable.after(this.at(history), observation))
+    this.#transitions.add(history, outcome.number, next)
+    this.onNewTransition?.(history, outcome, next)
     return next
   }
 
   /** Whether a step may change any history. */
   leavesTrace(node: NodeId, envelope: number, outcome: StepOutcome): boolean {
-    return this.#transitions(node, envelope, outcome) !== null
+    const { number } = outcome
+    if (number >= this.#isObserved.length || this.#isObserved[number] === 0) {
+      const isObserved = this.#variable.observes(this.#observation(node, envelope, outcome))
+      this.#isObserved = withRoom(this.#isObserved, number + 1)
+      this.#isObserved[number] = isObserved ? 1 : -1
+    }
+    return this.#isObserved[number] === 1
   }
 
   /**
@@ -247,15 +252,6 @@ export class Histories<H> {
       throw new UnsoundReduction('symmetry: renaming the nodes and back changes the history')
     }
     return this.#table.intern(image)
-  }
-
-  #transitions(node: NodeId, envelope: number, outcome: StepOutcome): Map<number, number> | null {
-    let known = this.#steps[outcome.number]
-    if (known === undefined) {
-      known = this.#variable.observes(this.#observation(node, envelope, outcome)) ? new Map() : null
-      this.#steps[outcome.number] = known
-    }
-    return known
   }
 
   #observation(node: NodeId, envelope: number, outcome: StepOutcome): Observation {

@@ -1,0 +1,134 @@
+import type { AnyNode } from '@quorate/protocol-api/contract/machine'
+import type { ExploredNode } from '../node/explored-node.ts'
+import { kindOf, type LocalEvent } from '../node/local-event.ts'
+import type { SearchSetup } from '../setup/search-setup.ts'
+import { withRoom } from '../tables/with-room.ts'
+import type { ActorStates } from '../world/actor-states.ts'
+import { emptyInbox } from '../world/inboxes.ts'
+import { layoutOf } from '../world/state-layout.ts'
+import type { BoundedEvents } from './bounded-events.ts'
+import type { Guards } from './guards.ts'
+import { Lockstep } from './lockstep.ts'
+import {
+  eventWord,
+  flagsWord,
+  guardShift,
+  isConditional,
+  isUnknown,
+  type MoveLists,
+  moveWords,
+  rankWord,
+  throws,
+} from './move-lists.ts'
+import type { SleepSet } from './sleep-set.ts'
+
+/** The words of a selected move: its rank, its slot, and its offset in the lists. */
+export const selectedWords = 3
+
+/** Selects the moves that a search takes in a global state, in the order of their ranks. */
+export class EnabledMoves<N extends AnyNode> {
+  selected: Int32Array = new Int32Array(64 * selectedWords)
+  /** The number of words of `selected` in use. */
+  end = 0
+  /** The number of enabled moves that the sleep set has left out. */
+  skipped = 0
+  /** The flags of those moves. */
+  skippedFlags = 0
+  readonly #setup: SearchSetup<N>
+  readonly #lists: MoveLists<N>
+  readonly #guards: Guards<N>
+  readonly #ownEvents: BoundedEvents<N>
+  readonly #lockstep: Lockstep<N> | undefined
+  /** Whether some move depends on the local states of other nodes. */
+  readonly #needsLocals: boolean
+  readonly #locals: Int32Array
+  readonly #stateLength: number
+
+  constructor(
+    setup: SearchSetup<N>,
+    lists: MoveLists<N>,
+    guards: Guards<N>,
+    ownEvents: BoundedEvents<N>,
+  ) {
+    this.#setup = setup
+    this.#lists = lists
+    this.#guards = guards
+    this.#ownEvents = ownEvents
+    this.#lockstep = setup.timing === 'lockstep' ? new Lockstep(setup.nodes) : undefined
+    this.#needsLocals =
+      this.#lockstep !== undefined ||
+      setup.lossWithSender?.isExplored === true ||
+      setup.nodes.some((_, slot) => ownEvents.restrictsCrashOf(slot))
+    this.#locals = new Int32Array(setup.nodes.length)
+    this.#stateLength = layoutOf(setup).length
+  }
+
+  /**
+   * Selects moves of the slots from `first` up to but excluding `stop`.
+   * @param vector the state, with room for the words that `Guards` expects after it
+   */
+  select(vector: Int32Array, first: number, stop: number, sleepSet: SleepSet): void {
+    if (this.#needsLocals) this.#readLocals(vector)
+    const lists = this.#lists
+    const awakeFlags = sleepSet.awakeFlags | isConditional | isUnknown | throws
+    let skipped = 0
+    let skippedFlags = 0
+    this.end = 0
+    for (let slot = first; slot < stop; slot += 1) {
+      const list = lists.of(slot, vector[slot] as number)
+      const { words } = lists
+      const listEnd = words[list] as number
+      const firstAwakeRank = ((sleepSet.awakeSlots >> slot) & 1) === 1 ? 0 : sleepSet.rank
+      for (let move = list + 1; move < listEnd; move += moveWords) {
+        const flags = words[move + flagsWord] as number
+        const guard = flags >> guardShift
+        if (guard > 0 && !this.#guards.holds(guard, vector)) continue
+        const rank = words[move + rankWord] as number
+        if (rank < firstAwakeRank && (flags & awakeFlags) === 0) {
+          skipped += 1
+          skippedFlags |= flags
+        } else if ((flags & isConditional) === 0 || this.#isAllowed(slot, move)) {
+          this.#insert(rank, slot, move)
+        }
+      }
+    }
+    this.skipped = skipped
+    this.skippedFlags = skippedFlags
+  }
+
+  /** An insertion sort, since few moves are selected. Moves of equal rank keep their order. */
+  #insert(rank: number, slot: number, move: number): void {
+    let at = this.end
+    this.end = at + selectedWords
+    if (at === this.selected.length) this.selected = withRoom(this.selected, this.end)
+    const { selected } = this
+    for (; at > 0 && (selected[at - selectedWords] as number) > rank; at -= selectedWords) {
+      selected[at] = selected[at - 3] as number
+      selected[at + 1] = selected[at - 2] as number
+      selected[at + 2] = selected[at - 1] as number
+    }
+    selected[at] = rank
+    selected[at + 1] = slot
+    selected[at + 2] = move
+  }
+
+  #readLocals(vector: Int32Array): void {
+    const { nodes, actors } = this.#setup
+    let isQuiet = true
+    for (let slot = 0; slot < nodes.length; slot += 1) {
+      const states = actors[slot] as ActorStates
+      const local = states.localOf(vector[slot] as number)
+      this.#locals[slot] = local
+      vector[this.#stateLength + slot] = (nodes[slot] as ExploredNode<N>).isUp(local) ? 1 : 0
+      isQuiet &&= states.inboxOf(vector[slot] as number) === emptyInbox
+    }
+    this.#lockstep?.selectState(this.#locals, isQuiet)
+  }
+
+  #isAllowed(slot: number, move: number): boolean {
+    const event = this.#lists.words[move + eventWord] as LocalEvent
+    return kindOf(event) === 'crash'
+      ? this.#ownEvents.mayCrash(slot, this.#locals)
+      : (this.#lockstep as Lockstep<N>).allows(slot, event)
+  }
+}
