@@ -68,7 +68,7 @@ for (const { firstSeed, seeds, maxStates } of [
 
 // A known fault: `CommutingDeliveries` assumes that every state is expanded. Once that is fixed, remove this test, and
 // the constraint that `randomSystem` adds to worlds with excluded histories.
-test.fails('a world with excluded histories and no constraint has the states of a naive search', () => {
+test('a world with excluded histories and no constraint has the states of a naive search', () => {
   const { options, naive } = randomSystem(13)
   const { constraint: _, ...unconstrained } = options
   expect(explore(unconstrained).uniqueStates).toBe(naiveModelCheck(naive).uniqueStates)

@@ -144,11 +144,6 @@ export class ExploredNode<N extends AnyNode> {
       : this.fieldsOf(local)
   }
 
-  /** A new read-only node, with the initial values of its fields. */
-  blank(): N {
-    return this.#make(this.#readOnly)
-  }
-
   /** The fields with this id, as a read-only node. */
   fieldsAt(fields: number): N {
     return this.#states.fields(fields)

@@ -15,6 +15,7 @@ import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 import type { Step } from '../world/step.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
 import { NodeProjections } from './node-projections.ts'
+import { ReadMembers } from './read-members.ts'
 
 /** A violation whose path is not known yet. */
 export interface Finding {
@@ -49,11 +50,11 @@ export class PropertyChecker<N extends AnyNode> {
   /** Whether any property looks at the nodes in every state. */
   readonly #hasNodeProperties: boolean
   /** The members of nodes that the invariants and the constraint have read. */
-  readonly #read = new Set<string>()
+  readonly #read: ReadMembers<N>
   /** By slot. */
-  readonly #projections: readonly NodeProjections<N>[]
+  #projections: readonly NodeProjections<N>[] = []
   /** Each combination of the nodes' projections is checked once. */
-  #combinations: StateTable
+  #combinations = new StateTable(0)
   #combinationsOutside = new BitSet()
   /** By id: `included` or `excluded`. */
   #histories: Int32Array = new Int32Array(64)
@@ -68,8 +69,8 @@ export class PropertyChecker<N extends AnyNode> {
     this.#layout = layoutOf(setup)
     this.exampleDepths = setup.sometimes.map(() => undefined)
     this.#hasNodeProperties = setup.invariants.length > 0 || setup.constraint !== undefined
-    this.#projections = setup.nodes.map((_, slot) => new NodeProjections(setup, slot, this.#read))
-    this.#combinations = new StateTable(setup.nodes.length)
+    this.#read = new ReadMembers(setup.nodeClass)
+    this.#forgetCombinations()
     this.#vector = new Int32Array(this.#layout.length)
     this.#combination = new Int32Array(setup.nodes.length)
   }
@@ -117,7 +118,7 @@ export class PropertyChecker<N extends AnyNode> {
    */
   #checkNewCombination(state: number, combination: number): boolean {
     const { symmetry } = this.#setup
-    const readBefore = this.#read.size
+    const readBefore = this.#read.names.size
     const within = this.#evaluate(this.#vector, combination, state, undefined)
     for (
       let permutation = 0;
@@ -131,7 +132,7 @@ export class PropertyChecker<N extends AnyNode> {
         symmetry?.refuse(new UnsoundReduction(message))
       }
     }
-    if (this.#read.size > readBefore) this.#forgetCombinations()
+    if (this.#read.names.size > readBefore) this.#forgetCombinations()
     return within
   }
 
@@ -143,22 +144,20 @@ export class PropertyChecker<N extends AnyNode> {
     permutation: number | undefined,
   ): boolean {
     const { invariants, constraint } = this.#setup
-    const projections = this.#projections
-    const live = new Map<NodeId, N>()
-    for (let slot = 0; slot < projections.length; slot += 1) {
-      const node = projections[slot] as NodeProjections<N>
-      const view = node.view(vector[slot] as number)
-      if (view) live.set(node.self, view)
-    }
-    this.#check(invariants, live, state, permutation)
-    const within = constraint?.(live) ?? true
+    const within = this.#read.watch(this.#liveNodes(vector), (live) => {
+      this.#check(invariants, live, state, permutation)
+      return constraint?.(live) ?? true
+    })
     if (!within) this.#combinationsOutside.add(combination)
     return within
   }
 
   /** Equal combinations no longer imply equal results, once a property has read a member that they leave out. */
   #forgetCombinations(): void {
-    for (const node of this.#projections) node.restart()
+    const setup = this.#setup
+    this.#projections = setup.nodes.map(
+      (_, slot) => new NodeProjections(setup, slot, this.#read.names),
+    )
     this.#combinations = new StateTable(this.#projections.length)
     this.#combinationsOutside = new BitSet()
   }

@@ -43,8 +43,7 @@ export const firstInternalRank = ranksPerKind
 const firstCommandRank = 2 * ranksPerKind
 export const requestRank = 3 * ranksPerKind
 const firstFaultRank = 4 * ranksPerKind
-const firstLossWithSenderRank = 5 * ranksPerKind
-export const aboveAllRanks = 6 * ranksPerKind
+export const firstLossWithSenderRank = 5 * ranksPerKind
 /** The ids of ordered links are negative. */
 const rankOfFirstEnvelope = 2 ** 24
 

@@ -15,10 +15,10 @@ import { EnabledMoves, selectedWords } from './enabled-moves.ts'
 import { Guards } from './guards.ts'
 import { initialStateOf } from './initial-state.ts'
 import {
-  aboveAllRanks,
   duplicates,
   eventWord,
   firstInternalRank,
+  firstLossWithSenderRank,
   flagsWord,
   isUnknown,
   loses,
@@ -150,10 +150,17 @@ export class StateSpace<N extends AnyNode> {
     return this.#enabled.skipped
   }
 
-  /** For a depth-first search: the sleep set of the state being reported to the visitor. */
+  /**
+   * For a depth-first search: the sleep set of the state being reported to the visitor. A loss with the sender is
+   * never in it, since the last move may be the crash that has made it possible.
+   */
   sleepSetBySlot(): SleepSet {
     const { awakeSlots, awakeFlags } = this.#successors.sleepSet
-    return { rank: aboveAllRanks, awakeSlots: awakeSlots | (-1 << this.#slot), awakeFlags }
+    return {
+      rank: firstLossWithSenderRank,
+      awakeSlots: awakeSlots | (-1 << this.#slot),
+      awakeFlags,
+    }
   }
 
   /** The transition being reported to the visitor. */
