@@ -1,8 +1,6 @@
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
-import { explore } from './index.ts'
 import { compareWithNaive } from './testing/naive-comparison.ts'
-import { naiveModelCheck } from './testing/naive-model-checker.ts'
 import { randomSystem } from './testing/random-system.ts'
 
 type Compared = NonNullable<ReturnType<typeof compareWithNaive>>
@@ -65,11 +63,3 @@ for (const { firstSeed, seeds, maxStates } of [
       expect([...untested]).toEqual([])
     },
   )
-
-// A known fault: `CommutingDeliveries` assumes that every state is expanded. Once that is fixed, remove this test, and
-// the constraint that `randomSystem` adds to worlds with excluded histories.
-test('a world with excluded histories and no constraint has the states of a naive search', () => {
-  const { options, naive } = randomSystem(13)
-  const { constraint: _, ...unconstrained } = options
-  expect(explore(unconstrained).uniqueStates).toBe(naiveModelCheck(naive).uniqueStates)
-})

@@ -78,8 +78,6 @@ export function randomSystem(seed: number): RandomSystem {
     ...network,
     ...byzantine,
     ...(history && { history }),
-    // Without a constraint, the model checker skips commuting deliveries, which loses states if histories are excluded.
-    ...(history?.isExcluded && { constraint: () => true }),
     ...(random.bernoulli(0.15) && { constraint: drawConstraint(random, nodes) }),
   }
   // Elsewhere the loss cannot change a verdict, and the model checker leaves it out.
