@@ -7,6 +7,7 @@ import {
   type Type,
 } from '@quorate/protocol-api'
 import type { IdealSignatures } from '@quorate/protocol-api/ideal-crypto/signatures'
+import { PairMap } from '../node/pair-map.ts'
 
 /** What is left of a state or a message without its signatures, node ids and exact contents. */
 export interface Abstraction {
@@ -32,7 +33,7 @@ const lastEntries = 2
 export class Abstractions {
   readonly #signatures: IdealSignatures
   readonly #keepsCollections: boolean
-  readonly #known = new Map<number, Abstraction>()
+  readonly #known = new PairMap<Abstraction>()
   #self = 0
   #modes = 0
   #flags = 0
@@ -51,16 +52,15 @@ export class Abstractions {
     this.#flags = 0
     this.#numbers = []
     this.#values = []
-    for (const [i, type] of types.entries()) this.#add(type, parts[i], false)
+    for (let i = 0; i < types.length; i += 1) this.#add(types[i] as Type<unknown>, parts[i], false)
     const [modes, numbers, values] = [this.#modes, this.#numbers, this.#values]
     const flags = mix(this.#flags, modes)
-    const key = values.reduce(mix, numbers.reduce(mix, flags)) >> 1
-    let known = this.#known.get(key)
-    if (!known) {
-      known = { id: this.#known.size + 1, modes, flags, numbers, values }
-      this.#known.set(key, known)
-    }
-    return known
+    let key = flags
+    for (const number of numbers) key = mix(key, number)
+    for (const value of values) key = mix(key, value)
+    const known = this.#known
+    const id = known.values.length + 1
+    return known.get(key >> 1) ?? known.add({ id, modes, flags, numbers, values }, key >> 1)
   }
 
   #add(type: Type<unknown>, value: unknown, isInCollection: boolean): void {

@@ -1,4 +1,5 @@
 import type { Random } from '@quorate/primitives/random'
+import { PairMap } from '../node/pair-map.ts'
 import type { Features } from './features.ts'
 import type { Run } from './run.ts'
 
@@ -14,8 +15,7 @@ interface Cell {
 /** The cells of one kind of features. */
 interface CellGroup {
   readonly features: Features
-  readonly cells: Cell[]
-  readonly byFeature: Map<number, Cell>
+  readonly cells: PairMap<Cell>
 }
 
 /** How the archive weighs a cell's rarity against its cost. */
@@ -43,24 +43,26 @@ export class Archive {
   readonly #penalties = [1]
 
   constructor(features: readonly Features[], preference: Preference, random: Random) {
-    this.#groups = features.map((one) => ({ features: one, cells: [], byFeature: new Map() }))
+    this.#groups = features.map((one) => ({ features: one, cells: new PairMap() }))
     this.#preference = preference
     this.#random = random
+  }
+
+  /** The number of distinct features seen. */
+  get features(): number {
+    return this.#groups.reduce((sum, { cells }) => sum + cells.values.length, 0)
   }
 
   /** Records the features of a run in which the nodes in these slots have changed. Returns their number. */
   observe(run: Run, slots: readonly number[]): number {
     let saved: Run | undefined
     let count = 0
-    for (const { features, cells, byFeature } of this.#groups) {
+    for (const { features, cells } of this.#groups) {
       for (const slot of slots)
         features(run, slot, (feature) => {
-          let cell = byFeature.get(feature >> 1)
-          if (!cell) {
-            cell = { runs: [], visits: 0, picks: 0, cost: run.cost }
-            byFeature.set(feature >> 1, cell)
-            cells.push(cell)
-          }
+          const cell =
+            cells.get(feature >> 1) ??
+            cells.add({ runs: [], visits: 0, picks: 0, cost: run.cost }, feature >> 1)
           count += 1
           cell.visits += 1
           cell.cost = Math.min(cell.cost, run.cost)
@@ -82,7 +84,7 @@ export class Archive {
   pick(): Run | undefined {
     const random = this.#random
     const [one, other] = [random.pick(this.#groups).cells, random.pick(this.#groups).cells]
-    const cells = one.length > 0 ? one : other
+    const cells = one.values.length > 0 ? one.values : other.values
     let best: Cell | undefined
     let lowest = Number.POSITIVE_INFINITY
     for (let i = 0; i < candidates && cells.length > 0; i += 1) {

@@ -1,4 +1,5 @@
 import { type AnyNode, maxOf, mix, type Type } from '@quorate/protocol-api'
+import { PairMap } from '../node/pair-map.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { type Abstraction, Abstractions } from './abstraction.ts'
 import { type Configurations, sizeOf } from './configurations.ts'
@@ -60,12 +61,14 @@ export function messageFeatures<N extends AnyNode>(
 ): Features {
   const abstractions = new Abstractions(world.signatures, false)
   const types = [nodeClass.schema.message as Type<unknown>]
-  const known = new Map<number, Abstraction>()
+  /** By the id of the message. */
+  const known: (Abstraction | undefined)[] = []
   const messageIn = (envelope: number) => {
     const content = world.envelopes.contentOf(envelope)
-    if (!known.has(content))
-      known.set(content, abstractions.of(types, [world.envelopes.message(envelope)], -1))
-    return known.get(content) as Abstraction
+    // An array with holes would be slower.
+    while (known.length <= content) known.push(undefined)
+    known[content] ??= abstractions.of(types, [world.envelopes.message(envelope)], -1)
+    return known[content]
   }
   return (run, slot, report) => {
     const own = nodes.at(run, slot)
@@ -98,10 +101,11 @@ export function tallyFeatures<N extends AnyNode>(setup: SearchSetup<N>): Feature
   const { world, byzantine } = setup
   const correct = world.nodes.filter((node) => !byzantine.includes(node))
   const fields = paths.map((path) => new NodeAbstractions(setup, [path], true))
-  const known = new Map<number, number>()
+  const known = new PairMap<number>()
   return (run, slot, report) => {
     if (!correct.includes(slot)) return
-    for (const [i, field] of fields.entries()) {
+    for (let i = 0; i < fields.length; i += 1) {
+      const field = fields[i] as NodeAbstractions<N>
       let key = mix(mix(i, run.decision), resultsOf(run))
       for (const node of correct) key = mix(key, field.at(run, node).id)
       let tally = known.get(key >> 1)
@@ -111,7 +115,7 @@ export function tallyFeatures<N extends AnyNode>(setup: SearchSetup<N>): Feature
             run.decision,
             correct.map((node) => field.at(run, node)),
           ) >> 1
-        known.set(key >> 1, tally)
+        known.add(tally, key >> 1)
       }
       if (tally !== 0) report(mix(mix(tally, i), resultsOf(run)))
     }
@@ -155,7 +159,7 @@ function resultsOf({ decision, committed, answered }: Run): number {
 /** Reduces abstractions to their flags, the order of their numbers, and which values equal each other or the decision. */
 class Patterns {
   readonly #keepsNumbers: boolean
-  readonly #known = new Map<number, number>()
+  readonly #known = new PairMap<number>()
 
   constructor(keepsNumbers: boolean) {
     this.#keepsNumbers = keepsNumbers
@@ -165,19 +169,25 @@ class Patterns {
     const key = mix(mix(mix(1, run.decision), first.id), second?.id ?? -1) >> 1
     let pattern = this.#known.get(key)
     if (pattern === undefined) {
-      pattern = this.#patternOf(run.decision, second ? [first, second] : [first]) >> 1
-      this.#known.set(key, pattern)
+      pattern = this.#patternOf(run.decision, first, second) >> 1
+      this.#known.add(pattern, key)
     }
     return mix(pattern, resultsOf(run))
   }
 
-  #patternOf(decision: number, parts: readonly Abstraction[]): number {
-    const numbers = this.#keepsNumbers ? parts.flatMap((part) => part.numbers) : []
-    const order = [...new Set([0, ...numbers])].sort((left, right) => left - right)
-    const values = [decision, ...parts.flatMap((part) => part.values)]
-    let hash = 0
-    for (const { flags } of parts) hash = mix(hash, flags)
-    for (const number of numbers) hash = mix(hash, order.indexOf(number))
+  #patternOf(decision: number, first: Abstraction, second: Abstraction | undefined): number {
+    let hash = mix(0, first.flags)
+    if (second) hash = mix(hash, second.flags)
+    if (this.#keepsNumbers) {
+      const numbers = first.numbers.concat(second?.numbers ?? [])
+      const distinct = numbers.concat(0).filter((number, i, all) => all.indexOf(number) === i)
+      for (const number of numbers) {
+        let rank = 0
+        for (const other of distinct) if (other < number) rank += 1
+        hash = mix(hash, rank)
+      }
+    }
+    const values = [decision].concat(first.values, second?.values ?? [])
     for (const value of values) hash = mix(hash, values.indexOf(value))
     return hash
   }

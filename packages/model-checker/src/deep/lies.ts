@@ -86,16 +86,16 @@ export class Lies<N extends AnyNode> {
   about(run: Run, truth: number, twin: NodeId, to: NodeId): PreparedLie | undefined {
     const runner = this.#runner
     const { envelopes } = runner.setup.world
-    const receiver = runner.node(to).node(run.locals[to] as number)
-    if (!receiver || !runner.isCorrect(to)) return undefined
+    const local = run.locals[to] as number
+    if (!runner.node(to).isUp(local) || !runner.isCorrect(to)) return undefined
     const some = Array.from(
       { length: sources },
       (_, i) => this.anySent(run, i % 2 === 0 ? truth : undefined) ?? truth,
     )
     const seen = [...this.#commandParts, ...[truth, ...some].flatMap((one) => this.#partsOf(one))]
     for (let attempt = 0; attempt < attempts * (this.hasCertificate(truth) ? 3 : 1); attempt += 1) {
-      runner.countRun(receiver)
-      const lie = lieAbout(envelopes.message(truth), this.#sender(twin, receiver, seen))
+      runner.countRun(to, local)
+      const lie = lieAbout(envelopes.message(truth), this.#sender(twin, to, local, seen))
       if (lie) return this.#prepared(lie, twin, to)
     }
     return undefined
@@ -109,10 +109,10 @@ export class Lies<N extends AnyNode> {
     const known = this.#echoes.get(key) ?? 0
     if (typeof known === 'object') return known
     const to = envelopes.to(original)
-    const receiver = runner.node(to).node(run.locals[to] as number)
-    if (!receiver || known >= attempts) return undefined
+    const local = run.locals[to] as number
+    if (!runner.node(to).isUp(local) || known >= attempts) return undefined
     const message = envelopes.message(original)
-    const lie = echoOf(message, envelopes.from(original), this.#sender(twin, receiver, []))
+    const lie = echoOf(message, envelopes.from(original), this.#sender(twin, to, local, []))
     const sealed = lie && this.#prepared(lie, twin, to)
     this.#echoes.set(key, sealed ?? known + 1)
     return sealed
@@ -127,7 +127,8 @@ export class Lies<N extends AnyNode> {
     return { envelope: world.envelopes.intern(twin, to, lie.message), change }
   }
 
-  #sender(twin: NodeId, receiver: N, seen: readonly Part[]): LyingSender {
+  /** @param local the state of the receiver `to`, which must be up */
+  #sender(twin: NodeId, to: NodeId, local: number, seen: readonly Part[]): LyingSender {
     const { world, byzantine } = this.#runner.setup
     return {
       self: twin,
@@ -140,9 +141,9 @@ export class Lies<N extends AnyNode> {
         byzantine.includes(signer) ? world.signatures.sign(signer, bytes) : undefined,
       rehearse: (message) => {
         // It creates a node, and walks through the message several times.
-        this.#runner.countRun(receiver)
+        this.#runner.countRun(to, local)
         this.#runner.countSteps(stepsPerRehearsal)
-        return rehearse(receiver, twin, message)
+        return rehearse(this.#runner.node(to).node(local) as N, twin, message)
       },
     }
   }

@@ -3,7 +3,7 @@ import type { AnyNode, Output } from '@quorate/protocol-api'
 import { deliver, kindOf, type LocalEvent, localEvent, restart, sync } from '../node/local-event.ts'
 import { interruptSends } from './interrupted-sends.ts'
 import type { PreparedLie } from './lies.ts'
-import type { Run } from './run.ts'
+import type { MadeMove, Run } from './run.ts'
 import type { Runner } from './runner.ts'
 
 /** The probability that a node crashes before a record is durable, for each record. */
@@ -39,7 +39,7 @@ export class Moves<N extends AnyNode> {
     const { decision, highestIndex } = run
     if (run.isOver || !this.#runner.move(run, slot, event, this.#random.below(1024), lie))
       return false
-    const { outputs = [], replies = [], sent = [] } = run.last?.outcome ?? {}
+    const { outputs, replies, sent } = (run.last as MadeMove).outcome
     const isNew = (output: Output) =>
       output.kind === 'committed'
         ? output.index > highestIndex

@@ -204,11 +204,11 @@ export class Rounds<N extends AnyNode> {
     const runner = this.#runner
     const { run } = this.#moves
     const { commands } = runner.setup.world
-    const open = [...commands.keys()].filter(
-      (i) =>
-        runner.maySubmit(run, i, slot) &&
-        (client === undefined || commands[i]?.request.client === client),
-    )
+    const open: number[] = []
+    for (let i = 0; i < commands.length; i += 1) {
+      const isOfClient = client === undefined || commands[i]?.request.client === client
+      if (isOfClient && runner.maySubmit(run, i, slot)) open.push(i)
+    }
     if (open.length === 0 || (runner.setup.clients && this.#random.bernoulli(0.5)))
       return this.#submitChosen(slot)
     // Requests of one kind are interchangeable, so the first one is preferred.

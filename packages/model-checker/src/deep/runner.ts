@@ -1,7 +1,9 @@
-import { type AnyNode, type FieldObject, mixBytes } from '@quorate/protocol-api'
+import { type AnyNode, mixBytes } from '@quorate/protocol-api'
 import type { ExploredNode } from '../node/explored-node.ts'
 import { argumentOf, deliver, kindOf, type LocalEvent, localEvent } from '../node/local-event.ts'
-import { unarmed } from '../node/local-state.ts'
+import { none, unarmed } from '../node/local-state.ts'
+import { asFields } from '../node/node-states.ts'
+import { PairMap } from '../node/pair-map.ts'
 import { outcomeOf, type StepOutcome } from '../node/step-outcome.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { BoundedEvents, unbounded } from '../states/bounded-events.ts'
@@ -51,6 +53,8 @@ export class Runner<N extends AnyNode> {
   readonly #ownEvents: BoundedEvents<N>
   readonly #lockstep: Lockstep<N> | undefined
   readonly #maxDepth: number
+  /** By slot and by the id of the node's fields: their size in bytes. */
+  readonly #sizes = new PairMap<number>()
   /** By slot. */
   readonly #isCorrect: readonly boolean[]
   /** By command: the bit of its client if that has an earlier request, whose answer it waits for. */
@@ -123,11 +127,14 @@ export class Runner<N extends AnyNode> {
       run.locals,
       run.pending.every((packet) => packet === delivered),
     )
-    return this.#ownEvents
-      .of(slot, run.locals[slot] as number)
-      .filter((event) => this.isLeft(run, this.#ownEvents.budgetOf(slot, event)))
-      .filter((event) => lockstep?.allows(slot, event) !== false)
-      .filter((event) => kindOf(event) !== 'crash' || this.#ownEvents.mayCrash(slot, run.locals))
+    return this.node(slot)
+      .ownEvents(run.locals[slot] as number)
+      .filter(
+        (event) =>
+          this.isLeft(run, this.#ownEvents.budgetOf(slot, event)) &&
+          lockstep?.allows(slot, event) !== false &&
+          (kindOf(event) !== 'crash' || this.#ownEvents.mayCrash(slot, run.locals)),
+      )
   }
 
   maySubmit(run: Run, command: number, slot: number): boolean {
@@ -163,14 +170,24 @@ export class Runner<N extends AnyNode> {
     this.#steps += 1
     const known = node.known(local, event)
     if (known) return known
-    this.countRun(node.node(local))
+    this.countRun(slot, local)
     return node.step(local, event)
   }
 
-  /** Adds the work of running the protocol's code on this state. */
-  countRun(fields: N | undefined): void {
-    const bytes = fields ? this.setup.nodeClass.state.size(fields as unknown as FieldObject) : 0
-    this.#steps += stepsPerRun + Math.floor(bytes / bytesPerStep)
+  /** Adds the work of running the protocol's code on this state of the node in a slot. */
+  countRun(slot: number, local: number): void {
+    const node = this.node(slot)
+    const fields = node.fieldsOf(local)
+    this.#steps += stepsPerRun
+    if (fields === none) return
+    const bytes =
+      this.#sizes.get(slot, fields) ??
+      this.#sizes.add(
+        this.setup.nodeClass.state.size(asFields(node.fieldsAt(fields))),
+        slot,
+        fields,
+      )
+    this.#steps += Math.floor(bytes / bytesPerStep)
   }
 
   /**

@@ -36,12 +36,26 @@ export class DrawSearch<Way> {
   /** Whether a choice from a list has had several outcomes. */
   hasChoice = false
   readonly #step: DrawingStep<Way>
-  readonly #attempts = new Map<string, Attempt<Way>>()
+  readonly #attempts = new Map<string | number, Attempt<Way>>()
 
   constructor(step: DrawingStep<Way>) {
     this.#step = step
+    if (this.#addIfOnlyJitter()) return
     this.#visit([], () => bothEnds)
     this.#visit([], (earlier) => this.#distinctValues(earlier))
+  }
+
+  /** Most steps that draw at all draw once, for the delay of a timer. This gives their result without the search. */
+  #addIfOnlyJitter(): boolean {
+    const lowest = this.#run([])
+    if (lowest.draws !== 1) return false
+    const { way, draws } = this.#run([highestDraw])
+    const step = this.#step
+    if (draws !== 1 || step.haveSameDelays(lowest.way, way) || !step.areAlike(lowest.way, way))
+      return false
+    this.ways.push(lowest.way)
+    for (const value of bothEnds) this.values.add(value)
+    return true
   }
 
   /** Adds the outcomes that follow these draws. */
@@ -87,7 +101,9 @@ export class DrawSearch<Way> {
   }
 
   #run(values: readonly number[]): Attempt<Way> {
-    const key = values.slice(0, values.findLastIndex((value) => value > 0) + 1).join()
+    const count = values.findLastIndex((value) => value > 0) + 1
+    // Turning a fraction into text takes as long as a small step.
+    const key = count > 1 ? values.slice(0, count).join() : (values[0] ?? 0)
     const attempt = this.#attempts.get(key) ?? this.#step.run(values)
     this.#attempts.set(key, attempt)
     return attempt

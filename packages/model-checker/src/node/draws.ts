@@ -72,9 +72,11 @@ export class Draws {
     if (this.#values.length === 1) return []
     const script = this.#script
     if (!script) return this.#choices.map((choice) => this.#values[choice] as number)
-    const values = Array.from({ length: this.#drawn }, (_, i) => script[i] ?? 0)
+    const values = script.slice(0, this.#drawn)
     // In a counterexample whose world gives no draws, a step without them has drawn 0.
-    return values.some((value) => value > 0) ? values : []
+    if (!values.some((value) => value > 0)) return []
+    while (values.length < this.#drawn) values.push(0)
+    return values
   }
 
   /** Rewinds, so that the same step can be run again with the same draws. */

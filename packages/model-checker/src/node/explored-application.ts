@@ -44,6 +44,11 @@ export class ExploredApplication implements StateMachine {
     this.#machine = undefined
   }
 
+  /** Whether a step has used the machine since its state was loaded. */
+  get isUsed(): boolean {
+    return this.#machine !== undefined
+  }
+
   /** The current state. It is the object that was loaded if no step has used the machine since. */
   save(): ApplicationState {
     if (!this.#machine) return this.#state

@@ -22,9 +22,19 @@ import {
 } from './local-state.ts'
 import { ModelCheckerHost } from './model-checker-host.ts'
 import { asFields, type LocalParts, NodeStates } from './node-states.ts'
+import { PairMap } from './pair-map.ts'
 import { reverseContainers } from './reversed-containers.ts'
 import type { SharedWorld } from './shared-world.ts'
-import { decides, outcomeOf, type StepOutcome, type StepWay, sameEffect } from './step-outcome.ts'
+import {
+  compact,
+  decides,
+  outcomeOf,
+  type StepOutcome,
+  type StepWay,
+  sameDelays,
+  sameEffect,
+  sameEmissions,
+} from './step-outcome.ts'
 import { UnsoundProtocol } from './unsound-protocol.ts'
 
 export interface ExploredNodeOptions<N extends AnyNode> {
@@ -59,8 +69,8 @@ export class ExploredNode<N extends AnyNode> {
   readonly #readOnly: ModelCheckerHost
   readonly #application: ExploredApplication
   readonly #states: NodeStates<N>
-  /** By local state id: the cached outcomes of its steps. */
-  readonly #outcomes: Map<LocalEvent, readonly StepOutcome[]>[] = []
+  /** By local state and event: the cached outcomes of the step. */
+  readonly #outcomes = new PairMap<readonly StepOutcome[]>()
   readonly #again = new DeterminismCheck()
   /** The state of a node that is down and has an empty disk. */
   readonly #unused: LocalState
@@ -185,8 +195,7 @@ export class ExploredNode<N extends AnyNode> {
     const asked = kind === 'propose' ? this.#world.asked(argumentOf(event)) : undefined
     const outcomes = ways.map((way) => outcomeOf(way, this.#world.nextOutcome(), kind, asked))
     if (asked) this.#world.commandKinds.add((asked.command as { readonly kind: string }).kind)
-    this.#outcomes[local] ??= new Map()
-    this.#outcomes[local].set(event, outcomes)
+    this.#outcomes.add(outcomes, local, event)
     this.#world.hasDecided ||= !this.#world.byzantine.includes(this.self) && ways.some(decides)
     if (kind === 'crash') this.#noteCrash(local, argumentOf(event))
     else if (kind === 'restart') this.#world.faults.add('restart')
@@ -209,7 +218,7 @@ export class ExploredNode<N extends AnyNode> {
 
   /** The cached outcomes of an event in this state, if the node has taken that step before. */
   known(local: number, event: LocalEvent): readonly StepOutcome[] | undefined {
-    return this.#outcomes[local]?.get(event)
+    return this.#outcomes.get(local, event)
   }
 
   /** Renumbers the nodes in another node's state. Returns the id of the result in this node's table. */
@@ -269,7 +278,7 @@ export class ExploredNode<N extends AnyNode> {
     const { ways, values, hasChoice } = new DrawSearch<StepWay>({
       run: (values) => (values.length === 0 ? first : run(values)),
       areAlike: (left, right) => this.#differsOnlyInJitter(left, right),
-      haveSameDelays: (left, right) => left.timersSet.join() === right.timersSet.join(),
+      haveSameDelays: sameDelays,
     })
     for (const value of values) world.draws.add(value)
     world.hasChosenFromList ||= hasChoice
@@ -297,7 +306,7 @@ export class ExploredNode<N extends AnyNode> {
     return (
       (known.next === way.next ||
         equalButForDelays(this.#states.at(known.next), this.#states.at(way.next))) &&
-      sameEffect(known, { ...way, next: known.next })
+      sameEmissions(known, way)
     )
   }
 
@@ -426,7 +435,7 @@ export class ExploredNode<N extends AnyNode> {
     if (this.#world.disk === 'instant') disk = this.#syncAll(disk)
     // If equality ignored a part, different states would be merged.
     if (!this.#world.isTrusted) checkNoFieldForgotten(this.#options.nodeClass.state, asFields(node))
-    return this.#save(disk)
+    return this.#save(before, disk)
   }
 
   #expire(timer: number, node: N): void {
@@ -471,19 +480,21 @@ export class ExploredNode<N extends AnyNode> {
     }
   }
 
-  #save(disk: number): LocalState {
+  #save(before: LocalState, disk: number): LocalState {
     const { clockMicros, deadlines, mining, persisted, unsynced, outbox } = this.#host
     const renewed = this.#world.positions === 'renewed' && unsynced.length === 0
     return {
       fields: this.#states.internFields(this.#running),
       disk,
-      application: this.#states.internApplication(this.#application.save()),
+      application: this.#application.isUsed
+        ? this.#states.internApplication(this.#application.save())
+        : before.application,
       clockMicros,
       deadlines,
       mining,
       persisted: renewed ? 0 : persisted,
-      unsynced,
-      outbox: inOrderOfLeaving(outbox, this.#world.links),
+      unsynced: compact(unsynced),
+      outbox: inOrderOfLeaving(compact(outbox), this.#world.links),
     }
   }
 

@@ -7,9 +7,10 @@ export function mixInsertionOrder(hash: number, type: Type<unknown>, value: unkn
   if (present) return mixInsertionOrder(hash, present, value)
   let mixed = hash
   if (element) for (const one of value as unknown[]) mixed = mixInsertionOrder(mixed, element, one)
-  for (const name in fields)
-    mixed = mixInsertionOrder(mixed, fields[name] as Type<unknown>, (value as FieldObject)[name])
-  if (!keys) return mixed
+  if (fields)
+    for (const name in fields)
+      mixed = mixInsertionOrder(mixed, fields[name] as Type<unknown>, (value as FieldObject)[name])
+  if (!keys || (value as Set<unknown>).size === 0) return mixed
   for (const key of (value as Set<unknown>).keys()) mixed = mix(mixed, keys.hash(0, key))
   if (values?.unordered)
     for (const one of (value as Map<unknown, unknown>).values())

@@ -50,6 +50,7 @@ export class Links {
 
   /** Puts envelopes into the order that a state has: by link, and within a link as they were. Sorts in place. */
   sort(envelopes: number[]): number[] {
+    if (envelopes.length < 2) return envelopes
     return envelopes.sort((left, right) => this.of(left) - this.of(right))
   }
 }

@@ -102,11 +102,11 @@ export class ModelCheckerHost implements AttackerHost<unknown, unknown, string> 
 
   load(state: LocalState): void {
     this.clockMicros = state.clockMicros
-    this.deadlines = [...state.deadlines]
+    this.deadlines = state.deadlines.slice()
     this.mining = state.mining
     this.persisted = state.persisted
-    this.unsynced = [...state.unsynced]
-    this.outbox = [...state.outbox]
+    this.unsynced = state.unsynced.slice()
+    this.outbox = state.outbox.slice()
     this.sent = []
     this.outputs = []
     this.replies = []

@@ -1,5 +1,5 @@
 import type { AnyNode, AnyNodeClass } from '@quorate/protocol-api/contract/machine'
-import type { FieldObject, Type } from '@quorate/protocol-api/contract/schema/type'
+import type { FieldObject } from '@quorate/protocol-api/contract/schema/type'
 import { contentHash } from './content-hash.ts'
 import { type ApplicationState, applicationIdentity } from './explored-application.ts'
 import { mixInsertionOrder } from './insertion-order.ts'
@@ -30,7 +30,8 @@ export class NodeStates<N extends AnyNode> {
   readonly #locals = new ValueTable<LocalState>(localIdentity)
   /** Indexed by id. */
   readonly #fieldsOf: number[] = []
-  readonly #ownEvents: (readonly LocalEvent[])[] = []
+  /** Computed on demand, since a deep search asks for few of them. */
+  readonly #ownEvents: (readonly LocalEvent[] | undefined)[] = []
 
   /** @param make creates a read-only node */
   constructor(nodeClass: AnyNodeClass<N>, make: () => N, isTrusted = false) {
@@ -38,13 +39,14 @@ export class NodeStates<N extends AnyNode> {
     this.#nodeClass = nodeClass
     this.#make = make
     this.#isTrusted = isTrusted
-    const struct = { fields: state.fields, unordered: true } as Type<unknown>
+    const unordered = Object.entries(state.fields).filter(([, type]) => type.unordered)
+    const orderOf = (node: FieldObject) =>
+      unordered.reduce((hash, [name, type]) => mixInsertionOrder(hash, type, node[name]), 0)
     const seal = (node: N) => contentHash((writer) => state.write(writer, asFields(node)))
     this.#fields = new ValueTable<N>({
       // Many protocols depend on the insertion order of their sets and maps. If states that differ only in
       // that order were merged, a long run would not replay.
-      hash: (node) =>
-        state.hash(isTrusted ? mixInsertionOrder(0, struct, node) : 0, asFields(node)),
+      hash: (node) => state.hash(isTrusted ? orderOf(asFields(node)) : 0, asFields(node)),
       equal: (left, right) => state.equal(asFields(left), asFields(right)),
       ...(!isTrusted && { seal }),
     })
@@ -58,7 +60,7 @@ export class NodeStates<N extends AnyNode> {
     const id = this.#locals.intern(state)
     if (id === this.#fieldsOf.length) {
       this.#fieldsOf.push(state.fields)
-      this.#ownEvents.push(ownEventsOf(state))
+      this.#ownEvents.push(undefined)
     }
     return id
   }
@@ -88,7 +90,8 @@ export class NodeStates<N extends AnyNode> {
   }
 
   ownEvents(id: number): readonly LocalEvent[] {
-    return this.#ownEvents[id] as readonly LocalEvent[]
+    this.#ownEvents[id] ??= ownEventsOf(this.at(id))
+    return this.#ownEvents[id]
   }
 
   /** Interns the node's fields. The node's next step must begin by loading all of them again. */

@@ -34,9 +34,10 @@ export interface StepOutcome extends StepWay {
   readonly isStart?: boolean
 }
 
-/** Outcomes are never freed and most of their lists are empty, so they share one empty list. */
+/** Outcomes and local states are never freed and most of their lists are empty, so they share one empty list. */
 const empty: readonly never[] = []
-const compact = <T>(list: readonly T[]): readonly T[] => (list.length === 0 ? empty : list.slice())
+export const compact = <T>(list: readonly T[]): readonly T[] =>
+  list.length === 0 ? empty : list.slice()
 
 export function outcomeOf(
   way: StepWay,
@@ -64,18 +65,33 @@ export function outcomeOf(
 
 /** Whether two outcomes of a step are indistinguishable. */
 export function sameEffect(left: StepWay, right: StepWay): boolean {
+  return left.next === right.next && sameEmissions(left, right)
+}
+
+/** Whether two outcomes have the same messages, outputs, replies and error. */
+export function sameEmissions(left: StepWay, right: StepWay): boolean {
   return (
-    left.next === right.next &&
     left.thrown === right.thrown &&
     left.sent.length === right.sent.length &&
     left.sent.every((envelope, i) => envelope === right.sent[i]) &&
-    outputText(left) === outputText(right)
+    sameContents(left.outputs, right.outputs) &&
+    sameContents(left.replies, right.replies)
   )
 }
 
-/** A step's outputs and replies, as text for comparison. */
-function outputText({ outputs, replies }: StepWay): string {
-  return outputs.length + replies.length === 0 ? '' : JSON.stringify([outputs, replies])
+/** Whether two outcomes set the same timers to the same delays. */
+export function sameDelays({ timersSet: left }: StepWay, { timersSet: right }: StepWay): boolean {
+  return (
+    left.length === right.length &&
+    left.every(([timer, delay], i) => timer === right[i]?.[0] && delay === right[i][1])
+  )
+}
+
+function sameContents<T>(left: readonly T[], right: readonly T[]): boolean {
+  return (
+    left.length === right.length &&
+    left.every((one, i) => one === right[i] || JSON.stringify(one) === JSON.stringify(right[i]))
+  )
 }
 
 /** Whether a step decides a value, commits a client's request or adopts a block. */

@@ -1,3 +1,5 @@
+import { mixText } from '@quorate/protocol-api/contract/schema/hash'
+import { PairMap } from './pair-map.ts'
 import { UnsoundProtocol } from './unsound-protocol.ts'
 
 /** Equality and hashing for values. Equal values have equal hashes. */
@@ -11,16 +13,34 @@ export interface Identity<T> {
   seal?(value: T): number
 }
 
+/** Compares immutable values by a text that is costly to build, and so is built once for each value. */
+export function identityByKey<T extends object>(keyOf: (value: T) => string): Identity<T> {
+  const keys = new WeakMap<T, string>()
+  const cachedKeyOf = (value: T) => {
+    let key = keys.get(value)
+    if (key === undefined) {
+      key = keyOf(value)
+      keys.set(value, key)
+    }
+    return key
+  }
+  return {
+    hash: (value) => mixText(0, cachedKeyOf(value)),
+    equal: (left, right) => left === right || cachedKeyOf(left) === cachedKeyOf(right),
+  }
+}
+
 /**
  * An interning table: gives each distinct value a small integer id. A hash finds candidates, and equality
  * decides.
  */
 export class ValueTable<T> {
   readonly #identity: Identity<T>
-  readonly #values: T[] = []
+  /** By a value's hash, and the number of earlier values that have the same hash. */
+  readonly #byHash = new PairMap<T>()
+  readonly #values = this.#byHash.values
   /** By id: the `seal` of each value when it was interned. Empty if the identity has no `seal`. */
   readonly #seals: number[] = []
-  readonly #idsByHash = new Map<number, number[]>()
 
   constructor(identity: Identity<T>) {
     this.#identity = identity
@@ -41,20 +61,21 @@ export class ValueTable<T> {
    * stored copy.
    */
   intern(value: T, keep?: (value: T) => T): number {
-    const hash = this.#identity.hash(value)
-    const ids = this.#idsByHash.get(hash)
-    if (ids) {
-      for (const id of ids) {
-        if (!this.#identity.equal(this.#values[id] as T, value)) continue
-        this.#checkSame(id, value)
-        return id
-      }
+    const hash = this.#identity.hash(value) | 0
+    let collisions = 0
+    for (
+      let id = this.#byHash.indexOf(hash);
+      id >= 0;
+      id = this.#byHash.indexOf(hash, ++collisions)
+    ) {
+      if (!this.#identity.equal(this.#values[id] as T, value)) continue
+      this.#checkSame(id, value)
+      return id
     }
-    const id = this.#values.push(keep ? keep(value) : value) - 1
-    if (this.#identity.seal) this.#seals.push(this.#identity.seal(value))
-    if (ids) ids.push(id)
-    else this.#idsByHash.set(hash, [id])
-    return id
+    const seal = this.#identity.seal?.(value)
+    this.#byHash.add(keep ? keep(value) : value, hash, collisions)
+    if (seal !== undefined) this.#seals.push(seal)
+    return this.count - 1
   }
 
   /** Whether the value is unchanged since it was interned. */

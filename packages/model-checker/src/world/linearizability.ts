@@ -4,8 +4,9 @@ import type { Meaning } from '@quorate/properties/request-meaning'
 import { opaqueText } from '@quorate/properties/value-text'
 import type { NodeId, RequestId } from '@quorate/protocol-api/contract/identity'
 import type { Outcome, Reply } from '@quorate/protocol-api/contract/output'
-import { DecodeError, decode, mixText } from '@quorate/protocol-api/contract/schema'
+import { DecodeError, decode } from '@quorate/protocol-api/contract/schema'
 import { type Examined, examined } from '@quorate/protocol-api/contract/verdict'
+import { identityByKey } from '../node/value-table.ts'
 import { Commands } from './command-list.ts'
 import type { HistoryVariable, Observation } from './history.ts'
 
@@ -48,10 +49,7 @@ export function linearizabilityHistory(
     initial: checker.initial,
     observes: (step) => checker.observes(step),
     after: (history, step) => checker.after(history, step),
-    identity: {
-      hash: (history) => mixText(0, JSON.stringify(history)),
-      equal: (left, right) => JSON.stringify(left) === JSON.stringify(right),
-    },
+    identity: identityByKey((history) => JSON.stringify(history)),
     rename: ({ operations, violation }, renaming) => ({
       operations,
       violation: violation && { ...violation, node: renaming[violation.node] as NodeId },

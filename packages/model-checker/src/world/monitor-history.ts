@@ -1,9 +1,8 @@
 import type { Conflict, RunningMonitor } from '@quorate/properties/specification/running-monitor'
 import type { Micros, NodeId, Outcome, RequestId } from '@quorate/protocol-api'
-import { mixText } from '@quorate/protocol-api/contract/schema'
 import type { MonitorEvent } from '@quorate/protocol-api/contract/specification'
 import { copyPlain, plainKey } from '@quorate/protocol-api/plain-data/plain-content'
-import type { Identity } from '../node/value-table.ts'
+import { identityByKey } from '../node/value-table.ts'
 import type { HistoryInvariant, HistoryVariable, Observation } from './history.ts'
 
 /** The states of some monitors, and their violations. */
@@ -125,20 +124,6 @@ export class Monitors {
   }
 }
 
-/** Compares histories by their contents. A conflict counts only by its presence, so that fewer states differ. */
-function identityByContent(): Identity<MonitorStates> {
-  const keys = new WeakMap<MonitorStates, string>()
-  const keyOf = (history: MonitorStates) => {
-    if (!keys.has(history))
-      keys.set(history, plainKey([history.conflicts.map(Boolean), history.states]))
-    return keys.get(history) as string
-  }
-  return {
-    hash: (history) => mixText(0, keyOf(history)),
-    equal: (left, right) => keyOf(left) === keyOf(right),
-  }
-}
-
 /** The history of standard monitors. They need no record of the requests, and allow both reductions. */
 export function standardMonitorHistory(
   running: readonly RunningMonitor[],
@@ -158,7 +143,8 @@ export function standardMonitorHistory(
           outcome,
         })),
       }),
-    identity: identityByContent(),
+    // A conflict counts only by its presence, so that fewer states differ.
+    identity: identityByKey(({ conflicts, states }) => plainKey([conflicts.map(Boolean), states])),
     unordered: true,
     rename: ({ states, conflicts }, renaming) => ({
       states: running.map(({ monitor }, i) => monitor.rename?.(states[i], renaming) ?? states[i]),

@@ -1,6 +1,6 @@
 import type { NodeId } from '@quorate/protocol-api/contract/identity'
-import { mixText } from '@quorate/protocol-api/contract/schema'
 import type { Examined } from '@quorate/protocol-api/contract/verdict'
+import { identityByKey } from '../node/value-table.ts'
 import type { HistoryVariable, Observation } from './history.ts'
 
 /** What the correct nodes have output: `first` for all of them, and one part for each. */
@@ -51,10 +51,7 @@ export function outputHistory<Entry extends { readonly key: string }, Own>(
       })
       return { first, byNode: trimmed(byNode), faults }
     },
-    identity: {
-      hash: (history) => mixText(0, keyOf(history)),
-      equal: (left, right) => keyOf(left) === keyOf(right),
-    },
+    identity: identityByKey(keyOf),
     unordered: true,
     rename: ({ first, byNode, faults }, renaming) => ({
       first,

@@ -19,15 +19,21 @@ export function partsOf(type: Type<unknown>, value: unknown): Part[] {
     parts.push(part)
     const { type, value, path, name } = part
     if (value === undefined) return
-    if (type.present) return add({ ...part, type: type.present })
+    if (type.present) return add({ type: type.present, value, path, name })
     const { element } = type
     if (element) {
       for (const [i, one] of (value as unknown[]).entries())
         add({ type: element, value: one, path: [...path, i], name: `${name}[]` })
     }
-    for (const [field, fieldType] of Object.entries(fieldsOf(type, value) ?? {})) {
-      const inner = { type: fieldType, value: (value as FieldObject)[field] }
-      add({ ...inner, path: [...path, field], name: name === '' ? field : `${name}.${field}` })
+    const fields = fieldsOf(type, value)
+    if (!fields) return
+    for (const field of Object.keys(fields)) {
+      add({
+        type: fields[field] as Type<unknown>,
+        value: (value as FieldObject)[field],
+        path: [...path, field],
+        name: name === '' ? field : `${name}.${field}`,
+      })
     }
   }
   add({ type, value, path: [], name: '' })

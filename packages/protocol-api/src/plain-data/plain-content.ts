@@ -86,14 +86,17 @@ function writeObject(writer: Writer, value: object): void {
 
 /** Writes values sorted by their encoding. */
 function writeSorted(writer: Writer, values: readonly unknown[]): void {
+  writer.natural(values.length)
+  if (values.length === 1) return writePlain(writer, values[0])
+  // The end of the buffer serves as scratch space, because a new writer costs more than most values.
+  const start = writer.length
   const written = values.map((value) => {
-    const own = new Writer()
-    writePlain(own, value)
-    return own.finish()
+    writePlain(writer, value)
+    const bytes = writer.buffer.slice(start, writer.length)
+    writer.length = start
+    return bytes
   })
-  written.sort(compareBytes)
-  writer.natural(written.length)
-  for (const bytes of written) writer.raw(bytes)
+  for (const bytes of written.sort(compareBytes)) writer.raw(bytes)
 }
 
 function compareBytes(left: Uint8Array, right: Uint8Array): number {
