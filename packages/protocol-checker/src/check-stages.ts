@@ -16,6 +16,9 @@ import { shorterRun } from './shorter-run.ts'
 import { type SimulationsOutcome, withShrunkFailure } from './simulations/simulations-report.ts'
 
 const noShorterRun = 'the search for a shorter counterexample was given up'
+/** Most violations are found within this time, so a user who waits longer is told that there is none so far. */
+const noticeSeconds = 15
+const noViolationYet = `after ${noticeSeconds} s: no violation so far; the check continues`
 
 /**
  * Runs the searches of a check, cheapest first, until one finds a violation or the job is aborted.
@@ -48,9 +51,11 @@ export async function checkWorlds(
     if (!isOver() && !(random && choice.name === 'deep')) await worlds.explore()
     if (!isOver()) await random?.run('runTrials')
   }
+  const notice = setTimeout(() => isOver() || job.notify(noViolationYet), noticeSeconds * 1000)
   try {
     await stoppable(search)
   } finally {
+    clearTimeout(notice)
     await random?.current.close()
   }
   const ofRandom = random && (await randomOutcome(random, worlds.hasFailed, subject, choice, job))
