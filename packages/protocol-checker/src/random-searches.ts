@@ -41,9 +41,11 @@ export class RandomSearches {
   readonly #choice: SearchChoice
   readonly #job: Job
   #planned: Iterator<Trial, undefined> | undefined
-  /** The first trial that has not been started. */
-  #upcoming: Trial | undefined
+  /** The trials that have been planned but not started, in their order. */
+  readonly #upcoming: Trial[] = []
   #stepsLeft: number
+  /** The steps of the trials that were skipped. No other trial gets them. */
+  #skippedSteps = 0
   /** The batches of simulations after the first: how many have started, and how many are due after the trials so far. */
   readonly #batches = { started: 0, due: 0 }
   #runner: TrialRunner | undefined
@@ -102,18 +104,21 @@ export class RandomSearches {
     const repeated = protocolFile(this.#subject.name) === undefined ? [] : [this.#batch(0)]
     return this.#run((seconds) => {
       const trial = this.#nextTrial(seconds)
-      warmUps ??= [...(trial ? [trial] : []), this.#batch(0)].map(warmUpFor)
+      // The second trial has another strategy, and in a Byzantine protocol it is the first with lies.
+      warmUps ??= [trial, this.#nextTrial(seconds, 1), this.#batch(0)].flatMap((one) =>
+        one ? warmUpFor(one) : [],
+      )
       const task = trial?.isShort ? this.#trialOrBatch(trial) : repeated.pop()
       return task && { ...task, warmUps }
     })
   }
 
   /** All the trials that are left, with simulations between them if there were any before. */
-  runTrials(): Promise<void> {
-    return this.#run((seconds) => {
-      const trial = this.#nextTrial(seconds)
-      return trial && (this.simulated.length > 0 ? this.#trialOrBatch(trial) : this.#take(trial))
-    })
+  async runTrials(): Promise<void> {
+    // A long trial is skipped or run only after all short ones have ended, so that threads cannot change the choice.
+    if (this.#maySkip) await this.#run((seconds) => this.#nextTask(seconds, true))
+    if (this.hasFailed || this.#job.signal.aborted) return
+    await this.#run((seconds) => this.#nextTask(seconds, false))
   }
 
   async close(): Promise<void> {
@@ -159,8 +164,11 @@ export class RandomSearches {
     return { protocol, nodes, parameters, properties, withoutGuesses, seed, first, work: batchWork }
   }
 
-  /** The next trial, within the steps and the time that are left. It stays the next until it is taken. */
-  #nextTrial(seconds: number): TrialTask | undefined {
+  /**
+   * The next trial, within the steps and the time that are left. It stays the next until it is taken.
+   * @param ahead 1 for the trial after that
+   */
+  #nextTrial(seconds: number, ahead: 0 | 1 = 0): TrialTask | undefined {
     const { budgetSeconds } = this.#choice
     const maxMs = budgetSeconds && (budgetSeconds - seconds) * 1000
     // The steps of a pass are rounded, so a few may be left after it.
@@ -169,10 +177,42 @@ export class RandomSearches {
     // A healed network would storm too, and its fair runs would fill the memory.
     const withoutHealing = this.simulated[0]?.storm !== undefined
     this.#planned ??= trialsOf({ ...this.#subject.inputs, withoutHealing, seed: this.#choice.seed })
-    this.#upcoming ??= this.#planned.next().value
-    if (!this.#upcoming) return undefined
-    const steps = Math.min(this.#upcoming.steps, this.#stepsLeft)
-    return { ...this.#upcoming, protocol: this.#subject.name, steps, ...(maxMs && { maxMs }) }
+    while (this.#upcoming.length <= ahead) {
+      const { value } = this.#planned.next()
+      if (!value) return undefined
+      this.#upcoming.push(value)
+    }
+    const trial = this.#upcoming[ahead] as Trial
+    const steps = Math.min(trial.steps, this.#stepsLeft)
+    return { ...trial, protocol: this.#subject.name, steps, ...(maxMs && { maxMs }) }
+  }
+
+  /** Whoever sets the steps or the time gets all of that work. */
+  get #maySkip(): boolean {
+    return this.#choice.steps === undefined
+  }
+
+  #nextTask(seconds: number, onlyShort: boolean): Task | undefined {
+    for (;;) {
+      const trial = this.#nextTrial(seconds)
+      if (!trial || (onlyShort && !trial.isShort)) return undefined
+      // The simulations that are due after a trial still run if it is skipped, since they find other bugs.
+      const task = this.simulated.length > 0 ? this.#trialOrBatch(trial) : this.#take(trial)
+      if (task !== trial || !this.#isRedundant(trial)) return task
+      this.#skippedSteps += trial.steps
+    }
+  }
+
+  /** Whether this is a long trial in a world whose short trial was saturated. Worlds of one name may differ. */
+  #isRedundant({ isShort, world, liveness }: Trial): boolean {
+    if (isShort || !this.#maySkip) return false
+    return this.#trials.some(
+      ({ task, result }) =>
+        task.isShort &&
+        result.isSaturated &&
+        (task.liveness || !liveness) &&
+        JSON.stringify(task.world) === JSON.stringify(world),
+    )
   }
 
   #trialOrBatch(trial: TrialTask): Task {
@@ -183,7 +223,7 @@ export class RandomSearches {
   }
 
   #take(trial: TrialTask): TrialTask {
-    this.#upcoming = undefined
+    this.#upcoming.shift()
     this.#stepsLeft -= trial.steps
     return trial
   }
@@ -198,7 +238,7 @@ export class RandomSearches {
     const done = stepsOf(this.#trials)
     const share =
       budgetSeconds === undefined
-        ? `${formatInteger(done)} of ${pluralize(this.#steps, 'step')}`
+        ? `${formatInteger(done)} of ${pluralize(this.#steps - this.#skippedSteps, 'step')}`
         : `${pluralize(done, 'step')}, ${wallTime(Math.max(0, Math.round(budgetSeconds - seconds)))} left`
     return `deep search: ${share}${current ? `; ${current.world.name}` : ''}`
   }

@@ -68,5 +68,5 @@ export function started(task: Task): StartedTask {
 
 /** Enough of a task to make V8 compile the code that it needs. */
 export function warmUpFor(task: Task): Task {
-  return isTrial(task) ? { ...task, steps: 30_000 } : { ...task, work: 10_000 }
+  return isTrial(task) ? { ...task, steps: 15_000 } : { ...task, work: 10_000 }
 }

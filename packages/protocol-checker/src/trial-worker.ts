@@ -11,11 +11,19 @@ let takeCoverage: TakeCoverage | undefined
 answerTasks(async (task: Task): Promise<TaskResult> => {
   if (!takeCoverage && loadedFiles().length > 0) {
     // Code that has run before coverage starts stays as fast as it was.
-    for (const warmUp of task.warmUps ?? [warmUpFor(task)]) resultOf(warmUp)
+    for (const warmUp of task.warmUps ?? [warmUpFor(task)]) warmUpWith(warmUp)
     takeCoverage = await startCoverage()
   }
   return { ...resultOf(task), ...(takeCoverage && { linesNeverRun: takeCoverage() }) }
 })
+
+function warmUpWith(task: Task): void {
+  try {
+    resultOf(task)
+  } catch {
+    // The task itself reports its error when its turn comes, unless an earlier task finds a violation.
+  }
+}
 
 function resultOf(task: Task): TaskResult {
   const work = started(task)

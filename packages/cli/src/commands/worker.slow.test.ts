@@ -183,6 +183,28 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, () => {
 describe.skipIf(!redisFound)(`a check over workers${unlessRedis}`, () => {
   const dbft = fileURLToPath(new URL('../../../../bench/bugs/tuning/dbft.ts', import.meta.url))
   const deepSearch = (protocol: string) => ['check', protocol, '--search', 'deep', '--json']
+  /** Its worlds are so small that their short trials are saturated. */
+  const announcer = `import { bool, bytes, defineProtocol, machine, union } from 'quorate'
+class Announcer extends machine({
+  state: { isDecided: bool }, timers: [], parameters: {},
+  message: union({ chosen: { value: bytes } }), record: union({}), command: union({ propose: { value: bytes } }),
+}) {
+  start() {}
+  apply() {}
+  timeout() {}
+  propose({ value }) {
+    if (this.host.self !== 0 || this.isDecided) return
+    this.broadcast({ kind: 'chosen', value })
+    this.receive(0, { value })
+  }
+  receive(from, { value }) {
+    if (!this.isDecided) this.host.output({ kind: 'decided', value })
+    this.isDecided = true
+  }
+}
+export default defineProtocol({
+  name: 'announcer', family: 'crash', shape: 'decision', crashes: 'stop', channels: 'reliable', node: Announcer,
+})`
 
   function checkOn(url: string, ...words: string[]): Running {
     const running = start([...words, '--engine', 'bullmq', '--redis', url])
@@ -213,6 +235,19 @@ describe.skipIf(!redisFound)(`a check over workers${unlessRedis}`, () => {
     expect([because, totals.steps]).toEqual([local.because, local.deepSearch.steps])
     expect(worlds.at(-1).counterexample).toEqual(local.worlds.at(-1).counterexample)
     await until(() => isEmpty(client), late)
+  })
+
+  test('skips the same long trials as any number of threads', async () => {
+    const server = await RedisServer.started()
+    const file = join(temporaryFolder(), 'announcer.mjs')
+    writeFileSync(file, announcer)
+    const words = [...deepSearch(file), '--nodes', '3']
+    const stepsOf = ({ stdout }: { stdout: string }) => JSON.parse(stdout).deepSearch.steps
+    const alone = stepsOf(await quorate(...words, '--threads', '1'))
+    expect(stepsOf(await quorate(...words, '--steps', '3000000'))).toBeGreaterThan(alone)
+    expect(stepsOf(await quorate(...words, '--threads', '3'))).toBe(alone)
+    worker(server.url, '--protocol', file)
+    expect(stepsOf(await checkOn(server.url, ...words).result)).toBe(alone)
   })
 
   test('ends with its budget or with Ctrl-C, and leaves nothing on the server', async () => {

@@ -64,6 +64,18 @@ describe('the deep search', () => {
     expect(certainty.kind === 'sampled' && certainty.steps).toBeLessThan(1_000_000)
   })
 
+  test('is saturated in a world that it has used up, but not while it finds new states', () => {
+    expect(searched(voting, { steps: 2_000_000 }).isSaturated).toBe(true)
+    const large = inWorld('raft', 'an election, a write, a crash')
+    expect(searched(large, { steps: 10_000 }).isSaturated).toBe(false)
+  })
+
+  test('is not saturated if it was stopped early', () => {
+    const search = new DeepSearch(voting, { seed: 1, steps: 2_000_000 })
+    search.advance(100)
+    expect(search.result().isSaturated).toBe(false)
+  })
+
   test('depends only on its seed, even when it runs in slices', () => {
     const options = inWorld('raft', 'an election, a write, a crash')
     const once = searched(options, { seed: 4, steps: 10_000 })

@@ -60,6 +60,11 @@ export interface DeepSearchResult extends ExplorationResult {
   readonly neededNodes: readonly (readonly number[])[]
   /** Whether the violation is a liveness violation. */
   readonly isStall: boolean
+  /**
+   * Whether the search has nearly stopped finding anything new. In the second half of its steps, fewer than one step in
+   * a thousand found a new transition of a node, combination of node states, history or feature.
+   */
+  readonly isSaturated: boolean
 }
 
 /** For a world that is too large for a quick exhaustive search: about a second, and always the same runs. */
@@ -69,7 +74,12 @@ export const sampleSettings: DeepSearchOptions = { seed: 1, steps: 400_000 }
 const freshShare = 0.05
 const freshRounds = 12
 /** A search ends early after this many steps, and as many as it took before, without anything new. */
-const saturationSteps = 30_000
+const fruitlessSteps = 30_000
+/**
+ * A search is saturated if it needs more steps than this for each discovery. Even a tiny protocol has a few rare
+ * transitions, so hardly any search would be saturated if it had to find nothing at all.
+ */
+const stepsPerDiscovery = 1_000
 /** The work of drawing a round, in steps. */
 const stepsPerRound = 3
 /** The share of the steps that go to liveness. */
@@ -105,6 +115,8 @@ export class DeepSearch<N extends AnyNode> {
   #runs = 0
   /** The number of distinct steps and states, and when it last grew. */
   #lastGrowth = { seen: 0, steps: 0 }
+  /** The discoveries in the first half of the steps. */
+  #earlyDiscoveries = 0
   #hasEquivocation = false
   #violation: ExploredViolation | undefined = undefined
   #isStall = false
@@ -178,17 +190,33 @@ export class DeepSearch<N extends AnyNode> {
     const { properties, setup } = this.#runner
     const { states = Number.POSITIVE_INFINITY } = setup.bounds
     const isOver = () =>
-      this.#violation !== undefined || properties.states >= states || this.#isSaturated()
-    while (!isOver() && this.#runner.steps < limit) this.#runOnce()
+      this.#violation !== undefined || properties.states >= states || this.#findsNothingNew()
+    while (!isOver() && this.#runner.steps < limit) {
+      this.#runOnce()
+      if (2 * this.#runner.steps <= this.#settings.steps) this.#earlyDiscoveries = this.#discoveries
+    }
     return !isOver() && this.#runner.steps < this.#settings.steps
   }
 
   /** In a small world, the search soon stops finding new steps and states. */
-  #isSaturated(): boolean {
+  #findsNothingNew(): boolean {
     const { properties, setup, steps } = this.#runner
     const seen = setup.nodes.reduce((sum, node) => sum + node.runs, properties.states)
     if (seen > this.#lastGrowth.seen) this.#lastGrowth = { seen, steps }
-    return steps > 2 * this.#lastGrowth.steps + saturationSteps
+    return steps > 2 * this.#lastGrowth.steps + fruitlessSteps
+  }
+
+  /** Transitions alone would not do: an invariant or a monitor may fail in a new combination of known transitions. */
+  get #discoveries(): number {
+    const { properties, setup } = this.#runner
+    const ofRuns = properties.states + (setup.histories?.count ?? 0) + this.#archive.features
+    return setup.nodes.reduce((sum, node) => sum + node.runs, ofRuns)
+  }
+
+  get #isSaturated(): boolean {
+    const { steps } = this.#settings
+    const hasEnded = this.#runner.steps >= steps || this.#findsNothingNew()
+    return hasEnded && (this.#discoveries - this.#earlyDiscoveries) * stepsPerDiscovery < steps / 2
   }
 
   progress(): SearchProgress {
@@ -238,6 +266,7 @@ export class DeepSearch<N extends AnyNode> {
       healedStates: this.#healings[0]?.states ?? 0,
       neededNodes: this.#healings.flatMap(({ neededNodes }) => neededNodes),
       isStall: this.#isStall,
+      isSaturated: this.#isSaturated,
     }
   }
 

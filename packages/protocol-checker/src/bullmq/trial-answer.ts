@@ -39,6 +39,7 @@ const resultShape = record(
     healedStates: count,
     neededNodes: list(list(count)),
     isStall: flag,
+    isSaturated: flag,
   },
   {
     draws: list({ type: 'number' }),
