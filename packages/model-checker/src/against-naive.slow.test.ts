@@ -1,7 +1,6 @@
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
 import { compareWithNaive } from './testing/naive-comparison.ts'
-import { randomSystem } from './testing/random-system.ts'
 
 type Compared = NonNullable<ReturnType<typeof compareWithNaive>>
 

@@ -9,7 +9,7 @@ import type { ExploreOptions } from '../setup/options.ts'
 import { type SearchSetup, searchSetupOf } from '../setup/search-setup.ts'
 import { makesProgress, throws } from '../states/move-lists.ts'
 import { SleepQueue } from '../states/sleep-queue.ts'
-import { allowsSleepSets, emptySleepSet } from '../states/sleep-set.ts'
+import { allowsSleepSets, emptySleepSet, type SleepSet } from '../states/sleep-set.ts'
 import type { StateGraph } from '../states/state-graph.ts'
 import { StateSpace } from '../states/state-space.ts'
 import { BitSet } from '../tables/bit-set.ts'
@@ -261,7 +261,7 @@ export class Exploration<N extends AnyNode> {
     this.#generated += 1
     if (!added) return
     this.#sleepSets.add(emptySleepSet)
-    this.#admit(next, this.#expanding)
+    this.#admit(next, this.#expanding, emptySleepSet)
   }
 
   /** @internal */
@@ -333,7 +333,7 @@ export class Exploration<N extends AnyNode> {
         const next = states.enterCandidate(candidate)
         if (!states.added) continue
         this.#sleepSets.copy(firstCandidate + candidate, next)
-        this.#admit(next, first + i)
+        this.#admit(next, first + i, this.#sleepSets.at(next))
       }
       skipped += this.#skipped[i] as number
       if (((this.#flags[i] as number) & makesProgress) === 0) this.#checker.checkSettled(first + i)
@@ -352,9 +352,9 @@ export class Exploration<N extends AnyNode> {
     else if (!this.#space.expand(state, this)) this.#checker.checkSettled(state)
   }
 
-  #admit(state: number, parent: number): void {
+  #admit(state: number, parent: number, { awakeSlots }: SleepSet): void {
     this.#parents.push(parent)
-    if (!this.#checker.check(state)) this.#outside.add(state)
+    if (!this.#checker.check(state, parent, awakeSlots)) this.#outside.add(state)
   }
 
   /** Ends the search if there may not be enough memory until the next check. */

@@ -30,6 +30,8 @@ export interface Finding {
   readonly permutation: number | undefined
 }
 
+const allSlots = -1
+
 /** The results of the check of a history; 0 if it was not checked. */
 const included = 1
 const excluded = 2
@@ -56,6 +58,8 @@ export class PropertyChecker<N extends AnyNode> {
   /** Each combination of the nodes' projections is checked once. */
   #combinations = new StateTable(0)
   #combinationsOutside = new BitSet()
+  /** By state: its combination plus one; 0 if that is not known. */
+  #combinationByState: Int32Array = new Int32Array(64)
   /** By id: `included` or `excluded`. */
   #histories: Int32Array = new Int32Array(64)
   readonly #vector: Int32Array
@@ -77,15 +81,17 @@ export class PropertyChecker<N extends AnyNode> {
 
   /**
    * Checks a new state.
+   * @param parent a state that was checked before
+   * @param changedSlots has a bit for each slot whose local state may differ from that in `parent`
    * @returns whether the state satisfies the state constraint
    */
-  check(state: number): boolean {
+  check(state: number, parent = -1, changedSlots = allSlots): boolean {
     const { histories, sometimes } = this.#setup
     const history = this.#space.history(state)
     const known = history < this.#histories.length ? this.#histories[history] : 0
     if (known === excluded) return false
     if (histories && known === 0 && !this.#noteHistory(histories, history)) return false
-    const within = !this.#hasNodeProperties || this.#checkNodes(state)
+    const within = !this.#hasNodeProperties || this.#checkNodes(state, parent, changedSlots)
     if (histories && known === 0) this.#checkHistory(histories, state)
     if (sometimes.length > 0) this.#findExamples(state)
     return within
@@ -93,14 +99,41 @@ export class PropertyChecker<N extends AnyNode> {
 
   /** An upper bound on the bytes used while some more states are checked. */
   get bytesSoon(): number {
-    return this.#combinations.bytesSoon + this.#combinationsOutside.bytes
+    return (
+      this.#combinations.bytesSoon +
+      this.#combinationsOutside.bytes +
+      2 * this.#combinationByState.byteLength
+    )
   }
 
-  #checkNodes(state: number): boolean {
-    this.#space.states.vectors.read(state, this.#vector)
-    const combination = this.#combinationOf(this.#vector)
-    if (this.#combinations.added) return this.#checkNewCombination(state, combination)
+  #checkNodes(state: number, parent: number, changedSlots: number): boolean {
+    const combinations = this.#combinations
+    const { count } = combinations
+    this.#combinationByState = withRoom(this.#combinationByState, state + 1)
+    const before = changedSlots === allSlots ? -1 : (this.#combinationByState[parent] as number) - 1
+    if (before < 0) this.#space.states.vectors.read(state, this.#vector)
+    const combination =
+      before < 0
+        ? this.#combinationOf(this.#vector)
+        : this.#changedCombination(before, state, changedSlots)
+    this.#combinationByState[state] = combination + 1
+    if (combination === count) return this.#checkNewCombination(state, combination)
     return !this.#combinationsOutside.has(combination)
+  }
+
+  #changedCombination(before: number, state: number, changedSlots: number): number {
+    const { vectors } = this.#combinations
+    let isChanged = false
+    for (let left = changedSlots; left !== 0; left &= left - 1) {
+      const slot = 31 - Math.clz32(left & -left)
+      const actor = this.#space.states.vectors.get(state, slot)
+      const projection = (this.#projections[slot] as NodeProjections<N>).of(actor)
+      if (projection === vectors.get(before, slot)) continue
+      if (!isChanged) vectors.pushCopy(before)
+      isChanged = true
+      vectors.setLast(slot, projection)
+    }
+    return isChanged ? this.#combinations.enter() : before
   }
 
   #combinationOf(vector: Int32Array): number {
@@ -119,7 +152,7 @@ export class PropertyChecker<N extends AnyNode> {
   #checkNewCombination(state: number, combination: number): boolean {
     const { symmetry } = this.#setup
     const readBefore = this.#read.names.size
-    const within = this.#evaluate(this.#vector, combination, state, undefined)
+    const within = this.#evaluate(this.#vectorOf(state), combination, state, undefined)
     for (
       let permutation = 0;
       permutation < (symmetry?.permutations.length ?? 0);
@@ -160,6 +193,7 @@ export class PropertyChecker<N extends AnyNode> {
     )
     this.#combinations = new StateTable(this.#projections.length)
     this.#combinationsOutside = new BitSet()
+    this.#combinationByState.fill(0)
   }
 
   /** Checks a quiescent state: one in which no delivery or sync changes anything. */

@@ -10,9 +10,14 @@ import type { BoundedEvents } from './bounded-events.ts'
 import type { Guards } from './guards.ts'
 import { Lockstep } from './lockstep.ts'
 import {
+  allFlagsWord,
+  allRanksWord,
+  countWord,
+  endWord,
   eventWord,
   flagsWord,
   guardShift,
+  headerWords,
   isConditional,
   isUnknown,
   type MoveLists,
@@ -70,6 +75,7 @@ export class EnabledMoves<N extends AnyNode> {
   select(vector: Int32Array, first: number, stop: number, sleepSet: SleepSet): void {
     if (this.#needsLocals) this.#readLocals(vector)
     const lists = this.#lists
+    const { awakeSlots, awakeRanks } = sleepSet
     const awakeFlags = sleepSet.awakeFlags | isConditional | isUnknown | throws
     let skipped = 0
     let skippedFlags = 0
@@ -77,14 +83,21 @@ export class EnabledMoves<N extends AnyNode> {
     for (let slot = first; slot < stop; slot += 1) {
       const list = lists.of(slot, vector[slot] as number)
       const { words } = lists
-      const listEnd = words[list] as number
-      const firstAwakeRank = ((sleepSet.awakeSlots >> slot) & 1) === 1 ? 0 : sleepSet.rank
-      for (let move = list + 1; move < listEnd; move += moveWords) {
+      const ranks = awakeRanks | -((awakeSlots >> slot) & 1)
+      const allFlags = words[list + allFlagsWord] as number
+      const awake = (ranks & (words[list + allRanksWord] as number)) | (allFlags & awakeFlags)
+      if ((awake | (allFlags >> guardShift)) === 0) {
+        skipped += words[list + countWord] as number
+        skippedFlags |= allFlags
+        continue
+      }
+      const listEnd = words[list + endWord] as number
+      for (let move = list + headerWords; move < listEnd; move += moveWords) {
         const flags = words[move + flagsWord] as number
         const guard = flags >> guardShift
         if (guard > 0 && !this.#guards.holds(guard, vector)) continue
         const rank = words[move + rankWord] as number
-        if (rank < firstAwakeRank && (flags & awakeFlags) === 0) {
+        if ((((ranks >> rank) & 1) | (flags & awakeFlags)) === 0) {
           skipped += 1
           skippedFlags |= flags
         } else if ((flags & isConditional) === 0 || this.#isAllowed(slot, move)) {
@@ -94,6 +107,14 @@ export class EnabledMoves<N extends AnyNode> {
     }
     this.skipped = skipped
     this.skippedFlags = skippedFlags
+  }
+
+  /** The bits of the ranks of the selected moves from this offset on. */
+  ranksFrom(offset: number): number {
+    const { selected, end } = this
+    let ranks = 0
+    for (let at = offset; at < end; at += selectedWords) ranks |= 1 << (selected[at] as number)
+    return ranks
   }
 
   /** An insertion sort, since few moves are selected. Moves of equal rank keep their order. */

@@ -8,6 +8,14 @@ import type { BoundedEvents } from './bounded-events.ts'
 import type { Guards } from './guards.ts'
 import { nextWord, type StepTable, threw, visibleWord } from './step-table.ts'
 
+/** The words at the beginning of a list. They summarize its moves, so that a search can skip all of them at once. */
+export const endWord = 0
+export const countWord = 1
+/** One bit for the rank of each move, as in a `SleepSet`. */
+export const allRanksWord = 2
+export const allFlagsWord = 3
+export const headerWords = 4
+
 /** The words of a move. */
 export const rankWord = 0
 export const flagsWord = 1
@@ -31,25 +39,26 @@ export const throws = 16
 export const loses = 32
 export const duplicates = 64
 export const losesWithSender = 128
-export const guardShift = 8
+export const crashes = 256
+export const guardShift = 9
 
 /**
  * A state's moves are taken in the order of their ranks: deliveries with the oldest messages first, internal events,
  * commands, clients' requests, and faults of links. Of several shortest counterexamples, a search therefore finds the
- * one that is closest to an ordinary run.
+ * one that is closest to an ordinary run. The kinds begin at different bits of a `SleepSet`.
  */
 const ranksPerKind = 2 ** 27
-export const firstInternalRank = ranksPerKind
-const firstCommandRank = 2 * ranksPerKind
+export const firstInternalRank = ranksPerKind + 22
+const firstCommandRank = 2 * ranksPerKind + 16
 export const requestRank = 3 * ranksPerKind
 const firstFaultRank = 4 * ranksPerKind
-export const firstLossWithSenderRank = 5 * ranksPerKind
+const firstLossWithSenderRank = 5 * ranksPerKind
 /** The ids of ordered links are negative. */
 const rankOfFirstEnvelope = 2 ** 24
 
 /**
  * Lists the moves of each actor state once: all that may happen to a node or to its inbox, without the steps that change
- * nothing. At a list's offset is the offset of its end, followed by its moves.
+ * nothing. At a list's offset is its header, followed by its moves.
  */
 export class MoveLists<N extends AnyNode> {
   words: Int32Array = new Int32Array(1024)
@@ -58,8 +67,9 @@ export class MoveLists<N extends AnyNode> {
   readonly #steps: StepTable<N>
   readonly #guards: Guards<N>
   readonly #ownEvents: BoundedEvents<N>
-  /** By slot and actor state: the offset of the list, or 0. */
-  readonly #offsets: Int32Array[]
+  readonly #slots: number
+  /** By actor state and slot: the offset of the list, or 0. */
+  #offsets: Int32Array = new Int32Array(1024)
 
   constructor(
     setup: SearchSetup<N>,
@@ -71,17 +81,17 @@ export class MoveLists<N extends AnyNode> {
     this.#steps = steps
     this.#guards = guards
     this.#ownEvents = ownEvents
-    this.#offsets = setup.nodes.map(() => new Int32Array(64))
+    this.#slots = setup.nodes.length
   }
 
   get bytes(): number {
-    return this.#offsets.reduce((sum, one) => sum + one.byteLength, this.words.byteLength)
+    return this.#offsets.byteLength + this.words.byteLength
   }
 
   /** The offset of an actor state's list. */
   of(slot: number, actor: number): number {
-    const offsets = this.#offsets[slot] as Int32Array
-    const known = actor < offsets.length ? (offsets[actor] as number) : 0
+    const index = actor * this.#slots + slot
+    const known = index < this.#offsets.length ? (this.#offsets[index] as number) : 0
     return known > 0 ? known : this.#list(slot, actor)
   }
 
@@ -93,7 +103,7 @@ export class MoveLists<N extends AnyNode> {
     const event = this.words[move + eventWord] as LocalEvent
     const flags = (this.words[move + flagsWord] as number) & ~isUnknown
     const local = (this.#setup.actors[slot] as ActorStates).localOf(actor)
-    ;(this.#offsets[slot] as Int32Array)[actor] = 0
+    this.#offsets[actor * this.#slots + slot] = 0
     const step = this.#steps.find(slot, local, event)
     return this.#scratchList(step, this.words[move + rankWord] as number, flags, event)
   }
@@ -108,7 +118,7 @@ export class MoveLists<N extends AnyNode> {
   #scratchList(step: number, rank: number, flags: number, event: LocalEvent): number {
     const offset = this.#begin()
     this.#addOutcomes(step, rank, flags, event)
-    this.words[offset] = this.#end
+    this.#summarize(offset)
     this.#end = offset
     return offset
   }
@@ -122,10 +132,10 @@ export class MoveLists<N extends AnyNode> {
     if (this.#ownEvents.exist) this.#addInternalEvents(slot, local)
     this.#addCommands(slot, local)
     this.#addLinkFaults(envelopes)
-    this.words[offset] = this.#end
-    const offsets = withRoom(this.#offsets[slot] as Int32Array, actor + 1)
-    offsets[actor] = offset
-    this.#offsets[slot] = offsets
+    this.#summarize(offset)
+    const index = actor * this.#slots + slot
+    this.#offsets = withRoom(this.#offsets, index + 1)
+    this.#offsets[index] = offset
     return offset
   }
 
@@ -152,7 +162,10 @@ export class MoveLists<N extends AnyNode> {
       const dependsOnOthers =
         (kind === 'timeout' && this.#setup.timing === 'lockstep') ||
         (kind === 'crash' && ownEvents.restrictsCrashOf(slot))
-      const flags = (guard << guardShift) | (dependsOnOthers ? isConditional : 0)
+      const flags =
+        (guard << guardShift) |
+        (dependsOnOthers ? isConditional : 0) |
+        (kind === 'crash' ? crashes : 0)
       this.#addStep(slot, local, event, firstInternalRank + slot, flags)
     }
   }
@@ -229,9 +242,23 @@ export class MoveLists<N extends AnyNode> {
   }
 
   #begin(): number {
-    this.words = withRoom(this.words, this.#end + 1)
-    this.#end += 1
-    return this.#end - 1
+    this.#end += headerWords
+    this.words = withRoom(this.words, this.#end)
+    return this.#end - headerWords
+  }
+
+  #summarize(list: number): void {
+    const { words } = this
+    let ranks = 0
+    let flags = 0
+    for (let move = list + headerWords; move < this.#end; move += moveWords) {
+      ranks |= 1 << (words[move + rankWord] as number)
+      flags |= words[move + flagsWord] as number
+    }
+    words[list + endWord] = this.#end
+    words[list + countWord] = (this.#end - list - headerWords) / moveWords
+    words[list + allRanksWord] = ranks
+    words[list + allFlagsWord] = flags
   }
 
   #add(rank: number, flags: number, step: number, event: LocalEvent): void {

@@ -19,11 +19,12 @@ export class SleepQueue {
     return this.#words.byteLength
   }
 
-  add(sleepSet: SleepSet): void {
+  /** @param laterRanks more ranks that are awake */
+  add(sleepSet: SleepSet, laterRanks = 0): void {
     const at = (this.length - this.#first) * sleepSetWords
     if (at === this.#words.length) this.#words = withRoom(this.#words, at + sleepSetWords)
     const words = this.#words
-    words[at] = sleepSet.rank
+    words[at] = sleepSet.awakeRanks | laterRanks
     words[at + 1] = sleepSet.awakeSlots
     words[at + 2] = sleepSet.awakeFlags
     this.length += 1
@@ -34,7 +35,7 @@ export class SleepQueue {
     const at = (index - this.#first) * sleepSetWords
     const words = this.#words
     const current = this.#current
-    current.rank = words[at] as number
+    current.awakeRanks = words[at] as number
     current.awakeSlots = words[at + 1] as number
     current.awakeFlags = words[at + 2] as number
     return current

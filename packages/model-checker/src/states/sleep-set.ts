@@ -6,30 +6,34 @@ import type { SearchSetup } from '../setup/search-setup.ts'
  * Partial-Order Methods for the Verification of Concurrent Systems, 1996). No state is left out, and the skipped moves
  * still count as transitions.
  *
- * Suppose that state s was first reached from p by move a. Let b be a move in s of a slot that a did not touch, and let
- * at most one of a and b be visible. Then b was possible in p, and a is still possible after it: both fit into any bound
- * that they share. The two commute, so b leads from s to the state that a leads to after b.
+ * Suppose that state s was first reached from p by move a. Let b be a move in s of another slot, which concerns no
+ * message that a has sent, and let at most one of a and b be visible. Then b was possible in p, and a is still possible
+ * after it: both fit into any bound that they share. The two commute, so b leads from s to the state that a leads to
+ * after b.
  *
- * A breadth-first search skips b if its rank is lower than that of a. The state after b alone was then found before s,
- * and has been expanded already. So the states are found in the same order as without sleep sets.
+ * A breadth-first search skips b unless it takes b after a in p. The state after b alone was then found before s, and
+ * has been expanded already. So the states are found in the same order as without sleep sets.
  *
  * A depth-first search skips b if its slot is lower than that of a. It may also skip a move of the other path, but this
  * cannot go on forever. Each time, either b moves to an earlier state, or the last move has a higher slot. All threads
  * agree on slots, so this also holds across threads.
+ *
+ * The set is stored as its complement, which may have too many members.
  */
 export interface SleepSet {
-  /** Only moves of a lower rank are skipped. */
-  rank: number
-  /** One bit for each slot whose moves are all taken. */
+  /** One bit for each slot whose moves are all taken. That includes each slot whose local state a has changed. */
   awakeSlots: number
+  /** A move is taken if the bit of its rank is set. Ranks that are equal modulo 32 share a bit. */
+  awakeRanks: number
   /** Moves with one of these flags are taken. */
   awakeFlags: number
 }
 
 /** Skips nothing. */
-export const emptySleepSet: Readonly<SleepSet> = { rank: 0, awakeSlots: -1, awakeFlags: 0 }
+export const emptySleepSet: Readonly<SleepSet> = { awakeSlots: -1, awakeRanks: 0, awakeFlags: 0 }
 
-const maxSlots = 32
+/** The number of bits in `awakeSlots`. */
+export const maxSlots = 32
 
 /** Whether every state is expanded in full, and moves of different slots depend on each other only as described above. */
 export function allowsSleepSets<N extends AnyNode>(setup: SearchSetup<N>): boolean {

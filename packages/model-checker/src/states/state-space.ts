@@ -16,10 +16,11 @@ import { Guards } from './guards.ts'
 import { initialStateOf } from './initial-state.ts'
 import {
   duplicates,
+  endWord,
   eventWord,
   firstInternalRank,
-  firstLossWithSenderRank,
   flagsWord,
+  headerWords,
   isUnknown,
   loses,
   losesWithSender,
@@ -66,6 +67,8 @@ export class StateSpace<N extends AnyNode> {
   // The move being taken.
   #slot = 0
   #move = 0
+  /** The offset of the selected moves that come after it. */
+  #later = 0
 
   /** @param states stores the states. Default: a table that keeps all of them */
   constructor(setup: SearchSetup<N>, states: StateStore = new StateTable(layoutOf(setup).length)) {
@@ -150,17 +153,10 @@ export class StateSpace<N extends AnyNode> {
     return this.#enabled.skipped
   }
 
-  /**
-   * For a depth-first search: the sleep set of the state being reported to the visitor. A loss with the sender is
-   * never in it, since the last move may be the crash that has made it possible.
-   */
+  /** For a depth-first search: the sleep set of the state being reported to the visitor. */
   sleepSetBySlot(): SleepSet {
-    const { awakeSlots, awakeFlags } = this.#successors.sleepSet
-    return {
-      rank: firstLossWithSenderRank,
-      awakeSlots: awakeSlots | (-1 << this.#slot),
-      awakeFlags,
-    }
+    const { awakeSlots, awakeRanks, awakeFlags } = this.#successors.sleepSet
+    return { awakeSlots: awakeSlots | (-1 << this.#slot), awakeRanks, awakeFlags }
   }
 
   /** The transition being reported to the visitor. */
@@ -216,11 +212,13 @@ export class StateSpace<N extends AnyNode> {
     if (byzantine.anyHearsAtOnce && this.#deliverToByzantine()) return this.#flags
     const { selected, end } = enabled
     let unsent = clients
+    this.#later = 0
     for (let at = 0; at < end; at += selectedWords) {
       if (unsent && (selected[at] as number) > requestRank) {
         this.#sendRequests(unsent, first, stop)
         unsent = undefined
       }
+      this.#later = at + selectedWords
       this.#take(selected[at + 1] as number, selected[at + 2] as number)
     }
     if (unsent) this.#sendRequests(unsent, first, stop)
@@ -264,8 +262,8 @@ export class StateSpace<N extends AnyNode> {
   }
 
   #takeAll(slot: number, list: number): void {
-    const end = this.#lists.words[list] as number
-    for (let move = list + 1; move < end; move += moveWords) this.#take(slot, move)
+    const end = this.#lists.words[list + endWord] as number
+    for (let move = list + headerWords; move < end; move += moveWords) this.#take(slot, move)
   }
 
   #take(slot: number, move: number): void {
@@ -279,7 +277,7 @@ export class StateSpace<N extends AnyNode> {
     const successors = this.#successors
     successors.append(this.#state, this.#vector, slot, move)
     if (this.#visitor) this.#visitor.reached(this.states.enter(), this.states.added)
-    else this.#queue?.add(successors.sleepSet)
+    else this.#queue?.add(successors.sleepSet, this.#enabled.ranksFrom(this.#later))
   }
 
   #reportThrown(): void {

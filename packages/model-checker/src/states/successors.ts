@@ -12,6 +12,7 @@ import { layoutOf } from '../world/state-layout.ts'
 import type { Guards } from './guards.ts'
 import {
   actorWord,
+  crashes,
   duplicates,
   eventWord,
   firstInternalRank,
@@ -25,7 +26,7 @@ import {
   rankWord,
   stepWord,
 } from './move-lists.ts'
-import { emptySleepSet, type SleepSet } from './sleep-set.ts'
+import { emptySleepSet, maxSlots, type SleepSet } from './sleep-set.ts'
 import { envelopesWord, nextWord, outcomeWord, type StepTable, sentWord } from './step-table.ts'
 
 /** Builds the state after a move: a packed copy of the state before it, in which a few elements are replaced. */
@@ -43,6 +44,8 @@ export class Successors<N extends AnyNode> {
    * move is visible.
    */
   readonly #alwaysAwakeFlags: number
+  /** All bits are set if a move may change other nodes than its own, or if there are more slots than bits. */
+  readonly #alwaysAwakeSlots: number
   readonly #scratch: Int32Array
 
   constructor(
@@ -59,6 +62,8 @@ export class Successors<N extends AnyNode> {
     this.#guards = guards
     this.#historyWord = layoutOf(setup).historyWord
     this.#alwaysAwakeFlags = setup.histories?.mayExclude ? isVisible : 0
+    this.#alwaysAwakeSlots =
+      setup.globalClock || setup.symmetry || setup.nodes.length > maxSlots ? -1 : 0
     this.#scratch = new Int32Array(vectors.elements)
   }
 
@@ -75,18 +80,20 @@ export class Successors<N extends AnyNode> {
       words[move + actorWord] = this.#actorAfter(slot, vector[slot] as number, move)
     vectors.pushCopy(state)
     vectors.setLast(slot, words[move + actorWord] as number)
+    const isSending = step >= 0 && (this.#steps.words[step + sentWord] as number) > 0
+    const awakeRanks = isSending ? this.#send(step) : 0
     let awakeSlots = 1 << slot
-    if (step >= 0 && (this.#steps.words[step + sentWord] as number) > 0)
-      awakeSlots |= this.#send(step)
     if (flags & isVisible) this.#recordInHistory(vector, slot, move)
     if (flags >> guardShift > 0) awakeSlots |= this.#useGuard(vector, move)
     const { globalClock, symmetry } = this.#setup
     if (globalClock && step >= 0) this.#advanceClocks(globalClock, vector, slot)
     if (symmetry) this.#replaceByRepresentative()
     const { sleepSet } = this
-    sleepSet.rank = words[move + rankWord] as number
-    sleepSet.awakeSlots = flags & isConditional ? -1 : awakeSlots
-    sleepSet.awakeFlags = (flags & isVisible) | this.#alwaysAwakeFlags
+    sleepSet.awakeRanks = awakeRanks
+    sleepSet.awakeSlots = flags & isConditional ? -1 : awakeSlots | this.#alwaysAwakeSlots
+    // After a crash, the messages that the node has sent may be lost.
+    const enabledFlags = flags & crashes ? losesWithSender : 0
+    sleepSet.awakeFlags = (flags & isVisible) | enabledFlags | this.#alwaysAwakeFlags
   }
 
   /** The actor state after a move, before any message that the node sends to itself. */
@@ -108,10 +115,10 @@ export class Successors<N extends AnyNode> {
     return states.intern(local, inboxes.after(inbox, change, envelope))
   }
 
-  /** Puts the envelopes of a step into their inboxes. Returns one bit for each slot that this changes. */
+  /** Puts the envelopes of a step into their inboxes. Returns the bits of the ranks of the moves that concern them. */
   #send(step: number): number {
     const vectors = this.#vectors
-    const { actors } = this.#setup
+    const { actors, world } = this.#setup
     const { words } = this.#steps
     const stop = this.#steps.after(step)
     let changed = 0
@@ -121,7 +128,7 @@ export class Successors<N extends AnyNode> {
       const after = (actors[to] as ActorStates).withEnvelope(before, words[at + 1] as number)
       if (after === before) continue
       vectors.setLast(to, after)
-      changed |= 1 << to
+      changed |= 1 << world.links.of(words[at + 1] as number)
     }
     return changed
   }

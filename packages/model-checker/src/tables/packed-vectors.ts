@@ -178,10 +178,10 @@ function packingOf(greatest: readonly number[]): Packing {
   }
   const places = new Int32Array(3 * bits.length)
   for (const [index, word] of words.entries()) {
-    const share = Math.floor(freeBits(word) / word.length)
+    const growth = 32 / (32 - freeBits(word))
     let shift = 0
     for (const element of word) {
-      const width = Math.min(bitsOf(element) + share, 31)
+      const width = Math.min(Math.floor(bitsOf(element) * growth), 31)
       places.set([index, shift, -1 >>> (32 - width)], 3 * element)
       shift += width
     }

@@ -3,8 +3,8 @@ import type { StateStore } from './state-store.ts'
 import { withRoom } from './with-room.ts'
 
 const initialSlots = 1 << 10
-/** Below 16 MB, a table grows fourfold, which saves two thirds of the rehashing. */
-const manySlots = 1 << 22
+/** Below 64 MB, a table grows fourfold, which saves two thirds of the rehashing. */
+const manySlots = 1 << 24
 /** `bytesSoon` predicts the table's size after this many more vectors. */
 const vectorsAhead = 100_000
 const vectorsPerRehash = 256
