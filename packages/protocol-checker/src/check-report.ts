@@ -2,7 +2,7 @@ import { userSettingsOf } from '@quorate/model-checker/deep/trials'
 import { propertyNamesOf } from '@quorate/model-checker/setup/world-options'
 import type { Unexercised } from '@quorate/properties/specification/declared-checks'
 import { ifUnexercised } from '@quorate/properties/standard-properties'
-import { type Evidence, maxOf } from '@quorate/protocol-api'
+import { type CheckWorld, type Evidence, maxOf } from '@quorate/protocol-api'
 import { checkedName } from '@quorate/protocol-api/contract/checked-name'
 import { doubt, type Finding, findingOf, judge } from '@quorate/protocol-api/contract/verdict'
 import { ClusterSizes, maxSearchedNodes } from '@quorate/protocol-api/system-model/cluster-sizes'
@@ -19,7 +19,7 @@ import {
   violatedPropertyOf,
 } from './guessed-finding.ts'
 import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
-import { claimsOf, withLimits } from './proved-claims.ts'
+import { claimsOf, requestCountOf, withLimits } from './proved-claims.ts'
 import type { DeepOutcome } from './random-searches.ts'
 import { type SpecificationRemark, specificationRemarks } from './remarks/specification-remarks.ts'
 import type { SearchedWorld } from './search-world.ts'
@@ -39,6 +39,7 @@ import {
   perSecond,
   worldReport,
 } from './world-report.ts'
+import { scopeOf } from './world-scope.ts'
 
 /** The output of `quorate check --json`: totals over all worlds, and the result for each world. */
 export interface CheckReport
@@ -322,17 +323,24 @@ function unproved(
   properties: CheckReport['properties'],
 ): string | undefined {
   if (worlds.some(({ verdict, sampled }) => verdict === 'held' && !sampled)) return undefined
-  const sample = worlds.find(({ sampled }) => sampled)
-  if (sample) {
-    const number = planned.find(({ name }) => name === sample.name)?.number
-    return `no violation was found, but every world that exercises a property is too large for a quick proof: add --world ${number} to explore the first of them in full, which may take minutes and gigabytes`
-  }
+  if (worlds.some(({ sampled }) => sampled))
+    return `no violation was found, but every world that exercises a property is too large for a quick proof: ${proofAdvice(protocol, planned)}`
   if (properties.every(({ examined }) => !examined?.count)) return undefined
   if (worlds.length === 0 && (deep?.inputs.nodes ?? protocol?.defaultNodes ?? 0) > maxSearchedNodes)
     return `no violation was found, but a cluster of more than ${maxSearchedNodes} nodes is only simulated: for a proof, check a smaller one, or allow one with minNodes`
   // A chain without finality promises only liveness, which no world of it can exercise.
   if (protocol?.shape === 'chain') return undefined
   return 'no violation was found, but only random runs have exercised a property: for a proof, declare a model, a monitor, a goal or an invariant, and a world that exercises it'
+}
+
+/** The check has not tried to finish a world that is marked `large`. It has failed to finish every other world. */
+function proofAdvice(protocol: CheckSubject['protocol'], planned: CheckSubject['worlds']): string {
+  const hasOneRequest = (world: CheckWorld) =>
+    protocol && requestCountOf(scopeOf(protocol, world)) === 1
+  const untried = planned.find(({ sampled, data }) => sampled && !hasOneRequest(data as CheckWorld))
+  return untried
+    ? `add --world ${untried.number} to explore one of them in full, which may take minutes and gigabytes`
+    : 'declare a smaller one in worlds, for example with an opening that scripts its first events'
 }
 
 function exploredWorlds(searched: CheckOutcome['searched']): ExploredWorld[] {

@@ -52,12 +52,17 @@ export interface CheckedWorld {
   readonly asked?: boolean
   /** Set for a large world that was not asked for by name: it is sampled, not explored in full. */
   readonly sampled?: boolean
-  /** Set for a derived world that was not asked for by name: it is explored up to a fixed amount of work. */
+  /** Set for a derived world that was not asked for by name: it shares one budget with the other such worlds. */
   readonly capped?: boolean
   /** Set for the declared worlds of a planted bug. */
   readonly mayShowBug?: boolean
   /** The number of states that others have published. */
   readonly expectedStates?: number
+}
+
+/** Whether the user has limited the depth or the states of the world's search. */
+export function hasLimit({ options: { bounds } }: CheckedWorld): boolean {
+  return bounds?.states !== undefined || bounds?.depth !== undefined
 }
 
 /** The subject of a check: a protocol, or one with a planted bug, in its small worlds. */
@@ -184,6 +189,7 @@ export function derivedWorld({ deep }: CheckSubject, given: CheckWorld): Checked
       what: worldText(protocol, world),
       data: world,
       options,
+      capped: true,
       ...goalOf(protocol, world, options, false),
     }
   } catch (error) {

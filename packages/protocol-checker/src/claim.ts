@@ -22,6 +22,11 @@ export interface Claim {
   readonly clients: readonly ClaimedClient[]
   readonly bounds: ClaimedBounds
   readonly conditions: ClaimConditions
+  /**
+   * For a decision: the number of different values that the world's runs decide. For a log: the number of different
+   * requests that they commit. If it is less than 2, the requests never compete, so no run could have disagreed.
+   */
+  readonly decidedValues?: number
   /** The number of distinct states in the world. */
   readonly states: number
 }

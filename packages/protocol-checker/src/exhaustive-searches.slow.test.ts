@@ -3,7 +3,7 @@ import { defineProtocol } from '@quorate/protocols/define-protocol'
 import { expect, test } from 'vitest'
 import { check } from './check.ts'
 
-/** Node 0 sends so many messages that their subsets exceed the limit of a derived world. Nobody needs them. */
+/** Node 0 sends so many messages that their subsets exceed the budget of the derived worlds. Nobody needs them. */
 class Chatter extends machine({
   state: {},
   message: union({ item: { value: natural } }),
@@ -14,7 +14,7 @@ class Chatter extends machine({
 }) {
   start() {
     if (this.host.self !== 0) return
-    for (let value = 0; value < 20; value += 1) this.host.send(1, { kind: 'item', value })
+    for (let value = 0; value < 30; value += 1) this.host.send(1, { kind: 'item', value })
   }
   receive() {}
   timeout() {}

@@ -1,3 +1,4 @@
+import type { ExplorationResult } from '@quorate/model-checker'
 import { goalsOf } from '@quorate/properties/specification/goals'
 import type { CheckWorld, Protocol } from '@quorate/protocol-api'
 import { minimalSets, type NeededNodes } from '@quorate/protocol-api/system-model/needed-nodes'
@@ -5,7 +6,7 @@ import { canProve } from './certainty-text.ts'
 import type { Claim } from './claim.ts'
 import type { SearchedWorld } from './search-world.ts'
 import { type CheckedProperty, type ReportedProperty, worldReport } from './world-report.ts'
-import { scopeOf } from './world-scope.ts'
+import { scopeOf, type WorldScope } from './world-scope.ts'
 import { scopeText } from './world-text.ts'
 
 /** One claim for each world that was explored in full, and that has exercised a property without violating any. */
@@ -28,21 +29,37 @@ export function claimsOf(protocol: Protocol, searched: readonly SearchedWorld[])
       ...(draws.length > 0 && { draws }),
       ...(neededNodes.length > 0 && { neededNodes }),
     }
-    return { world: world.name, safety, liveness, ...scope, conditions, states }
+    const decidedValues = decidedValueCount(protocol, found.result)
+    const decided = decidedValues !== undefined && { decidedValues }
+    return { world: world.name, safety, liveness, ...scope, conditions, ...decided, states }
   })
+}
+
+/** Undefined for a protocol that neither decides values nor commits requests. */
+export function decidedValueCount(
+  { shape }: Protocol,
+  { decidedValues = [] }: ExplorationResult,
+): number | undefined {
+  return shape === 'decision' || shape === 'log' ? decidedValues.length : undefined
 }
 
 export const provedBy = ({ safety, liveness }: Claim): string[] => [...safety, ...liveness]
 
 /** Equal proposals count once. */
-export function requestCountOf({ requests, clients }: Claim): number {
+export function requestCountOf({ requests, clients }: WorldScope): number {
   const { size } = new Set(requests.map((request) => request.propose ?? request))
   return clients.reduce((sum, client) => sum + client.requests, size)
 }
 
+/** Whether the claim's world has two requests, and each can win if the protocol decides between them. */
+export function hasCompetingRequests(claim: Claim): boolean {
+  const { decidedValues } = claim
+  return requestCountOf(claim) > 1 && (decidedValues === undefined || decidedValues > 1)
+}
+
 /** The claim that a report shows of several: one with competing requests if possible, and then the largest. */
 export function shownClaim(claims: readonly Claim[]): Claim | undefined {
-  const competes = (claim: Claim) => Number(requestCountOf(claim) > 1)
+  const competes = (claim: Claim) => Number(hasCompetingRequests(claim))
   return claims.toSorted(
     (left, right) => competes(right) - competes(left) || right.states - left.states,
   )[0]

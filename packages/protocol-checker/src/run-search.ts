@@ -29,7 +29,11 @@ export function progressReporter(world: string, job: Job): (progress: SearchProg
 }
 
 /** Searches to the end, or until the job is aborted. */
-export async function runSearch(search: Search, name: string, job: Job): Promise<Ended> {
+export async function runSearch(
+  search: Omit<Search, 'result'>,
+  name: string,
+  job: Job,
+): Promise<Ended> {
   const outlook = new Outlook()
   return job.inSlices(
     () => {

@@ -1,17 +1,16 @@
-import { totalmem } from 'node:os'
 import type { Ended, Job } from '@quorate/jobs/job'
-import { Exploration, type ExplorationResult, type LivenessResult } from '@quorate/model-checker'
+import type { ExplorationResult, LivenessResult } from '@quorate/model-checker'
 import { DeepSearch, sampleSettings } from '@quorate/model-checker/deep/deep-search'
-import { GoalCheck } from '@quorate/model-checker/liveness/goal-check'
-import { LivenessCheck } from '@quorate/model-checker/liveness/liveness'
 import { bitstate } from '@quorate/model-checker/search/bitstate'
 import { DepthFirst } from '@quorate/model-checker/search/depth-first'
 import { withUsageErrors } from '@quorate/primitives/usage-error'
-import type { AnyNode, Protocol, View } from '@quorate/protocol-api'
+import type { View } from '@quorate/protocol-api'
+import { BreadthFirstSearch } from './breadth-first-search.ts'
 import type { CheckedWorld } from './check-subject.ts'
 import { exploreInThreads } from './depth-first-threads.ts'
-import { progressReporter, runLiveness, runSearch, type Search } from './run-search.ts'
+import { progressReporter, runSearch, type Search } from './run-search.ts'
 import type { SearchChoice } from './search-choice.ts'
+import { isLess, type Work } from './search-work.ts'
 
 /** The outcome of the search of one world. */
 export interface Searched extends Ended {
@@ -25,24 +24,9 @@ export interface SearchedWorld {
   readonly searched: Searched
 }
 
-/** By default, a breadth-first search may use this share of the machine's memory for its states. */
-const defaultMemoryShare = 0.5
-
-/** The steps of the runs that continue a chosen world beyond its bounds, for one goal. */
-const maxGoalSteps = 200_000
-
 const modelSteps = 1_000_000
 /** A model is searched in one trial, whose cached steps must fit into memory. */
 const maxModelSteps = 25_000_000
-
-/** An amount of work, in unique states and in runs of the protocol's code. It is the same on every machine. */
-export interface Work {
-  readonly states: number
-  readonly runs: number
-}
-
-/** The states between two checks of a limit on the work. */
-const statesPerCheck = 500
 
 /** The default size of the bit array of a bitstate search. */
 const defaultBitstateBytes = 2 ** 27
@@ -99,46 +83,10 @@ async function breadthFirst(
   job: Job,
   maxWork: Work | undefined,
 ): Promise<Searched> {
-  const { symmetry, reduction, memoryBytes = Math.floor(totalmem() * defaultMemoryShare) } = choice
-  const options = { ...world.options, symmetry, reduction, memoryBytes }
-  const search = withUsageErrors(() => new Exploration(options))
-  const ended = await runSearch(maxWork ? capped(search, maxWork) : search, world.name, job)
-  const result = search.result()
-  const isGraph = symmetry === 'none' && reduction === 'none'
-  const checks = isGraph && result.complete ? livenessChecks(search, world, maxWork) : []
-  const results: LivenessResult[] = []
-  let { wallSeconds, interrupted } = ended
-  for (const create of checks) {
-    if (interrupted || results.at(-1)?.violation) break
-    const next = await runLiveness(withUsageErrors(create), world.name, job)
-    results.push(next.result)
-    wallSeconds += next.wallSeconds
-    interrupted = next.interrupted
-  }
-  return { wallSeconds, interrupted, result, liveness: results }
-}
-
-function livenessChecks(
-  search: Exploration<AnyNode>,
-  { goal, goals = [], progress, asked, options: { protocol } }: CheckedWorld,
-  maxWork: Work | undefined,
-): (() => LivenessCheck<AnyNode> | GoalCheck<AnyNode>)[] {
-  if (goal) return [() => new LivenessCheck(search, goal)]
-  // The deep search and the simulations check the goals too, so only `--liveness` waits for a proof.
-  const maxSteps = asked ? undefined : (maxWork?.runs ?? maxGoalSteps)
-  return [...goals, ...(progress ? (['progress'] as const) : [])].map(
-    (one) => () => new GoalCheck(search, protocol as Protocol, one, maxSteps),
-  )
-}
-
-function capped(search: Search, max: Work): Search {
-  const isWithinCap = ({ uniqueStates, runs }: ExplorationResult) =>
-    uniqueStates < max.states && runs < max.runs
-  return {
-    advance: () => search.advance(statesPerCheck) && isWithinCap(search.result()),
-    progress: () => search.progress(),
-    result: () => search.result(),
-  }
+  const search = new BreadthFirstSearch(world, choice, job)
+  await search.continueWhile(() => !maxWork || isLess(search.work, maxWork))
+  await search.checkGoals(maxWork?.runs)
+  return search.searched
 }
 
 /** A world with fewer states than this is done before threads have started. */

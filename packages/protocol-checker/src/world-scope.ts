@@ -8,7 +8,7 @@ import { serversOf } from '@quorate/protocol-api/system-model/role-assignment'
 import type { Claim, ClaimConditions, ClaimedBounds, ClaimedRequest } from './claim.ts'
 
 /** The runs that a world contains, with every default spelled out. */
-export type WorldScope = Omit<Claim, 'world' | 'safety' | 'liveness' | 'states'>
+export type WorldScope = Omit<Claim, 'world' | 'safety' | 'liveness' | 'decidedValues' | 'states'>
 
 export function scopeOf(protocol: Protocol, world: CheckWorld): WorldScope {
   const { nodes, commands = [], clients = [] } = world

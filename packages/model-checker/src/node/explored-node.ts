@@ -27,6 +27,7 @@ import { reverseContainers } from './reversed-containers.ts'
 import type { SharedWorld } from './shared-world.ts'
 import {
   compact,
+  decidedValuesOf,
   decides,
   outcomeOf,
   type StepOutcome,
@@ -196,7 +197,7 @@ export class ExploredNode<N extends AnyNode> {
     const outcomes = ways.map((way) => outcomeOf(way, this.#world.nextOutcome(), kind, asked))
     if (asked) this.#world.commandKinds.add((asked.command as { readonly kind: string }).kind)
     this.#outcomes.add(outcomes, local, event)
-    this.#world.hasDecided ||= !this.#world.byzantine.includes(this.self) && ways.some(decides)
+    if (ways.some(decides) && !this.#world.byzantine.includes(this.self)) this.#noteDecisions(ways)
     if (kind === 'crash') this.#noteCrash(local, argumentOf(event))
     else if (kind === 'restart') this.#world.faults.add('restart')
     else
@@ -207,6 +208,11 @@ export class ExploredNode<N extends AnyNode> {
     if (!this.#world.isTrusted)
       this.#again.add(local, event, (earlier, what) => this.#rerun(earlier, what))
     return outcomes
+  }
+
+  #noteDecisions(ways: readonly StepWay[]): void {
+    this.#world.hasDecided = true
+    for (const value of ways.flatMap(decidedValuesOf)) this.#world.decidedValues.add(value)
   }
 
   #noteCrash(local: number, survivingRecords: number): void {

@@ -136,6 +136,8 @@ export class SharedWorld {
   readonly schema: AnyNodeClass['schema']
   /** Whether a step of a correct node has decided a value, committed a client's request or adopted a block. */
   hasDecided = false
+  /** @internal The values that such steps have decided, and the requests that they have committed. */
+  readonly decidedValues = new Set<string>()
   /** @internal Whether a step other than a start or a crash has changed a node's fields. */
   hasChangedState = false
   /** Whether a node has called `now`. */

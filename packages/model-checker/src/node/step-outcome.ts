@@ -1,3 +1,4 @@
+import { toHex } from '@quorate/primitives/hex'
 import type { Micros, RequestId } from '@quorate/protocol-api/contract/identity'
 import type { Output, Reply } from '@quorate/protocol-api/contract/output'
 import type { LocalEventKind } from './local-event.ts'
@@ -102,4 +103,13 @@ export function decides({ outputs }: StepWay): boolean {
       (one.kind === 'committed' && one.request) ||
       (one.kind === 'adopted' && one.height > 0),
   )
+}
+
+/** The values that a step decides and the requests that it commits, each as a text that identifies it. */
+export function decidedValuesOf({ outputs }: StepWay): string[] {
+  return outputs.flatMap((one) => {
+    if (one.kind === 'decided') return toHex(one.value)
+    const request = one.kind === 'committed' && one.request
+    return request ? `${request.client}/${request.sequence}` : []
+  })
 }

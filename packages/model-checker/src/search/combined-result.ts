@@ -27,6 +27,7 @@ export interface Tally {
   readonly faults?: ExplorationResult['faults']
   readonly runs: number
   readonly hasDecided?: boolean
+  readonly decidedValues?: readonly string[]
   readonly hasChangedState?: boolean
   readonly examined?: ExplorationResult['examined']
   readonly exampleDepths: readonly (number | undefined)[]
@@ -62,6 +63,7 @@ export function tallied<N extends AnyNode>(
     envelopes: most((one) => one.envelopes),
     runs: sum((one) => one.runs),
     hasDecided: tallies.some((one) => one.hasDecided),
+    decidedValues: [...new Set(tallies.flatMap((one) => one.decidedValues ?? []))].sort(),
     hasChangedState: tallies.some((one) => one.hasChangedState),
     examined: maxExamined(tallies.flatMap(({ examined = {} }) => Object.entries(examined))),
     sometimes: sometimes.map(({ property }, i) => ({

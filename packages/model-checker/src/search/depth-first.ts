@@ -125,6 +125,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       envelopes: world.envelopes.count,
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
       ...evidenceIn(this.#setup),
+      decidedValues: [...this.#setup.world.decidedValues],
       exampleDepths: this.#checker.exampleDepths,
       violation: this.#violationFound(),
     }

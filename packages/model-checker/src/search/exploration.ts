@@ -74,6 +74,8 @@ export interface ExplorationResult {
   readonly commandKinds?: readonly string[]
   /** Whether any correct node decided a value, committed a client's request or adopted a block. */
   readonly hasDecided?: boolean
+  /** @internal The values that any run decided, and the requests that any run committed. The deep search omits them. */
+  readonly decidedValues?: readonly string[]
   /**
    * Whether any node's fields ever changed, other than through a start or a crash. If they never changed, no invariant
    * was exercised.
@@ -216,6 +218,11 @@ export class Exploration<N extends AnyNode> {
     return { uniqueStates: count, waiting: count - this.#next, depth: this.#depth }
   }
 
+  /** @internal The number of times that the protocol's code has run so far. */
+  get runs(): number {
+    return this.#setup.nodes.reduce((sum, node) => sum + node.runs, 0)
+  }
+
   /** The result so far. It is final once `advance` has returned false. */
   result(): ExplorationResult {
     const seen = this.#next === this.#space.states.count && !this.#hasToReview()
@@ -232,9 +239,10 @@ export class Exploration<N extends AnyNode> {
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
       ...evidenceIn(this.#setup),
+      decidedValues: [...world.decidedValues].sort(),
       messageKinds: world.envelopes.kinds(),
       commandKinds: [...world.commandKinds],
-      runs: nodes.reduce((sum, node) => sum + node.runs, 0),
+      runs: this.runs,
       sometimes: this.#setup.sometimes.map(({ property }, i) => ({
         property,
         depth: this.#checker.exampleDepths[i],

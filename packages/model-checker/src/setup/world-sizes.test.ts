@@ -4,7 +4,13 @@ import { variantNamed } from '@quorate/protocols'
 import { expect, test } from 'vitest'
 import { explore } from '../search/exploration.ts'
 import { worldOptions } from './world-options.ts'
-import { containsWorld, smallerWorlds } from './world-sizes.ts'
+import {
+  containsWorld,
+  smallerWorlds,
+  withCrash,
+  withoutTimeouts,
+  withSurvivingMessages,
+} from './world-sizes.ts'
 
 const small: CheckWorld = {
   name: 'small',
@@ -24,12 +30,27 @@ test.each<[Partial<CheckWorld>, boolean]>([
   expect(containsWorld({ ...small, ...change, name: 'large' }, small)).toBe(contains)
 })
 
+test('messages that survive their sender make only a world with a crash smaller', () => {
+  const crashing = withCrash(small)
+  expect(containsWorld(crashing, withSurvivingMessages(crashing))).toBe(true)
+  expect(containsWorld(withSurvivingMessages(crashing), crashing)).toBe(false)
+  expect(containsWorld(withSurvivingMessages(crashing), small)).toBe(true)
+})
+
+test('a world keeps the timeouts that drive it', () => {
+  expect(withoutTimeouts(small)).toMatchObject({ name: 'small, no timeout', bounds: {} })
+  expect(withoutTimeouts({ ...small, timing: 'lockstep' })).toBeUndefined()
+  expect(withoutTimeouts({ ...small, commands: [] })).toBeUndefined()
+})
+
 test('a smaller world of a log is explored in full, and commits a write', () => {
   const { protocol } = variantNamed('raft')
   const world = smallerWorlds(protocol, new ClusterSizes(protocol), small).find(({ name }) =>
     name.includes('election'),
   )
-  expect(explore(worldOptions(protocol, world as CheckWorld))).toMatchObject({
+  expect(
+    explore(worldOptions(protocol, withoutTimeouts(world as CheckWorld) as CheckWorld)),
+  ).toMatchObject({
     complete: true,
     hasDecided: true,
   })

@@ -211,7 +211,7 @@ export interface CheckWorld {
    */
   readonly large?: boolean
   /**
-   * Marks a world whose size is unknown. `quorate check` explores such a world up to a fixed number of states, unless
+   * Marks a world whose size is unknown. All such worlds of a `quorate check` share a fixed budget of states, unless
    * you ask it to explore the world in full. The worlds that are derived from a protocol's declaration are capped.
    */
   readonly capped?: boolean

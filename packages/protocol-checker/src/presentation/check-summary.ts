@@ -1,6 +1,5 @@
 import { formatInteger, pluralize, wallTime } from '@quorate/primitives/quantity'
 import { unexercisedText } from '@quorate/properties/specification/declared-checks'
-import { maxOf } from '@quorate/protocol-api'
 import { listText } from '@quorate/protocol-api/text/caption-text'
 import { type Summary, shortList, shortPhrases, shortText } from '@quorate/reports/output/summary'
 import { transactionNotes } from '@quorate/simulator/run/transaction-notes'
@@ -9,7 +8,7 @@ import { certaintyText } from '../certainty-text.ts'
 import { becauseInWorld, type CheckReport } from '../check-report.ts'
 import type { CheckSubject } from '../check-subject.ts'
 import { combinedWorlds } from '../not-covered.ts'
-import { requestCountOf } from '../proved-claims.ts'
+import { hasCompetingRequests, requestCountOf } from '../proved-claims.ts'
 import {
   hasRoomForReasons,
   isChecked,
@@ -79,12 +78,13 @@ function doubtsAbout(report: CheckReport, maxItems: number): string[] {
   const isLeftOpen = !deepSearch && properties.some(({ undecidedIn }) => undecidedIn)
   const { runs = 0, onPurpose = 0 } = report.simulations?.refused ?? {}
   const refused = runs - onPurpose
-  // Equal proposals, or a single request, cannot show a disagreement.
-  const maxRequests = maxOf(report.claims.map(requestCountOf), 0)
+  const withRequests = report.claims.filter((claim) => requestCountOf(claim) > 0)
+  // A world in which only one value can win cannot show a disagreement.
+  const lacksCompetition = withRequests.length > 0 && !withRequests.some(hasCompetingRequests)
   return [
     unexercised && shortText(unexercisedText(unexercised), maxItems + 1),
     refused > 0 && `${pluralize(refused, 'simulation')} could not start`,
-    maxRequests === 1 && 'nothing is proved for two competing requests',
+    lacksCompetition && 'nothing is proved for two competing requests',
     isLeftOpen && 'a goal was decided in only some worlds',
     untriedFaults && `no search tried ${shortList(untriedFaults, maxItems + 3, 'or')}`,
     remarks

@@ -6,7 +6,7 @@ import { canProve, certaintyText } from '../certainty-text.ts'
 import type { CheckReport } from '../check-report.ts'
 import type { CheckSubject } from '../check-subject.ts'
 import type { Claim } from '../claim.ts'
-import { provedBy } from '../proved-claims.ts'
+import { hasCompetingRequests, provedBy, requestCountOf } from '../proved-claims.ts'
 import type { CheckedWorldReport } from '../world-report.ts'
 import { scopeText, worldText } from '../world-text.ts'
 
@@ -42,17 +42,18 @@ function worldRow(
   const what =
     protocol &&
     (claim ? scopeText(protocol, claim) : worldText(protocol, world.world as CheckWorld))
-  const sample = certaintyText(certainty) ?? 'breadth-first, up to a fixed amount of work'
+  const sample = planned?.sampled
+    ? `large, so only sampled: ${certaintyText(certainty)}; --world ${planned.number} searches it in full`
+    : 'too large to explore in full, so searched breadth-first only in part'
   const lines = [
     what ?? planned?.what,
     claim && provedText(claim, claims),
+    claim && competitionText(claim),
     figuresText(world),
     complete && verdict === 'inconclusive' && world.because,
     // A search that proves nothing says so in its verdict.
     canProve(certainty) && certaintyText(certainty),
-    world.sampled &&
-      verdict !== 'violated' &&
-      `large, so only sampled: ${sample}; --world ${planned?.number} searches it in full`,
+    world.sampled && verdict !== 'violated' && sample,
     symmetry && `each stands for up to ${formatInteger(symmetry.group)} symmetric states`,
     world.reduction &&
       'partial-order reduction skipped interleavings that affect no output; state invariants were not checked',
@@ -67,6 +68,11 @@ function provedText(claim: Claim, claims: readonly Claim[]): string {
   const missing = [...new Set(claims.flatMap(provedBy))].filter((name) => !own.includes(name))
   if (claims.length === 1 || own.length <= missing.length) return `proves ${listText(own)}`
   return `proves every property that any world proves${missing.length > 0 ? `, except ${listText(missing)}` : ''}`
+}
+
+function competitionText(claim: Claim): string | undefined {
+  if (requestCountOf(claim) < 2 || hasCompetingRequests(claim)) return undefined
+  return `its requests never compete: ${claim.decidedValues ? 'only one of them' : 'none of them'} is ever decided`
 }
 
 function figuresText(world: CheckedWorldReport): string {

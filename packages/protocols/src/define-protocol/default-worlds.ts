@@ -222,22 +222,22 @@ function worldsWithCrashes(declaration: Declaration, nodes: number): CheckWorld[
   ]
 }
 
-/** The derived worlds in which two correct nodes propose, each with a proposal at every node instead. */
-export function worldsWithAllProposals(
+/** The same world with a proposal at every node. Undefined unless two different nodes propose in the given one. */
+export function withAllProposals(
   declaration: Declaration,
-  worlds: readonly CheckWorld[],
-): CheckWorld[] {
+  world: CheckWorld,
+): CheckWorld | undefined {
+  const [first, second] = world.commands ?? []
+  if (second?.propose === undefined || first?.node === second.node) return undefined
   const [a = 'a', b = 'b'] = declaration.proposedValues ?? []
-  return worlds
-    .filter(({ commands = [], twins }) => commands[1]?.propose !== undefined && !twins)
-    .map((world) => ({
-      ...world,
-      name: world.name.replace(/^[^,]*/, 'a proposal at every node'),
-      commands: requestedNodes(declaration, world.nodes).map((node, i) => ({
-        propose: i % 2 === 0 ? a : b,
-        node,
-      })),
-    }))
+  return {
+    ...world,
+    name: world.name.replace(/^[^,]*/, 'a proposal at every node'),
+    commands: requestedNodes(declaration, world.nodes).map((node, i) => ({
+      propose: i % 2 === 0 ? a : b,
+      node,
+    })),
+  }
 }
 
 /** Two nodes may suspect the leader at once. */
