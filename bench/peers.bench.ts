@@ -21,16 +21,26 @@ const help = `Usage: npm run bench -- peers [--rows NAME,...] [--rounds N] [--tl
 Rows:
 ${rows.map(({ name, what }) => `  ${name.padEnd(29)}${what}`).join('\n')}
 
-Example: npm run bench -- peers --rows model-checker,history-bad --rounds 5`
+Examples:
+  npm run bench -- peers --rows model-checker,history-bad --rounds 5
+  npm run bench -- peers --rows model-checker-breadth,spin,held-out,tlc --tlc tla2tools.jar`
 
-const columnWidths = [38, 26, 22, 19, 0]
+const columnWidths = [38, 26, 22, 19, 11, 10, 0]
 const { chosen, roundCount, tlcJar, json } = readFlags()
 
 const machine = `${availableParallelism()} cores of ${cpus()[0]?.model}, load ${loadavg()[0]?.toFixed(1)}`
 const setup = `${(await checkout()).name}, Node.js ${process.versions.node}, ${machine}`
 if (!json) {
   print(`${setup}\n`)
-  printCells(['what', 'peer', 'times as fast', 'seconds: ours, peer', 'peak MB'])
+  printCells([
+    'what',
+    'peer',
+    'times as fast',
+    'seconds: ours, peer',
+    'peak MB',
+    'states',
+    'peak bytes per state',
+  ])
 }
 for (const row of chosen) {
   try {
@@ -65,11 +75,14 @@ async function compare({
   else printCells([what, peer.name, ...figuresOf(comparison)])
 }
 
-function figuresOf({ ratio: { median, least, most }, ours, peer }: Comparison): string[] {
+function figuresOf({ ratio: { median, least, most }, states, ours, peer }: Comparison): string[] {
+  const peakBytesPer = (count: number) =>
+    [ours, peer].map(({ peakBytes }) => Math.round(peakBytes / count)).join(', ')
   return [
     `${median.toFixed(2)} (${least.toFixed(2)} to ${most.toFixed(2)})`,
     [ours, peer].map(({ seconds }) => seconds.toPrecision(3)).join(', '),
-    [ours, peer].map(({ peakBytes }) => Math.round(peakBytes / 1e6)).join(', '),
+    peakBytesPer(1e6),
+    ...(states === undefined ? [] : [states.toLocaleString('en-US'), peakBytesPer(states)]),
   ]
 }
 
@@ -110,7 +123,12 @@ function rowsNamed(beginning: string): Row[] {
 }
 
 function printCells(cells: readonly string[]): void {
-  print(cells.map((cell, column) => cell.padEnd(columnWidths[column] as number)).join('  '))
+  print(
+    cells
+      .map((cell, column) => cell.padEnd(columnWidths[column] as number))
+      .join('  ')
+      .trimEnd(),
+  )
 }
 
 function print(line: string): void {

@@ -25,6 +25,12 @@ test("a ratio is the peer's time divided by ours, whichever side ran first", () 
   expect(comparisonOf(rounds, 'wallSeconds').ratio.median).toBe(1)
 })
 
+test('only a complete search has a number of states', () => {
+  const statesOf = (answer: string) =>
+    comparisonOf([runRound(side('A', { answer }), side('B', { answer }), 0)], 'wallSeconds').states
+  expect(['held, 12 states, 30 generated', 'violated'].map(statesOf)).toEqual([12, undefined])
+})
+
 test('sides that answer differently are not compared', () => {
   expect(() => runRound(side('A', {}), side('B', { answer: 'violated' }), 0)).toThrow(
     'A says "held", but B says "violated"',

@@ -12,6 +12,8 @@ export interface Round {
 export interface Comparison {
   /** The peer's time divided by ours, over the rounds. */
   readonly ratio: { readonly median: number; readonly least: number; readonly most: number }
+  /** The number of distinct states, if the work is a complete search. */
+  readonly states: number | undefined
   readonly ours: Medians
   readonly peer: Medians
 }
@@ -50,7 +52,9 @@ export function comparisonOf(rounds: readonly Round[], clock: Clock): Comparison
       0.5,
     ),
   })
+  const [, states] = /^held, (\d+) states/.exec(rounds[0]?.ours.answer ?? '') ?? []
   return {
+    states: states === undefined ? undefined : Number(states),
     ratio: { median: quantile(ratios, 0.5), least: quantile(ratios, 0), most: quantile(ratios, 1) },
     ours: medians('ours'),
     peer: medians('peer'),

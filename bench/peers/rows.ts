@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { sized } from '../size.ts'
 import type { Clock } from './comparison.ts'
-import { type Model, quorate, spin, tlc } from './model-checkers.ts'
+import { type Model, paxosWithBug, quorate, smallCommit, spin, tlc } from './model-checkers.ts'
 import { checkout, etcdRaft, type Program, porcupine, stateright } from './programs.ts'
 import { driver, type Side } from './sides.ts'
 
@@ -53,8 +53,55 @@ export const rows: readonly Row[] = [
       'four replicas, a backup as twins: one for the primary, one for the others',
     ),
   },
-  ...usersModel('commit', '2PC'),
-  ...usersModel('synod', 'Paxos with a bug'),
+  {
+    name: 'spin-commit-8',
+    what: '2PC, 8 resource managers',
+    sides: againstSpin({ file: 'commit', parameters: { MANAGERS: sized(8, 7) }, hashBits: 22 }),
+  },
+  {
+    name: 'spin-commit-9',
+    what: '2PC, 9 resource managers',
+    sides: againstSpin({ file: 'commit', parameters: { MANAGERS: sized(9, 7) }, hashBits: 25 }),
+  },
+  {
+    name: 'spin-paxos',
+    what: 'Paxos, 4 acceptors',
+    sides: againstSpin({
+      file: 'synod',
+      parameters: { ACCEPTORS: sized(4, 3), BUG: 0 },
+      hashBits: 25,
+    }),
+  },
+  { name: 'spin-bug', what: 'Paxos with a bug', roundFactor: 3, sides: againstSpin(paxosWithBug) },
+  // Do not tune the model checker on these two models. They show whether its speed carries over to others.
+  {
+    name: 'held-out-disk',
+    what: 'held out: crashes and a disk',
+    sides: againstSpin({
+      file: 'held-out-disk',
+      parameters: { TIMEOUTS: sized(4, 1), CRASHES: sized(3, 1) },
+      hashBits: 24,
+    }),
+  },
+  {
+    name: 'held-out-ordered',
+    what: 'held out: ordered channels',
+    sides: againstSpin({
+      file: 'held-out-ordered',
+      parameters: { REQUESTS: sized(7, 3) },
+      hashBits: 24,
+    }),
+  },
+  {
+    name: 'tlc-commit',
+    what: '2PC, 7 resource managers',
+    sides: against(smallCommit, (jar) => tlc('Commit', jar)),
+  },
+  {
+    name: 'tlc-bug',
+    what: 'Paxos with a bug',
+    sides: against(paxosWithBug, (jar) => tlc('Synod', jar)),
+  },
   { name: 'raft-single', what: 'Raft in memory, one at a time', sides: steppedRaft(640_000, 1) },
   {
     name: 'raft-batches',
@@ -91,29 +138,16 @@ export const rows: readonly Row[] = [
 ]
 
 /** A user's model, from the command to the verdict. */
-function usersModel(model: Model, title: string): Row[] {
-  const against =
-    (peer: (tlcJar: string | undefined) => Side): Row['sides'] =>
-    async (tlcJar) => {
-      // If the peer is missing, this throws before Quorate is bundled.
-      const peerSide = peer(tlcJar)
-      return [quorate(model), peerSide]
-    }
-  return [
-    {
-      name: `spin-${model}`,
-      what: `${title}, Spin compiles`,
-      roundFactor: 3,
-      sides: against(() => spin(model, 'all')),
-    },
-    {
-      name: `spin-compiled-${model}`,
-      what: `${title}, Spin has compiled`,
-      roundFactor: 3,
-      sides: against(() => spin(model, 'search')),
-    },
-    { name: `tlc-${model}`, what: title, sides: against((jar) => tlc(model, jar)) },
-  ]
+function against(model: Model, peer: (tlcJar: string | undefined) => Side): Row['sides'] {
+  return async (tlcJar) => {
+    // If the peer is missing, this throws before Quorate is bundled.
+    const peerSide = peer(tlcJar)
+    return [quorate(model), peerSide]
+  }
+}
+
+function againstSpin(model: Model): Row['sides'] {
+  return against(model, () => spin(model))
 }
 
 function exploration(search: string, threads: number): Row['sides'] {

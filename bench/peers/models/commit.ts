@@ -1,8 +1,9 @@
-// Two-phase commit with a transaction manager and seven resource managers, as in Gray and Lamport's "Consensus on
-// Transaction Commit". Nobody crashes. commit.pml and Commit.tla have the same states.
+// Two-phase commit with a transaction manager and resource managers, as in Gray and Lamport's "Consensus on
+// Transaction Commit". Nobody crashes. The environment gives the number of MANAGERS. commit.pml has the same states, and
+// so has Commit.tla if there are seven.
 import { defineProtocol, type Infer, machine, type NodeId, nodeSet, oneOf, union } from 'quorate'
 
-const resourceManagers = 7
+const resourceManagers = Number(process.env.MANAGERS)
 const transactionManager = 0
 
 const Phase = oneOf('working', 'prepared', 'committed', 'aborted')

@@ -1,46 +1,64 @@
-/* The Paxos of synod.ts, with its bug, for Spin. Each process is a pair of an acceptor a and a proposer p. */
-#define BUG 1
-#define a (_pid % 3)
-#define p (_pid / 3 + 1)
+/* The Paxos of synod.ts, for Spin. Define ACCEPTORS as 3 or 4, and BUG as 0 or 1. */
+#define QUORUM (ACCEPTORS / 2 + 1)
 
 /* By acceptor. */
-byte promised[3], voted[3], value[3];
+byte promised[ACCEPTORS], voted[ACCEPTORS], value[ACCEPTORS];
 /* By proposer, whose number is its ballot. */
 byte heard[4], size[4], best[4], count[4];
 byte mine[4] = {0, 1, 2, 3};
-/* By pair: the promise in flight. */
-byte sent[9], sentVoted[9], sentValue[9];
+/* By pair of an acceptor a and a proposer p: the promise in flight. */
+byte sent[3 * ACCEPTORS], sentVoted[3 * ACCEPTORS], sentValue[3 * ACCEPTORS];
 byte chosen;
 
-active [9] proctype Pair() {
-end:
+#define PAIR(a, p) ((p - 1) * ACCEPTORS + a)
+
+inline onPrepare(a, p) {
+  d_step {
+    p > promised[a] ->
+    promised[a] = p;
+    sent[PAIR(a, p)] = 1;
+    sentVoted[PAIR(a, p)] = voted[a];
+    sentValue[PAIR(a, p)] = value[a]
+  }
+}
+
+inline onPromise(a, p) {
+  d_step {
+    sent[PAIR(a, p)] && size[p] < QUORUM && !(heard[p] & 1 << a) ->
+    heard[p] = heard[p] | 1 << a;
+    size[p]++;
+    if
+    :: sentVoted[PAIR(a, p)] > (BUG -> 0 : best[p]) ->
+       best[p] = sentVoted[PAIR(a, p)];
+       mine[p] = sentValue[PAIR(a, p)]
+    :: else
+    fi
+  }
+}
+
+inline onAccept(a, p) {
+  d_step {
+    size[p] == QUORUM && p >= promised[a] && p > voted[a] ->
+    promised[a] = p;
+    voted[a] = p;
+    value[a] = mine[p];
+    count[p]++;
+    if
+    :: count[p] >= QUORUM -> assert(chosen == 0 || chosen == mine[p]); chosen = mine[p]
+    :: else
+    fi
+  }
+}
+
+#define STEPS(a, p) :: onPrepare(a, p) :: onPromise(a, p) :: onAccept(a, p)
+#if ACCEPTORS > 3
+#define PROPOSER(p) STEPS(0, p) STEPS(1, p) STEPS(2, p) STEPS(3, p)
+#else
+#define PROPOSER(p) STEPS(0, p) STEPS(1, p) STEPS(2, p)
+#endif
+
+active proctype All() {
   do
-  :: d_step {
-       p > promised[a] ->
-       promised[a] = p;
-       sent[_pid] = 1;
-       sentVoted[_pid] = voted[a];
-       sentValue[_pid] = value[a]
-     }
-  :: d_step {
-       sent[_pid] && size[p] < 2 && !(heard[p] & 1 << a) ->
-       heard[p] = heard[p] | 1 << a;
-       size[p]++;
-       if
-       :: sentVoted[_pid] > (BUG -> 0 : best[p]) -> best[p] = sentVoted[_pid]; mine[p] = sentValue[_pid]
-       :: else
-       fi
-     }
-  :: d_step {
-       size[p] == 2 && p >= promised[a] && p > voted[a] ->
-       promised[a] = p;
-       voted[a] = p;
-       value[a] = mine[p];
-       count[p]++;
-       if
-       :: count[p] >= 2 -> assert(chosen == 0 || chosen == mine[p]); chosen = mine[p]
-       :: else
-       fi
-     }
+  PROPOSER(1) PROPOSER(2) PROPOSER(3)
   od
 }

@@ -1,9 +1,12 @@
-// Single-decree Paxos with three proposers of one ballot each, and three acceptors. It has a bug: a proposer adopts the
-// last vote that it hears of, not the highest. synod.pml and Synod.tla have the same bug.
+// Single-decree Paxos with three proposers of one ballot each. The environment gives the number of ACCEPTORS. With BUG=1,
+// a proposer adopts the last vote that it hears of, not the highest. synod.pml has the same states. Synod.tla has three
+// acceptors and the bug.
 import { defineProtocol, type Infer, machine, type NodeId, natural, nodeSet, union } from 'quorate'
 
-const acceptors = [3, 4, 5]
-const quorum = 2
+const proposers = 3
+const acceptors = Array.from({ length: Number(process.env.ACCEPTORS) }, (_, i) => proposers + i)
+const quorum = Math.floor(acceptors.length / 2) + 1
+const hasBug = process.env.BUG === '1'
 
 const Message = union({
   prepare: {},
@@ -40,8 +43,7 @@ class Synod extends machine({
 
   onPromise(from: NodeId, voted: number, value: number) {
     if (this.heard.size === quorum || this.heard.has(from)) return
-    // The bug. The correct condition is `voted > this.voted`.
-    if (voted > 0) {
+    if (voted > (hasBug ? 0 : this.voted)) {
       this.voted = voted
       this.value = value
     }
@@ -71,7 +73,10 @@ export default defineProtocol({
   family: 'crash',
   shape: 'none',
   node: Synod,
-  roles: { proposer: { count: 3, crashes: 'never' }, acceptor: { count: 3, crashes: 'never' } },
+  roles: {
+    proposer: { count: proposers, crashes: 'never' },
+    acceptor: { count: acceptors.length, crashes: 'never' },
+  },
   monitors: [
     {
       property: 'one value',
@@ -87,5 +92,5 @@ export default defineProtocol({
       },
     },
   ],
-  worlds: [{ name: 'all', nodes: 6, network: 'set' }],
+  worlds: [{ name: 'all', nodes: proposers + acceptors.length, network: 'set' }],
 })
