@@ -105,7 +105,8 @@ export class NaiveNodes {
         items.filter((item) => 'request' in item),
       ]
     })
-    const result = text([rest, released, Object.entries(deadlines).sort(), disk])
+    const timers = this.#options.nodeClass.schema.timers.map((timer) => deadlines[timer])
+    const result = text([rest, released, timers, disk])
     this.#texts.set(node, result)
     return result
   }
@@ -146,7 +147,7 @@ export class NaiveNodes {
     node.application = host.machine.snapshot()
   }
 
-  #handle(host: NaiveHost, live: AnyNode, event: NaiveEvent): void {
+  #handle(host: NaiveHost, live: AnyNode, event: Exclude<NaiveEvent, { kind: 'crash' }>): void {
     switch (event.kind) {
       case 'start':
         return live.start()

@@ -53,7 +53,7 @@ export class NaiveTransitions {
       ...nodes.map((node, slot) => this.#nodes.textOf(slot, node)),
       this.#nodes.networkText(envelopes),
       spent.toSorted(),
-      put.toSorted(),
+      put.toSorted((left, right) => left - right),
       text(history),
     ].join('\n')
   }

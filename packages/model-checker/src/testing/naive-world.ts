@@ -74,7 +74,7 @@ export interface NaiveNode {
 }
 
 /** A message or a reply that is sent once a given number of further records are durable. */
-export interface Waiting {
+interface Waiting {
   behind: number
   readonly item: Envelope | Reply
 }

@@ -10,7 +10,7 @@ export type Reading = (nodes: ReadonlyMap<NodeId, AnyNode>, nodeClass: AnyNodeCl
 export function plainText(value: unknown): string {
   return JSON.stringify(value ?? null, (key, part) => {
     if (key === 'host') return undefined
-    return part instanceof Set ? [...part].sort() : part
+    return part instanceof Set ? [...part].sort((left, right) => left - right) : part
   })
 }
 
@@ -23,7 +23,7 @@ const ways: { readonly [name: string]: (nodes: Nodes, nodeClass: AnyNodeClass) =
   'one field': each(({ phase }) => phase),
   'a field only on some paths': each((node) => (node.phase === 2 ? node.kept : -1)),
   'three fields, each on fewer paths': each(
-    (node) => node.kept === 1 && (node.phase === 0 ? [...node.heard].sort() : node.favourite),
+    (node) => node.kept === 1 && (node.phase === 0 ? node.heard : node.favourite),
   ),
   'a field of one node, depending on another node': (nodes) =>
     nodes.get(0)?.phase === 1 ? nodes.get(1)?.favourite : nodes.get(0)?.kept,
