@@ -25,6 +25,12 @@ const statesPerDeadEnd = 100
 /** The runs of a goal that must stay true go on after they have reached it, so they get this many times the steps. */
 const staysTrueFactor = 10
 
+/** The bits of what is known about a state. */
+const isEvaluated = 1
+const isDemanded = 2
+const isReached = 4
+const isOpen = (values: number) => (values & (isDemanded | isReached)) === isDemanded
+
 /**
  * Checks a declared goal in every state of a finished exploration. A state is open if it satisfies `whenever` and
  * not `eventually`. From each, some run without faults must reach the goal. The graph shows that for most. The
@@ -41,6 +47,8 @@ export class GoalCheck<N extends AnyNode> {
   readonly #stalls: Stalls<N>
   readonly #demand: (state: VisibleState) => Progress | undefined
   readonly #maxSteps: number
+  /** By state. A state is looked at once for each transition to it. */
+  readonly #values: Uint8Array
   /** The states in which the goal is demanded. */
   #demanding = 0
   #isWhole = false
@@ -74,13 +82,14 @@ export class GoalCheck<N extends AnyNode> {
       this.#demand = () => progress
     }
     this.#stalls = new Stalls(setup)
+    this.#values = new Uint8Array(space.states.count)
     this.#components = new Components(
       space.states.count,
       (state, visit) => this.#expand(state, visit),
       (state) => {
-        const { whenever, eventually } = this.#valuesAt(state)
-        if (whenever) this.#demanding += 1
-        return eventually || !whenever
+        const values = this.#valuesAt(state)
+        if (values & isDemanded) this.#demanding += 1
+        return !isOpen(values)
       },
     )
   }
@@ -157,14 +166,22 @@ export class GoalCheck<N extends AnyNode> {
     }
   }
 
-  #valuesAt(state: number) {
+  #valuesAt(state: number): number {
+    this.#values[state] ||= this.#evaluate(state)
+    return this.#values[state]
+  }
+
+  #evaluate(state: number): number {
+    const locals = this.#localsOf(state)
+    const history = this.#graph.space.history(state)
+    const { whenever, eventually } = this.#conditions.at({ locals, history })
+    const demanded = whenever && this.#isWithinModel(state, locals) ? isDemanded : 0
+    return isEvaluated | demanded | (eventually && !this.#staysTrue ? isReached : 0)
+  }
+
+  #localsOf(state: number): number[] {
     const { setup, space } = this.#graph
-    const locals = setup.world.nodes.map((slot) => space.local(state, slot))
-    const { whenever, eventually } = this.#conditions.at({ locals, history: space.history(state) })
-    return {
-      whenever: whenever && this.#isWithinModel(state, locals),
-      eventually: eventually && !this.#staysTrue,
-    }
+    return setup.world.nodes.map((slot) => space.local(state, slot))
   }
 
   /** A world may have more faults than the protocol promises to outlast, since they do not concern safety. */
@@ -198,23 +215,16 @@ export class GoalCheck<N extends AnyNode> {
   /** Visits the successors of an open state that are open too or satisfy the goal, by events that cannot be withheld. */
   #expand(state: number, visit: (next: number) => void): void {
     const { setup, space } = this.#graph
-    const { whenever, eventually } = this.#valuesAt(state)
-    if (!whenever || eventually || !this.#graph.isExplored(state)) return
-    const successors: number[] = []
-    const stayingDown = this.#stayingDownIn(
-      setup.world.nodes.map((slot) => space.local(state, slot)),
-    )
+    if (!isOpen(this.#valuesAt(state)) || !this.#graph.isExplored(state)) return
     const reached = (next: number) => {
       const [slot, event] = space.localStep()
       if (typeof event === 'string' || needsByzantineNode(setup, space)) return
-      if (kindOf(event) === 'restart' && stayingDown?.includes(slot)) return
+      const kind = kindOf(event)
       // Clients start nothing new. What they must finish is left to the runs beyond the bounds.
-      if (kindOf(event) !== 'crash' && kindOf(event) !== 'propose') successors.push(next)
+      if (kind === 'crash' || kind === 'propose') return
+      if (kind === 'restart' && this.#stayingDownIn(this.#localsOf(state))?.includes(slot)) return
+      if (this.#valuesAt(next) & (isDemanded | isReached)) visit(next)
     }
     space.expand(state, { reached, threw: () => {} })
-    for (const next of successors) {
-      const values = this.#valuesAt(next)
-      if (values.whenever || values.eventually) visit(next)
-    }
   }
 }
