@@ -1,4 +1,5 @@
 import type { AnyNode, NodeId } from '@quorate/protocol-api'
+import { liveNodes } from '../setup/live-nodes.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { BitSet } from '../tables/bit-set.ts'
 import { VectorTable } from '../tables/vector-table.ts'
@@ -65,14 +66,10 @@ export class RunProperties<N extends AnyNode> {
   }
 
   #evaluate(run: Run, id: number): void {
-    const { invariants, constraint, sometimes, nodes, histories, world } = this.#setup
+    const { invariants, constraint, sometimes, histories, world } = this.#setup
     if (invariants.length === 0 && !constraint && !this.exampleDepths.includes(undefined)) return
     this.evaluations += 1
-    const live = new Map<NodeId, N>()
-    for (const self of this.#correct) {
-      const node = nodes[self]?.inspected(run.locals[self] as number)
-      if (node) live.set(self, node)
-    }
+    const live = liveNodes(this.#setup, (slot) => run.locals[slot])
     const broken = firstBroken(invariants, live)
     if (broken) this.#brokenCombinations.set(id, broken)
     if (constraint?.(live) === false) this.#outside.add(id)

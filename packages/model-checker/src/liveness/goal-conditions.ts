@@ -1,4 +1,5 @@
-import type { AnyNode, Goal, GoalView, LivenessGoal, NodeId } from '@quorate/protocol-api'
+import type { AnyNode, Goal, GoalView, LivenessGoal } from '@quorate/protocol-api'
+import { liveNodes } from '../setup/live-nodes.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import { specificationStateIn } from '../world/specification-history.ts'
@@ -6,21 +7,6 @@ import type { Situation } from './fair-run.ts'
 
 /** The part of a global state that a goal can see. */
 export type VisibleState = Pick<Situation, 'locals' | 'history'>
-
-/** The correct nodes that are up. */
-function liveNodes<N extends AnyNode>(
-  { world, byzantine, nodes }: SearchSetup<N>,
-  locals: readonly number[],
-): Map<NodeId, N> {
-  const live = new Map<NodeId, N>()
-  for (const self of world.nodes) {
-    const node = byzantine.includes(self)
-      ? undefined
-      : nodes[self]?.inspected(locals[self] as number)
-    if (node) live.set(self, node)
-  }
-  return live
-}
 
 /** Evaluates the conditions of a goal, once for each distinct view. */
 export class GoalConditions<N extends AnyNode> {
@@ -55,7 +41,7 @@ export class GoalConditions<N extends AnyNode> {
     words[end + length] = this.#stateIndex < 0 ? 0 : history
     const id = this.#views.enter(length + 1)
     this.#values[id] ??= this.#evaluate({
-      nodes: liveNodes(this.#setup, locals),
+      nodes: liveNodes(this.#setup, (slot) => locals[slot]),
       roles: world.roles,
       state: this.#stateIn(history),
     })

@@ -1,20 +1,19 @@
 import type { Invariant } from '@quorate/protocol-api/contract/checker'
 import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { AnyNode } from '@quorate/protocol-api/contract/machine'
-import type { ExploredNode } from '../node/explored-node.ts'
+import { liveNodes } from '../setup/live-nodes.ts'
 import type { Sometimes, WorldView } from '../setup/options.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import type { StateSpace } from '../states/state-space.ts'
 import { inFlightIn } from '../states/state-vector.ts'
+import type { Symmetry } from '../symmetry/symmetry.ts'
 import { BitSet } from '../tables/bit-set.ts'
-import { StateTable } from '../tables/state-table.ts'
 import { withRoom } from '../tables/with-room.ts'
-import type { ActorStates } from '../world/actor-states.ts'
 import type { Histories } from '../world/history.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 import type { Step } from '../world/step.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
-import { NodeProjections } from './node-projections.ts'
+import { allSlots, ProjectedStates } from './projected-states.ts'
 import { ReadMembers } from './read-members.ts'
 
 /** A violation whose path is not known yet. */
@@ -29,8 +28,6 @@ export interface Finding {
   /** Set if the violation is in another state of the same orbit: the permutation that maps to that state. */
   readonly permutation: number | undefined
 }
-
-const allSlots = -1
 
 /** The results of the check of a history; 0 if it was not checked. */
 const included = 1
@@ -53,17 +50,11 @@ export class PropertyChecker<N extends AnyNode> {
   readonly #hasNodeProperties: boolean
   /** The members of nodes that the invariants and the constraint have read. */
   readonly #read: ReadMembers<N>
-  /** By slot. */
-  #projections: readonly NodeProjections<N>[] = []
-  /** Each combination of the nodes' projections is checked once. */
-  #combinations = new StateTable(0)
-  #combinationsOutside = new BitSet()
-  /** By state: its combination plus one; 0 if that is not known. */
-  #combinationByState: Int32Array = new Int32Array(64)
+  /** Each projection of a state onto those members is checked once. */
+  #projections: ProjectedStates<N>
+  #projectionsOutside = new BitSet()
   /** By id: `included` or `excluded`. */
   #histories: Int32Array = new Int32Array(64)
-  readonly #vector: Int32Array
-  readonly #combination: Int32Array
 
   /** @param depthOf returns the depth of a state */
   constructor(setup: SearchSetup<N>, space: StateSpace<N>, depthOf: (state: number) => number) {
@@ -74,9 +65,7 @@ export class PropertyChecker<N extends AnyNode> {
     this.exampleDepths = setup.sometimes.map(() => undefined)
     this.#hasNodeProperties = setup.invariants.length > 0 || setup.constraint !== undefined
     this.#read = new ReadMembers(setup.nodeClass)
-    this.#forgetCombinations()
-    this.#vector = new Int32Array(this.#layout.length)
-    this.#combination = new Int32Array(setup.nodes.length)
+    this.#projections = new ProjectedStates(setup, space.states.vectors, this.#read.names)
   }
 
   /**
@@ -99,101 +88,47 @@ export class PropertyChecker<N extends AnyNode> {
 
   /** An upper bound on the bytes used while some more states are checked. */
   get bytesSoon(): number {
-    return (
-      this.#combinations.bytesSoon +
-      this.#combinationsOutside.bytes +
-      2 * this.#combinationByState.byteLength
-    )
+    return this.#projections.bytesSoon + this.#projectionsOutside.bytes
   }
 
   #checkNodes(state: number, parent: number, changedSlots: number): boolean {
-    const combinations = this.#combinations
-    const { count } = combinations
-    this.#combinationByState = withRoom(this.#combinationByState, state + 1)
-    const before = changedSlots === allSlots ? -1 : (this.#combinationByState[parent] as number) - 1
-    if (before < 0) this.#space.states.vectors.read(state, this.#vector)
-    const combination =
-      before < 0
-        ? this.#combinationOf(this.#vector)
-        : this.#changedCombination(before, state, changedSlots)
-    this.#combinationByState[state] = combination + 1
-    if (combination === count) return this.#checkNewCombination(state, combination)
-    return !this.#combinationsOutside.has(combination)
-  }
-
-  #changedCombination(before: number, state: number, changedSlots: number): number {
-    const { vectors } = this.#combinations
-    let isChanged = false
-    for (let left = changedSlots; left !== 0; left &= left - 1) {
-      const slot = 31 - Math.clz32(left & -left)
-      const actor = this.#space.states.vectors.get(state, slot)
-      const projection = (this.#projections[slot] as NodeProjections<N>).of(actor)
-      if (projection === vectors.get(before, slot)) continue
-      if (!isChanged) vectors.pushCopy(before)
-      isChanged = true
-      vectors.setLast(slot, projection)
-    }
-    return isChanged ? this.#combinations.enter() : before
-  }
-
-  #combinationOf(vector: Int32Array): number {
-    const projections = this.#projections
-    const combination = this.#combination
-    for (let slot = 0; slot < projections.length; slot += 1)
-      combination[slot] = (projections[slot] as NodeProjections<N>).of(vector[slot] as number)
-    this.#combinations.vectors.push(combination)
-    return this.#combinations.enter()
+    const { count } = this.#projections
+    const projection = this.#projections.of(state, parent, changedSlots)
+    if (projection < count) return !this.#projectionsOutside.has(projection)
+    const { names } = this.#read
+    const { size } = names
+    const within = this.#evaluate(state, undefined, projection)
+    if (this.#setup.symmetry) this.#checkImages(this.#setup.symmetry, state, within)
+    if (names.size === size) return within
+    // Equal projections no longer imply equal results, so even this state may have skipped an image that it needs.
+    this.#projections = new ProjectedStates(this.#setup, this.#space.states.vectors, names)
+    this.#projectionsOutside = new BitSet()
+    return this.#checkNodes(state, parent, changedSlots)
   }
 
   /**
-   * Also checks the other states of the orbit. Properties need not be symmetric, because every state of the orbit is
+   * Checks the other states of an orbit. Properties need not be symmetric, because every state of the orbit is
    * reachable and is checked. A state constraint must be symmetric.
    */
-  #checkNewCombination(state: number, combination: number): boolean {
-    const { symmetry } = this.#setup
-    const readBefore = this.#read.names.size
-    const within = this.#evaluate(this.#vectorOf(state), combination, state, undefined)
-    for (
-      let permutation = 0;
-      permutation < (symmetry?.permutations.length ?? 0);
-      permutation += 1
-    ) {
-      const image = this.#vectorOf(state, permutation)
-      const other = this.#combinationOf(image)
-      if (this.#combinations.added && this.#evaluate(image, other, state, permutation) !== within) {
-        const message = 'symmetry: the state constraint distinguishes interchangeable nodes'
-        symmetry?.refuse(new UnsoundReduction(message))
-      }
+  #checkImages(symmetry: Symmetry<N>, state: number, within: boolean): void {
+    for (const permutation of symmetry.permutations.keys()) {
+      const { count } = this.#projections
+      const projection = this.#projections.ofVector(this.#vectorOf(state, permutation))
+      if (projection < count || this.#evaluate(state, permutation, projection) === within) continue
+      const message = 'symmetry: the state constraint distinguishes interchangeable nodes'
+      symmetry.refuse(new UnsoundReduction(message))
     }
-    if (this.#read.names.size > readBefore) this.#forgetCombinations()
-    return within
   }
 
   /** Checks the invariants, and returns whether the state constraint holds. */
-  #evaluate(
-    vector: Int32Array,
-    combination: number,
-    state: number,
-    permutation: number | undefined,
-  ): boolean {
+  #evaluate(state: number, permutation: number | undefined, projection: number): boolean {
     const { invariants, constraint } = this.#setup
-    const within = this.#read.watch(this.#liveNodes(vector), (live) => {
+    const within = this.#read.watch(this.#liveNodes(state, permutation), (live) => {
       this.#check(invariants, live, state, permutation)
       return constraint?.(live) ?? true
     })
-    if (!within) this.#combinationsOutside.add(combination)
+    if (!within) this.#projectionsOutside.add(projection)
     return within
-  }
-
-  /** Equal combinations no longer imply equal results, once a property has read a member that they leave out. */
-  #forgetCombinations(): void {
-    const setup = this.#setup
-    this.#projections = setup.nodes.map(
-      (_, slot) => new NodeProjections(setup, slot, this.#read.names),
-    )
-    this.#combinations = new StateTable(this.#projections.length)
-    this.#combinationsOutside = new BitSet()
-    this.#combinationByState.fill(0)
   }
 
   /** Checks a quiescent state: one in which no delivery or sync changes anything. */
@@ -206,7 +141,7 @@ export class PropertyChecker<N extends AnyNode> {
     }
     if (settled.length === 0) return
     for (const permutation of [undefined, ...(symmetry?.permutations.keys() ?? [])])
-      this.#check(settled, this.#liveNodes(this.#vectorOf(state, permutation)), state, permutation)
+      this.#check(settled, this.#liveNodes(state, permutation), state, permutation)
   }
 
   /** Records that the protocol threw in a transition from this state. */
@@ -248,10 +183,10 @@ export class PropertyChecker<N extends AnyNode> {
 
   /** Whether any state of the orbit satisfies a `sometimes` property. */
   #isExample(wanted: Sometimes<N>, state: number): boolean {
-    if (wanted.holds(this.#viewOf(this.#vectorOf(state)))) return true
+    if (wanted.holds(this.#viewOf(state, undefined))) return true
     return (
       this.#setup.symmetry?.permutations.some((_, permutation) =>
-        wanted.holds(this.#viewOf(this.#vectorOf(state, permutation))),
+        wanted.holds(this.#viewOf(state, permutation)),
       ) ?? false
     )
   }
@@ -263,11 +198,12 @@ export class PropertyChecker<N extends AnyNode> {
     return this.#setup.symmetry?.permutations[permutation]?.imageOf(vector) as Int32Array
   }
 
-  #viewOf(vector: Int32Array): WorldView<N> {
+  #viewOf(state: number, permutation: number | undefined): WorldView<N> {
     const setup = this.#setup
     const { envelopes } = setup.world
+    const vector = this.#vectorOf(state, permutation)
     return {
-      nodes: this.#liveNodes(vector),
+      nodes: this.#liveNodes(state, permutation),
       // Few properties read the messages, and listing them would take most of the time.
       get inFlight() {
         return inFlightIn(setup, vector).map((id) => ({
@@ -280,16 +216,11 @@ export class PropertyChecker<N extends AnyNode> {
     }
   }
 
-  #liveNodes(vector: Int32Array): Map<NodeId, N> {
-    const { nodes, actors, byzantine } = this.#setup
-    const live = new Map<NodeId, N>()
-    for (let slot = 0; slot < nodes.length; slot += 1) {
-      const node = nodes[slot] as ExploredNode<N>
-      if (byzantine.includes(node.self)) continue
-      const fields = node.inspected((actors[slot] as ActorStates).localOf(vector[slot] as number))
-      if (fields) live.set(node.self, fields)
-    }
-    return live
+  #liveNodes(state: number, permutation: number | undefined): Map<NodeId, N> {
+    const setup = this.#setup
+    if (permutation === undefined) return liveNodes(setup, (slot) => this.#space.local(state, slot))
+    const image = this.#vectorOf(state, permutation)
+    return liveNodes(setup, (slot) => setup.actors[slot]?.localOf(image[slot] as number))
   }
 
   /** @param permutation if given, maps `state` to the state whose nodes these are */

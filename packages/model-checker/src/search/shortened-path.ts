@@ -1,7 +1,7 @@
 import { minimize } from '@quorate/primitives/delta-debugging'
 import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { AnyNode } from '@quorate/protocol-api/contract/machine'
-import type { ExploredNode } from '../node/explored-node.ts'
+import { liveNodes } from '../setup/live-nodes.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { type SearchSetup, searchSetupOf } from '../setup/search-setup.ts'
 import { StateSpace } from '../states/state-space.ts'
@@ -114,7 +114,7 @@ class PathTrials<N extends AnyNode> {
 
   #conflictIn(state: number, isSettled: boolean): Conflict | undefined {
     const { invariants, settled, histories } = this.#setup
-    const live = this.#liveNodes(state)
+    const live = liveNodes(this.#setup, (slot) => this.#space.local(state, slot))
     for (const invariant of isSettled ? [...invariants, ...settled] : invariants) {
       const broken = invariant.property === this.#property ? invariant.broken(live) : undefined
       if (broken) return broken
@@ -126,16 +126,6 @@ class PathTrials<N extends AnyNode> {
       if (broken) return broken
     }
     return undefined
-  }
-
-  #liveNodes(state: number): Map<NodeId, N> {
-    const { nodes, byzantine } = this.#setup
-    const live = new Map<NodeId, N>()
-    for (const [slot, node] of (nodes as readonly ExploredNode<N>[]).entries()) {
-      const fields = node.node(this.#space.local(state, slot))
-      if (fields && !byzantine.includes(node.self)) live.set(node.self, fields)
-    }
-    return live
   }
 }
 

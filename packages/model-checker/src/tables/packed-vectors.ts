@@ -7,7 +7,7 @@ interface Packing {
   /** The number of words per vector. */
   readonly width: number
   /** Three numbers for each element: its word, its shift and its mask. */
-  readonly places: Int32Array
+  readonly locations: Int32Array
 }
 
 /**
@@ -23,13 +23,13 @@ export class PackedVectors {
   readonly elements: number
   #words = new Int32Array(initialWords)
   #width: number
-  #places: Int32Array
+  #locations: Int32Array
 
   constructor(elements: number) {
     this.elements = elements
-    const { width, places } = packingOf(Array.from({ length: elements }, () => 0))
+    const { width, locations } = packingOf(Array.from({ length: elements }, () => 0))
     this.#width = width
-    this.#places = places
+    this.#locations = locations
   }
 
   /** The peak size in bytes while the list grows by this many vectors, which may copy it once. */
@@ -39,15 +39,15 @@ export class PackedVectors {
   }
 
   get(index: number, element: number): number {
-    const places = this.#places
-    const place = 3 * element
-    const word = this.#words[index * this.#width + (places[place] as number)] as number
-    return (word >> (places[place + 1] as number)) & (places[place + 2] as number)
+    const locations = this.#locations
+    const location = 3 * element
+    const word = this.#words[index * this.#width + (locations[location] as number)] as number
+    return (word >> (locations[location + 1] as number)) & (locations[location + 2] as number)
   }
 
   /** Writes a vector to the beginning of `into`. */
   read(index: number, into: Int32Array): void {
-    unpack(this.#words, index * this.#width, this.#places, into)
+    unpack(this.#words, index * this.#width, this.#locations, into)
   }
 
   vectorAt(index: number): Int32Array {
@@ -58,7 +58,7 @@ export class PackedVectors {
 
   push(vector: Int32Array): void {
     const at = this.#append()
-    if (pack(vector, this.#places, this.#words, at, this.#width)) return
+    if (pack(vector, this.#locations, this.#words, at, this.#width)) return
     this.length -= 1
     this.#repack(vector)
     this.push(vector)
@@ -72,13 +72,13 @@ export class PackedVectors {
 
   /** Sets an element of the last vector. */
   setLast(element: number, value: number): void {
-    const place = 3 * element
-    if (value > (this.#places[place + 2] as number)) this.#widen(element, value)
-    const places = this.#places
+    const location = 3 * element
+    if (value > (this.#locations[location + 2] as number)) this.#widen(element, value)
+    const locations = this.#locations
     const words = this.#words
-    const at = (this.length - 1) * this.#width + (places[place] as number)
-    const shift = places[place + 1] as number
-    const others = (words[at] as number) & ~((places[place + 2] as number) << shift)
+    const at = (this.length - 1) * this.#width + (locations[location] as number)
+    const shift = locations[location + 1] as number
+    const others = (words[at] as number) & ~((locations[location + 2] as number) << shift)
     words[at] = others | (value << shift)
   }
 
@@ -135,7 +135,7 @@ export class PackedVectors {
   #repack(next: Int32Array): void {
     const before = this.#words
     const widthBefore = this.#width
-    const placesBefore = this.#places
+    const locationsBefore = this.#locations
     const usedBits = new Int32Array(widthBefore)
     for (let at = 0; at < this.length * widthBefore; at += widthBefore) {
       for (let i = 0; i < widthBefore; i += 1) {
@@ -143,16 +143,18 @@ export class PackedVectors {
       }
     }
     const vector = new Int32Array(this.elements)
-    unpack(usedBits, 0, placesBefore, vector)
-    const { width, places } = packingOf(Array.from(vector, (bits, i) => bits | (next[i] as number)))
+    unpack(usedBits, 0, locationsBefore, vector)
+    const { width, locations } = packingOf(
+      Array.from(vector, (bits, i) => bits | (next[i] as number)),
+    )
     const words = wordsFor(this.length, width)
     for (let index = 0; index < this.length; index += 1) {
-      unpack(before, index * widthBefore, placesBefore, vector)
-      pack(vector, places, words, index * width, width)
+      unpack(before, index * widthBefore, locationsBefore, vector)
+      pack(vector, locations, words, index * width, width)
     }
     this.#words = words
     this.#width = width
-    this.#places = places
+    this.#locations = locations
     this.packings += 1
   }
 }
@@ -176,41 +178,42 @@ function packingOf(greatest: readonly number[]): Packing {
     if (word) word.push(element)
     else words.push([element])
   }
-  const places = new Int32Array(3 * bits.length)
+  const locations = new Int32Array(3 * bits.length)
   for (const [index, word] of words.entries()) {
     const growth = 32 / (32 - freeBits(word))
     let shift = 0
     for (const element of word) {
       const width = Math.min(Math.floor(bitsOf(element) * growth), 31)
-      places.set([index, shift, -1 >>> (32 - width)], 3 * element)
+      locations.set([index, shift, -1 >>> (32 - width)], 3 * element)
       shift += width
     }
   }
-  return { width: words.length, places }
+  return { width: words.length, locations }
 }
 
-function unpack(words: Int32Array, at: number, places: Int32Array, into: Int32Array): void {
-  for (let place = 0, element = 0; place < places.length; place += 3, element += 1) {
-    const word = words[at + (places[place] as number)] as number
-    into[element] = (word >> (places[place + 1] as number)) & (places[place + 2] as number)
+function unpack(words: Int32Array, at: number, locations: Int32Array, into: Int32Array): void {
+  for (let location = 0, element = 0; location < locations.length; location += 3, element += 1) {
+    const word = words[at + (locations[location] as number)] as number
+    into[element] =
+      (word >> (locations[location + 1] as number)) & (locations[location + 2] as number)
   }
 }
 
 /** Returns whether all values fit. */
 function pack(
   vector: Int32Array,
-  places: Int32Array,
+  locations: Int32Array,
   words: Int32Array,
   at: number,
   width: number,
 ): boolean {
   let excess = 0
   for (let i = 0; i < width; i += 1) words[at + i] = 0
-  for (let place = 0, element = 0; place < places.length; place += 3, element += 1) {
+  for (let location = 0, element = 0; location < locations.length; location += 3, element += 1) {
     const value = vector[element] as number
-    const word = at + (places[place] as number)
-    words[word] = (words[word] as number) | (value << (places[place + 1] as number))
-    excess |= value & ~(places[place + 2] as number)
+    const word = at + (locations[location] as number)
+    words[word] = (words[word] as number) | (value << (locations[location + 1] as number))
+    excess |= value & ~(locations[location + 2] as number)
   }
   return excess === 0
 }

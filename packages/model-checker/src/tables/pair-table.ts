@@ -43,7 +43,8 @@ export class PairTable {
 
   #grow(): void {
     const before = this.#slots
-    this.#slots = new Int32Array(before.length * 2)
+    // Filled up front, because a new page that is read before it is written costs two page faults.
+    this.#slots = new Int32Array(before.length * 2).fill(0)
     this.#mask = this.#mask * 2 + 1
     for (let at = 0; at < before.length; at += slotWords) {
       const content = before[at + 2] as number
