@@ -2,7 +2,7 @@ import type { Random } from '@quorate/primitives/random'
 import type { AnyNode, NodeId, Type } from '@quorate/protocol-api'
 import type { Lie } from '@quorate/protocol-api/lies/changes'
 import { echoOf, type LyingSender, lieAbout } from '@quorate/protocol-api/lies/lie'
-import { type Part, partsOf } from '@quorate/protocol-api/lies/parts'
+import { type Part, partsOf, partsOfMessage } from '@quorate/protocol-api/lies/parts'
 import { rehearse } from '@quorate/protocol-api/lies/rehearsal'
 import { argumentOf } from '../node/local-event.ts'
 import { lieText } from './lie-text.ts'
@@ -27,8 +27,6 @@ export class Lies<N extends AnyNode> {
   readonly #random: Random
   readonly #type: Type<unknown>
   readonly #commandParts: readonly Part[]
-  /** By the id of a message. */
-  readonly #parts = new Map<number, readonly Part[]>()
   /** By the id of a message and the twin: its echo, or how often a receiver has ignored that. */
   readonly #echoes = new Map<number, PreparedLie | number>()
   /** The envelopes that were sent up to a move. */
@@ -92,7 +90,7 @@ export class Lies<N extends AnyNode> {
       { length: sources },
       (_, i) => this.anySent(run, i % 2 === 0 ? truth : undefined) ?? truth,
     )
-    const seen = [...this.#commandParts, ...[truth, ...some].flatMap((one) => this.#partsOf(one))]
+    const seen = this.#commandParts.concat(...[truth, ...some].map((one) => this.#partsOf(one)))
     for (let attempt = 0; attempt < attempts * (this.hasCertificate(truth) ? 3 : 1); attempt += 1) {
       runner.countRun(to, local)
       const lie = lieAbout(envelopes.message(truth), this.#sender(twin, to, local, seen))
@@ -149,12 +147,6 @@ export class Lies<N extends AnyNode> {
   }
 
   #partsOf(envelope: number): readonly Part[] {
-    const { envelopes } = this.#runner.setup.world
-    let parts = this.#parts.get(envelopes.contentOf(envelope))
-    if (!parts) {
-      parts = partsOf(this.#type, envelopes.message(envelope))
-      this.#parts.set(envelopes.contentOf(envelope), parts)
-    }
-    return parts
+    return partsOfMessage(this.#type, this.#runner.setup.world.envelopes.message(envelope))
   }
 }

@@ -79,6 +79,13 @@ export class Monitors {
     return { states, conflicts }
   }
 
+  /** For a step whose result is known: repeats it for the monitors that report how often they were called. */
+  countCalls({ states, conflicts }: MonitorStates, events: MonitoredStep): void {
+    for (const [i, running] of this.#monitors.entries())
+      if (!running.monitor.examined && !conflicts[i])
+        this.#notify(running, copyPlain(states[i]), events, () => {})
+  }
+
   /** The property of the monitor at this index. */
   invariant(index: number): HistoryInvariant<MonitorStates> {
     const running = this.#monitors[index] as RunningMonitor
@@ -130,19 +137,29 @@ export function standardMonitorHistory(
   world: MonitoredWorld,
 ): HistoryVariable<MonitorStates> {
   const monitors = new Monitors(running, world)
+  // Many steps look the same to a standard monitor, such as all crashes of one node.
+  const successors = new WeakMap<MonitorStates, Map<string, MonitorStates>>()
   return {
     initial: monitors.initial,
     observes: (step) => monitors.observes(step),
-    after: (history, step) =>
-      monitors.after(history, {
+    after(history, step) {
+      const { node, isCrash, invoked, command, outputs, replies } = step
+      const events = {
         step,
         isRestart: false,
-        requested: step.invoked && { ...step.invoked, command: step.command },
-        replies: step.replies.map(({ request, outcome }) => ({
+        requested: invoked && { ...invoked, command },
+        replies: replies.map(({ request, outcome }) => ({
           request: { ...request, command: undefined },
           outcome,
         })),
-      }),
+      }
+      const key = plainKey([node, isCrash, events.requested, outputs, replies])
+      const known = successors.get(history) ?? new Map<string, MonitorStates>()
+      successors.set(history, known)
+      if (known.has(key)) monitors.countCalls(history, events)
+      else known.set(key, monitors.after(history, events))
+      return known.get(key) as MonitorStates
+    },
     // A conflict counts only by its presence, so that fewer states differ.
     identity: identityByKey(({ conflicts, states }) => plainKey([conflicts.map(Boolean), states])),
     unordered: true,

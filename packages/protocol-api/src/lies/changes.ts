@@ -1,6 +1,6 @@
 import type { Random } from '@quorate/primitives/random'
 import { equalBytes, type NodeId, type Type } from '../contract/index.ts'
-import { type Part, partsOf, withPart } from './parts.ts'
+import { type Part, partsOf, partsOfMessage, withPart } from './parts.ts'
 
 /** A message that a Byzantine node makes up. */
 export interface Lie {
@@ -43,7 +43,7 @@ export function changeOnePart(
   knowledge: Knowledge,
   random: Random,
 ): Lie | undefined {
-  const parts = partsOf(type, message)
+  const parts = partsOfMessage(type, message)
   const targets = parts.filter((part) => isTarget(part, target, knowledge))
   const among = targets.length > 0 ? targets : parts
   // A long list must not crowd out the other fields.

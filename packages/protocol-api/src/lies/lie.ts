@@ -1,7 +1,7 @@
 import type { Random } from '@quorate/primitives/random'
 import { encode, equalBytes, type NodeId, type Type, toHex } from '../contract/index.ts'
 import { changeOnePart, type Knowledge, type Lie } from './changes.ts'
-import { partsOf, withPart } from './parts.ts'
+import { partsOfMessage, withPart } from './parts.ts'
 import type { Rehearsal } from './rehearsal.ts'
 
 /** A Byzantine node that is about to send a message to one receiver. */
@@ -63,7 +63,7 @@ function accepted(lie: Lie, truth: unknown, sender: LyingSender): Lie | undefine
  */
 export function echoOf(original: unknown, author: NodeId, sender: LyingSender): Lie | undefined {
   // The node ids in a list belong to a certificate, whose signers must stay.
-  const own = partsOf(sender.type, original)
+  const own = partsOfMessage(sender.type, original)
     .filter(
       ({ type, value, name }) => type.name === 'nodeId' && value === author && !name.includes('[]'),
     )
@@ -96,7 +96,7 @@ function withBytesReplaced(
   fixes: readonly (readonly [old: Uint8Array | undefined, fixed: Uint8Array | undefined])[],
 ): unknown {
   let result = message
-  for (const { value, path } of fixes.length === 0 ? [] : partsOf(type, message)) {
+  for (const { value, path } of fixes.length === 0 ? [] : partsOfMessage(type, message)) {
     // Some protocols keep digests as hexadecimal text.
     const isSame = (bytes: Uint8Array) =>
       typeof value === 'string' ? toHex(bytes) === value : equalBytes(bytes, value as Uint8Array)

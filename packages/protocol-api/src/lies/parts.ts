@@ -40,6 +40,18 @@ export function partsOf(type: Type<unknown>, value: unknown): Part[] {
   return parts
 }
 
+const partsByMessage = new WeakMap<object, readonly Part[]>()
+
+/** Like `partsOf`, but cached. A message never changes, and many lies are made from the same one. */
+export function partsOfMessage(type: Type<unknown>, message: unknown): readonly Part[] {
+  let parts = partsByMessage.get(message as object)
+  if (parts?.[0]?.type !== type) {
+    parts = partsOf(type, message)
+    partsByMessage.set(message as object, parts)
+  }
+  return parts
+}
+
 /** A copy of a value with another part at this path. */
 export function withPart(type: Type<unknown>, value: unknown, path: Path, part: unknown): unknown {
   const [key, ...rest] = path

@@ -108,11 +108,18 @@ function compareBytes(left: Uint8Array, right: Uint8Array): number {
   return left.length - right.length
 }
 
+/** The writer to reuse. Undefined while it is in use. */
+let freeWriter: Writer | undefined
+
 /** A text that two values share exactly if they have the same contents, in whatever order. See also `exactKey`. */
 export function plainKey(value: unknown): string {
-  const writer = new Writer()
+  // A getter in the value may call this function, and then needs a writer of its own.
+  const writer = freeWriter ?? new Writer()
+  freeWriter = undefined
+  writer.reset()
   writePlain(writer, value)
-  return toHex(writer.finish())
+  freeWriter = writer
+  return toHex(writer.buffer.subarray(0, writer.length))
 }
 
 /**
